@@ -252,7 +252,9 @@ public final class Nemesis {
     cut(cuts, fault);
   }
 
-  /** Cuts a group's leader off from all nodes. Routers still reach it, so it answers as a leader. */
+  /**
+   * Cuts a group's leader off from all nodes. Routers still reach it, so it answers as a leader.
+   */
   public void isolateLeader(int group, long nanos) {
     SimNode leader = world.watch().leaderOf(group);
     if (leader != null && !healed) {

@@ -47,7 +47,11 @@ class TypedFromDocsTest {
       Set<String> runbooks = runbooks();
       assertTrue(runbooks.size() > 8, () -> "hardly a command is in the runbooks: " + runbooks);
       runbooks.forEach(line -> type(launcher, port, line));
-      List<String> backup = commands(HOME.resolve("ops/docs/backup.md"));
+      // ArchiveInS3Test follows the walk-through, which needs a server that keeps running.
+      String manual = Files.readString(HOME.resolve("ops/docs/backup.md"));
+      List<String> backup =
+          commands(
+              manual.replaceFirst("(?s)\n## Continuous backup.*?\n## ", "\n## ").lines().toList());
       String recover = backup.removeLast();
       assertTrue(recover.startsWith("ops/pontoon recover"), recover);
       for (String line : backup) {
@@ -75,9 +79,13 @@ class TypedFromDocsTest {
 
   /** The lines of a document's code blocks, without what explains them. */
   private static List<String> commands(Path document) throws IOException {
+    return commands(Files.readAllLines(document));
+  }
+
+  private static List<String> commands(List<String> lines) {
     List<String> found = new ArrayList<>();
     boolean code = false;
-    for (String line : Files.readAllLines(document)) {
+    for (String line : lines) {
       if (line.startsWith("```")) {
         code = !code;
       } else if (code) {

@@ -19,6 +19,7 @@ public final class Launcher implements AutoCloseable {
 
   private final Path dir;
   private final Leash leash;
+  private final Map<String, String> variables = new java.util.TreeMap<>();
 
   public Launcher(String name) {
     dir = Places.newDirectory(name);
@@ -29,9 +30,17 @@ public final class Launcher implements AutoCloseable {
     return dir;
   }
 
+  /** Variables to add for {@link #run(String...)} and {@link #start(Path, String...)}. */
+  public Map<String, String> environment() {
+    return variables;
+  }
+
   /** Runs it to its end. */
   public Processes.Ended run(String... arguments) {
-    return run(leash, arguments);
+    leash.deaths().beforeCommand(List.of(arguments));
+    Map<String, String> environment = environment(leash);
+    environment.putAll(variables);
+    return Processes.run(TestCluster.START_WITHIN, environment, new byte[0], command(arguments));
   }
 
   /** Runs another launcher, such as that of the archive, to its end. */
@@ -41,13 +50,19 @@ public final class Launcher implements AutoCloseable {
 
   /** Starts it; what it says on both streams is appended to {@code output}. */
   public Process start(Path output, String... arguments) {
-    Process process = start(leash, output, arguments);
+    Process process = start(leash, variables, output, arguments);
     return SERVERS.contains(arguments[0]) ? leash.deaths().watch(process, output) : process;
   }
 
   static Process start(Leash leash, Path output, String... arguments) {
+    return start(leash, Map.of(), output, arguments);
+  }
+
+  private static Process start(
+      Leash leash, Map<String, String> variables, Path output, String... arguments) {
     ProcessBuilder builder = new ProcessBuilder(command(arguments));
     builder.environment().putAll(environment(leash));
+    builder.environment().putAll(variables);
     builder
         .redirectErrorStream(true)
         .redirectOutput(ProcessBuilder.Redirect.appendTo(output.toFile()));

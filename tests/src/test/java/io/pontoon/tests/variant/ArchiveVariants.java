@@ -36,5 +36,5 @@ final class ArchiveVariants {
                   "phase = Phase.CONFIRMED;",
                   40,
                   NO_INSTANT)
-              .under("partial", 4));
+              .under("none", 5));
 }

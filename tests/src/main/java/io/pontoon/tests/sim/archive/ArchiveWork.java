@@ -2,6 +2,7 @@ package io.pontoon.tests.sim.archive;
 
 import io.pontoon.common.env.Clock;
 import io.pontoon.common.env.sim.SimDisk;
+import io.pontoon.common.protocol.archive.LogMark;
 import io.pontoon.common.rdb.RdbInput;
 import io.pontoon.common.rdb.RdbReader;
 import io.pontoon.common.rdb.RdbTarget;
@@ -21,7 +22,6 @@ import io.pontoon.ops.objectstore.Sealer;
 import io.pontoon.ops.objectstore.StoreException;
 import io.pontoon.tests.sim.SimClient;
 import io.pontoon.tests.sim.SimWorld;
-import io.pontoon.tests.sim.base.FaultKind;
 import io.pontoon.tests.sim.base.SimFailure;
 import io.pontoon.tests.sim.base.SimRandom;
 import io.pontoon.tests.together.BrokenPromise;
@@ -32,7 +32,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -48,7 +47,7 @@ public final class ArchiveWork {
   private static final long RECOVERS_WITHIN = 120_000 * MILLI;
   private static final int FIRST_CLIENT = 6_000;
   private static final int WRITERS = 8;
-  private static final int RESTORED_CUTS = 30;
+  private static final int RESTORED_CUTS = 60;
   private static final int RESTORED_FLUSHES = 4;
 
   private final SimWorld world;
@@ -60,7 +59,7 @@ public final class ArchiveWork {
   private final List<SimPort> connections = new ArrayList<>();
   private final Archiver.Ports ports;
   private @Nullable Archiver archiver;
-  private List<LongSupplier> tasks = List.of();
+  private List<Archiver.Worker> tasks = List.of();
   private long[] dueAt = {};
   private int nextClient = FIRST_CLIENT + WRITERS;
   private int restored;
@@ -77,9 +76,11 @@ public final class ArchiveWork {
     long seconds = world.plan().safetyNanos() / MILLI / 1_000;
     Schedule schedule =
         new Schedule(50, 400 * seconds, chance.chance(0.3) ? 300 * seconds : Integer.MAX_VALUE);
-    for (int second = 1; world.plan().has(FaultKind.PARTIAL) && second < seconds; second += 2) {
+    for (int second = 1; second + 1 < seconds; second += 2) {
       int group = 1 + chance.below(world.plan().groups() - 1);
-      world.at((second * 1_000L + chance.below(500)) * MILLI, () -> world.nemesis().isolateLeader(group, 800 * MILLI));
+      world.at(
+          (second * 1_000L + chance.below(500)) * MILLI,
+          () -> world.nemesis().isolateLeader(group, 800 * MILLI));
     }
     this.ports =
         new Archiver.Ports(
@@ -137,7 +138,7 @@ public final class ArchiveWork {
     }
     for (int i = 0; i < tasks.size(); i++) {
       if (world.time() >= dueAt[i]) {
-        long pause = tasks.get(i).getAsLong();
+        long pause = tasks.get(i).step();
         dueAt[i] = world.time() + Math.min(pause, 200) * MILLI;
       }
     }
@@ -196,7 +197,13 @@ public final class ArchiveWork {
     }
     try {
       archiver.drain();
-      return archiver.isRestorable();
+      Catalog catalog = catalog();
+      Range last = catalog.ranges().getLast();
+      List<LogMark> stored =
+          catalog.timeline().log(last.logs().getLast()).header().positions().stream()
+              .map(at -> new LogMark(at.group(), at.index()))
+              .toList();
+      return !last.bases().isEmpty() && stored.containsAll(cuts.getLast().cut().marks());
     } catch (ServerException | StoreException notYet) {
       return false;
     }

@@ -98,7 +98,7 @@ final class MarkedWrites implements Work {
     SimRandom chance = client.chance();
     List<String> keys = keys(chance, 2);
     // A hold delays pipelines, so every second client sends none and keeps writing meanwhile.
-int kind = chance.below(client.number() % 2 == 0 ? 100 : 50);
+    int kind = chance.below(client.number() % 2 == 0 ? 100 : 50);
     if (kind < 1) {
       return flush();
     } else if (kind < 10) {
@@ -157,7 +157,10 @@ int kind = chance.below(client.number() % 2 == 0 ? 100 : 50);
       if (write.keys.stream().anyMatch(key -> state.containsKey(key) != isThere.test(write))) {
         throw failure(point, "it has half of " + write);
       } else if (!isThere.test(write) && write.acknowledged < instant) {
-        throw failure(point, "it lacks the earlier write " + write);
+        throw failure(
+            point,
+            "it lacks %s, acknowledged at %.6f s, before %.6f s"
+                .formatted(write, write.acknowledged / 1e9, instant / 1e9));
       }
     }
     for (Write write : present) {

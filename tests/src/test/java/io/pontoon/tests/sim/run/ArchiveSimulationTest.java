@@ -53,7 +53,9 @@ final class ArchiveSimulationTest {
   @ParameterizedTest(name = "{0} shards, faults: {1}")
   @CsvSource({
     "1, all",
+    "3, none",
     "3, all",
+    "3, 'all,packed-leaders'",
     "3, 'slots,groups,rules,hand-over'",
     "3, 'partial,one-way,pause,kill'"
   })

@@ -1,0 +1,37 @@
+package io.pontoon.tests.archive;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.pontoon.ops.archive.Catalog;
+import io.pontoon.ops.archive.Flush;
+import io.pontoon.ops.archive.Timeline;
+import io.pontoon.ops.archive.restore.Restore;
+import io.pontoon.ops.objectstore.DirectoryStore;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/** A failure here means that an existing archive cannot be restored. Never rewrite the records. */
+final class ArchiveFormatTest {
+  @Test
+  void anArchiveOfTheFirstFormatIsRestored() throws Exception {
+    Path root = Path.of(ArchiveFormatTest.class.getResource("/archives/0.5.0").toURI());
+    Catalog catalog =
+        Catalog.read(
+            Timeline.only(
+                Timeline.named(new DirectoryStore(root), SteppedArchive.sealer('a'), null)));
+    List<Flush> flushes = new ArrayList<>();
+    catalog.flushes(catalog.ranges().getLast(), flushes::add, _ -> {});
+
+    assertEquals(List.of(), SteppedArchive.problems(catalog));
+    assertEquals(
+        Map.of("a", "1", "b", "2", "c", "4"),
+        SteppedArchive.strings(
+            SteppedArchive.restore(catalog).beforeFlush(flushes.getFirst().id()).orElseThrow()));
+    assertEquals(
+        Map.of("after", "1"),
+        SteppedArchive.strings(SteppedArchive.restore(catalog).at(Restore.LATEST, false)));
+  }
+}

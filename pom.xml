@@ -141,9 +141,8 @@
       <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId><version>${gson.version}</version></dependency>
       <!-- Configuration files. -->
       <dependency><groupId>org.snakeyaml</groupId><artifactId>snakeyaml-engine</artifactId><version>${snakeyaml-engine.version}</version></dependency>
-      <!-- Stored JSON documents. It parses bytes as a stream and bounds the nesting depth; Gson needs characters. -->
+      <!-- Tests only: an independent JSON parser and CBOR encoder, which those of stored documents are compared with. -->
       <dependency><groupId>tools.jackson.core</groupId><artifactId>jackson-core</artifactId><version>${jackson.version}</version></dependency>
-      <!-- Documents in the dumps of Redis 8.8, which are CBOR. -->
       <dependency>
         <groupId>tools.jackson.dataformat</groupId><artifactId>jackson-dataformat-cbor</artifactId><version>${jackson.version}</version>
         <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>

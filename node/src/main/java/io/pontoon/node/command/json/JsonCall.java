@@ -29,9 +29,6 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 final class JsonCall {
-  /** Ends a command whose error reply has been written. */
-  private static final JsonException REPLIED = new JsonException("");
-
   /** The pages of a value, with their indexes, can take a multiple of its text. */
   private static final int ARGUMENT_COPIES = 3;
 
@@ -63,16 +60,21 @@ final class JsonCall {
             command.accept(call);
             call.budget.settle();
           } catch (JsonException failure) {
-            if (!failure.equals(REPLIED)) {
+            if (!failure.reply().isEmpty()) {
               x.result.fail(failure.reply());
             }
           }
         });
   }
 
+  /** Ends a command whose error reply has been written already. */
+  private static JsonException replied() {
+    return new JsonException("");
+  }
+
   private void charge(long more) {
     if (more > 0 && !x.mayLookAt(more)) {
-      throw REPLIED;
+      throw replied();
     }
     steps += more;
     if (steps >= announced + ANNOUNCED_STEPS) {
@@ -118,7 +120,7 @@ final class JsonCall {
       return otherwise;
     }
     if (!x.parser.integer(i)) {
-      throw REPLIED;
+      throw replied();
     }
     return x.parser.number;
   }
@@ -235,7 +237,7 @@ final class JsonCall {
 
   void requireRoom(int bytes) {
     if (!x.result.fits(bytes)) {
-      throw REPLIED;
+      throw replied();
     }
   }
 

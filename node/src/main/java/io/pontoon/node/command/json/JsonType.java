@@ -16,6 +16,7 @@ import io.pontoon.node.store.json.text.JsonBudget;
 import io.pontoon.node.store.json.text.JsonException;
 import io.pontoon.node.store.json.text.JsonParser;
 import io.pontoon.node.store.json.text.Slice;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.NullMarked;
 
 /** JSON documents. A dumped one is a string: JSON text in encoding 3, and CBOR in encoding 4. */
@@ -57,7 +58,23 @@ public final class JsonType implements ModuleDataType {
 
   @Override
   public Runnable restore(Execution x, ModuleInput in) {
-    Slice text = read(in, x.limits.unpackedMax(), x.seed);
+    byte[] dumped = in.readString();
+    x.announce(dumped.length); // The payload may be compressed.
+    long[] steps = {0};
+    LongConsumer charge =
+        more -> {
+          steps[0] += more;
+          if (steps[0] > x.limits.elementsMax()) {
+            throw new JsonException("too many duplicate names");
+          }
+        };
+    Slice text =
+        read(
+            dumped,
+            in.encoding(),
+            x.limits.unpackedMax(),
+            x.seed,
+            new JsonBudget(charge, Long.MAX_VALUE));
     JsonDocument document = JsonDocument.create(text, JsonBudget.unlimited(), x.seed);
     return () -> document.commit(x.keyspace, JsonCall.argument(x, 0), Keyspace.ABSENT);
   }
@@ -67,12 +84,12 @@ public final class JsonType implements ModuleDataType {
    *
    * @throws RdbException if it is damaged or longer than {@code lengthMax}
    */
-  public static Slice read(ModuleInput in, int lengthMax, long seed) {
-    byte[] dumped = in.readString();
+  public static Slice read(
+      byte[] dumped, int encoding, int lengthMax, long seed, JsonBudget budget) {
     try {
       Slice text =
-          in.encoding() == TEXT_ENCODING ? Slice.of(dumped) : CborDecoder.toText(dumped, lengthMax);
-      return JsonParser.parse(text, lengthMax, seed, JsonBudget.unlimited()).text();
+          encoding == TEXT_ENCODING ? Slice.of(dumped) : CborDecoder.toText(dumped, lengthMax);
+      return JsonParser.parse(text, lengthMax, seed, budget).text();
     } catch (JsonException invalid) {
       throw new RdbException("a JSON document cannot be read: " + invalid.reply());
     }

@@ -49,7 +49,7 @@ public final class Edit {
   Edit(JsonNode node, JsonBudget budget) {
     this.itemFrom = node.itemFrom;
     this.from = node.from;
-    this.to = node.to;
+    this.to = node.to();
     this.depth = node.depth();
     this.budget = budget;
     budget.hold(HEAP_BYTES);

@@ -9,6 +9,7 @@ import io.pontoon.node.store.index.ValueType;
 import io.pontoon.node.store.json.text.JsonBudget;
 import io.pontoon.node.store.json.text.JsonParser;
 import io.pontoon.node.store.json.text.Slice;
+import io.pontoon.node.store.memory.KeyHash;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import org.jspecify.annotations.NullMarked;
@@ -116,7 +117,9 @@ public final class JsonDocument {
     Slice cell = root.text();
     if (isPaged) {
       int slot = keyspace.rules().slot(key.bytes(), key.from(), key.length());
-      long id = keepsPages ? pages.id() : keyspace.writer().pages().freeId(slot, pages.seed);
+      // All keys of a JSON.MSET have the same seed, so the key is mixed in.
+      long random = KeyHash.of(key.bytes(), key.from(), key.length(), pages.seed);
+      long id = keepsPages ? pages.id() : keyspace.writer().pages().freeId(slot, random);
       pages.flush(keyspace, slot, id);
       byte[] bytes = new byte[ROOT + cell.length()];
       Pages.writeHead(bytes, id, pages.bound());

@@ -30,7 +30,10 @@ public final class JsonNode {
   final int itemFrom;
 
   final int from;
-  final int to;
+
+  /** Where its text ends; 0 until it is needed, since a path passes through most nodes. */
+  private int to;
+
   private final int depth;
   @Nullable Edit edit;
 
@@ -53,9 +56,27 @@ public final class JsonNode {
     this.place = place;
     this.itemFrom = itemFrom;
     this.from = from;
-    this.to = JsonText.valueEnd(bytes, from);
     this.depth = parent.depth + 1;
-    pages.budget.scanned(to - itemFrom);
+    pages.budget.scanned(from - itemFrom);
+  }
+
+  int to() {
+    if (to == 0) {
+      to = JsonText.valueEnd(bytes, from);
+      pages.budget.passed(to - from);
+    }
+    return to;
+  }
+
+  /** The items of an inline container, up to an end that {@link #next} finds. */
+  private Slice items() {
+    boolean isEmpty = bytes[from + 1] == ']' || bytes[from + 1] == '}';
+    return new Slice(bytes, from + 1, isEmpty ? from + 1 : bytes.length);
+  }
+
+  /** The position of the item after one that ends at {@code end}, or the end of the items. */
+  private static int next(Slice items, int end) {
+    return items.bytes()[end] == ',' ? end + 1 : items.to();
   }
 
   /** A value outside any document, from canonical text. */
@@ -81,7 +102,7 @@ public final class JsonNode {
 
   /** The text of a number, boolean or null. That of other values may hold references. */
   public Slice text() {
-    return new Slice(bytes, from, to);
+    return new Slice(bytes, from, to());
   }
 
   /** The quoted name of a member. */
@@ -100,7 +121,7 @@ public final class JsonNode {
 
   /** The number of elements, of members, or of bytes in a string. */
   public int size() {
-    pages.budget.scanned(to - from);
+    pages.budget.scanned(to() - from);
     return switch (bytes[from]) {
       case JsonText.OBJECT_REFERENCE -> new LargeObject(pages, page()).size();
       case JsonText.ARRAY_REFERENCE -> new LeafTree(pages, Leaves.ELEMENTS).size(page());
@@ -120,23 +141,24 @@ public final class JsonNode {
 
   /** The content of a string, in UTF-8. */
   public Slice string() {
-    ByteWriter content = new ByteWriter(size());
+    int size = size();
+    pages.budget.borrow(size);
+    ByteWriter content = new ByteWriter(size);
     if (bytes[from] == '"') {
       JsonStrings.unescape(text().inner(), content);
     } else {
       writeString(
           page(), (leaf, at, end) -> JsonStrings.unescape(new Slice(leaf, at, end), content));
     }
-    pages.budget.scanned(content.length());
     return Slice.of(content);
   }
 
   /** The member with a quoted name; null if there is none, or this is no object. */
   public @Nullable JsonNode member(Slice name) {
     if (bytes[from] == '{') {
-      return findMember(DocumentPages.NONE, text().inner(), name);
+      return findMember(DocumentPages.NONE, items(), name);
     }
-    JsonNode[] found = new JsonNode[1];
+    @Nullable JsonNode[] found = new JsonNode[1];
     if (bytes[from] == JsonText.OBJECT_REFERENCE) {
       pages.budget.scanned(name.length());
       LargeObject object = new LargeObject(pages, page());
@@ -153,15 +175,17 @@ public final class JsonNode {
   private @Nullable JsonNode findMember(int leaf, Slice members, Slice name) {
     byte[] text = members.bytes();
     int at = members.from();
+    int passed = at;
     while (at < members.to()) {
       int end = JsonStrings.end(text, at);
       if (end - at == name.length()
           && Arrays.equals(text, at, end, name.bytes(), name.from(), name.to())) {
         break;
       }
-      at = JsonText.valueEnd(text, end + 1) + 1;
+      passed = JsonText.valueEnd(text, end + 1);
+      at = next(members, passed);
     }
-    pages.budget.scanned(at - members.from());
+    pages.budget.scanned(passed - members.from());
     return at < members.to() ? memberAt(leaf, text, at) : null;
   }
 
@@ -174,7 +198,7 @@ public final class JsonNode {
    */
   public boolean forEachChild(Predicate<JsonNode> visitor) {
     return switch (bytes[from]) {
-      case '{' -> visitMembers(DocumentPages.NONE, text().inner(), visitor);
+      case '{' -> visitMembers(DocumentPages.NONE, items(), visitor);
       case JsonText.OBJECT_REFERENCE ->
           new LargeObject(pages, page())
               .visit((leaf, members) -> visitMembers(leaf, members, visitor));
@@ -188,7 +212,7 @@ public final class JsonNode {
       if (!visitor.test(member)) {
         return false;
       }
-      at = member.to + 1;
+      at = next(members, member.to());
     }
     return true;
   }
@@ -196,7 +220,7 @@ public final class JsonNode {
   /** As {@link #forEachChild}, for the elements from {@code first} to before {@code end}. */
   public boolean forEachElement(int first, int end, Predicate<JsonNode> visitor) {
     return switch (bytes[from]) {
-      case '[' -> visitElements(text().inner(), 0, first, end, visitor);
+      case '[' -> visitElements(items(), 0, first, end, visitor);
       case JsonText.ARRAY_REFERENCE ->
           new LeafTree(pages, Leaves.ELEMENTS)
               .visit(
@@ -211,17 +235,19 @@ public final class JsonNode {
   private boolean visitElements(
       Slice elements, int start, int first, int end, Predicate<JsonNode> visitor) {
     int at = elements.from();
+    int passed = at;
     int index = start;
     for (; index < first && at < elements.to(); index++) {
-      at = Leaves.ELEMENTS.next(elements.bytes(), at);
+      passed = JsonText.valueEnd(elements.bytes(), at);
+      at = next(elements, passed);
     }
-    pages.budget.scanned(at - elements.from());
+    pages.budget.scanned(passed - elements.from());
     for (; index < end && at < elements.to(); index++) {
       JsonNode element = new JsonNode(this, elements.bytes(), index, at, at);
       if (!visitor.test(element)) {
         return false;
       }
-      at = element.to + 1;
+      at = index + 1 < end ? next(elements, element.to()) : elements.to();
     }
     return true;
   }
@@ -236,15 +262,17 @@ public final class JsonNode {
       case NULL, BOOLEAN, INTEGER -> text().isSameAs(other.text());
       case NUMBER -> JsonNumbers.compare(text(), other.text()) == 0;
       case STRING ->
-          bytes[from] == '"' && other.bytes[other.from] == '"'
+          (bytes[from] == '"' && other.bytes[other.from] == '"')
               ? text().isSameAs(other.text())
               : size() == other.size() && string().isSameAs(other.string());
       case ARRAY -> size() == other.size() && hasElementsOf(other);
-      case OBJECT ->
-          size() == other.size()
-              && other.forEachChild(
-                  its -> member(its.name()) instanceof JsonNode own && own.isEqualTo(its));
+      case OBJECT -> size() == other.size() && other.forEachChild(this::hasMember);
     };
+  }
+
+  private boolean hasMember(JsonNode wanted) {
+    JsonNode own = member(wanted.name());
+    return own != null && own.isEqualTo(wanted);
   }
 
   private boolean hasElementsOf(JsonNode other) {

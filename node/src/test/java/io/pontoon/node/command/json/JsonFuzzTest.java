@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import tools.jackson.core.JacksonException;
@@ -126,6 +127,23 @@ class JsonFuzzTest {
       } else if (documents.run("EXISTS", "k").equals(":1")) {
         Model.parse(documents.text("JSON.GET", "k"));
       }
+    }
+  }
+
+  @Test
+  void anyRegularExpressionEndsWithAReply() {
+    String[] parts =
+        "( ) (?i) (?: (?P<n> [ ] [^ - | * + ? {2} {0,9} {99} { } ^ $ . a K ß \u1c7f \u1c89 一 \\\\ \\Q \\E \\pL \\W \\x{1c80} [:alpha:]"
+            .split(" ", -1);
+    documents.run("JSON.SET", "k", "$", "[\"aKß一\"]");
+    for (int i = 0; i < INPUTS; i++) {
+      String pattern =
+          random
+              .ints(random.nextInt(10), 0, parts.length)
+              .mapToObj(n -> parts[n])
+              .collect(Collectors.joining());
+      String reply = documents.text("JSON.GET", "k", "$[?(@=~'" + pattern + "')]");
+      assertTrue(reply.startsWith("[") || reply.startsWith("-ERR"), pattern);
     }
   }
 

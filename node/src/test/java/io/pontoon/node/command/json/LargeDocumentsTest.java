@@ -7,6 +7,7 @@ import io.pontoon.node.store.Pages;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -54,6 +55,17 @@ class LargeDocumentsTest {
     assertCheap(":100001", "JSON.ARRINSERT", "k", "a", "50000", "1");
     assertCheap("{\"n\":0}", "JSON.ARRPOP", "k", "a", "0");
     assertCheap(":" + ((1 << 20) + 1), "JSON.STRAPPEND", "k", "s", "\"y\"");
+  }
+
+  @Test
+  void manyPagedDocumentsOfOneSlotFindTheirIdsAtOnce() {
+    String text = "\"" + "x".repeat(2100) + "\"";
+    Stream<String> triples =
+        IntStream.range(0, 1000).boxed().flatMap(i -> Stream.of("{t}" + i, "$", text));
+    assertEquals(
+        "+OK",
+        documents.run(Stream.concat(Stream.of("JSON.MSET"), triples).toArray(String[]::new)));
+    assertTrue(documents.store.keyspace.traffic().touched() < 1.5 * 1000 * text.length());
   }
 
   @Test

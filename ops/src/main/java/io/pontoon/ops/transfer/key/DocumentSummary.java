@@ -18,8 +18,10 @@ final class DocumentSummary {
   private DocumentSummary() {}
 
   static void add(ModuleInput dumped, Digest to) {
-    Slice text = JsonType.read(dumped, DumpInput.STRING_MAX, 0);
-    add(JsonNode.of(text, JsonBudget.unlimited()), 0, to);
+    JsonBudget budget = JsonBudget.unlimited();
+    Slice text =
+        JsonType.read(dumped.readString(), dumped.encoding(), DumpInput.STRING_MAX, 0, budget);
+    add(JsonNode.of(text, budget), 0, to);
   }
 
   private static void add(JsonNode value, long place, Digest to) {

@@ -1,7 +1,6 @@
 package io.pontoon.node.store.json.path;
 
 import com.google.re2j.Pattern;
-import com.google.re2j.PatternSyntaxException;
 import io.pontoon.node.store.json.text.JsonBudget;
 import io.pontoon.node.store.json.text.JsonException;
 import io.pontoon.node.store.json.text.Slice;
@@ -58,6 +57,9 @@ final class Regex {
   boolean compile(Slice pattern) {
     if (source == null || !source.isSameAs(pattern)) {
       source = pattern;
+      if (pattern.length() > 4 * EXPANDED_MAX) {
+        throw tooLong();
+      }
       String text = pattern.toString();
       budget.step(STEPS_OF_INSTRUCTION * (1 + expandedLength(text)));
       budget.step(STEPS_OF_CLASS * UNICODE_CLASS.matcher(text).results().count());
@@ -66,7 +68,7 @@ final class Regex {
       }
       try {
         compiled = Pattern.compile(text);
-      } catch (PatternSyntaxException invalid) {
+      } catch (RuntimeException invalid) { // Any exception would stop every replica.
         compiled = null;
       }
     }
@@ -87,14 +89,10 @@ final class Regex {
    * everything before it.
    */
   private static long expandedLength(String pattern) {
-    long length = pattern.length();
-    if (length <= EXPANDED_MAX) {
-      length = 0;
-      int counted = 0;
-      for (Matcher found = REPETITION.matcher(pattern); length <= EXPANDED_MAX && found.find(); ) {
-        if (found.group(1) == null) {
-          continue;
-        }
+    long length = 0;
+    int counted = 0;
+    for (Matcher found = REPETITION.matcher(pattern); length <= EXPANDED_MAX && found.find(); ) {
+      if (found.group(1) != null) {
         long times = Math.max(1, Math.max(count(found.group(1)), count(found.group(2))));
         boolean followsGroup =
             found.start() > 0 && ")E".indexOf(pattern.charAt(found.start() - 1)) >= 0;
@@ -102,15 +100,19 @@ final class Regex {
         length = followsGroup ? length * times : length + times;
         counted = found.end();
       }
-      length += pattern.length() - counted;
     }
+    length += pattern.length() - counted;
     if (length > EXPANDED_MAX) {
-      throw new JsonException(
-          "ERR a regular expression exceeds "
-              + EXPANDED_MAX
-              + " characters when its repetitions are written out");
+      throw tooLong();
     }
     return length;
+  }
+
+  private static JsonException tooLong() {
+    return new JsonException(
+        "ERR a regular expression exceeds "
+            + EXPANDED_MAX
+            + " characters when its repetitions are written out");
   }
 
   private static long count(@Nullable String digits) {

@@ -37,6 +37,11 @@ public final class JsonBudget {
     }
   }
 
+  /** Counts bytes that a visit has passed over later. */
+  public void passed(long bytes) {
+    step(bytes / BYTES_OF_STEP);
+  }
+
   /** Counts a visit that passes over so many bytes. */
   public void scanned(long bytes) {
     step(1 + bytes / BYTES_OF_STEP);
@@ -47,6 +52,13 @@ public final class JsonBudget {
     long steps = uncharged;
     uncharged = 0;
     charge.accept(steps);
+  }
+
+  /** Counts a copy of so many bytes that is dropped soon. */
+  public void borrow(int bytes) {
+    scanned(bytes);
+    hold(bytes);
+    hold(-bytes);
   }
 
   /** Counts bytes that stay on the heap until the command ends; negative ones are released. */

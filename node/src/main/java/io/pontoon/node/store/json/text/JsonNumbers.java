@@ -3,6 +3,7 @@ package io.pontoon.node.store.json.text;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.math.MathContext;
+import java.util.Arrays;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -41,14 +42,25 @@ public final class JsonNumbers {
   /** Two integers are compared exactly, and other numbers as doubles. */
   public static int compare(Slice one, Slice other) {
     if (isInteger(one) && isInteger(other)) {
-      return new BigInteger(one.toString()).compareTo(new BigInteger(other.toString()));
+      return compareIntegers(one, other);
     }
     return Double.compare(toDouble(one) + 0.0, toDouble(other) + 0.0); // -0.0 + 0.0 is 0.0
   }
 
+  private static int compareIntegers(Slice a, Slice b) {
+    boolean isNegative = a.first() == '-';
+    int magnitude =
+        a.length() != b.length()
+            ? a.length() - b.length()
+            : Arrays.compare(a.bytes(), a.from(), a.to(), b.bytes(), b.from(), b.to());
+    int order = isNegative == (b.first() == '-') ? magnitude : 1;
+    return isNegative ? -order : order;
+  }
+
   /** The text of a finite double. */
   public static String text(double number) {
-    if (number == 0) {
+    if (number == 0
+        || (Math.abs(number) >= 1e-3 && Math.abs(number) < 1e7)) { // Java's form is the same.
       return Double.toString(number);
     }
     BigDecimal decimal = shortest(Math.abs(number));

@@ -65,6 +65,7 @@ final class Workloads {
           Scripts.WORKLOAD,
           Rest.WORKLOAD,
           Types.WORKLOAD,
+          Documents.WORKLOAD,
           Import.WORKLOAD,
           Failover.WORKLOAD,
           Detection.WORKLOAD,

@@ -34,7 +34,7 @@ class NodeJsTest {
 
   @BeforeAll
   static void install() throws IOException {
-    for (String file : List.of("package.json", "node-redis.mjs", "ioredis.mjs")) {
+    for (String file : List.of("package.json", "node-redis.mjs", "modules.mjs", "ioredis.mjs")) {
       Files.copy(SOURCES.resolve(file), dir.resolve(file));
     }
     run(
@@ -47,7 +47,13 @@ class NodeJsTest {
   }
 
   @ParameterizedTest(name = "{0}, RESP{1}")
-  @CsvSource({"node-redis.mjs, 2", "node-redis.mjs, 3", "ioredis.mjs, 2"})
+  @CsvSource({
+    "node-redis.mjs, 2",
+    "node-redis.mjs, 3",
+    "modules.mjs, 2",
+    "modules.mjs, 3",
+    "ioredis.mjs, 2"
+  })
   void eachType(String script, String protocol, Target target) {
     run(Places.tool("node"), dir.resolve(script).toString(), "" + target.port(), protocol);
   }

@@ -65,6 +65,8 @@ final class Contents {
           case "zset" -> text(call("ZRANGE", key, "0", "-1", "WITHSCORES"));
           case "hash" -> hash(key);
           case "stream" -> stream(key);
+          case "ReJSON-RL" -> text(call("JSON.GET", key));
+          case "MBbloom--" -> text(call("DUMP", key));
           default -> throw new IllegalStateException(key + " has the unknown type " + type);
         };
     String encoding = call("OBJECT", "ENCODING", key).text();

@@ -71,6 +71,7 @@ final class FixtureWorkload implements AutoCloseable {
     longScripts(p);
     locality(p);
     version7(p);
+    moduleTypes(p);
     startWaits(p);
   }
 
@@ -234,6 +235,20 @@ final class FixtureWorkload implements AutoCloseable {
       run("SPUBLISH %s:channel hello", p);
     }
     call("EVAL", "server.call('SET', KEYS[1], server.sha1hex('x'))", "1", p + ":valkey-script");
+  }
+
+  /** Small and paged documents, with edits that split and free pages, and a filter that grows. */
+  private void moduleTypes(String p) {
+    String key = p + ":json:large";
+    call("JSON.MSET", p + ":json:small", "$", "{\"a\":[1,2.50,null]}", key, "$", "{\"a\":[]}");
+    for (int i = 0; i < 20; i++) {
+      String text = "\"" + "x".repeat(150 * i) + "\"";
+      call("JSON.SET", key, "$.m" + i, text);
+      call("JSON.ARRINSERT", key, "$.a", "0", text);
+    }
+    run("JSON.DEL %s $.a[2:9]", key);
+    run("JSON.NUMINCRBY %s:json:small $.a[*] 1", p);
+    many("BF.MADD", p + ":bloom", 1_500, i -> "e" + i);
   }
 
   private long groupOf(String key) {

@@ -8,9 +8,9 @@ import io.pontoon.tests.sim.base.SimRandom;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Hashes, lists, streams, sets, sorted or not, and bits that grow large, are copied, renamed,
- * overwritten and deleted, and whose time runs out, on few keys so that they meet. Nobody judges
- * the replies: replicas must stay alike, and no node may stop.
+ * Hashes, lists, streams, sets, sorted or not, bits, documents and filters that grow large, are
+ * copied, renamed, overwritten and deleted, and whose time runs out, on few keys so that they meet.
+ * Nobody judges the replies: replicas must stay alike, and no node may stop.
  */
 final class CollectionWork {
   private static final String PADDING = "=".repeat(90);
@@ -37,7 +37,7 @@ final class CollectionWork {
     String key = key(chance);
     String item = "i" + chance.below(60);
     return new Unjudged(
-        switch (chance.below(49)) {
+        switch (chance.below(57)) {
           case 0, 1, 2, 3 -> new String[] {"HSET", key, item, PADDING, item + "b", PADDING};
           case 4, 5, 6, 7 -> new String[] {"RPUSH", key, item + PADDING, PADDING, item};
           case 8 -> new String[] {"HDEL", key, item, item + "b"};
@@ -75,8 +75,24 @@ final class CollectionWork {
           case 44 -> new String[] {"SADD", far(chance), item, item + PADDING};
           case 45, 46 -> new String[] {"SUNION", key, far(chance), far(chance)};
           case 47 -> new String[] {"RESTORE", key, "0", DUMPED, "REPLACE"};
+          case 48, 49, 50, 51, 52, 53, 54, 55 -> ofModuleType(chance, key, item);
           default -> new String[] {"PEXPIRE", key, span(chance)};
         });
+  }
+
+  private static String[] ofModuleType(SimRandom chance, String key, String item) {
+    String text = '"' + PADDING.repeat(1 + chance.below(30)) + '"';
+    return switch (chance.below(10)) {
+      case 0, 1 -> new String[] {"JSON.MERGE", key, "$", "{\"" + item + "\":[1," + text + "]}"};
+      case 2 -> new String[] {"JSON.ARRAPPEND", key, "$.*", text};
+      case 3 -> new String[] {"JSON.ARRTRIM", key, "$..*", "1", "3"};
+      case 4 -> new String[] {"JSON.STRAPPEND", key, "$.*[-1]", text};
+      case 5 -> new String[] {"JSON.DEL", key, "$[?(@[0]==1)]"};
+      case 6 -> new String[] {"JSON.MSET", key, "$." + item, text, far(chance), "$", text};
+      case 7 -> new String[] {"JSON.MGET", key, far(chance), "$..[0]"};
+      case 8 -> new String[] {"BF.INSERT", key, "CAPACITY", "2000", "ITEMS", item};
+      default -> new String[] {"BF.MADD", key, item, item + "b"};
+    };
   }
 
   private static String span(SimRandom chance) {
@@ -91,7 +107,7 @@ final class CollectionWork {
     return "{collections}" + chance.below(4);
   }
 
-  /** Of any group: only reads may have several. */
+  /** Of any group. */
   private static String far(SimRandom chance) {
     return "far" + chance.below(20);
   }

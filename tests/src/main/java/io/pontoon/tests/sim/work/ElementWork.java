@@ -8,9 +8,10 @@ import io.pontoon.tests.sim.base.Reply;
 import java.util.List;
 
 /**
- * Sets, sorted sets and streams as registers, so that linearizability judges them: whether a member
- * is in a set, a member's score, the last entry of a stream. Elements are so long that all three
- * come to lie in pages. Only these clients use these keys.
+ * Sets, sorted sets, streams, JSON documents and Bloom filters as registers, so that
+ * linearizability judges them: whether a member is in a set or filter, a member's score, the last
+ * entry of a stream, a member of a document. Elements are so long that all come to lie in pages.
+ * Only these clients use these keys.
  */
 final class ElementWork implements Work.OfSingleCommands {
   static final int CLIENTS = 2;
@@ -18,6 +19,8 @@ final class ElementWork implements Work.OfSingleCommands {
   private static final String SET = "set";
   private static final String SORTED_SET = "zset";
   private static final String STREAM = "stream";
+  private static final String JSON = "json";
+  private static final String BLOOM = "bloom";
   private static final String PADDING = "+".repeat(200);
   private static final int MEMBERS_IN_USE = 3;
   private static final int COMMANDS_A_MEMBER = 20;
@@ -26,6 +29,7 @@ final class ElementWork implements Work.OfSingleCommands {
   private final Journal journal;
   private long asked;
   private long added;
+  private long filtered;
 
   ElementWork(Journal journal) {
     this.journal = journal;
@@ -42,9 +46,11 @@ final class ElementWork implements Work.OfSingleCommands {
     int recent = client.chance().below(MEMBERS_IN_USE);
     String set = SET + generation + Journal.FIELD;
     String scored = SORTED_SET + generation + Journal.FIELD + (asked / COMMANDS_A_MEMBER + recent);
+    String member = JSON + generation + Journal.FIELD + (asked / COMMANDS_A_MEMBER + recent);
+    String filter = BLOOM + generation + Journal.FIELD;
     String value = Long.toString(asked);
     int number = client.number();
-    return switch (client.chance().below(14)) {
+    return switch (client.chance().below(22)) {
       // Each member is added once: the judges need writes that differ.
       case 0, 1 -> journal.one(number, set + ++added, Action.SETNX, "1");
       case 2, 3 -> journal.one(number, set + (added - recent), Action.GET, null);
@@ -53,6 +59,11 @@ final class ElementWork implements Work.OfSingleCommands {
       case 7, 8 -> journal.one(number, scored, Action.GET, null);
       case 9 -> journal.one(number, scored, Action.DEL, null);
       case 10, 11 -> journal.one(number, STREAM + generation, Action.SET, value);
+      case 12, 13 -> journal.one(number, member, Action.SET, value);
+      case 14, 15 -> journal.one(number, member, Action.GET, null);
+      case 16 -> journal.one(number, member, Action.DEL, null);
+      case 17 -> journal.one(number, filter + ++filtered, Action.SETNX, "1");
+      case 18, 19 -> journal.one(number, filter + (filtered - recent), Action.GET, null);
       default -> journal.one(number, STREAM + generation, Action.GET, null);
     };
   }
@@ -61,7 +72,9 @@ final class ElementWork implements Work.OfSingleCommands {
   static boolean has(String register) {
     return register.startsWith(SET)
         || register.startsWith(SORTED_SET)
-        || register.startsWith(STREAM);
+        || register.startsWith(STREAM)
+        || register.startsWith(JSON)
+        || register.startsWith(BLOOM);
   }
 
   /** The command that does this to a register. */
@@ -73,6 +86,15 @@ final class ElementWork implements Work.OfSingleCommands {
     }
     String key = register.split(Journal.FIELD)[0];
     String member = register + PADDING;
+    if (register.startsWith(JSON)) {
+      return onDocument(key, "\"" + member + PADDING + "\"", action, value);
+    }
+    if (register.startsWith(BLOOM)) {
+      // The filter grows after four items, and a false positive is too rare to occur.
+      return action == Action.GET
+          ? new String[] {"BF.EXISTS", key, member}
+          : new String[] {"BF.INSERT", key, "CAPACITY", "4", "ERROR", "1e-30", "ITEMS", member};
+    }
     boolean sorted = register.startsWith(SORTED_SET);
     return switch (action) {
       case GET -> new String[] {sorted ? "ZSCORE" : "SISMEMBER", key, member};
@@ -83,11 +105,25 @@ final class ElementWork implements Work.OfSingleCommands {
     };
   }
 
+  private static String[] onDocument(String key, String name, Action action, String value) {
+    return switch (action) {
+      case GET -> new String[] {"JSON.GET", key, "$[" + name + "]"};
+      case DEL -> new String[] {"JSON.DEL", key, "$[" + name + "]"};
+      case SET -> new String[] {"JSON.MERGE", key, "$", "{" + name + ":" + value + "}"};
+      default -> throw new IllegalArgumentException(action + " of " + key);
+    };
+  }
+
   /** The reply to that command, as a register would give it. */
   static String answer(String command, Reply reply) {
     return switch (command) {
       case "ZADD", "XADD" -> "OK";
-      case "SISMEMBER" -> reply.text().equals("0") ? null : reply.text();
+      case "JSON.GET" ->
+          reply.text() == null || reply.text().equals("[]")
+              ? null
+              : reply.text().replaceAll("[\\[\\]]", "");
+      case "BF.INSERT" -> lastString(reply);
+      case "SISMEMBER", "BF.EXISTS" -> reply.text().equals("0") ? null : reply.text();
       case "XREVRANGE" -> reply.elements().isEmpty() ? null : lastString(reply);
       default -> reply.text();
     };

@@ -1,0 +1,40 @@
+package io.pontoon.tests.client;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.pontoon.tests.harness.Await;
+import io.pontoon.tests.harness.ForEachGroupCount;
+import io.pontoon.tests.harness.Places;
+import io.pontoon.tests.harness.Processes;
+import io.pontoon.tests.harness.Target;
+import io.pontoon.tests.harness.TargetExtension;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.parallel.ResourceLock;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** redis-py with JSON and Bloom filters. {@code -Dpython=PATH} selects the interpreter. */
+@ForEachGroupCount
+@ExtendWith(TargetExtension.class)
+@ResourceLock(TargetExtension.LOCK)
+@Tag("integration")
+@Tag("long")
+class RedisPyTest {
+  @ParameterizedTest(name = "RESP{0}")
+  @ValueSource(strings = {"2", "3"})
+  void everyCommand(String protocol, Target target) {
+    String python = System.getProperty("python", Places.tool("python3"));
+    String isRecent = "import redis; assert redis.VERSION >= (5, 2)";
+    assumeTrue(run(python, "-c", isRecent).exit() == 0, "needs redis-py 5.2 or newer");
+    Processes.Ended ended = run(python, "src/test/python/modules.py", "" + target.port(), protocol);
+    assertEquals(0, ended.exit(), ended.text());
+  }
+
+  private static Processes.Ended run(String... command) {
+    return Processes.run(Await.PATIENCE, Map.of(), new byte[0], List.of(command));
+  }
+}

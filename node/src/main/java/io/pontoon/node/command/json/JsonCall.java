@@ -158,6 +158,15 @@ final class JsonCall {
     return new JsonException("ERR Path '" + path + "' does not exist" + otherwise);
   }
 
+  /** The match of a legacy path that must have one. */
+  static JsonNode first(JsonPath path, JsonNode root) {
+    JsonNode match = path.first(root);
+    if (match == null) {
+      throw noPath(path, "");
+    }
+    return match;
+  }
+
   static JsonException wrongKind(String expected, JsonNode found) {
     return new JsonException(
         "WRONGTYPE wrong type of path value - expected "

@@ -127,10 +127,8 @@ final class JsonGet {
   private void write(JsonPath path, JsonNode root, TextSink out) {
     if (!isLegacy) {
       writeAll(path, root, out);
-    } else if (path.first(root) instanceof JsonNode match) {
-      match.write(out);
     } else {
-      throw JsonCall.noPath(path, "");
+      JsonCall.first(path, root).write(out);
     }
   }
 
@@ -167,9 +165,10 @@ final class JsonGet {
         continue;
       }
       JsonNode root = call.open(entry).root();
+      JsonNode match = path.isLegacy() ? path.first(root) : null;
       if (!path.isLegacy()) {
         call.bulk(out -> writeAll(path, root, out));
-      } else if (path.first(root) instanceof JsonNode match) {
+      } else if (match != null) {
         call.bulk(match::write);
       } else {
         call.reply.nil();

@@ -39,7 +39,10 @@ final class JsonReads {
     }
     if (root != null && !path.isLegacy()) {
       call.replyForEach(path, root, match -> true, match -> call.reply.bulk(match.kind().word()));
-    } else if (root != null && path.first(root) instanceof JsonNode match) {
+      return;
+    }
+    JsonNode match = root == null ? null : path.first(root);
+    if (match != null) {
       call.reply.bulk(match.kind().word());
     } else {
       call.reply.nil();
@@ -91,17 +94,16 @@ final class JsonReads {
   static void replyFor(JsonCall call, JsonPath path, JsonNode root, Consumer<JsonNode> each) {
     if (!path.isLegacy()) {
       call.replyForEach(path, root, match -> true, each);
-    } else if (path.first(root) instanceof JsonNode match) {
-      each.accept(match);
     } else {
-      throw JsonCall.noPath(path, "");
+      each.accept(JsonCall.first(path, root));
     }
   }
 
   private static void resp(JsonCall call) {
     call.atMost(2);
     JsonPath path = call.path(1);
-    if (call.root(0) instanceof JsonNode root) {
+    JsonNode root = call.root(0);
+    if (root != null) {
       replyFor(call, path, root, match -> writeResp(call, match));
     } else {
       call.reply.nil();

@@ -122,7 +122,8 @@ final class JsonWrites {
     if (name == null) {
       throw new JsonException("ERR array index out of range");
     }
-    if (path.parent().first(root) instanceof JsonNode parent && parent.kind() == JsonKind.OBJECT) {
+    JsonNode parent = path.parent().first(root);
+    if (parent != null && parent.kind() == JsonKind.OBJECT) {
       parent.edit().addMember(name, value.get());
     }
   }

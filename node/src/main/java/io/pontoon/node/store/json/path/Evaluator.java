@@ -114,10 +114,11 @@ final class Evaluator {
       case Filter.Exists(Query query) -> !walk(query, current, found -> false);
       case Filter.Comparison(Term left, Operator operator, Term right) ->
           compare(value(left, current), operator, value(right, current));
-      case Filter.Match(Term text, Term pattern, Regex regex) ->
-          string(text, current) instanceof Slice subject
-              && string(pattern, current) instanceof Slice source
-              && regex.finds(source, subject);
+      case Filter.Match(Term text, Term pattern, Regex regex) -> {
+        Slice subject = string(text, current);
+        Slice source = subject == null ? null : string(pattern, current);
+        yield subject != null && source != null && regex.finds(source, subject);
+      }
     };
   }
 
@@ -150,9 +151,8 @@ final class Evaluator {
   }
 
   private @Nullable Slice string(Term term, JsonNode current) {
-    return value(term, current) instanceof JsonNode node && node.kind() == JsonKind.STRING
-        ? node.string()
-        : null;
+    JsonNode node = value(term, current);
+    return node != null && node.kind() == JsonKind.STRING ? node.string() : null;
   }
 
   /** A missing value equals nothing, and only numbers and strings are ordered. */
@@ -172,7 +172,7 @@ final class Evaluator {
   }
 
   private static boolean isEqual(JsonNode one, JsonNode other) {
-    return one.kind().isNumeric() && other.kind().isNumeric()
+    return (one.kind().isNumeric() && other.kind().isNumeric())
         ? JsonNumbers.compare(one.text(), other.text()) == 0
         : one.isEqualTo(other);
   }

@@ -30,6 +30,8 @@ public final class JsonPath {
   }
 
   /**
+   * Parses a JSONPath or a legacy path.
+   *
    * @throws JsonException naming the position of the mistake, or the exceeded limit
    */
   public static JsonPath parse(Slice text, JsonBudget budget) {

@@ -46,6 +46,8 @@ public final class CborDecoder {
   }
 
   /**
+   * Translates exactly one value.
+   *
    * @throws JsonException if the input is damaged, or the text would exceed {@code lengthMax}
    */
   public static Slice toText(byte[] cbor, int lengthMax) {

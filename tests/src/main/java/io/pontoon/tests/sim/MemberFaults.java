@@ -169,13 +169,19 @@ final class MemberFaults {
     int node = chance.pick(active).id();
     nemesis.request(new MapChange.Intended(node, NodeInfo.State.LEAVING));
     boolean staysAfterAll = chance.chance(0.3);
-    world.after(LOOK_NANOS, () -> follow(node, staysAfterAll));
+    world.after(LOOK_NANOS, () -> follow(node, map.epoch(), staysAfterAll));
   }
 
-  private void follow(int id, boolean staysAfterAll) {
+  /** {@code since} is the epoch of a map that has the node. */
+  private void follow(int id, long since, boolean staysAfterAll) {
     SimNode node = world.machines().get(id - 1);
     ClusterMap map = newest();
     if (nemesis.isHealed() || map == null || !world.nodes().contains(node)) {
+      return;
+    }
+    if (map.epoch() < since) {
+      // The running nodes have maps from before the node joined, as after the loss of a disk.
+      world.after(LOOK_NANOS, () -> follow(id, since, staysAfterAll));
       return;
     }
     if (map.node(id) == null || node.isRetired()) {
@@ -192,7 +198,7 @@ final class MemberFaults {
       node.leaving();
       nemesis.request(new MapChange.Removed(id)); // refused while it holds anything
     }
-    world.after(LOOK_NANOS, () -> follow(id, false));
+    world.after(LOOK_NANOS, () -> follow(id, since, false));
   }
 
   private ClusterMap newest() {

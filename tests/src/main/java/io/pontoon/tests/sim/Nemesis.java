@@ -446,6 +446,13 @@ public final class Nemesis {
         node.die(SimProcess.End.KILLED);
       }
     }
+    for (SimRouter router : world.routers()) {
+      if (router.isStranded()) {
+        world.say(() -> router + " is restarted with the current nodes in its settings");
+        router.die(SimProcess.End.KILLED);
+        world.after(MILLI, router::start);
+      }
+    }
   }
 
   private void changeAddress(Fault fault, SimRandom chance) {

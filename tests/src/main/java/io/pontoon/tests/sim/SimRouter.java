@@ -1,5 +1,6 @@
 package io.pontoon.tests.sim;
 
+import io.pontoon.common.config.NodeAddress;
 import io.pontoon.common.config.RouterConfig;
 import io.pontoon.common.env.Scheduler;
 import io.pontoon.router.RouterCore;
@@ -13,6 +14,7 @@ public final class SimRouter extends SimProcess {
 
   private final RouterConfig config;
   private RouterCore core;
+  private List<NodeAddress> configured = List.of();
   private List<SimThread> loops = List.of();
   private final ClientSockets clients = new ClientSockets(this);
 
@@ -47,7 +49,8 @@ public final class SimRouter extends SimProcess {
         .getFirst()
         .execute(
             () -> {
-              RouterConfig today = config.with(RouterConfig.CLUSTER_NODES, world.names());
+              configured = world.names();
+              RouterConfig today = config.with(RouterConfig.CLUSTER_NODES, configured);
               core = new RouterCore(today, ports, () -> PORT);
               core.join();
             });
@@ -62,6 +65,20 @@ public final class SimRouter extends SimProcess {
   protected void buried(ProcessRun ended, End how) {
     core = null;
     clients.lost();
+  }
+
+  /**
+   * Whether it can find no node: all that its settings name have left, and all others have moved
+   * since it heard of them. Nodes never connect to routers.
+   */
+  boolean isStranded() {
+    return core != null && world.nodes().stream().noneMatch(this::canFind);
+  }
+
+  private boolean canFind(SimNode node) {
+    return configured.stream().anyMatch(named -> named.id() == node.id())
+        || core.members().stream()
+            .anyMatch(member -> member.about().peerAddress().endsWith(":" + node.port()));
   }
 
   /** Null while it is down. */

@@ -1,5 +1,8 @@
 package io.pontoon.tests.sim;
 
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import io.pontoon.common.topology.NodeInfo;
 import io.pontoon.node.meta.MapChange;
 import java.util.List;
@@ -45,6 +48,26 @@ final class LastFounderTest extends Scenario {
         "the rejoin",
         () ->
             world.nodes().stream().allMatch(node -> node.core() != null && node.core().isInMap()));
+  }
+
+  @Test
+  void aRouterThatKnowsOnlyRemovedNodesAndOldAddressesIsRestarted() {
+    SimNode founder = replaceTwoFounders();
+    SimNode joined = world.joins();
+    await("a new node", () -> joined.core() != null && joined.core().isInMap());
+    remove(founder);
+    pass(2 * SECOND);
+    assertFalse(router(2).isStranded());
+    for (SimNode node : world.nodes()) {
+      node.moves();
+      node.die(SimProcess.End.KILLED);
+    }
+    pass(2 * SECOND);
+    assertTrue(router(2).isStranded());
+
+    world.nemesis().heal();
+    pass(5 * SECOND);
+    check("GET k", "$v");
   }
 
   /** Returns the founder that stays. */

@@ -89,7 +89,7 @@ final class ArchiveCommand implements Runnable {
     return new StartupException("archive: " + failed.withRemedy() + remedy, failed);
   }
 
-  /** Starts an archiver that lasts until the process stops; its own end stops the process. */
+  /** Starts an archiver that lasts until the process stops, unless it is stopped or fails. */
   static ArchiverThreads start(
       Endpoint router,
       ObjectStore store,
@@ -97,7 +97,8 @@ final class ArchiveCommand implements Runnable {
       ArchiveConfig config,
       Consumer<String> events,
       Shutdown shutdown,
-      Runnable onStop)
+      Runnable onStop,
+      Consumer<StartupException> onFailure)
       throws StartupException {
     Archiver.Ports ports =
         new Archiver.Ports(
@@ -116,7 +117,7 @@ final class ArchiveCommand implements Runnable {
                   events.accept("archiving was stopped");
                   onStop.run();
                 } else {
-                  shutdown.fail(
+                  onFailure.accept(
                       ending.cause() instanceof ServerException failed
                           ? failure(failed)
                           : new StartupException(
@@ -183,7 +184,15 @@ final class ArchiveCommand implements Runnable {
         Shutdown shutdown = Shutdown.install(out);
         Consumer<String> events =
             line -> out.printf("%s %s%n", Times.shown(Clock.system().wallMillis()), line).flush();
-        start(router, store, archive.writer(), archive.config(), events, shutdown, shutdown::end);
+        start(
+            router,
+            store,
+            archive.writer(),
+            archive.config(),
+            events,
+            shutdown,
+            shutdown::end,
+            shutdown::fail);
         shutdown.serveUntilAsked();
       }
       return 0;

@@ -42,6 +42,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -277,15 +278,17 @@ final class DevCommand implements Callable<Integer> {
     Sealer sealer =
         archive.config().has(ArchiveConfig.KEY_FILE) ? archive.writer() : Sealer.unencrypted();
     Endpoint router = new Endpoint(new HostPort("127.0.0.1", routerPort), access());
+    Consumer<String> events = line -> out.printf("archive: %s%n", line).flush();
     ArchiverThreads archiver =
         ArchiveCommand.start(
             router,
             store,
             sealer,
             archive.config(),
-            line -> out.printf("archive: %s%n", line).flush(),
+            events,
             shutdown,
-            () -> {});
+            () -> {},
+            failure -> out.println(failure.getMessage()));
     boolean waits = true;
     for (int i = 0; waits && i < READY_TRIES; i++) {
       waits = !archiver.isRestorable() && !shutdown.askedWithin(READY_WAIT_MILLIS);

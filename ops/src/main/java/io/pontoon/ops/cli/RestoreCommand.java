@@ -206,6 +206,9 @@ final class RestoreCommand implements Callable<Integer> {
     try (S3Dump remote =
         ObjectStores.isS3(source) ? new S3Dump(source, archive.config(), System.getenv()) : null) {
       Path file = remote == null ? ObjectStores.path(source) : download(remote);
+      if (!Files.exists(file)) {
+        throw new IOException(source + ": no such file or archive; check the path");
+      }
       out.println("the file is intact: " + BackupSummary.read(file));
       load(file, router, report, out);
     }

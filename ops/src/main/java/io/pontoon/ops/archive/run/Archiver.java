@@ -207,6 +207,7 @@ public final class Archiver {
 
   /** Stores the writes up to now; after the first two tasks have stopped. */
   public void drain() throws IOException {
+    log.keepNextCut();
     cutter.cut();
     while (!log.isDone()) {
       log.step();

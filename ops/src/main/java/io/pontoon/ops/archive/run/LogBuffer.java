@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /** Collects entries and cuts into log objects, each of which names its predecessor. */
 @NullMarked
 final class LogBuffer {
-  private static final int ENTRY_BYTES_MAX = 16 << 20;
+  private static final int ENTRY_BYTES_MAX = 8 << 20;
 
   /** Keeps a header far below the limit of a message. */
   private static final int MARKS_MAX = 30_000;

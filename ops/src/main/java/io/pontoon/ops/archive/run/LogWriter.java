@@ -36,13 +36,22 @@ final class LogWriter implements Task {
   private final Set<Integer> unverified = new TreeSet<>();
 
   private @Nullable Cut current;
-  private @Nullable Cut lastRecorded;
+
+  /** The last cut of an idle period that was stored; null after a change. */
+  private @Nullable Cut idleCut;
+
+  private List<LogMark> lastMarks = List.of();
   private int goneTries;
 
   LogWriter(RunState state, ClusterPort cluster) {
     this.state = state;
     this.cluster = cluster;
     this.buffer = new LogBuffer(state);
+  }
+
+  /** Stores the next cut even if nothing has changed, so that the range reaches its time. */
+  void keepNextCut() {
+    idleCut = null;
   }
 
   /** Whether everything up to the latest cut is stored. */
@@ -92,7 +101,6 @@ final class LogWriter implements Task {
     if (!buffer.hasRange()) {
       if (cut.consistent()) {
         buffer.beginRange(cut);
-        lastRecorded = cut;
       }
       return true;
     }
@@ -121,8 +129,9 @@ final class LogWriter implements Task {
     return true;
   }
 
+  /** Of equal cuts it keeps the first two, which show where the writes ended, then one a minute. */
   private void record(Cut cut) {
-    Cut last = lastRecorded;
+    Cut last = idleCut;
     if (!cut.consistent()) {
       if (!buffer.isEmpty()) {
         buffer.add(cut);
@@ -135,7 +144,8 @@ final class LogWriter implements Task {
       }
     } else {
       buffer.add(cut);
-      lastRecorded = cut;
+      idleCut = cut.marks().equals(lastMarks) ? cut : null;
+      lastMarks = cut.marks();
     }
   }
 

@@ -100,6 +100,7 @@ class InfoTest {
     assertEquals(all, titles(info("all")));
     all.add("Raft");
     all.add("Reads");
+    all.add("Archive");
     assertEquals(all, titles(info("everything")));
     assertEquals(List.of("Raft"), titles(info("RAFT")));
     assertEquals(List.of("Replication", "Raft"), titles(info("raft", "replication")));

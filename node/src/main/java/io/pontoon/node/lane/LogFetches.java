@@ -4,6 +4,7 @@ import io.pontoon.node.raft.Entry;
 import io.pontoon.node.raft.Ready;
 import io.pontoon.node.replica.Replica;
 import io.pontoon.node.wal.Wal;
+import io.pontoon.node.wal.WalEntry;
 import io.pontoon.node.wal.WalReader;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -114,9 +115,11 @@ final class LogFetches {
   /** See {@link WalReader#read}; on the disk thread. */
   static List<Entry> read(Wal wal, int group, long first, long last, long bytes)
       throws IOException {
-    return wal.reader().read(group, first, last, bytes).stream()
-        .map(each -> new Entry(each.term(), each.index(), KINDS[each.kind()], each.payload()))
-        .toList();
+    List<Entry> entries = new ArrayList<>();
+    for (WalEntry each : wal.reader().read(group, first, last, bytes)) {
+      entries.add(new Entry(each.term(), each.index(), KINDS[each.kind()], each.payload()));
+    }
+    return entries;
   }
 
   private void onRead(Request request, List<Entry> entries) {

@@ -32,7 +32,7 @@ public final class CutHold {
   private long term;
   private long index;
 
-  /** The latest ticket for the Raft core. These are negative, and those of reads are not. */
+  /** The latest ticket for the Raft core. */
   private long ticket;
 
   CutHold(Replica replica, RaftCore raft) {
@@ -64,6 +64,11 @@ public final class CutHold {
     phase = Phase.CONFIRMING;
     replica.renewLease();
     raft.step(replica.now(), new Input.Read(--ticket, ReadMode.LEASE, index));
+  }
+
+  /** The tickets of holds are negative, and those of reads are not. */
+  static boolean owns(long ticket) {
+    return ticket < 0;
   }
 
   void onRead(long of, boolean granted) {

@@ -247,6 +247,10 @@ final class LocalReads implements BatchOrigin.Position {
 
   /** The core has granted a ticket: the index that its reads must see is applied. */
   void granted(long ticket) {
+    if (CutHold.owns(ticket)) {
+      replica.hold().onRead(ticket, true);
+      return;
+    }
     ReadKind kind = ReadKind.of(ticket);
     if (kind == null) {
       takeHeld(ticket).send();
@@ -319,6 +323,10 @@ final class LocalReads implements BatchOrigin.Position {
 
   /** The core has refused a ticket. */
   void refused(Ready.Refused refused) {
+    if (CutHold.owns(refused.ticket())) {
+      replica.hold().onRead(refused.ticket(), false);
+      return;
+    }
     queueBytes = -1;
     ReadKind kind = ReadKind.of(refused.ticket());
     Status status = status(kind, refused.reason());

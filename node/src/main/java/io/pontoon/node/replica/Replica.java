@@ -559,18 +559,10 @@ public final class Replica {
       catchUp();
     }
     for (long ticket : ready.reads()) {
-      if (ticket < 0) {
-        hold.onRead(ticket, true);
-      } else {
-        reads.granted(ticket);
-      }
+      reads.granted(ticket);
     }
     for (Ready.Refused refused : ready.refusedReads()) {
-      if (refused.ticket() < 0) {
-        hold.onRead(refused.ticket(), false);
-      } else {
-        reads.refused(refused);
-      }
+      reads.refused(refused);
     }
     for (Ready.Transfer transfer : ready.transfers()) {
       snapshots.transfer(transfer);

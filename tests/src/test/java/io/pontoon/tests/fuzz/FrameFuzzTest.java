@@ -9,7 +9,10 @@ import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.codec.TooLongFrameException;
+import io.pontoon.common.codec.MessageCodec;
 import io.pontoon.common.protocol.Frame;
+import io.pontoon.common.protocol.archive.ArchiveReply;
+import io.pontoon.common.protocol.archive.ArchiveRequest;
 import io.pontoon.tests.sim.FrameSamples;
 import io.pontoon.tests.sim.base.FaultKind;
 import io.pontoon.tests.sim.base.Settings;
@@ -58,6 +61,8 @@ class FrameFuzzTest {
   static void listen() {
     Settings world = new Settings(4, 1, 2, 3, 4_000_000_000L, FaultKind.parse("wipe,move,slots"));
     SAMPLES.addAll(FrameSamples.ofWorld(3, world.with(Spread.ALL_GROUPS)));
+    add(Frame.ARCHIVE_REQUEST, ArchiveRequest.of(1, ArchiveRequest.Kind.HOLD, 2));
+    add(Frame.ARCHIVE_REPLY, ArchiveReply.ofRead(1, ArchiveReply.Status.DONE, new byte[3]));
     for (byte kind : DECODERS.keySet()) {
       for (String body : BODIES) {
         byte[] sample = HexFormat.of().parseHex("%02x%s".formatted(kind, body.replace(" ", "")));
@@ -66,6 +71,11 @@ class FrameFuzzTest {
         }
       }
     }
+  }
+
+  private static void add(byte kind, Record message) {
+    byte[] body = MessageCodec.encode(message);
+    SAMPLES.add(ByteBuffer.allocate(1 + body.length).put(kind).put(body).array());
   }
 
   private static boolean isDecoded(byte[] input) {

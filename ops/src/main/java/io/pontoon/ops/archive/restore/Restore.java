@@ -67,7 +67,7 @@ public final class Restore {
     Choice choice = new Choice(base, time);
     List<LogName> logs = range.logsFrom(base);
     int needed = 1;
-    while (needed < logs.size() && logs.get(needed - 1).time() <= time) {
+    while (needed < logs.size() && logs.get(needed - 1).time() < time) {
       needed++;
     }
     download(

@@ -27,12 +27,17 @@ final class ElementWork implements Work.OfSingleCommands {
   private static final int COMMANDS_A_GENERATION = 300;
 
   private final Journal journal;
+
+  /** False in a cluster that is founded at an older version, which refuses their commands. */
+  private final boolean hasModuleTypes;
+
   private long asked;
   private long added;
   private long filtered;
 
-  ElementWork(Journal journal) {
+  ElementWork(Journal journal, boolean hasModuleTypes) {
     this.journal = journal;
+    this.hasModuleTypes = hasModuleTypes;
   }
 
   @Override
@@ -50,7 +55,7 @@ final class ElementWork implements Work.OfSingleCommands {
     String filter = BLOOM + generation + Journal.FIELD;
     String value = Long.toString(asked);
     int number = client.number();
-    return switch (client.chance().below(22)) {
+    return switch (client.chance().below(hasModuleTypes ? 22 : 14)) {
       // Each member is added once: the judges need writes that differ.
       case 0, 1 -> journal.one(number, set + ++added, Action.SETNX, "1");
       case 2, 3 -> journal.one(number, set + (added - recent), Action.GET, null);
@@ -59,11 +64,11 @@ final class ElementWork implements Work.OfSingleCommands {
       case 7, 8 -> journal.one(number, scored, Action.GET, null);
       case 9 -> journal.one(number, scored, Action.DEL, null);
       case 10, 11 -> journal.one(number, STREAM + generation, Action.SET, value);
-      case 12, 13 -> journal.one(number, member, Action.SET, value);
-      case 14, 15 -> journal.one(number, member, Action.GET, null);
-      case 16 -> journal.one(number, member, Action.DEL, null);
-      case 17 -> journal.one(number, filter + ++filtered, Action.SETNX, "1");
-      case 18, 19 -> journal.one(number, filter + (filtered - recent), Action.GET, null);
+      case 14, 15 -> journal.one(number, member, Action.SET, value);
+      case 16, 17 -> journal.one(number, member, Action.GET, null);
+      case 18 -> journal.one(number, member, Action.DEL, null);
+      case 19 -> journal.one(number, filter + ++filtered, Action.SETNX, "1");
+      case 20, 21 -> journal.one(number, filter + (filtered - recent), Action.GET, null);
       default -> journal.one(number, STREAM + generation, Action.GET, null);
     };
   }

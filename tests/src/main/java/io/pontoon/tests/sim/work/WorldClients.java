@@ -1,5 +1,7 @@
 package io.pontoon.tests.sim.work;
 
+import io.pontoon.common.config.NodeConfig;
+import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.tests.check.serial.ConnectionOrder;
 import io.pontoon.tests.sim.Plan;
 import io.pontoon.tests.sim.SimClient;
@@ -55,7 +57,9 @@ public final class WorldClients {
       for (int i = 0; i < ExpiringWork.CLIENTS; i++) {
         add(expiring, 0.7, 20 * MILLI);
       }
-      Work elements = new ElementWork(journal);
+      int version = plan.nodeConfig().get(NodeConfig.CLUSTER_VERSION); // 0 is the newest
+      Work elements =
+          new ElementWork(journal, version == 0 || version >= ClusterVersion.MODULE_TYPES);
       for (int i = 0; i < ElementWork.CLIENTS; i++) {
         add(elements, 0.3, 20 * MILLI);
       }

@@ -271,6 +271,8 @@ final class ArchiveCommand implements Runnable {
         "10:it is damaged or cannot be read"
       })
   static final class Verify extends OfStore {
+    private static final int TRIES = 3;
+
     @Option(
         names = "--replay",
         description =
@@ -288,13 +290,9 @@ final class ArchiveCommand implements Runnable {
     void run(List<Timeline> timelines, PrintWriter out) throws IOException, StartupException {
       List<String> problems = new ArrayList<>();
       for (Timeline timeline : timelines) {
-        Verification check = new Verification(Catalog.read(timeline), this::progress);
-        check.checkObjects();
-        if (replays && check.problems().isEmpty()) {
-          try (Scratch scratch = new Scratch(TempDirectory.choose(tempDirectory));
-              Disk disk = Disk.lock(scratch.resolve("logs"))) {
-            check.checkReplay(disk);
-          }
+        Verification check = verify(timeline);
+        for (int tries = 1; tries < TRIES && check.metPruning(); tries++) {
+          check = verify(timeline);
         }
         problems.addAll(check.problems());
         check
@@ -318,6 +316,18 @@ final class ArchiveCommand implements Runnable {
             problems.size() == 1 ? "" : " (the first of " + problems.size() + " problems)";
         throw StartupException.storage("archive verify: " + problems.getFirst() + more, null);
       }
+    }
+
+    private Verification verify(Timeline timeline) throws IOException {
+      Verification check = new Verification(Catalog.read(timeline), this::progress);
+      check.checkObjects();
+      if (replays && check.problems().isEmpty()) {
+        try (Scratch scratch = new Scratch(TempDirectory.choose(tempDirectory));
+            Disk disk = Disk.lock(scratch.resolve("logs"))) {
+          check.checkReplay(disk);
+        }
+      }
+      return check;
     }
   }
 

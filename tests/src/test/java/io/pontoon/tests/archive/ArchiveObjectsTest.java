@@ -169,7 +169,10 @@ final class ArchiveObjectsTest {
     assertEquals(middle.name(), archive.catalog().bases().getFirst().name(), "the last good base");
 
     Files.write(newest, intact);
+    Verification overtaken = new Verification(archive.catalog(), _ -> {});
     pruneOneObjectAtATime();
+    overtaken.checkObjects();
+    assertTrue(overtaken.metPruning(), "a verification can tell pruning from damage");
     assertEquals(1, archive.catalog().bases().size());
     assertEquals(List.of(), SteppedArchive.problems(archive.catalog()));
     assertEquals(all("3"), archive.stringsAt(Restore.LATEST));

@@ -7,6 +7,7 @@ import io.pontoon.node.replica.OfflineReplica;
 import io.pontoon.node.store.index.Digest;
 import io.pontoon.ops.archive.ArchiveException;
 import io.pontoon.ops.archive.Base;
+import io.pontoon.ops.archive.BaseName;
 import io.pontoon.ops.archive.Catalog;
 import io.pontoon.ops.archive.LogName;
 import io.pontoon.ops.archive.LogObject;
@@ -47,6 +48,17 @@ public final class Verification {
   /** The first things that are wrong; each names an object or a group, and the remedy. */
   public List<String> problems() {
     return problems;
+  }
+
+  /**
+   * Whether there are problems, and the oldest base has been pruned meanwhile, which explains them.
+   */
+  public boolean metPruning() throws IOException {
+    if (problems.isEmpty() || catalog.bases().isEmpty()) {
+      return false;
+    }
+    BaseName oldest = catalog.bases().getFirst().name();
+    return Catalog.read(timeline).bases().stream().noneMatch(base -> base.name().equals(oldest));
   }
 
   public long objects() {

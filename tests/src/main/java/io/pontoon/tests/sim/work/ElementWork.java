@@ -95,10 +95,11 @@ final class ElementWork implements Work.OfSingleCommands {
       return onDocument(key, "\"" + member + PADDING + "\"", action, value);
     }
     if (register.startsWith(BLOOM)) {
-      // The filter grows after four items, and a false positive is too rare to occur.
+      // The filter stays almost empty, because a false positive would count as a fault. A tiny one
+      // has them at any error rate, since its few bits allow few probe sequences.
       return action == Action.GET
           ? new String[] {"BF.EXISTS", key, member}
-          : new String[] {"BF.INSERT", key, "CAPACITY", "4", "ERROR", "1e-30", "ITEMS", member};
+          : new String[] {"BF.INSERT", key, "CAPACITY", "2000", "ERROR", "0.0001", "ITEMS", member};
     }
     boolean sorted = register.startsWith(SORTED_SET);
     return switch (action) {

@@ -85,7 +85,7 @@ public final class BloomLayout {
 
   private BloomLayout withLayer(long capacity, double errorRate) {
     int layer = layers();
-    double bitsPerItem = -StrictMath.log(errorRate) / LN_2_SQUARED;
+    double bitsPerItem = bitsPerItem(errorRate);
     long words = Math.ceilDiv(Math.clamp((long) (capacity * bitsPerItem), 1, COUNT_MAX), Long.SIZE);
     BloomLayout longer = new BloomLayout(Arrays.copyOf(header, at(layer + 1, 0)));
     longer
@@ -95,9 +95,17 @@ public final class BloomLayout {
         .putLong(at(layer, BITS), words * Long.SIZE)
         .putDouble(at(layer, ERROR_RATE), errorRate)
         .putDouble(at(layer, BITS_PER_ITEM), bitsPerItem)
-        .putInt(at(layer, HASHES), (int) Math.ceil(LN_2 * bitsPerItem))
+        .putInt(at(layer, HASHES), hashesFor(bitsPerItem))
         .putLong(at(layer, CAPACITY), capacity);
     return longer;
+  }
+
+  private static double bitsPerItem(double errorRate) {
+    return -StrictMath.log(errorRate) / LN_2_SQUARED;
+  }
+
+  private static int hashesFor(double bitsPerItem) {
+    return (int) Math.ceil(LN_2 * bitsPerItem);
   }
 
   private static int at(int layer, int field) {
@@ -229,15 +237,19 @@ public final class BloomLayout {
     return sum;
   }
 
-  /** {@link #hashes()} after the growth for so many new items. Each layer has one hash more. */
+  /**
+   * {@link #hashes()} after the growth for so many new items. As in {@link #grown}, the hashes of a
+   * new layer follow from the error rate, which in a loaded header need not match the old hashes.
+   */
   public int hashesAfter(long newItems) {
     int sum = hashes();
-    int hashes = hashes(layers() - 1);
+    double errorRate = fields.getDouble(at(layers() - 1, ERROR_RATE));
     long capacity = capacity(layers() - 1);
     for (long left = newItems - room(); scales() && left > 0 && sum < HASHES_MAX; ) {
       capacity = nextCapacity(capacity);
       left -= capacity;
-      sum += ++hashes;
+      errorRate /= 2;
+      sum += Math.min(HASHES_MAX, hashesFor(bitsPerItem(errorRate)));
     }
     return sum;
   }

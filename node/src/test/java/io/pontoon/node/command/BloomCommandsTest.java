@@ -164,7 +164,6 @@ class BloomCommandsTest {
           BF.LOADCHUNK k 146 junk | ERR invalid chunk
           BF.RESERVE s 0.1 5 | WRONGTYPE
           BF.ADD s a | WRONGTYPE
-          BF.EXISTS s a | WRONGTYPE
           BF.CARD s | WRONGTYPE
           BF.INFO s | WRONGTYPE
           BF.LOADCHUNK s 1 junk | WRONGTYPE
@@ -176,6 +175,13 @@ class BloomCommandsTest {
     String reply = run(command);
     assertTrue(reply.startsWith("-" + error), reply);
     assertEquals(before, store.keyspace.digest());
+  }
+
+  @Test
+  void aKeyOfAnotherTypeHasNoItems() {
+    run("SET s v");
+    assertEquals(":0", run("BF.EXISTS s v"));
+    assertEquals("*2 :0 :0", run("BF.MEXISTS s v w"));
   }
 
   @Test
@@ -238,6 +244,15 @@ class BloomCommandsTest {
     assertTrue(items(store, "BF.MADD", "in", 10_000).endsWith("not executed"));
     assertTrue(items(store, "BF.MEXISTS", "in", 50_000).endsWith("not executed"));
     assertEquals(":0", run("BF.CARD k"));
+  }
+
+  /** The loaded layer has five hashes, but its error rate gives the next one a thousand. */
+  @Test
+  void theProbesOfNewLayersFollowFromTheErrorRate() {
+    byte[] header = HEADER.getBytes(ISO_8859_1);
+    ByteBuffer.wrap(header).order(ByteOrder.LITTLE_ENDIAN).putInt(16, 6000).putDouble(44, 1e-300);
+    assertEquals("+OK\r\n", raw(store, "BF.LOADCHUNK", "k", "1", new String(header, ISO_8859_1)));
+    assertTrue(items(store, "BF.MADD", "in", 50_000).endsWith("not executed"));
   }
 
   @Test

@@ -142,12 +142,11 @@ final class BloomCommands {
     return added == Added.NEW || added == Added.PRESENT;
   }
 
+  /** As in Redis, a key of another type counts as missing. */
   private static void exists(Execution x, boolean asArray) {
-    long entry = x.use(0, BLOOM);
-    if (entry == WRONG_TYPE) {
-      return;
-    }
-    BloomFilter filter = entry == ABSENT ? null : new BloomFilter(x.keyspace, entry);
+    long entry = x.use(0);
+    boolean isFilter = entry != ABSENT && x.keyspace.type(entry) == BLOOM;
+    BloomFilter filter = isFilter ? new BloomFilter(x.keyspace, entry) : null;
     int count = x.args.count() - 1;
     if (!mayProbe(x, count, filter == null ? 0 : filter.layout().hashes())) {
       return;

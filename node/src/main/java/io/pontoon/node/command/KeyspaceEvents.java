@@ -184,7 +184,7 @@ public final class KeyspaceEvents {
     if (changed.size() == 1) {
       addNamed();
     }
-    if (!exists(key)) {
+    if (!exists(key) && eventClass() != EventClass.MODULE) { // JSON.DEL has only its own event.
       add(EventClass.GENERIC, "del", key);
     }
   }

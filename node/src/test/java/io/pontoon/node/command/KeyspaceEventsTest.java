@@ -39,6 +39,12 @@ class KeyspaceEventsTest {
   }
 
   @Test
+  void deletingADocumentHasOnlyItsOwnEvent() {
+    run("JSON.SET k $ [1]", "JSON.DEL k", "JSON.SET k $ [1]", "JSON.DEL k $[0]");
+    assertEquals("new json.set json.del new json.set json.del", names());
+  }
+
+  @Test
   void aBloomFilterHasEventsOnlyWhenItChanges() {
     run("BF.ADD k a", "BF.ADD k a", "BF.MADD k a b", "BF.RESERVE k 0.1 9", "BF.RESERVE n 0.1 9");
     assertEquals("new bf.add bf.madd new bf.reserve", names());

@@ -5,7 +5,6 @@ import static io.pontoon.node.store.Keyspace.ABSENT;
 import io.pontoon.common.command.CommandErrors;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.node.command.Binder;
-import io.pontoon.node.command.Errors;
 import io.pontoon.node.command.Execution;
 import io.pontoon.node.store.index.ValueType;
 import io.pontoon.node.store.json.JsonDocument;
@@ -33,6 +32,9 @@ final class JsonCall {
   private static final int ARGUMENT_COPIES = 3;
 
   private static final int ANNOUNCED_STEPS = 1 << 18;
+
+  /** Redis sends these words without a code, and applications look for either. */
+  private static final String WRONG_TYPE = "WRONGTYPE Existing key has wrong Redis type";
 
   final Execution x;
   final RespWriter reply;
@@ -134,7 +136,7 @@ final class JsonCall {
   long entry(int key) {
     long entry = x.use(key);
     if (entry != ABSENT && x.keyspace.type(entry) != ValueType.JSON) {
-      throw new JsonException(Errors.WRONG_TYPE);
+      throw new JsonException(WRONG_TYPE);
     }
     return entry;
   }
@@ -242,6 +244,12 @@ final class JsonCall {
     budget.settle();
     document.commit(x.keyspace, argument(key), entry);
     x.changes.changed(key);
+  }
+
+  /** Removes the key of argument 0. Nothing may fail after this. */
+  void remove(long entry) {
+    budget.settle();
+    x.changes.remove(0, entry);
   }
 
   void requireRoom(int bytes) {

@@ -16,7 +16,6 @@ import io.pontoon.node.store.json.text.Slice;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -108,12 +107,12 @@ final class JsonWrites {
             ? path.first(root) != null
             : path.forEach(root, match -> match.edit().replace(value)) > 0;
     if (!exists && condition != Condition.IF_PRESENT) {
-      add(path, root, () -> value);
+      add(path, root, value);
     }
   }
 
   /** Adds the member that a path without a match names, if the object for it exists. */
-  private static void add(JsonPath path, JsonNode root, Supplier<Parsed> value) {
+  private static void add(JsonPath path, JsonNode root, Parsed value) {
     if (!path.isSingular()) {
       throw new JsonException(
           "ERR wrong static path: only a path of names and indexes can add a value");
@@ -124,7 +123,7 @@ final class JsonWrites {
     }
     JsonNode parent = path.parent().first(root);
     if (parent != null && parent.kind() == JsonKind.OBJECT) {
-      parent.edit().addMember(name, value.get());
+      parent.edit().addMember(name, value);
     }
   }
 
@@ -159,21 +158,22 @@ final class JsonWrites {
     return document;
   }
 
+  /** As in Redis, a value for a new key or a new member is stored as it is, with its nulls. */
   private static void merge(JsonCall call) {
     if (call.x.args.count() > 3) {
       throw new JsonException(Errors.SYNTAX);
     }
     JsonPath path = call.path(1);
-    MergePatch patch = new MergePatch(call.value(2), call.budget);
+    Parsed value = call.value(2);
     long entry = call.entry(0);
     if (entry == ABSENT) {
-      call.commit(0, entry, create(call, path, patch.alone()));
+      call.commit(0, entry, create(call, path, value));
       call.reply.ok();
       return;
     }
     JsonDocument document = call.open(entry);
-    if (path.forEach(document.root(), patch::applyTo) == 0) {
-      add(path, document.root(), patch::alone);
+    if (path.forEach(document.root(), new MergePatch(value, call.budget)::applyTo) == 0) {
+      add(path, document.root(), value);
     }
     commitOrNil(call, entry, document);
   }
@@ -185,16 +185,27 @@ final class JsonWrites {
     if (entry == ABSENT) {
       call.reply.integer(0);
     } else if (path.isRoot()) {
-      call.budget.settle();
-      call.x.changes.remove(0, entry);
+      call.remove(entry);
       call.reply.integer(1);
     } else {
-      call.edit(
-          root -> {
-            path.forEach(root, match -> match.edit().remove());
-            call.reply.integer(root.countOverwritten());
-          });
+      call.reply.integer(deleteMatches(call, path, entry));
     }
+  }
+
+  /** As in Redis 8, the key goes with the last member or element of its root. */
+  private static int deleteMatches(JsonCall call, JsonPath path, long entry) {
+    JsonDocument document = call.open(entry);
+    path.forEach(document.root(), match -> match.edit().remove());
+    int deleted = document.root().countOverwritten();
+    if (!document.applyEdits(call.sizeMax())) {
+      return 0;
+    }
+    if (document.root().size() == 0) {
+      call.remove(entry);
+    } else {
+      call.commit(0, entry, document);
+    }
+    return deleted;
   }
 
   /** As in Redis, a value that is empty or zero already is not counted. */

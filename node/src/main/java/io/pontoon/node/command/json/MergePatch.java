@@ -22,11 +22,6 @@ final class MergePatch {
     this.budget = budget;
   }
 
-  /** The result for a target that does not exist. */
-  Parsed alone() {
-    return new Parsed(withoutNulls(patch), depth);
-  }
-
   /** The depth is checked once, because every container of the patch ends up in the target. */
   void applyTo(JsonNode target) {
     JsonText.checkDepth(target.depth() + depth);

@@ -76,7 +76,7 @@ class JsonCommandsTest {
         MSET a $.x 3 c $.x 1 -> -ERR new objects must be created at the root
         MSET a $.x 3 a $.y.z 1 -> -ERR Path '$.y.z' does not exist
         MSET a $.x 3 b $ tru -> -ERR EOF while parsing a value at line 1 column 3
-        MSET a $.x 3 string $ 1 -> -WRONGTYPE Operation against a key holding the wrong kind of value
+        MSET a $.x 3 string $ 1 -> -WRONGTYPE Existing key has wrong Redis type
         MSET a $.x 3 b -> -ERR wrong number of arguments for 'json.mset' command
         MGET a b c string . -> *4 $7 {"x":2} $1 1 $-1 $-1
         """);
@@ -86,12 +86,42 @@ class JsonCommandsTest {
   void mergeFollowsRfc7396() {
     check(
         """
+        SET k $ {} -> +OK
         MERGE k $ {"a":{"b":1,"c":null},"d":[null]} -> +OK
         MERGE k $ {"a":{"b":null,"e":{"f":null}},"d":{"g":1},"h":null} -> +OK
         MERGE k $.i 8 -> +OK
         MERGE k $.a {} -> +OK
         MERGE k $.x.y 8 -> $-1
         GET k -> {"a":{"e":{}},"d":{"g":1},"i":8}
+        """);
+  }
+
+  @Test
+  void mergeStoresANewValueWithItsNulls() {
+    check(
+        """
+        MERGE k $ {"a":null} -> +OK
+        MERGE k $.b {"c":null} -> +OK
+        GET k -> {"a":null,"b":{"c":null}}
+        """);
+  }
+
+  @Test
+  void deletingTheLastValueOfTheRootDeletesTheKey() {
+    check(
+        """
+        SET k $ {"a":{"b":1}} -> +OK
+        DEL k $.a.b -> :1
+        GET k -> {"a":{}}
+        DEL k .a -> :1
+        GET k -> $-1
+        SET k $ [1,2] -> +OK
+        FORGET k $[*] -> :2
+        GET k -> $-1
+        SET k $ [1] -> +OK
+        ARRPOP k -> 1
+        DEL k $[*] -> :0
+        GET k -> []
         """);
   }
 

@@ -54,7 +54,7 @@ class JsonModelTest {
       edit();
       assertEquals(Model.text(List.of(model)), read("$"), path.text());
     }
-    documents.run("JSON.DEL", "k", "$[*]");
+    documents.run("JSON.ARRTRIM", "k", "$", "1", "0");
     long entry = documents.store.keyspace.find(new byte[] {'k'}, 0, 1, 0);
     assertFalse(Pages.isPaged(documents.store.keyspace, entry), "an empty document has pages");
   }
@@ -103,7 +103,11 @@ class JsonModelTest {
   private void delete() {
     String reply = run("JSON.DEL");
     path.matches().forEach(match -> match.set(REMOVED));
-    assertEquals(":" + purge(model), reply);
+    int deleted = purge(model);
+    assertEquals(":" + deleted, reply);
+    if (deleted > 0 && Model.list(model).isEmpty()) {
+      assertEquals("+OK", documents.run("JSON.SET", "k", "$", "[]", "NX"), "the key remains");
+    }
   }
 
   private static int purge(Object value) {

@@ -10,6 +10,7 @@ import io.pontoon.common.rdb.ValueWriter;
 import io.pontoon.common.resp.Args;
 import io.pontoon.node.command.Errors;
 import io.pontoon.node.command.Execution;
+import io.pontoon.node.command.type.ModuleDataType;
 
 /**
  * RESTORE key ttl payload [REPLACE] [ABSTTL] [IDLETIME seconds] [FREQ frequency]. Payloads are
@@ -164,6 +165,8 @@ public final class RestoreCommand {
       return in.tooLong() > 0 ? tooLong : any ? null : "ERR Bad data format";
     } catch (ValueBuilder.TooLongException e) {
       return tooLong;
+    } catch (ModuleDataType.TooLargeException e) {
+      return e.getMessage();
     } catch (RdbException damaged) {
       return in.tooLong() > 0 ? tooLong : "ERR Bad data format";
     }

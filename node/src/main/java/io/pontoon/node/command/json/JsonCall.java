@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 final class JsonCall {
-  /** The pages of a value, with their indexes, can take a multiple of its text. */
-  private static final int ARGUMENT_COPIES = 3;
+  /** The canonical copy of a value, its pages and their indexes take a multiple of its text. */
+  private static final int ARGUMENT_COPIES = 6;
 
   private static final int ANNOUNCED_STEPS = 1 << 18;
 
@@ -45,12 +45,27 @@ final class JsonCall {
   private JsonCall(Execution x) {
     this.x = x;
     this.reply = x.reply;
+    long bytes = argumentBytes(x);
+    x.announce(bytes);
+    long heapMax = Math.min(heapLeft(x), x.limits.transientMax() + ARGUMENT_COPIES * bytes);
+    this.budget = new JsonBudget(this::charge, heapMax);
+  }
+
+  private static long argumentBytes(Execution x) {
     long bytes = 0;
     for (int i = 0; i < x.args.count(); i++) {
       bytes += x.args.length(i);
     }
-    x.announce(bytes);
-    this.budget = new JsonBudget(this::charge, x.limits.transientMax() + ARGUMENT_COPIES * bytes);
+    return bytes;
+  }
+
+  /**
+   * The heap that a command may use beside its arguments. An upload may take two fifths of a node's
+   * heap, and three fifths with everything that is built from it.
+   */
+  static long heapLeft(Execution x) {
+    long uploadMax = x.limits.elementMax();
+    return uploadMax == 0 ? Long.MAX_VALUE : Math.max(0, uploadMax * 3 / 2 - argumentBytes(x));
   }
 
   static void bind(Binder binder, String name, Consumer<JsonCall> command) {
@@ -109,10 +124,8 @@ final class JsonCall {
     return JsonPath.parse(i < x.args.count() ? argument(i) : JsonPath.DEFAULT, budget);
   }
 
-  /** Canonical text can be longer than its argument, as for {@code 1e9}. */
   Parsed value(int i) {
     Parsed value = JsonParser.parse(argument(i), sizeMax(), x.seed, budget);
-    budget.hold(Math.max(0, value.text().length() - x.args.length(i)));
     x.work().add(x.args.length(i), 0);
     return value;
   }

@@ -68,15 +68,16 @@ public final class JsonType implements ModuleDataType {
             throw new JsonException("too many duplicate names");
           }
         };
-    Slice text =
-        read(
-            dumped,
-            in.encoding(),
-            x.limits.unpackedMax(),
-            x.seed,
-            new JsonBudget(charge, Long.MAX_VALUE));
-    JsonDocument document = JsonDocument.create(text, JsonBudget.unlimited(), x.seed);
-    return () -> document.commit(x.keyspace, JsonCall.argument(x, 0), Keyspace.ABSENT);
+    JsonBudget budget = new JsonBudget(charge, JsonCall.heapLeft(x));
+    try {
+      budget.hold(dumped.length);
+      Slice text = parse(dumped, in.encoding(), x.limits.unpackedMax(), x.seed, budget);
+      JsonDocument document =
+          JsonDocument.create(text, new JsonBudget(_ -> {}, budget.heapLeft()), x.seed);
+      return () -> document.commit(x.keyspace, JsonCall.argument(x, 0), Keyspace.ABSENT);
+    } catch (JsonException refused) {
+      throw refused.isTooLarge() ? new TooLargeException(refused.reply()) : damaged(refused);
+    }
   }
 
   /**
@@ -87,11 +88,24 @@ public final class JsonType implements ModuleDataType {
   public static Slice read(
       byte[] dumped, int encoding, int lengthMax, long seed, JsonBudget budget) {
     try {
-      Slice text =
-          encoding == TEXT_ENCODING ? Slice.of(dumped) : CborDecoder.toText(dumped, lengthMax);
-      return JsonParser.parse(text, lengthMax, seed, budget).text();
+      return parse(dumped, encoding, lengthMax, seed, budget);
     } catch (JsonException invalid) {
-      throw new RdbException("a JSON document cannot be read: " + invalid.reply());
+      throw damaged(invalid);
     }
+  }
+
+  private static Slice parse(
+      byte[] dumped, int encoding, int lengthMax, long seed, JsonBudget budget) {
+    Slice text = Slice.of(dumped);
+    if (encoding != TEXT_ENCODING) {
+      // The text is on the heap up to three times: while its buffer grows, and later as pages.
+      text = CborDecoder.toText(dumped, (int) Math.min(lengthMax, budget.heapLeft() / 3));
+      budget.hold(text.bytes().length);
+    }
+    return JsonParser.parse(text, lengthMax, seed, budget).text();
+  }
+
+  private static RdbException damaged(JsonException cause) {
+    return new RdbException("a JSON document cannot be read: " + cause.reply());
   }
 }

@@ -23,8 +23,18 @@ public interface ModuleDataType extends DataType {
    * without an expiry under the key in argument 0, which is absent by then.
    *
    * @throws io.pontoon.common.rdb.RdbException if the value is damaged
+   * @throws TooLargeException if it exceeds a limit
    */
   Runnable restore(Execution x, ModuleInput in);
+
+  /** Refuses a dumped value that is not damaged. The message is the error reply. */
+  final class TooLargeException extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    public TooLargeException(String reply) {
+      super(reply, null, false, false);
+    }
+  }
 
   @Override
   default String name() {

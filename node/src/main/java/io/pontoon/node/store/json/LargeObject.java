@@ -118,7 +118,7 @@ final class LargeObject {
       throw MemberNames.tooMany();
     }
     if (unindexedCount == unindexed.length) {
-      unindexed = Arrays.copyOf(unindexed, 2 * unindexedCount + 1);
+      unindexed = pages.budget.grow(unindexed, 2 * unindexedCount + 1);
     }
     unindexed[unindexedCount++] = NameIndex.entry(hash(text, name), leaf);
     putInt(head, SIZE, size() + 1);
@@ -207,6 +207,7 @@ final class LargeObject {
       return NONE;
     }
     putInt(head, INDEX, index.add(getInt(head, INDEX), unindexed, unindexedCount));
+    pages.budget.release(unindexed);
     if (!Arrays.equals(head, stored)) {
       pages.write(page, head);
     }

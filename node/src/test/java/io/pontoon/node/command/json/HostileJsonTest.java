@@ -1,11 +1,14 @@
 package io.pontoon.node.command.json;
 
 import static io.pontoon.node.command.json.LargeDocumentsTest.join;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pontoon.node.command.Limits;
+import io.pontoon.node.command.Store;
 import io.pontoon.node.store.index.Digest;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -72,6 +75,35 @@ class HostileJsonTest {
         "maximum allowed size", "JSON.SET", "k", "$", join(100_000, "[", i -> "1e15", "]"));
     assertRefused("reply exceeds", "JSON.GET", "k", "INDENT", large);
     assertRefused("reply exceeds", "JSON.GET", "k", "$[" + "*,".repeat(9) + "*]", "NEWLINE", large);
+  }
+
+  /** The limits are those of a 10 MiB heap. Each of these commands fits an upload of 4 MiB. */
+  @Test
+  void copiesAndIndexesOfLargeArgumentsFitTheHeap() {
+    String text = '"' + "x".repeat(1 << 20) + '"';
+    String wide = join(200_000, "{", i -> "\"" + i + "\":0", "}");
+    String payload = dumpOf(wide);
+    try (Store small = new Store(new Limits(64 << 20, 64 << 20, 66 << 20, 5_000_000, 4 << 20))) {
+      for (String reply :
+          List.of(
+              small.run("JSON.SET", "k", "$", wide),
+              small.run("JSON.SET", "k", "$", " [" + text + "," + text + "]"),
+              small.run("JSON.MSET", "a", "$", text, "b", "$", text, "c", "$", text),
+              small.run("RESTORE", "k", "0", payload))) {
+        assertTrue(reply.startsWith("-ERR") && reply.contains("-Xmx"), reply);
+      }
+      assertEquals(":0", small.run("EXISTS", "k", "a", "b", "c"));
+      assertEquals("+OK", small.run("JSON.SET", "k", "$", "[" + text + "," + text + "]"));
+    }
+  }
+
+  private static String dumpOf(String text) {
+    try (Store store = new Store(Limits.STANDARD)) {
+      store.run("JSON.SET", "k", "$", text);
+      String reply =
+          new String(store.runRaw("DUMP".getBytes(ISO_8859_1), new byte[] {'k'}), ISO_8859_1);
+      return reply.substring(reply.indexOf('\n') + 1, reply.length() - 2);
+    }
   }
 
   @Test

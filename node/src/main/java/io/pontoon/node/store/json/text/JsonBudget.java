@@ -1,5 +1,6 @@
 package io.pontoon.node.store.json.text;
 
+import java.util.Arrays;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.NullMarked;
 
@@ -28,6 +29,10 @@ public final class JsonBudget {
   /** For work that is linear in the size of its input. */
   public static JsonBudget unlimited() {
     return new JsonBudget(steps -> {}, Long.MAX_VALUE);
+  }
+
+  public long heapLeft() {
+    return heapMax - heap;
   }
 
   public void step(long steps) {
@@ -61,14 +66,26 @@ public final class JsonBudget {
     hold(-bytes);
   }
 
+  /** Returns a longer copy of an array, which is held in its place until {@link #release}. */
+  public long[] grow(long[] array, int length) {
+    hold((long) Long.BYTES * length);
+    release(array);
+    return Arrays.copyOf(array, length);
+  }
+
+  public void release(long[] array) {
+    hold(-(long) Long.BYTES * array.length);
+  }
+
   /** Counts bytes that stay on the heap until the command ends; negative ones are released. */
   public void hold(long bytes) {
     heap += bytes;
     if (heap > heapMax) {
-      throw new JsonException(
+      throw JsonException.tooLarge(
           "ERR the command needs more than "
               + heapMax
-              + " bytes of working memory; select fewer values at a time");
+              + " bytes of working memory; change fewer values at a time, or raise the nodes' heap"
+              + " (-Xmx)");
     }
   }
 }

@@ -22,6 +22,9 @@ public final class JsonParser {
 
   private static final int UNSIGNED_LONG_CHARACTERS = 20;
 
+  /** The longest number or escape fits, which is appended without a check. */
+  private static final int SPARE_BYTES = 32;
+
   /**
    * A value as canonical text.
    *
@@ -35,7 +38,7 @@ public final class JsonParser {
   private final int lengthMax;
   private final long seed;
   private final JsonBudget budget;
-  private final MemberNames names = new MemberNames();
+  private final MemberNames names;
   private int at;
   private int depth;
   private int deepest;
@@ -44,6 +47,9 @@ public final class JsonParser {
   private @Nullable ByteWriter out;
 
   private int copied;
+
+  /** The heap of the output, as charged to the budget. */
+  private int held;
 
   private JsonParser(Slice input, int lengthMax, long seed, JsonBudget budget) {
     this.in = input.bytes();
@@ -54,6 +60,7 @@ public final class JsonParser {
     this.lengthMax = lengthMax;
     this.seed = seed;
     this.budget = budget;
+    this.names = new MemberNames(budget);
   }
 
   /**
@@ -70,6 +77,7 @@ public final class JsonParser {
     if (parser.peek() >= 0) {
       throw parser.error("trailing characters");
     }
+    parser.names.close();
     Slice text = parser.out == null ? input : Slice.of(parser.copyUpTo(parser.end));
     if (text.length() > lengthMax) {
       throw tooLong(lengthMax);
@@ -78,7 +86,7 @@ public final class JsonParser {
   }
 
   public static JsonException tooLong(long lengthMax) {
-    return new JsonException(
+    return JsonException.tooLarge(
         "ERR JSON document exceeds maximum allowed size ("
             + lengthMax
             + " bytes), which the nodes' heap (-Xmx) and memory.max set");
@@ -86,14 +94,24 @@ public final class JsonParser {
 
   private ByteWriter copyUpTo(int position) {
     if (out == null) {
-      out = new ByteWriter(end - start + 16);
+      hold(end - start + SPARE_BYTES);
+      out = new ByteWriter(held);
     }
-    if ((long) out.length() + position - copied > lengthMax) {
+    long length = (long) out.length() + position - copied;
+    if (length > lengthMax) {
       throw tooLong(lengthMax);
+    }
+    if (length + SPARE_BYTES > held) {
+      hold(ByteWriter.grownLength(held, (int) Math.min(length + SPARE_BYTES, Integer.MAX_VALUE)));
     }
     Slice.append(in, copied, position, out);
     copied = position;
     return out;
+  }
+
+  private void hold(int bytes) {
+    budget.hold(bytes - held);
+    held = bytes;
   }
 
   /** Drops the input from {@code from} to here; the caller appends what replaces it. */
@@ -193,7 +211,7 @@ public final class JsonParser {
     at++;
     depth--;
     if (names.mayHaveDuplicates(mark)) {
-      names.removeDuplicates(mark, copyUpTo(at), position, budget);
+      names.removeDuplicates(mark, copyUpTo(at), position);
     }
     names.release(mark);
   }

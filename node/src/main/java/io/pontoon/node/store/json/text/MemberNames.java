@@ -18,6 +18,12 @@ public final class MemberNames {
 
   private int count;
 
+  private final JsonBudget budget;
+
+  MemberNames(JsonBudget budget) {
+    this.budget = budget;
+  }
+
   public static JsonException tooMany() {
     return new JsonException("ERR an object has more than " + MEMBERS_MAX + " members; split it");
   }
@@ -32,7 +38,7 @@ public final class MemberNames {
       if (count == MEMBERS_MAX) {
         throw tooMany();
       }
-      members = Arrays.copyOf(members, Math.clamp(2L * count, 64, MEMBERS_MAX));
+      members = budget.grow(members, Math.clamp(2L * count, 64, MEMBERS_MAX));
     }
     members[count++] = ((long) hash << 32) | position;
   }
@@ -70,7 +76,7 @@ public final class MemberNames {
   }
 
   /** Removes the duplicates from the object that begins at {@code start} and ends the output. */
-  void removeDuplicates(int mark, ByteWriter out, int start, JsonBudget budget) {
+  void removeDuplicates(int mark, ByteWriter out, int start) {
     byte[] text = out.array();
     Arrays.sort(members, mark, count);
     // Each name becomes one entry: the position of its first member above that of its last.
@@ -89,7 +95,7 @@ public final class MemberNames {
       unique = Math.max(unique, same + 1);
     }
     if (unique < count) {
-      budget.scanned(out.length() - start);
+      budget.borrow(out.length() - start);
       rewrite(mark, unique, out, start);
     }
   }
@@ -108,6 +114,11 @@ public final class MemberNames {
 
   private static Slice name(byte[] text, int at) {
     return new Slice(text, at, JsonStrings.end(text, at));
+  }
+
+  /** Returns the heap of the stack to the budget. */
+  void close() {
+    budget.release(members);
   }
 
   /** The object with this mark has ended. */

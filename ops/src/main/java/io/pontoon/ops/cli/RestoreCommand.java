@@ -5,6 +5,7 @@ import io.pontoon.common.config.StartupException;
 import io.pontoon.ops.backup.BackupSummary;
 import io.pontoon.ops.backup.S3Dump;
 import io.pontoon.ops.backup.Scratch;
+import io.pontoon.ops.backup.TargetFit;
 import io.pontoon.ops.client.Endpoint;
 import io.pontoon.ops.client.ServerException;
 import io.pontoon.ops.client.ServerUrl;
@@ -217,6 +218,8 @@ final class RestoreCommand implements Callable<Integer> {
   private void load(Path file, Endpoint router, TransferReport report, PrintWriter out)
       throws IOException {
     out.flush();
+    progress = () -> "checking that the cluster can take the keys";
+    TargetFit.require(file, router);
     FileImport reading = new FileImport(file, report);
     progress = reading::progress;
     ImportOptions options =

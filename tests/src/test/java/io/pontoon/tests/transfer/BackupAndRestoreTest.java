@@ -2,14 +2,17 @@ package io.pontoon.tests.transfer;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pontoon.common.config.HostPort;
 import io.pontoon.ops.backup.BackupFile;
 import io.pontoon.ops.backup.BackupSummary;
+import io.pontoon.ops.backup.TargetFit;
 import io.pontoon.ops.client.Access;
 import io.pontoon.ops.client.Endpoint;
 import io.pontoon.ops.client.RespConnection;
+import io.pontoon.ops.transfer.key.TransferException;
 import io.pontoon.tests.harness.Await;
 import io.pontoon.tests.harness.Places;
 import io.pontoon.tests.harness.Processes;
@@ -96,6 +99,44 @@ final class BackupAndRestoreTest {
       assertEquals(ENTRIES, client.call("XLEN", "stream").number());
       assertEquals(entries, client.call("XRANGE", "stream", "-", "+").toString());
     }
+  }
+
+  @Test
+  void aClusterThatWouldTakeOnlyAPartIsRefusedUnchanged(TestCluster cluster) throws IOException {
+    Path file = directory.resolve("backup.rdb");
+    try (RespConnection client = cluster.connect()) {
+      client.ask("FUNCTION", "LOAD", library("old", "f"));
+      client.ask("MSET", "a", "x".repeat(1_000_000), "b", "x".repeat(1_000_000));
+      new BackupFile(at(cluster.port()), file).save();
+      client.ask("FLUSHALL");
+      TargetFit.require(file, at(cluster.port()));
+
+      client.ask("FUNCTION", "LOAD", "REPLACE", library("old", "g"));
+      assertEnds(1, "FUNCTION DELETE old", restore(cluster, file));
+      assertEquals(0, client.call("DBSIZE").number());
+      client.ask("FUNCTION", "LOAD", library("new", "F"));
+      client.ask("FUNCTION", "DELETE", "old");
+      assertRefused("FUNCTION DELETE new", file, cluster);
+      client.ask("FUNCTION", "FLUSH");
+
+      try {
+        client.ask("CONFIG", "SET", "maxmemory", "1900000");
+        assertRefused("raise maxmemory", file, cluster);
+      } finally {
+        client.ask("CONFIG", "SET", "maxmemory", "0");
+      }
+    }
+  }
+
+  private static String library(String name, String function) {
+    return "#!lua name=%s\nredis.register_function('%s', function() end)".formatted(name, function);
+  }
+
+  private static void assertRefused(String words, Path file, TestCluster cluster) {
+    String message =
+        assertThrows(TransferException.class, () -> TargetFit.require(file, at(cluster.port())))
+            .getMessage();
+    assertTrue(message.contains(words), message);
   }
 
   @Test

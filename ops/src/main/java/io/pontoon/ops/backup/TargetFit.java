@@ -1,0 +1,173 @@
+package io.pontoon.ops.backup;
+
+import io.pontoon.common.env.Clock;
+import io.pontoon.common.rdb.StreamVisitor;
+import io.pontoon.common.rdb.ValueVisitor;
+import io.pontoon.common.script.Script;
+import io.pontoon.common.script.ScriptException;
+import io.pontoon.ops.client.Endpoint;
+import io.pontoon.ops.client.Reply;
+import io.pontoon.ops.source.SourceServer;
+import io.pontoon.ops.transfer.key.DumpInput;
+import io.pontoon.ops.transfer.key.Functions;
+import io.pontoon.ops.transfer.key.IgnoredStream;
+import io.pontoon.ops.transfer.key.IgnoredValue;
+import io.pontoon.ops.transfer.key.Key;
+import io.pontoon.ops.transfer.key.Snapshots;
+import io.pontoon.ops.transfer.key.TransferException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Refuses a cluster that would take only a part of a dump, before a restore changes it. What the
+ * user may not ask the cluster is not checked.
+ */
+@NullMarked
+public final class TargetFit implements Snapshots.Keys {
+  private final Endpoint target;
+  private final Functions libraries;
+  private final long now = Clock.system().wallMillis();
+  private final Size size = new Size();
+
+  private TargetFit(Endpoint target, Functions libraries) {
+    this.target = target;
+    this.libraries = libraries;
+  }
+
+  /**
+   * Reads a dump that is known to be intact.
+   *
+   * @throws TransferException if the cluster lacks the memory, or has conflicting functions
+   */
+  public static void require(Path file, Endpoint target) throws IOException {
+    TargetFit fit;
+    long maxmemory;
+    long replicas;
+    try (SourceServer server = new SourceServer(target)) {
+      fit = new TargetFit(target, Functions.of(server.call("FUNCTION", "LIST", "WITHCODE")));
+      maxmemory = Long.parseLong(server.info("memory").getOrDefault("maxmemory", "0"));
+      replicas = replicas(server);
+    }
+    try (InputStream bytes = Files.newInputStream(file)) {
+      Snapshots.read(DumpInput.of(bytes, file), false, fit);
+    }
+    if (maxmemory > 0 && fit.size.bytes * replicas > maxmemory) {
+      throw fit.refusal(
+          String.format(
+              Locale.ROOT,
+              "has a maxmemory of %,d bytes, and needs more than %,d for all replicas of these"
+                  + " keys; raise maxmemory or memory.max, or add nodes",
+              maxmemory,
+              fit.size.bytes * replicas));
+    }
+  }
+
+  /** A small cluster has fewer replicas than its replication factor, and a moving group more. */
+  private static long replicas(SourceServer server) {
+    Reply cluster = server.call("REPLICAS");
+    Reply group = server.call("REPLICAS", "pontoon:restore");
+    if (cluster.isError() || group.isError()) {
+      return 1;
+    }
+    return Math.min(
+        field(cluster, "replication_factor").number(), field(group, "replicas").parts().size() + 1);
+  }
+
+  private static Reply field(Reply map, String name) {
+    return map.parts().get(map.parts().stream().map(Reply::utf8).toList().indexOf(name) + 1);
+  }
+
+  private TransferException refusal(String why) {
+    return new TransferException(
+        "nothing was restored: the cluster at " + target.place() + " " + why);
+  }
+
+  @Override
+  public ValueVisitor begin(Key key, long expireAt) {
+    if (expireAt >= 0 && expireAt <= now) {
+      return IgnoredValue.INSTANCE;
+    }
+    size.bytes += key.name().length;
+    return size;
+  }
+
+  /** {@code FLUSHALL} keeps the libraries, so a cluster without keys may still have some. */
+  @Override
+  public void function(byte[] code) {
+    if (libraries.contains(code)) {
+      return;
+    }
+    Set<String> wanted = names(code);
+    libraries
+        .codes()
+        .forEach(
+            (name, theirs) -> {
+              if (names(theirs).stream().anyMatch(wanted::contains)) {
+                throw refusal(
+                    "has the function library '%s', which conflicts with one in the backup; remove it with FUNCTION DELETE %s"
+                        .formatted(name, name));
+              }
+            });
+  }
+
+  /** The names that a library occupies. Those of functions ignore case. */
+  private static Set<String> names(byte[] code) {
+    try {
+      Script library = Script.library(code);
+      Set<String> names = new HashSet<>(Set.of("library " + library.libraryName()));
+      library.functions().forEach(each -> names.add(each.name().toLowerCase(Locale.ROOT)));
+      return names;
+    } catch (ScriptException invalid) {
+      return Set.of(); // The cluster decides about a library that does not compile here.
+    }
+  }
+
+  /** A lower bound on the memory of the keys, so that no restore is refused that would succeed. */
+  private static final class Size extends IgnoredValue {
+    private long bytes;
+
+    @Override
+    public void string(byte[] value) {
+      bytes += value.length;
+    }
+
+    @Override
+    public void element(byte[] element) {
+      bytes += element.length;
+    }
+
+    @Override
+    public void member(byte[] member) {
+      bytes += member.length;
+    }
+
+    @Override
+    public void field(byte[] name, byte[] value) {
+      bytes += (long) name.length + value.length;
+    }
+
+    @Override
+    public void scored(byte[] member, double score) {
+      bytes += member.length;
+    }
+
+    @Override
+    public StreamVisitor stream() {
+      return new IgnoredStream() {
+        @Override
+        public void entry(long millis, long sequence, List<byte[]> content) {
+          for (int value = 1; value < content.size(); value += 2) {
+            bytes += content.get(value).length;
+          }
+        }
+      };
+    }
+  }
+}

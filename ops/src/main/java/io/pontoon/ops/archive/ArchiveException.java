@@ -37,6 +37,11 @@ public final class ArchiveException extends IOException {
         cause);
   }
 
+  /** Whether an object is missing, damaged, foreign, or encrypted with another key. */
+  static boolean isUnusable(IOException failure) {
+    return isDamage(failure) || failure instanceof SealException;
+  }
+
   /** Whether an object is missing, damaged or foreign, as opposed to unreachable or locked. */
   public static boolean isDamage(IOException failure) {
     return switch (failure) {

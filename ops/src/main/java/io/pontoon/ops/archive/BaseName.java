@@ -1,7 +1,9 @@
 package io.pontoon.ops.archive;
 
 import java.time.format.DateTimeParseException;
+import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
@@ -33,6 +35,14 @@ public record BaseName(long sequence, long time, String run) {
 
   public String manifest() {
     return this + "manifest";
+  }
+
+  /** The bases that have a manifest among their objects, in the order of the map. */
+  static List<BaseName> finished(Map<BaseName, List<String>> objects) {
+    return objects.entrySet().stream()
+        .filter(base -> base.getValue().contains(base.getKey().manifest()))
+        .map(Map.Entry::getKey)
+        .toList();
   }
 
   public String piece(int group, int number) {

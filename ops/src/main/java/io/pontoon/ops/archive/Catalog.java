@@ -1,38 +1,64 @@
 package io.pontoon.ops.archive;
 
-import io.pontoon.ops.objectstore.SealException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 
-/** What a timeline holds, from one listing and the manifests. */
+/**
+ * What a timeline holds, from its names and manifests. An archiver may be writing and pruning it.
+ */
 @NullMarked
 public final class Catalog {
+  private static final int TRIES = 5;
+
   private final Timeline timeline;
   private final List<LogName> logs = new ArrayList<>();
-  private final Map<BaseName, List<String>> baseObjects = new LinkedHashMap<>();
   private final List<String> foreign = new ArrayList<>();
   private final List<Range> ranges = new ArrayList<>();
   private final List<IOException> unusableBases = new ArrayList<>();
+  private boolean metPruning;
 
   private Catalog(Timeline timeline) {
     this.timeline = timeline;
   }
 
   public static Catalog read(Timeline timeline) throws IOException {
-    Catalog catalog = new Catalog(timeline);
-    timeline.names().forEachOrdered(catalog::add);
-    catalog.split(catalog.chain());
-    for (Map.Entry<BaseName, List<String>> base : catalog.baseObjects.entrySet()) {
-      if (base.getValue().contains(base.getKey().manifest())) {
-        catalog.addBase(base.getKey());
+    for (int tries = 1; ; tries++) {
+      Catalog catalog = read(timeline, BaseName.finished(timeline.baseObjects()), "");
+      if (!catalog.metPruning || !catalog.bases().isEmpty() || tries == TRIES) {
+        return catalog;
       }
+    }
+  }
+
+  /** The timeline from its newest base on. Its size does not depend on the retention. */
+  public static Catalog readNewest(Timeline timeline) throws IOException {
+    List<BaseName> bases = BaseName.finished(timeline.baseObjects());
+    if (!bases.isEmpty()) {
+      BaseName newest = bases.getLast();
+      Catalog catalog = read(timeline, List.of(newest), LogName.prefix(newest.sequence()));
+      if (!catalog.ranges.isEmpty()) {
+        return catalog;
+      }
+    }
+    return read(timeline);
+  }
+
+  /**
+   * The bases were listed before the log, and their manifests are read after it. So each base's log
+   * had been stored, and had not been pruned, when it was listed.
+   */
+  private static Catalog read(Timeline timeline, List<BaseName> bases, String after)
+      throws IOException {
+    Catalog catalog = new Catalog(timeline);
+    timeline.names("", after).forEachOrdered(catalog::add);
+    catalog.split(catalog.chain());
+    for (BaseName base : bases) {
+      catalog.addBase(base);
     }
     catalog.separateUnreachedBases();
     return catalog;
@@ -52,12 +78,9 @@ public final class Catalog {
 
   private void add(String name) {
     LogName log = LogName.parse(name);
-    BaseName base = BaseName.ofObject(name);
     if (log != null) {
       logs.add(log);
-    } else if (base != null) {
-      baseObjects.computeIfAbsent(base, _ -> new ArrayList<>()).add(name);
-    } else {
+    } else if (BaseName.ofObject(name) == null) {
       foreign.add(name);
     }
   }
@@ -88,15 +111,11 @@ public final class Catalog {
       LogName named = LogName.parse(timeline.log(successor).header().previous());
       return named != null && rivals.contains(named) ? named : rivals.getLast();
     } catch (IOException failed) {
-      if (isUnusable(failed)) {
+      if (ArchiveException.isUnusable(failed)) {
         return rivals.getLast(); // Whoever needs the successor gets this error again.
       }
       throw failed;
     }
-  }
-
-  private static boolean isUnusable(IOException failure) {
-    return ArchiveException.isDamage(failure) || failure instanceof SealException;
   }
 
   private void split(List<LogName> chain) {
@@ -117,10 +136,14 @@ public final class Catalog {
     try {
       base = timeline.base(name);
     } catch (IOException failed) {
-      if (!isUnusable(failed)) {
+      if (!ArchiveException.isUnusable(failed)) {
         throw failed;
       }
-      unusableBases.add(failed);
+      if (timeline.isPruned(name)) {
+        metPruning = true;
+      } else {
+        unusableBases.add(failed);
+      }
       return;
     }
     LogName anchor = LogName.parse(base.manifest().anchor());
@@ -161,14 +184,13 @@ public final class Catalog {
     return foreign;
   }
 
-  /** All log objects, including late uploads that are in no range. */
-  List<LogName> logs() {
-    return logs;
-  }
-
-  /** The objects of all bases, including unfinished ones; the oldest first. */
-  Map<BaseName, List<String>> baseObjects() {
-    return baseObjects;
+  /** The newest base that needs a log object; the oldest, if the object precedes them all. */
+  public Base baseOf(LogName log) {
+    List<Base> bases = bases();
+    return bases.reversed().stream()
+        .filter(base -> base.name().sequence() <= log.sequence())
+        .findFirst()
+        .orElse(bases.getFirst());
   }
 
   /** Fails with the reason if nothing can be restored. */
@@ -199,10 +221,12 @@ public final class Catalog {
           }
         }
       } catch (IOException failed) {
-        if (!isUnusable(failed)) {
+        if (!ArchiveException.isUnusable(failed)) {
           throw failed;
         }
-        onDamage.accept(failed);
+        if (!timeline.isPruned(baseOf(name).name())) {
+          onDamage.accept(failed);
+        }
       }
     }
   }

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Deletes what lies before the newest base that is older than the retention. Manifests go first, so
@@ -13,36 +14,49 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public final class Pruning {
-  private final Catalog catalog;
   private final Timeline timeline;
+  private final Map<BaseName, List<String>> objects;
+  private final List<BaseName> finished;
   private final Consumer<String> progress;
   private int deleted;
 
-  private Pruning(Catalog catalog, Consumer<String> progress) {
-    this.catalog = catalog;
-    this.timeline = catalog.timeline();
+  private Pruning(Timeline timeline, Consumer<String> progress) throws IOException {
+    this.timeline = timeline;
+    this.objects = timeline.baseObjects();
+    this.finished = BaseName.finished(objects);
     this.progress = progress;
   }
 
   /** Keeps every point from the time {@code keptFrom} on; returns how many objects it deleted. */
-  public static int run(Catalog catalog, long keptFrom, Consumer<String> progress)
+  public static int run(Timeline timeline, long keptFrom, Consumer<String> progress)
       throws IOException {
-    Pruning pruning = new Pruning(catalog, progress);
+    Pruning pruning = new Pruning(timeline, progress);
     pruning.run(keptFrom);
     return pruning.deleted;
   }
 
   private void run(long keptFrom) throws IOException {
-    List<Base> bases = catalog.bases();
-    if (bases.isEmpty()) {
-      return;
+    if (!finished.isEmpty() && read(finished.getLast()) != null) {
+      deleteUnfinishedBefore(finished.getLast());
     }
-    deleteUnfinishedBefore(bases.getLast().name());
-    for (Base base : bases.reversed()) {
-      if (base.name().time() <= keptFrom && hasOlder(base.name()) && isIntact(base)) {
-        deleteBefore(base.name());
+    for (BaseName name : finished.reversed()) {
+      Base base = name.time() <= keptFrom && hasOlder(name) ? read(name) : null;
+      if (base != null && isIntact(base)) {
+        deleteBefore(name);
         return;
       }
+    }
+  }
+
+  /** Null if the manifest cannot be used. */
+  private @Nullable Base read(BaseName name) throws IOException {
+    try {
+      return timeline.base(name);
+    } catch (IOException failed) {
+      if (ArchiveException.isUnusable(failed)) {
+        return null;
+      }
+      throw failed;
     }
   }
 
@@ -52,33 +66,36 @@ public final class Pruning {
 
   /** An archiver takes one base at a time, so these will never be finished. */
   private void deleteUnfinishedBefore(BaseName newest) throws IOException {
-    for (Map.Entry<BaseName, List<String>> base : catalog.baseObjects().entrySet()) {
-      if (isBefore(base.getKey(), newest) && !hasManifest(base.getKey(), base.getValue())) {
+    for (Map.Entry<BaseName, List<String>> base : objects.entrySet()) {
+      if (isBefore(base.getKey(), newest) && !finished.contains(base.getKey())) {
         deleteAll(base.getValue());
       }
     }
   }
 
-  private static boolean hasManifest(BaseName base, List<String> objects) {
-    return objects.contains(base.manifest());
+  private List<BaseName> finishedBefore(BaseName kept) {
+    return finished.stream().filter(base -> isBefore(base, kept)).toList();
   }
 
-  private List<BaseName> finishedBefore(BaseName kept) {
-    return catalog.baseObjects().entrySet().stream()
-        .filter(
-            base -> isBefore(base.getKey(), kept) && hasManifest(base.getKey(), base.getValue()))
-        .map(Map.Entry::getKey)
+  /** One page of the log objects that a base does not need; a long log does not fit in memory. */
+  private List<String> logsBefore(BaseName kept, String after) throws IOException {
+    String end = LogName.prefix(kept.sequence());
+    return timeline.firstNames("log/", after).stream()
+        .filter(name -> name.compareTo(end) < 0)
         .toList();
   }
 
-  private boolean hasOlder(BaseName kept) {
-    return !finishedBefore(kept).isEmpty()
-        || catalog.logs().getFirst().sequence() < kept.sequence();
+  private boolean hasOlder(BaseName kept) throws IOException {
+    return !finishedBefore(kept).isEmpty() || !logsBefore(kept, "").isEmpty();
   }
 
   /** Reads a base before it becomes the oldest: the ones before it may be the last good ones. */
   private boolean isIntact(Base base) throws IOException {
     progress.accept("checking the base of " + Times.shown(base.name().time()));
+    // A replaced archiver's late upload shares its number, and the log may continue from either.
+    if (timeline.firstNames(LogName.prefix(base.name().sequence()), "").size() != 1) {
+      return false;
+    }
     try {
       timeline.log(Objects.requireNonNull(LogName.parse(base.manifest().anchor())));
       for (Manifest.Part part : base.manifest().parts()) {
@@ -100,14 +117,14 @@ public final class Pruning {
     deleteAll(older.stream().map(BaseName::manifest).toList());
     for (BaseName base : older) {
       deleteAll(
-          catalog.baseObjects().getOrDefault(base, List.of()).stream()
+          objects.getOrDefault(base, List.of()).stream()
               .filter(name -> !name.equals(base.manifest()))
               .toList());
     }
-    for (LogName log : catalog.logs()) {
-      if (log.sequence() < kept.sequence()) {
-        deleteAll(List.of(log.toString()));
-      }
+    List<String> page = logsBefore(kept, "");
+    while (!page.isEmpty()) {
+      deleteAll(page.stream().filter(name -> LogName.parse(name) != null).toList());
+      page = logsBefore(kept, page.getLast());
     }
   }
 

@@ -10,8 +10,11 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -92,10 +95,39 @@ public record Timeline(ObjectStore store, Sealer sealer, String id) {
     return store.url(path(name));
   }
 
-  /** The names of all objects, relative to the timeline. */
-  Stream<String> names() throws StoreException {
+  /** The names that have a prefix and are greater than {@code after}, relative to the timeline. */
+  Stream<String> names(String prefix, String after) throws StoreException {
+    return relative(store.listAll(path(prefix), after.isEmpty() ? "" : path(after)));
+  }
+
+  /** The first page of {@link #names}. */
+  List<String> firstNames(String prefix, String after) throws StoreException {
+    return relative(store.list(path(prefix), after.isEmpty() ? "" : path(after)).entries())
+        .toList();
+  }
+
+  private Stream<String> relative(List<ObjectStore.Entry> entries) {
     int prefix = path("").length();
-    return store.listAll(path("")).stream().map(entry -> entry.name().substring(prefix));
+    return entries.stream().map(entry -> entry.name().substring(prefix));
+  }
+
+  /** The objects of all bases, including unfinished ones; the oldest first. */
+  Map<BaseName, List<String>> baseObjects() throws StoreException {
+    Map<BaseName, List<String>> objects = new LinkedHashMap<>();
+    for (String name : names("base/", "").toList()) {
+      BaseName base = BaseName.ofObject(name);
+      if (base != null) {
+        objects.computeIfAbsent(base, _ -> new ArrayList<>()).add(name);
+      }
+    }
+    return objects;
+  }
+
+  /**
+   * Whether a base that was listed is gone. Pruning deletes a manifest before all that it needs.
+   */
+  public boolean isPruned(BaseName base) throws StoreException {
+    return firstNames(base.manifest(), "").isEmpty();
   }
 
   public void put(String name, byte[] content) throws StoreException {

@@ -271,8 +271,6 @@ final class ArchiveCommand implements Runnable {
         "10:it is damaged or cannot be read"
       })
   static final class Verify extends OfStore {
-    private static final int TRIES = 3;
-
     @Option(
         names = "--replay",
         description =
@@ -291,9 +289,6 @@ final class ArchiveCommand implements Runnable {
       List<String> problems = new ArrayList<>();
       for (Timeline timeline : timelines) {
         Verification check = verify(timeline);
-        for (int tries = 1; tries < TRIES && check.metPruning(); tries++) {
-          check = verify(timeline);
-        }
         problems.addAll(check.problems());
         check
             .problems()
@@ -343,7 +338,7 @@ final class ArchiveCommand implements Runnable {
       Catalog catalog = Catalog.read(Timeline.only(timelines));
       catalog.checkHasBase();
       long keptFrom = Clock.system().wallMillis() - archive.config().get(ArchiveConfig.RETENTION);
-      int deleted = Pruning.run(catalog, keptFrom, this::progress);
+      int deleted = Pruning.run(catalog.timeline(), keptFrom, this::progress);
       out.printf(
           Locale.ROOT, "deleted %,d objects of timeline %s%n", deleted, catalog.timeline().id());
     }

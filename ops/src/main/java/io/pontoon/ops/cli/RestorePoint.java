@@ -29,6 +29,7 @@ import picocli.CommandLine.Option;
 @NullMarked
 final class RestorePoint {
   private static final String LOGS = "logs";
+  private static final int TRIES = 5;
 
   @Option(
       names = "--at",
@@ -103,8 +104,27 @@ final class RestorePoint {
       Consumer<String> progress,
       PrintWriter out)
       throws IOException {
-    progress.accept("listing the archive");
-    Catalog catalog = Catalog.read(Timeline.only(Timeline.named(store, sealer, timeline)));
+    Timeline chosen = Timeline.only(Timeline.named(store, sealer, timeline));
+    for (int tries = 1; ; tries++) {
+      progress.accept("listing the archive");
+      Catalog catalog = Catalog.read(chosen);
+      try {
+        return writeDump(catalog, scratch, file, progress, out);
+      } catch (IOException failed) {
+        // If the archiver has pruned the base during its download, a newer one may have the point.
+        if (tries == TRIES
+            || !ArchiveException.isDamage(failed)
+            || catalog.bases().isEmpty()
+            || !chosen.isPruned(catalog.bases().getFirst().name())) {
+          throw failed;
+        }
+      }
+    }
+  }
+
+  private long writeDump(
+      Catalog catalog, Scratch scratch, Path file, Consumer<String> progress, PrintWriter out)
+      throws IOException {
     try (Disk disk = Disk.lock(scratch.resolve(LOGS))) {
       Restore restore = new Restore(catalog, disk, progress);
       try (Replay replay =

@@ -8,7 +8,6 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryNotEmptyException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -16,9 +15,7 @@ import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -112,49 +109,32 @@ public final class DirectoryStore implements ObjectStore {
   }
 
   @Override
-  public List<Entry> listAll(String prefix) throws StoreException {
-    return find(prefix, "", Integer.MAX_VALUE);
+  public List<Entry> listAll(String prefix, String after) throws StoreException {
+    return find(prefix, after, Integer.MAX_VALUE);
+  }
+
+  /** Looks for one object in each directory, instead of listing them all. */
+  @Override
+  public List<String> directories(String prefix) throws StoreException {
+    List<String> names = new ArrayList<>();
+    List<Entry> first = find(prefix, "", 1);
+    while (!first.isEmpty()) {
+      String name = first.getFirst().name();
+      int slash = name.indexOf('/', prefix.length());
+      if (slash >= 0) {
+        names.add(name.substring(prefix.length(), slash));
+      }
+      first =
+          find(prefix, slash < 0 ? name : name.substring(0, slash + 1) + Character.MAX_VALUE, 1);
+    }
+    return names.stream().sorted().toList();
   }
 
   private List<Entry> find(String prefix, String after, int limit) throws StoreException {
-    String directory = prefix.substring(0, prefix.lastIndexOf('/') + 1);
-    List<Entry> entries = new ArrayList<>();
     try {
-      collect(directory, prefix, entries);
+      return new DirectoryListing(root, prefix, after, limit).read();
     } catch (IOException failed) {
       throw failure("list", prefix, failed);
-    }
-    return entries.stream()
-        .filter(entry -> entry.name().compareTo(after) > 0)
-        .sorted(Comparator.comparing(Entry::name))
-        .limit(limit)
-        .toList();
-  }
-
-  private void collect(String directory, String prefix, List<Entry> entries) throws IOException {
-    try (DirectoryStream<Path> files = Files.newDirectoryStream(root.resolve(directory))) {
-      for (Path file : files) {
-        String last = String.valueOf(file.getFileName());
-        if ((directory + last).startsWith(prefix) && !last.startsWith(".")) {
-          add(directory + last, prefix, entries);
-        }
-      }
-    } catch (NoSuchFileException absent) {
-      // As in S3, a prefix without objects is empty.
-    }
-  }
-
-  private void add(String name, String prefix, List<Entry> entries) throws IOException {
-    try {
-      BasicFileAttributes file =
-          Files.readAttributes(root.resolve(name), BasicFileAttributes.class);
-      if (file.isDirectory()) {
-        collect(name + "/", prefix, entries);
-      } else {
-        entries.add(new Entry(name, file.size()));
-      }
-    } catch (NoSuchFileException deleted) {
-      // Pruning may run at the same time.
     }
   }
 
@@ -202,7 +182,10 @@ public final class DirectoryStore implements ObjectStore {
           Kind.DENIED, start + "give this user the right to " + verb + " there", cause);
     }
     if (text.contains("no space left") || text.contains("quota exceeded")) {
-      return new StoreException(Kind.FULL, start + "free space, or lower archive.retention", cause);
+      return new StoreException(
+          Kind.FULL,
+          start + "free space, or run 'pontoon archive prune' with a lower archive.retention",
+          cause);
     }
     if (cause instanceof FileAlreadyExistsException
         || cause instanceof NotDirectoryException

@@ -40,9 +40,13 @@ public interface ObjectStore extends AutoCloseable {
   /** An object's location, for messages. */
   String url(String name);
 
-  /** All pages of {@link #list}. */
   default List<Entry> listAll(String prefix) throws StoreException {
-    Page page = list(prefix, "");
+    return listAll(prefix, "");
+  }
+
+  /** All pages of {@link #list}. */
+  default List<Entry> listAll(String prefix, String after) throws StoreException {
+    Page page = list(prefix, after);
     List<Entry> all = new ArrayList<>(page.entries());
     while (page.hasMore()) {
       page = list(prefix, all.getLast().name());

@@ -59,7 +59,10 @@ record S3Failures(String bucket, String address) {
     } else if (status == 507 || code.matches(".*(Quota|StorageFull|InsufficientStorage).*")) {
       return new Diagnosis(
           Kind.FULL,
-          "the store is full" + reply + "free space, raise the quota, or lower archive.retention");
+          "the store is full"
+              + reply
+              + "free space, raise the quota, or run 'pontoon archive prune' with a lower"
+              + " archive.retention");
     } else if (status == 301 || code.matches("AuthorizationHeaderMalformed|IllegalLocation.*")) {
       return new Diagnosis(
           Kind.INVALID, "the bucket is in another region" + reply + "set archive.region");

@@ -119,8 +119,7 @@ final class S3Store implements ObjectStore {
 
   @Override
   public Page list(String prefix, String after) throws StoreException {
-    ListObjectsV2Request request =
-        listing(prefix).startAfter(after.isEmpty() ? null : location.key(after)).build();
+    ListObjectsV2Request request = listing(prefix, after).build();
     return call(
         Action.LIST,
         prefix,
@@ -137,14 +136,14 @@ final class S3Store implements ObjectStore {
   }
 
   @Override
-  public List<Entry> listAll(String prefix) throws StoreException {
+  public List<Entry> listAll(String prefix, String after) throws StoreException {
     return call(
         Action.LIST,
         prefix,
         () -> {
           List<Entry> all = new ArrayList<>();
           client
-              .listObjectsV2Paginator(listing(prefix).build())
+              .listObjectsV2Paginator(listing(prefix, after).build())
               .forEach(page -> all.addAll(entries(page)));
           all.sort(Comparator.comparing(Entry::name));
           return all;
@@ -160,7 +159,7 @@ final class S3Store implements ObjectStore {
             prefix,
             () ->
                 client
-                    .listObjectsV2Paginator(listing(prefix).delimiter("/").build())
+                    .listObjectsV2Paginator(listing(prefix, "").delimiter("/").build())
                     .commonPrefixes()
                     .stream()
                     .map(CommonPrefix::prefix)
@@ -177,10 +176,11 @@ final class S3Store implements ObjectStore {
     return used;
   }
 
-  private ListObjectsV2Request.Builder listing(String prefix) {
+  private ListObjectsV2Request.Builder listing(String prefix, String after) {
     return ListObjectsV2Request.builder()
         .bucket(location.bucket())
         .prefix(location.key(prefix))
+        .startAfter(after.isEmpty() ? null : location.key(after))
         .maxKeys(PAGE_ENTRIES_MAX);
   }
 

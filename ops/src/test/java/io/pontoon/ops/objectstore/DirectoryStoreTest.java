@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
@@ -48,6 +49,29 @@ class DirectoryStoreTest {
     ObjectStore store = new DirectoryStore(dir);
     assertEquals(new Page(written.subList(0, 1000), true), store.list("", ""));
     assertEquals(new Page(written.subList(1, 1001), false), store.list("", "0000"));
+  }
+
+  @Test
+  void aListingHasNoHoleWhileObjectsAreAdded() throws Exception {
+    ObjectStore store = new DirectoryStore(dir);
+    FutureTask<Void> writer =
+        new FutureTask<>(
+            () -> {
+              for (int i = 0; i < 4_000; i++) {
+                Files.createFile(dir.resolve("%04d".formatted(i)));
+              }
+              return null;
+            });
+    Thread.ofPlatform().start(writer);
+    try {
+      while (!writer.isDone()) {
+        List<Entry> listed = store.listAll("");
+        assertEquals(
+            listed.isEmpty() ? 0 : Integer.parseInt(listed.getLast().name()) + 1, listed.size());
+      }
+    } finally {
+      writer.get();
+    }
   }
 
   @Test

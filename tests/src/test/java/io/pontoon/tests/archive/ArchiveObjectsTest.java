@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.pontoon.common.env.sim.SimDisk;
 import io.pontoon.ops.archive.Base;
 import io.pontoon.ops.archive.Catalog;
 import io.pontoon.ops.archive.Flush;
@@ -14,7 +15,9 @@ import io.pontoon.ops.archive.restore.Restore;
 import io.pontoon.ops.archive.restore.Verification;
 import io.pontoon.ops.archive.run.Archiver;
 import io.pontoon.ops.client.RespConnection;
+import io.pontoon.ops.objectstore.ObjectStore;
 import io.pontoon.ops.objectstore.Sealer;
+import io.pontoon.tests.harness.Await;
 import io.pontoon.tests.harness.TargetExtension;
 import io.pontoon.tests.harness.TestCluster;
 import java.io.IOException;
@@ -38,6 +41,8 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 @ResourceLock(TargetExtension.LOCK)
 @Tag("integration")
 final class ArchiveObjectsTest {
+  private static final long HOUR_MILLIS = 3_600_000;
+
   @TempDir private Path directory;
   private SteppedArchive archive;
   private RespConnection client;
@@ -172,10 +177,61 @@ final class ArchiveObjectsTest {
     Verification overtaken = new Verification(archive.catalog(), _ -> {});
     pruneOneObjectAtATime();
     overtaken.checkObjects();
-    assertTrue(overtaken.metPruning(), "a verification can tell pruning from damage");
+    overtaken.checkReplay(new SimDisk());
+    assertEquals(List.of(), overtaken.problems(), "pruning is not damage");
     assertEquals(1, archive.catalog().bases().size());
     assertEquals(List.of(), SteppedArchive.problems(archive.catalog()));
     assertEquals(all("3"), archive.stringsAt(Restore.LATEST));
+  }
+
+  @Test
+  void aListingThatPruningOvertakesFindsTheNewBase() throws IOException {
+    write("1");
+    archive.store.beforeNextGet(
+        () -> {
+          archive.base();
+          pruneOneObjectAtATime();
+        });
+    Catalog catalog = archive.catalog();
+    assertEquals(List.of(), catalog.unusableBases());
+    assertEquals(
+        all("1"),
+        SteppedArchive.strings(SteppedArchive.restore(catalog).at(Restore.LATEST, false)));
+  }
+
+  @Test
+  void theArchiverListsNoLongLogAtOnce() throws IOException {
+    write("1");
+    archive.base();
+    String last = archive.catalog().ranges().getLast().logs().getFirst().toString();
+    for (int i = 0; i < 2 * ObjectStore.PAGE_ENTRIES_MAX; i++) {
+      Files.createFile(archive.file(last.replaceFirst("-[0-9a-f]{16}-", "-%016x-".formatted(i))));
+    }
+    archive.store.forgetLongestListing();
+    Archiver restarted = archive.begin(archive.sealer);
+    restarted.close();
+    assertTrue(Pruning.run(restarted.timeline(), Long.MAX_VALUE, _ -> {}) > 2_000);
+    assertEquals(ObjectStore.PAGE_ENTRIES_MAX, archive.store.longestListing());
+    assertEquals(List.of(), SteppedArchive.problems(archive.catalog()));
+  }
+
+  @Test
+  void aFullStoreIsPrunedWhileABaseWaitsForRoom() throws IOException {
+    Archiver.Worker bases = archive.start(HOUR_MILLIS).tasks().getLast();
+    archive.base();
+    bases.step();
+    archive.store.setFull(true);
+    Await.until(
+        "a base waits",
+        Await.PATIENCE,
+        () -> {
+          bases.step();
+          return archive.store.refusals() > 0;
+        });
+    assertEquals(2, archive.catalog().bases().size());
+    archive.skip(2 * HOUR_MILLIS);
+    bases.step();
+    assertEquals(1, archive.catalog().bases().size());
   }
 
   private void pruneOneObjectAtATime() throws IOException {
@@ -183,7 +239,7 @@ final class ArchiveObjectsTest {
       try {
         done =
             Pruning.run(
-                    archive.catalog(),
+                    archive.catalog().timeline(),
                     Long.MAX_VALUE,
                     step -> {
                       if (step.startsWith("deleted")) {

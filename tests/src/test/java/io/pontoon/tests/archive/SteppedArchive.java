@@ -42,14 +42,29 @@ final class SteppedArchive implements AutoCloseable {
   private static final long NEVER = Long.MAX_VALUE / 2;
 
   final Path directory;
-  final DirectoryStore store;
+  final WatchedStore store;
   final Sealer sealer;
   private final Endpoint router;
   private Archiver archiver;
+  private long retention = NEVER;
+  private long skippedMillis;
+
+  private final Clock clock =
+      new Clock() {
+        @Override
+        public long monotonicNanos() {
+          return System.nanoTime() + skippedMillis * 1_000_000;
+        }
+
+        @Override
+        public long wallMillis() {
+          return System.currentTimeMillis() + skippedMillis;
+        }
+      };
 
   SteppedArchive(int port, Path directory) throws Exception {
     this.directory = directory;
-    this.store = new DirectoryStore(directory);
+    this.store = new WatchedStore(new DirectoryStore(directory));
     this.sealer = sealer('a');
     this.router = new Endpoint(new HostPort("127.0.0.1", port), Access.OPEN);
   }
@@ -62,11 +77,20 @@ final class SteppedArchive implements AutoCloseable {
 
   /** A run of its own; a base is always due in it. */
   Archiver begin(Sealer with) throws IOException {
-    Schedule schedule = new Schedule(1, 0, NEVER);
+    Schedule schedule = new Schedule(1, 0, retention);
     return Archiver.start(
-        new Archiver.Ports(
-            () -> new RouterPort(router), store, with, Clock.system(), schedule, _ -> {}),
+        new Archiver.Ports(() -> new RouterPort(router), store, with, clock, schedule, _ -> {}),
         false);
+  }
+
+  /** Advances the archiver's clocks. */
+  void skip(long millis) {
+    skippedMillis += millis;
+  }
+
+  Archiver start(long retentionMillis) throws IOException {
+    retention = retentionMillis;
+    return start();
   }
 
   /** Begins a run, and stores its first cut. */

@@ -7,7 +7,6 @@ import io.pontoon.node.replica.OfflineReplica;
 import io.pontoon.node.store.index.Digest;
 import io.pontoon.ops.archive.ArchiveException;
 import io.pontoon.ops.archive.Base;
-import io.pontoon.ops.archive.BaseName;
 import io.pontoon.ops.archive.Catalog;
 import io.pontoon.ops.archive.LogName;
 import io.pontoon.ops.archive.LogObject;
@@ -50,17 +49,6 @@ public final class Verification {
     return problems;
   }
 
-  /**
-   * Whether there are problems, and the oldest base has been pruned meanwhile, which explains them.
-   */
-  public boolean metPruning() throws IOException {
-    if (problems.isEmpty() || catalog.bases().isEmpty()) {
-      return false;
-    }
-    BaseName oldest = catalog.bases().getFirst().name();
-    return Catalog.read(timeline).bases().stream().noneMatch(base -> base.name().equals(oldest));
-  }
-
   public long objects() {
     return objects;
   }
@@ -80,8 +68,11 @@ public final class Verification {
     void run() throws IOException;
   }
 
-  /** Records what is wrong with the archive. An unreachable store ends the verification. */
-  private boolean passes(Check check) throws IOException {
+  /**
+   * Records what is wrong with objects that a base needs, unless that base has been pruned
+   * meanwhile. An unreachable store ends the verification.
+   */
+  private boolean passes(@Nullable Base needing, Check check) throws IOException {
     try {
       check.run();
       return true;
@@ -91,7 +82,9 @@ public final class Verification {
           && !(failed instanceof ArchiveException)) {
         throw failed;
       }
-      add(ErrorText.of(failed));
+      if (needing == null || !timeline.isPruned(needing.name())) {
+        add(ErrorText.of(failed));
+      }
       return false;
     }
   }
@@ -108,7 +101,7 @@ public final class Verification {
                 add(
                     timeline.url(name)
                         + " is foreign: no archiver has written it; move it out of the archive"));
-    if (!passes(catalog::checkHasBase)) {
+    if (!passes(null, catalog::checkHasBase)) {
       return;
     }
     Range before = null;
@@ -128,7 +121,7 @@ public final class Verification {
       for (Manifest.Part part : base.manifest().parts()) {
         for (int i = 0; i < part.hashes().size(); i++) {
           int number = i;
-          passes(() -> timeline.piece(base, part, number));
+          passes(base, () -> timeline.piece(base, part, number));
           count();
         }
       }
@@ -144,6 +137,7 @@ public final class Verification {
     AtomicReference<@Nullable LogReader> reader = new AtomicReference<>();
     for (LogName name : logs) {
       passes(
+          catalog.baseOf(name),
           () -> {
             // After a bad object, the chain is checked again from the next good one.
             LogReader known = reader.getAndSet(null);
@@ -166,10 +160,10 @@ public final class Verification {
       for (int i = 1; i < bases.size(); i++) {
         Base base = bases.get(i - 1);
         Base next = bases.get(i);
-        passes(() -> compare(range, base, next, scratch));
+        passes(base, () -> compare(range, base, next, scratch));
       }
       if (!bases.isEmpty()) {
-        passes(() -> replayToEnd(range, scratch));
+        passes(bases.getLast(), () -> replayToEnd(range, scratch));
       }
     }
   }

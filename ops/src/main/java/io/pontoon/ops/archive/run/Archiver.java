@@ -99,7 +99,7 @@ public final class Archiver {
       String known = info(cluster, "archive_timeline");
       for (Timeline timeline : Timeline.all(ports.store(), ports.sealer())) {
         if (timeline.id().equals(known)) {
-          head(Catalog.read(timeline));
+          head(Catalog.readNewest(timeline));
         }
       }
       Timeline.checkWritable(ports.store(), ports.sealer());
@@ -112,7 +112,7 @@ public final class Archiver {
       RunState state =
           new RunState(
               timeline, begun.get(1).utf8(), map, Math.min(CUTS_MAX, MARKS_MAX / groups), ports);
-      resume(state, Catalog.read(timeline));
+      resume(state, Catalog.readNewest(timeline));
       return new Archiver(state, ports);
     } finally {
       cluster.close();

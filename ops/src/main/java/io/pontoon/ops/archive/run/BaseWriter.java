@@ -2,7 +2,6 @@ package io.pontoon.ops.archive.run;
 
 import io.pontoon.common.protocol.BackupReply;
 import io.pontoon.ops.archive.Base;
-import io.pontoon.ops.archive.Catalog;
 import io.pontoon.ops.archive.Pruning;
 import io.pontoon.ops.archive.Times;
 import io.pontoon.ops.client.ServerException;
@@ -35,6 +34,9 @@ final class BaseWriter implements Task {
   /** Whether a base is given up when a gap begins. */
   private boolean mayGiveUp = true;
 
+  /** Whether the upload's last step failed. If the store is full, only pruning lets it go on. */
+  private boolean isStalled;
+
   BaseWriter(RunState state, ClusterPort cluster) {
     this.state = state;
     this.cluster = cluster;
@@ -48,12 +50,13 @@ final class BaseWriter implements Task {
     if (head == null) {
       return POLL_MILLIS;
     }
-    if (upload != null) {
-      proceed(upload, head);
-      return 0;
-    }
-    if (state.millis() >= pruneAt) {
+    if (state.millis() >= pruneAt && (upload == null || isStalled)) {
       prune();
+    } else if (upload != null) {
+      isStalled = true;
+      proceed(upload, head);
+      isStalled = false;
+      return 0;
     } else if (state.millis() >= notBefore && isDue(head)) {
       notBefore = state.millis() + retryMillis;
       retryMillis = Math.min(2 * retryMillis, RETRY_MILLIS_MAX);
@@ -126,10 +129,7 @@ final class BaseWriter implements Task {
     pruneAt =
         state.millis() + Math.clamp(state.schedule.retention(), RETRY_MILLIS_MAX, HOUR_MILLIS);
     int deleted =
-        Pruning.run(
-            Catalog.read(state.timeline),
-            state.clusterTime() - state.schedule.retention(),
-            _ -> {});
+        Pruning.run(state.timeline, state.clusterTime() - state.schedule.retention(), _ -> {});
     if (deleted > 0) {
       state.events.accept("pruned " + deleted + " objects");
     }

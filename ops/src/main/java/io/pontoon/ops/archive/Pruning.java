@@ -14,6 +14,9 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 public final class Pruning {
+  /** The manifest of a replaced archiver's base may still arrive this long after the next base. */
+  private static final long LATE_UPLOAD_MILLIS = 3_600_000;
+
   private final Timeline timeline;
   private final Map<BaseName, List<String>> objects;
   private final List<BaseName> finished;
@@ -36,8 +39,13 @@ public final class Pruning {
   }
 
   private void run(long keptFrom) throws IOException {
-    if (!finished.isEmpty() && read(finished.getLast()) != null) {
-      deleteUnfinishedBefore(finished.getLast());
+    for (BaseName name : finished.reversed()) {
+      boolean isSettled =
+          name.time() <= Math.max(keptFrom, finished.getLast().time() - LATE_UPLOAD_MILLIS);
+      if (isSettled && read(name) != null) {
+        deleteUnfinishedBefore(name);
+        break;
+      }
     }
     for (BaseName name : finished.reversed()) {
       Base base = name.time() <= keptFrom && hasOlder(name) ? read(name) : null;
@@ -65,9 +73,9 @@ public final class Pruning {
   }
 
   /** An archiver takes one base at a time, so these will never be finished. */
-  private void deleteUnfinishedBefore(BaseName newest) throws IOException {
+  private void deleteUnfinishedBefore(BaseName later) throws IOException {
     for (Map.Entry<BaseName, List<String>> base : objects.entrySet()) {
-      if (isBefore(base.getKey(), newest) && !finished.contains(base.getKey())) {
+      if (base.getKey().sequence() < later.sequence() && !finished.contains(base.getKey())) {
         deleteAll(base.getValue());
       }
     }

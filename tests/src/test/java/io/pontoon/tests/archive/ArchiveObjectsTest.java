@@ -1,6 +1,7 @@
 package io.pontoon.tests.archive;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -182,6 +183,22 @@ final class ArchiveObjectsTest {
     assertEquals(1, archive.catalog().bases().size());
     assertEquals(List.of(), SteppedArchive.problems(archive.catalog()));
     assertEquals(all("3"), archive.stringsAt(Restore.LATEST));
+  }
+
+  @Test
+  void pruningWaitsForTheLateManifestOfAReplacedArchiver() throws IOException {
+    Path manifest = archive.file(archive.catalog().bases().getFirst().name().manifest());
+    byte[] late = Files.readAllBytes(manifest);
+    Files.delete(manifest);
+    archive.start();
+    archive.base();
+    Pruning.run(archive.catalog().timeline(), 0, _ -> {});
+    Files.write(manifest, late);
+    assertEquals(List.of(), SteppedArchive.problems(archive.catalog()));
+
+    Files.delete(manifest);
+    pruneOneObjectAtATime();
+    assertFalse(Files.exists(manifest.getParent()), "an unfinished base is deleted in the end");
   }
 
   @Test

@@ -1,6 +1,8 @@
 package io.pontoon.ops.backup;
 
 import io.pontoon.common.env.Clock;
+import io.pontoon.common.rdb.ModuleInput;
+import io.pontoon.common.rdb.ModuleType;
 import io.pontoon.common.rdb.StreamVisitor;
 import io.pontoon.common.rdb.ValueVisitor;
 import io.pontoon.common.script.Script;
@@ -23,6 +25,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.UUID;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -44,7 +47,8 @@ public final class TargetFit implements Snapshots.Keys {
   /**
    * Reads a dump that is known to be intact.
    *
-   * @throws TransferException if the cluster lacks the memory, or has conflicting functions
+   * @throws TransferException if the cluster lacks the memory or a type, or has conflicting
+   *     functions
    */
   public static void require(Path file, Endpoint target) throws IOException {
     TargetFit fit;
@@ -58,6 +62,11 @@ public final class TargetFit implements Snapshots.Keys {
     try (InputStream bytes = Files.newInputStream(file)) {
       Snapshots.read(DumpInput.of(bytes, file), false, fit);
     }
+    if (fit.size.hasModuleValues && lacksModuleTypes(target)) {
+      throw fit.refusal(
+          "cannot store the backup's JSON documents or Bloom filters; upgrade all its members, then"
+              + " run UPGRADE FINISH");
+    }
     if (maxmemory > 0 && fit.size.bytes * replicas > maxmemory) {
       throw fit.refusal(
           String.format(
@@ -66,6 +75,14 @@ public final class TargetFit implements Snapshots.Keys {
                   + " keys; raise maxmemory or memory.max, or add nodes",
               maxmemory,
               fit.size.bytes * replicas));
+    }
+  }
+
+  /** Only writes depend on the cluster version, so this one deletes a key that does not exist. */
+  private static boolean lacksModuleTypes(Endpoint target) {
+    try (SourceServer server = new SourceServer(target)) {
+      Reply reply = server.call("JSON.DEL", "pontoon:restore:" + UUID.randomUUID());
+      return reply.isError() && reply.utf8().matches("(?s).*(unknown command|cluster version).*");
     }
   }
 
@@ -132,6 +149,12 @@ public final class TargetFit implements Snapshots.Keys {
   /** A lower bound on the memory of the keys, so that no restore is refused that would succeed. */
   private static final class Size extends IgnoredValue {
     private long bytes;
+    private boolean hasModuleValues;
+
+    @Override
+    public void module(ModuleType type, ModuleInput fields) {
+      hasModuleValues = true;
+    }
 
     @Override
     public void string(byte[] value) {

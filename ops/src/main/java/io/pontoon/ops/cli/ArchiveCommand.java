@@ -5,6 +5,7 @@ import io.pontoon.common.config.StartupException;
 import io.pontoon.common.env.Clock;
 import io.pontoon.common.env.Disk;
 import io.pontoon.common.env.ErrorText;
+import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.ops.archive.ArchiveException;
 import io.pontoon.ops.archive.Catalog;
 import io.pontoon.ops.archive.Listing;
@@ -84,8 +85,15 @@ final class ArchiveCommand implements Runnable {
   }
 
   private static StartupException failure(ServerException failed) {
-    String remedy =
-        failed.error().startsWith("NOPERM") ? "; the archiver's user needs +archive +backup" : "";
+    String remedy = "";
+    if (failed.error().startsWith("NOPERM")) {
+      remedy = "; the archiver's user needs +archive +backup";
+    } else if (failed.error().startsWith("ERR unknown command")) {
+      remedy =
+          "; archiving needs Pontoon with cluster version "
+              + ClusterVersion.ARCHIVE
+              + ", so upgrade the cluster or correct --server";
+    }
     return new StartupException("archive: " + failed.withRemedy() + remedy, failed);
   }
 

@@ -128,6 +128,25 @@ final class BackupAndRestoreTest {
     }
   }
 
+  @Test
+  @Tag("long")
+  void aClusterOfAnOlderVersionIsRefusedUnchanged(TestCluster cluster) throws IOException {
+    Path file = directory.resolve("backup.rdb");
+    try (TestCluster old = TestCluster.start(1, 1, "--set", "cluster.version=7");
+        RespConnection target = old.connect();
+        RespConnection source = cluster.connect()) {
+      target.ask("FLUSHALL");
+      source.ask("SET", "a", "1");
+      source.ask("BF.ADD", "filter", "x");
+      new BackupFile(at(cluster.port()), file).save();
+      assertEnds(1, "UPGRADE FINISH", restore(old, file));
+      assertEquals(0, target.call("DBSIZE").number());
+
+      Map<String, String> plain = Map.of("PONTOON_ARCHIVE_ENCRYPTION", "none");
+      assertEnds(1, "UPGRADE FINISH", run(old, plain, "archive", "run", directory + "/archive"));
+    }
+  }
+
   private static String library(String name, String function) {
     return "#!lua name=%s\nredis.register_function('%s', function() end)".formatted(name, function);
   }
@@ -160,11 +179,12 @@ final class BackupAndRestoreTest {
   }
 
   private static Processes.Ended run(
-      TestCluster cluster, Map<String, String> store, String verb, String url) {
+      TestCluster cluster, Map<String, String> store, String... words) {
     Map<String, String> environment = new HashMap<>(store);
     environment.put("PONTOON_NO_BUILD", "1");
-    List<String> command =
-        List.of(Places.launcher().toString(), verb, url, "--server=127.0.0.1:" + cluster.port());
+    List<String> command = new ArrayList<>(List.of(Places.launcher().toString()));
+    command.addAll(List.of(words));
+    command.add("--server=127.0.0.1:" + cluster.port());
     return Processes.run(Await.PATIENCE, environment, new byte[0], command);
   }
 

@@ -60,8 +60,8 @@ final class JsonCall {
   }
 
   /**
-   * The heap that a command may use beside its arguments. An upload may take two fifths of a node's
-   * heap, and three fifths with everything that is built from it.
+   * The heap that a command may use beside its arguments. Both together may take three fifths of a
+   * node's heap, of which the log names two fifths.
    */
   static long heapLeft(Execution x) {
     long uploadMax = x.limits.elementMax();

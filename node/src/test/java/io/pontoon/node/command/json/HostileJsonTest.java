@@ -77,7 +77,7 @@ class HostileJsonTest {
     assertRefused("reply exceeds", "JSON.GET", "k", "$[" + "*,".repeat(9) + "*]", "NEWLINE", large);
   }
 
-  /** The limits are those of a 10 MiB heap. Each of these commands fits an upload of 4 MiB. */
+  /** The limits are those of a 10 MiB heap. */
   @Test
   void copiesAndIndexesOfLargeArgumentsFitTheHeap() {
     String text = '"' + "x".repeat(1 << 20) + '"';

@@ -32,6 +32,7 @@ class QueriesTest {
       unanswered.addAll(GrafanaFiles.queries(WINDOW));
       cluster.backUp();
       client.call("SHARDS", "ADD", "1");
+      String archiveRun = client.ask("ARCHIVE", "START").parts().get(1).utf8();
       work(client);
       Await.until(
           "all nodes have been scraped",
@@ -44,6 +45,7 @@ class QueriesTest {
           Await.PATIENCE,
           () -> {
             work(client);
+            client.call("ARCHIVE", "CUT", archiveRun);
             unanswered.removeIf(query -> !prometheus.query(query).isEmpty());
             return unanswered.isEmpty();
           });

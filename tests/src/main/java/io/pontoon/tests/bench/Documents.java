@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.DoubleSummaryStatistics;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
@@ -24,7 +25,7 @@ final class Documents {
   static final Workload WORKLOAD =
       new Workload(
           "documents",
-          "before= rounds=3 seconds=1.5 scale=1",
+          "before= rounds=5 seconds=1.5 scale=1",
           """
           JSON and Bloom filters beside strings, sets and PostgreSQL, with their targets, in 8 min
           Three nodes, six groups and a router serve redis-benchmark. The two sides of a row
@@ -61,7 +62,12 @@ final class Documents {
 
     @Override
     public String toString() {
-      return "%.0f and %.0f a second: %.2f".formatted(median(first), median(second), ratio());
+      DoubleSummaryStatistics rounds =
+          IntStream.range(0, first.size())
+              .mapToDouble(i -> first.get(i) / second.get(i))
+              .summaryStatistics();
+      return "%.0f and %.0f a second: %.2f (%.2f–%.2f)"
+          .formatted(median(first), median(second), ratio(), rounds.getMin(), rounds.getMax());
     }
   }
 
@@ -255,6 +261,11 @@ final class Documents {
           pair[0] + " and " + pair[1] + ", " + Shape.PIPELINED.name,
           0.8,
           side(cluster, Shape.PIPELINED, items, pair[0], "{b}filter", RANDOM),
+          side(cluster, Shape.PIPELINED, items, pair[1], "{b}set", RANDOM));
+      compare(
+          pair[0] + " on a filter that grew from the default size, and " + pair[1],
+          0.8,
+          side(cluster, Shape.PIPELINED, items, pair[0], "{b}grown", RANDOM),
           side(cluster, Shape.PIPELINED, items, pair[1], "{b}set", RANDOM));
     }
     fill(cluster, items, request -> request.add(onFilter("BF.MADD", "", request.number())));

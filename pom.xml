@@ -38,6 +38,9 @@
     <snakeyaml-engine.version>2.10</snakeyaml-engine.version>
     <jackson.version>3.3.0</jackson.version>
     <re2j.version>1.8</re2j.version>
+    <lucene.version>10.6.0</lucene.version>
+    <commons-codec.version>1.23.0</commons-codec.version>
+    <roaring.version>1.6.30</roaring.version>
     <aws-sdk.version>2.59.7</aws-sdk.version>
     <jspecify.version>1.0.0</jspecify.version>
     <slf4j.version>2.0.17</slf4j.version>
@@ -149,6 +152,10 @@
       </dependency>
       <!-- Regular expressions in JSONPath filters, in linear time. -->
       <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId><version>${re2j.version}</version></dependency>
+      <!-- Search: Snowball stemmers, Double Metaphone, and sets of matching documents. -->
+      <dependency><groupId>org.apache.lucene</groupId><artifactId>lucene-analysis-common</artifactId><version>${lucene.version}</version></dependency>
+      <dependency><groupId>commons-codec</groupId><artifactId>commons-codec</artifactId><version>${commons-codec.version}</version></dependency>
+      <dependency><groupId>org.roaringbitmap</groupId><artifactId>RoaringBitmap</artifactId><version>${roaring.version}</version></dependency>
       <!-- S3 for archives and dumps, and STS for web identity tokens. Only ops uses them, through the JDK's HTTP client. -->
       <dependency>
         <groupId>software.amazon.awssdk</groupId><artifactId>s3</artifactId><version>${aws-sdk.version}</version>

@@ -1,0 +1,283 @@
+package io.pontoon.common.search;
+
+import io.pontoon.common.resp.DoubleText;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** What FT.CREATE declares: the keys of an index and its schema. Immutable. */
+@NullMarked
+public final class IndexDefinition {
+  public static final int FIELDS_MAX = 1024;
+
+  private static final int WORD_MAX = 4096;
+  private static final int LIST_MAX = 1024;
+  private static final Set<String> DEFAULT_STOP_WORDS =
+      Set.of(
+          ("a an and are as at be but by for if in into is it no not of on or such that the their"
+                  + " then there these they this to was will with")
+              .split(" "));
+
+  /** The options without a value. */
+  public enum Option {
+    NOFREQS,
+    NOFIELDS,
+    NOOFFSETS,
+    NOHL,
+    MAXTEXTFIELDS,
+    SKIPINITIALSCAN
+  }
+
+  private final String name;
+  private final Set<Option> options = EnumSet.noneOf(Option.class);
+  private final Map<String, Field> fieldsByName;
+  private final List<Field> fields;
+  private boolean json;
+  private List<String> prefixes = List.of("");
+  private Language language = Language.ENGLISH;
+  private double score = 1;
+  private @Nullable String filter;
+  private @Nullable String languageField;
+  private @Nullable String scoreField;
+  private @Nullable String payloadField;
+  private @Nullable Set<String> stopWords;
+
+  private IndexDefinition(Words words) {
+    name = bounded(words.next("FT.CREATE"), "An index's name");
+    while (!words.accept("SCHEMA")) {
+      if (!words.hasNext()) {
+        throw new SearchException("No schema found");
+      }
+      if (!readKeyOption(words) && !readIndexOption(words)) {
+        throw new SearchException(
+            "Unknown argument `" + SearchException.excerpt(words.next()) + "`");
+      }
+    }
+    fieldsByName = SchemaParser.parse(words, json, List.of());
+    fields = List.copyOf(fieldsByName.values());
+  }
+
+  /** Parses the arguments of FT.CREATE, which begin with the index's name. */
+  public static IndexDefinition parse(List<String> words) {
+    return new IndexDefinition(new Words(words));
+  }
+
+  /** Applies the arguments of FT.ALTER that follow the index's name. */
+  public IndexDefinition alter(List<String> arguments) {
+    Words words = new Words(arguments);
+    words.accept("SKIPINITIALSCAN");
+    if (!words.accept("SCHEMA")) {
+      throw new SearchException("ALTER must be followed by SCHEMA");
+    }
+    if (!words.accept("ADD")) {
+      throw new SearchException("Unknown action passed to ALTER SCHEMA");
+    }
+    if (!words.hasNext()) {
+      throw new SearchException("No fields provided");
+    }
+    return parse(words(name, prefixes, SchemaParser.parse(words, json, fields).values()));
+  }
+
+  /** The same index under another name and over other prefixes. */
+  public IndexDefinition renamed(String newName, List<String> newPrefixes) {
+    return parse(words(newName, newPrefixes, fields));
+  }
+
+  /** The canonical arguments of FT.CREATE, from which {@link #parse} makes an equal definition. */
+  public List<String> words() {
+    return words(name, prefixes, fields);
+  }
+
+  private List<String> words(String name, List<String> prefixes, Iterable<Field> fields) {
+    List<String> words = new ArrayList<>(List.of(name, "ON", json ? "JSON" : "HASH"));
+    words.addAll(List.of("PREFIX", Integer.toString(prefixes.size())));
+    words.addAll(prefixes);
+    words.addAll(List.of("LANGUAGE", language.word(), "SCORE", DoubleText.of(score)));
+    addIfPresent(words, "FILTER", filter);
+    addIfPresent(words, "LANGUAGE_FIELD", languageField);
+    addIfPresent(words, "SCORE_FIELD", scoreField);
+    addIfPresent(words, "PAYLOAD_FIELD", payloadField);
+    options.forEach(option -> words.add(option.name()));
+    if (stopWords != null) {
+      words.addAll(List.of("STOPWORDS", Integer.toString(stopWords.size())));
+      words.addAll(stopWords);
+    }
+    words.add("SCHEMA");
+    fields.forEach(field -> field.addWords(words));
+    return words;
+  }
+
+  public String name() {
+    return name;
+  }
+
+  /** Whether it indexes JSON documents; otherwise it indexes hashes. */
+  public boolean json() {
+    return json;
+  }
+
+  /** The prefixes of its keys. An index over all keys has the empty prefix. */
+  public List<String> prefixes() {
+    return prefixes;
+  }
+
+  /** Whether a key begins with one of the prefixes. */
+  public boolean covers(byte[] key) {
+    for (String prefix : prefixes) {
+      int same = 0;
+      int most = Math.min(prefix.length(), key.length);
+      while (same < most && prefix.charAt(same) == (key[same] & 0xff)) {
+        same++;
+      }
+      if (same == prefix.length()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  public List<Field> fields() {
+    return fields;
+  }
+
+  /** The field that queries call by this name. */
+  public @Nullable Field field(String fieldName) {
+    return fieldsByName.get(fieldName);
+  }
+
+  public boolean has(Option option) {
+    return options.contains(option);
+  }
+
+  /** The expression that a key must satisfy to be indexed. */
+  public @Nullable String filter() {
+    return filter;
+  }
+
+  public Language language() {
+    return language;
+  }
+
+  public @Nullable String languageField() {
+    return languageField;
+  }
+
+  /** The score of a document that has none in its {@link #scoreField}. */
+  public double score() {
+    return score;
+  }
+
+  public @Nullable String scoreField() {
+    return scoreField;
+  }
+
+  public @Nullable String payloadField() {
+    return payloadField;
+  }
+
+  /** The sorted words of the STOPWORDS option; null if the default list applies. */
+  public @Nullable Set<String> customStopWords() {
+    return stopWords;
+  }
+
+  public boolean isStopWord(String lowerCaseWord) {
+    return (stopWords == null ? DEFAULT_STOP_WORDS : stopWords).contains(lowerCaseWord);
+  }
+
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof IndexDefinition definition && words().equals(definition.words());
+  }
+
+  @Override
+  public int hashCode() {
+    return name.hashCode();
+  }
+
+  @Override
+  public String toString() {
+    return String.join(" ", words());
+  }
+
+  static String bounded(String word, String what) {
+    if (word.length() > WORD_MAX) {
+      throw new SearchException(what + " is limited to " + WORD_MAX + " bytes");
+    }
+    return word;
+  }
+
+  private boolean readKeyOption(Words words) {
+    if (words.accept("ON")) {
+      json = words.accept("JSON");
+      if (!json && !words.accept("HASH")) {
+        throw new SearchException("Invalid rule type: ON takes HASH or JSON");
+      }
+    } else if (words.accept("PREFIX")) {
+      List<String> given = list(words, "PREFIX");
+      prefixes = given.isEmpty() ? List.of("") : given;
+    } else if (words.accept("FILTER")) {
+      filter = value(words, "FILTER");
+    } else if (words.accept("LANGUAGE")) {
+      language = Language.parse(words.next("LANGUAGE"), "Invalid language");
+    } else if (words.accept("LANGUAGE_FIELD")) {
+      languageField = value(words, "LANGUAGE_FIELD");
+    } else if (words.accept("SCORE")) {
+      score = ByteStrings.number(words.next("SCORE"));
+      if (!(score >= 0 && score <= 1)) {
+        throw new SearchException("Invalid score: it must be between 0 and 1");
+      }
+    } else if (words.accept("SCORE_FIELD")) {
+      scoreField = value(words, "SCORE_FIELD");
+    } else if (words.accept("PAYLOAD_FIELD")) {
+      payloadField = value(words, "PAYLOAD_FIELD");
+    } else {
+      return false;
+    }
+    return true;
+  }
+
+  private boolean readIndexOption(Words words) {
+    if (words.accept("STOPWORDS")) {
+      Set<String> sorted = new TreeSet<>();
+      list(words, "STOPWORDS").forEach(word -> sorted.add(ByteStrings.lowerCase(word)));
+      stopWords = Collections.unmodifiableSet(sorted);
+      return true;
+    }
+    if (words.accept("TEMPORARY")) {
+      throw new SearchException(
+          "TEMPORARY indexes are not supported; remove the index with FT.DROPINDEX");
+    }
+    for (Option option : Option.values()) {
+      if (words.accept(option.name())) {
+        options.add(option);
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private static String value(Words words, String option) {
+    return bounded(words.next(option), option);
+  }
+
+  private static List<String> list(Words words, String option) {
+    List<String> list = words.counted(option);
+    if (list.size() > LIST_MAX) {
+      throw Words.bad(option, "at most " + LIST_MAX + " values are allowed");
+    }
+    list.forEach(word -> bounded(word, "A value of " + option));
+    return List.copyOf(list);
+  }
+
+  private static void addIfPresent(List<String> words, String option, @Nullable String value) {
+    if (value != null) {
+      words.addAll(List.of(option, value));
+    }
+  }
+}

@@ -1,0 +1,13 @@
+package io.pontoon.common.search.query;
+
+import org.jspecify.annotations.NullMarked;
+
+/** Receives the matches of a query in one group. */
+@NullMarked
+public interface MatchSink {
+  /** Returns false to end the query early. */
+  boolean accept(Match match);
+
+  /** Whether it may read values from keys, which are then checked for concurrent changes. */
+  boolean loadsValues();
+}

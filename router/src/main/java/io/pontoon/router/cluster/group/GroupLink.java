@@ -460,15 +460,15 @@ public final class GroupLink {
         nodeSender.mapIsStale();
         holdBack(batch, at, now);
       }
-      case GAP -> {
-        ledBy(node, now);
-        groupQueue.takeBackOrdered(0);
-        notBefore = gaps++ == 0 ? now : now + leaderCache.backoff();
-      }
+      case GAP -> resendAll(node, now);
       case NO_SESSION -> {
-        groupSession.forgotten();
-        batch.sessionLost();
-        groupQueue.takeBackOrdered(0);
+        if (groupSession.mayBeUnopened(batch)) {
+          resendAll(node, now);
+        } else {
+          groupSession.forgotten();
+          batch.sessionLost();
+          groupQueue.takeBackOrdered(0);
+        }
       }
       case TOO_BIG -> requestErrors.tooBig(batch, at);
       case DISK_FULL -> {
@@ -479,6 +479,13 @@ public final class GroupLink {
       }
     }
     pumpSoon(now);
+  }
+
+  /** An earlier batch of the session has not reached the leader. */
+  private void resendAll(int node, long now) {
+    ledBy(node, now);
+    groupQueue.takeBackOrdered(0);
+    notBefore = gaps++ == 0 ? now : now + leaderCache.backoff();
   }
 
   private void holdBack(Batch batch, int at, long now) {

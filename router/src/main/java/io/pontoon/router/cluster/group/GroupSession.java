@@ -100,6 +100,14 @@ final class GroupSession {
     forgotten = true;
   }
 
+  /**
+   * Whether the group may have refused this batch only because the one that opens the session has
+   * not reached it. The reply to that first batch tells whether the session is forgotten.
+   */
+  boolean mayBeUnopened(Batch refused) {
+    return !forgotten && refused.seq > 1 && ordered.get(0).seq == 1;
+  }
+
   /** The batch's sequence number or, if it was never sent, the next one. */
   long seqOf(Batch batch) {
     return batch.seq != 0 ? batch.seq : lastSeq + 1;

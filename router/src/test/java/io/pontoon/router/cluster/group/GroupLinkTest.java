@@ -267,6 +267,22 @@ class GroupLinkTest {
     assertEquals(1, world.applied.get("w"));
   }
 
+  /** The group answers NO_SESSION, although it has forgotten nothing. */
+  @Test
+  void aSessionWhoseFirstBatchIsLostOnTheWayIsOpenedByItsRetry() {
+    start();
+    world.add("w", true, true);
+    world.flush();
+    world.requests.clear();
+    world.add("x", true, true);
+    world.flush();
+    world.settle();
+    assertEquals("+w", world.answer("w"));
+    assertEquals("+x", world.answer("x"));
+    assertEquals(1, world.applied.get("w"));
+    assertEquals(1, world.applied.get("x"));
+  }
+
   @Test
   void aGroupThatHasForgottenSessionsOpensOneForWhoKnowsHowFarItIs() {
     start();

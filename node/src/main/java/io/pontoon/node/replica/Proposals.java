@@ -135,16 +135,16 @@ final class Proposals {
    * Takes a batch of writes, to be proposed with the others of this cycle, or refuses it; reads or
    * skips exactly its bytes.
    *
-   * @return whether it was taken
+   * @return OK if it was taken, or the status with which it was refused
    * @throws IllegalArgumentException when it does not pass the state machine's check
    */
-  boolean add(ClientBatch batch, ByteBuf body, BatchReply.Sink sink) {
+  Status add(ClientBatch batch, ByteBuf body, BatchReply.Sink sink) {
     BatchOrigin batchOrigin = replica.origin(batch, sink);
     Status refusal = refusal(batch);
     if (refusal != Status.OK) {
       body.skipBytes(batch.length());
       batchOrigin.reply(refusal, replica.leaderNode());
-      return false;
+      return refusal;
     }
     if (!isEmpty() && length() + batch.length() > config.entryBytes() && mayPropose()) {
       propose();
@@ -153,7 +153,7 @@ final class Proposals {
     if (gathered != Status.OK) {
       batchOrigin.reply(gathered, replica.leaderNode());
     }
-    return gathered == Status.OK;
+    return gathered;
   }
 
   private Status refusal(ClientBatch batch) {

@@ -116,7 +116,7 @@ public final class RunOrder {
   /** After OK, {@link #refused} has the keys that were left out. */
   private Status grant(KeyspaceStateMachine machine, ReserveRequest request, long epoch) {
     KeyHashes locked = mayReserve(request) ? lockedKeys(machine) : null;
-    if (locked == null) {
+    if (locked == null || machine.runs().reservations().awaitsRetry(request.session())) {
       return Status.BUSY;
     }
     if (request.sessionIsOpen() && !machine.hasSession(request.session())) {
@@ -207,8 +207,11 @@ public final class RunOrder {
   private void propose(
       Reservations reservations, ClientBatch batch, ByteBuf body, BatchReply.Sink sink) {
     boolean awaited = isAwaited(reservations, batch);
-    if (proposals.add(batch, body, sink) && awaited) {
+    Status status = proposals.add(batch, body, sink);
+    if (awaited && status == Status.OK) {
       reservations.gathered(batch.session());
+    } else if (awaited && status == Status.BUSY) {
+      reservations.awaitRetry(batch.session());
     }
   }
 

@@ -37,6 +37,11 @@ public final class Reservations {
     /** The log index of its batch; {@link #OPEN} or {@link #GATHERED} while there is none. */
     long index = OPEN;
 
+    /**
+     * Whether its batch was refused for now, while the run's other batches may have been executed.
+     */
+    boolean awaitsRetry;
+
     Reservation(ReserveRequest request, long serial, long since) {
       this.request = request;
       this.keys = new KeyHashes(request.keys());
@@ -74,10 +79,10 @@ public final class Reservations {
     return false;
   }
 
-  /** Drops the session's open reservation, if it has one. */
+  /** Drops the session's open reservation, unless it {@link #awaitsRetry}. */
   public void cancel(long session) {
     int at = findOpen(session);
-    if (at >= 0) {
+    if (at >= 0 && !all.get(at).awaitsRetry) {
       all.remove(at);
       open--;
     }
@@ -102,6 +107,17 @@ public final class Reservations {
   public void gathered(long session) {
     all.get(findOpen(session)).index = GATHERED;
     open--;
+  }
+
+  /** The batch that the session's reservation {@link #awaits} was refused, and will be retried. */
+  public void awaitRetry(long session) {
+    all.get(findOpen(session)).awaitsRetry = true;
+  }
+
+  /** Whether the session must not {@link #reserve}, which would release a refused batch's keys. */
+  public boolean awaitsRetry(long session) {
+    int at = findOpen(session);
+    return at >= 0 && all.get(at).awaitsRetry;
   }
 
   public boolean hasGathered(long now) {

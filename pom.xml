@@ -237,7 +237,8 @@
             <proc>none</proc>
             <!-- Error Prone runs in ops/lint: here it would more than double the time of each of ten compilations. -->
             <compilerArgs>
-              <arg>-Xlint:all,-processing,-serial</arg>
+              <arg>-Xlint:all,-processing,-serial,-incubating</arg>
+              <arg>--add-modules=jdk.incubator.vector</arg>
               <arg>-Werror</arg>
               <arg>-J-XX:+UseSerialGC</arg>
               <arg>-J-XX:TieredStopAtLevel=1</arg>

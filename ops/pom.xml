@@ -42,6 +42,7 @@
             <!-- For java -jar; the launcher passes the same from jvm/libraries.options. -->
             <manifestEntries>
               <Add-Opens>java.base/java.util java.base/java.nio</Add-Opens>
+              <Add-Exports>java.base/jdk.internal.module</Add-Exports>
               <Enable-Native-Access>ALL-UNNAMED</Enable-Native-Access>
             </manifestEntries>
           </archive>

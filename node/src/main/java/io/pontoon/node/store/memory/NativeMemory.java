@@ -130,7 +130,7 @@ public final class NativeMemory {
    * @throws OutOfMemoryError when the system has no more: see {@link Keyspace} on why this must not
    *     be met at apply
    */
-  static long allocateAligned(long alignment, long bytes) {
+  public static long allocateAligned(long alignment, long bytes) {
     try {
       return checked((long) ALIGNED.invokeExact(alignment, bytes), bytes);
     } catch (Throwable e) {
@@ -177,7 +177,7 @@ public final class NativeMemory {
    * Asks for 2 MiB pages: a look-up among millions of keys is bound by the translation of
    * addresses.
    */
-  static void preferHugePages(long address, long bytes) {
+  public static void preferHugePages(long address, long bytes) {
     advise(address, bytes, MADV_HUGEPAGE);
   }
 

@@ -1,0 +1,23 @@
+package io.pontoon.node.distance;
+
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Sums over two arrays in native memory: of the products of their elements or, with {@code
+ * squares}, of their squared differences. Lengths are in bytes, and multiples of {@link #BLOCK}.
+ *
+ * <p>Floating-point addition is not associative, so the order is fixed: each position in a block
+ * has a partial sum of its own, which takes the blocks in order. Multiplication and addition are
+ * not fused, because a processor without that instruction would have to emulate it.
+ */
+@NullMarked
+interface Kernels {
+  int BLOCK = 64;
+
+  void floats(long a, long b, int bytes, boolean squares, float[] partialSums);
+
+  void doubles(long a, long b, int bytes, boolean squares, double[] partialSums);
+
+  /** The sum is exact for up to 32,768 elements. */
+  int bytes(long a, long b, int bytes, boolean squares, boolean signed);
+}

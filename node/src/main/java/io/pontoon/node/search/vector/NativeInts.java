@@ -1,0 +1,52 @@
+package io.pontoon.node.search.vector;
+
+import io.pontoon.node.store.memory.NativeMemory;
+import org.jspecify.annotations.NullMarked;
+
+/** An array of ints outside the heap. It grows on writes, and unwritten elements read as zero. */
+@NullMarked
+final class NativeInts {
+  private static final int MAX_GROWTH = 1 << 16;
+
+  private long address;
+  private long length;
+
+  int get(long index) {
+    return index < length ? NativeMemory.getInt(address + index * Integer.BYTES) : 0;
+  }
+
+  /** Reads two elements as one number. */
+  long getLong(long index) {
+    return index + 1 < length ? NativeMemory.getLong(address + index * Integer.BYTES) : 0;
+  }
+
+  void set(long index, int value) {
+    reserve(index + 1);
+    NativeMemory.putInt(address + index * Integer.BYTES, value);
+  }
+
+  void setLong(long index, long value) {
+    reserve(index + 2);
+    NativeMemory.putLong(address + index * Integer.BYTES, value);
+  }
+
+  void reserve(long elements) {
+    if (elements > length) {
+      long grown = elements + Math.min(elements / 8 + 16, MAX_GROWTH);
+      address = NativeMemory.reallocate(address, grown * Integer.BYTES);
+      NativeMemory.zero(address + length * Integer.BYTES, (grown - length) * Integer.BYTES);
+      length = grown;
+    }
+  }
+
+  long bytes() {
+    return length * Integer.BYTES;
+  }
+
+  /** Frees the memory. The array stays usable. */
+  void clear() {
+    NativeMemory.free(address);
+    address = 0;
+    length = 0;
+  }
+}

@@ -1,0 +1,151 @@
+package io.pontoon.node.search.vector;
+
+import java.util.Arrays;
+import java.util.function.IntBinaryOperator;
+import org.jspecify.annotations.NullMarked;
+import org.roaringbitmap.RoaringBitmap;
+
+/** The search for the k documents nearest to a vector. */
+@NullMarked
+public final class NearestSearch extends VectorSearch {
+  private static final int HEAP_WORK = 200;
+  private static final int MAX_WIDENINGS = 3;
+
+  private final int k;
+  private final IntBinaryOperator tieOrder;
+  private final RoaringBitmap held = new RoaringBitmap();
+
+  // A binary heap with the worst result on top; finish sorts it in place.
+  private int[] documents = new int[16];
+  private double[] distances = new double[16];
+  private int heapSize;
+  private int size;
+  private int ef;
+  private int widenings;
+
+  NearestSearch(
+      VectorIndex index,
+      byte[] blob,
+      int k,
+      int ef,
+      Candidates candidates,
+      IntBinaryOperator tieOrder) {
+    super(index, blob, candidates, ef);
+    this.k = k;
+    this.ef = ef;
+    this.tieOrder = tieOrder;
+  }
+
+  /** The number of results, once the search is done. */
+  public int size() {
+    return size;
+  }
+
+  /** The document of a result; the nearest has index 0. */
+  public int document(int index) {
+    return documents[index];
+  }
+
+  public double distance(int index) {
+    return distances[index];
+  }
+
+  @Override
+  void offer(int document, double distance) {
+    if (size == k && (k == 0 || compare(document, distance, 0) >= 0)) {
+      return;
+    }
+    if (!held.checkedAdd(document)) {
+      return;
+    }
+    space.charge(HEAP_WORK);
+    if (size == k) {
+      held.remove(documents[0]);
+      siftDown(document, distance);
+      return;
+    }
+    if (size == documents.length) {
+      documents = Arrays.copyOf(documents, Math.min(k, 2 * size));
+      distances = Arrays.copyOf(distances, documents.length);
+    }
+    int at = size++;
+    heapSize = size;
+    for (; at > 0 && compare(document, distance, (at - 1) / 2) > 0; at = (at - 1) / 2) {
+      set(at, documents[(at - 1) / 2], distances[(at - 1) / 2]);
+    }
+    set(at, document, distance);
+  }
+
+  /** Replaces the top of the heap. */
+  private void siftDown(int document, double distance) {
+    int at = 0;
+    for (int child = 1; child < heapSize; child = 2 * at + 1) {
+      if (child + 1 < heapSize && compare(documents[child], distances[child], child + 1) < 0) {
+        child++;
+      }
+      if (compare(document, distance, child) >= 0) {
+        break;
+      }
+      set(at, documents[child], distances[child]);
+      at = child;
+    }
+    set(at, document, distance);
+  }
+
+  private int compare(int document, double distance, int at) {
+    int order = Double.compare(distance, distances[at]);
+    if (order != 0) {
+      return order;
+    }
+    space.charge(HEAP_WORK / 4);
+    return tieOrder.applyAsInt(document, documents[at]);
+  }
+
+  private void set(int at, int document, double distance) {
+    documents[at] = document;
+    distances[at] = distance;
+  }
+
+  @Override
+  void enterLowestLevel(Walk walk) {
+    walk.descend(ef, node -> candidates.contains(nodes.document(node)));
+  }
+
+  @Override
+  boolean wants(float distance) {
+    return size < k || Float.compare(distance, (float) distances[0]) <= 0;
+  }
+
+  @Override
+  boolean isSatisfied(Walk walk) {
+    // Pending vectors can fill the heap although the walk found too few documents.
+    NodeSet found = new NodeSet();
+    for (int i = 0; i < walk.best().size() && found.size() < k; i++) {
+      int document = nodes.document(NodeHeap.node(walk.best().get(i)));
+      if (document != Nodes.NONE) {
+        found.add(document);
+      }
+    }
+    return found.size() == k && size == k && (k == 0 || Double.isFinite(distances[0]));
+  }
+
+  /** The nodes of a walk can belong to fewer than k documents, if those have several vectors. */
+  @Override
+  boolean widen() {
+    ef *= 4;
+    return ++widenings <= MAX_WIDENINGS;
+  }
+
+  @Override
+  boolean finish(long limit) {
+    while (heapSize > 1 && space.work() < limit) {
+      space.charge(HEAP_WORK);
+      int last = --heapSize;
+      int document = documents[last];
+      double distance = distances[last];
+      set(last, documents[0], distances[0]);
+      siftDown(document, distance);
+    }
+    return heapSize <= 1;
+  }
+}

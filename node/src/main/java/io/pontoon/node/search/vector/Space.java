@@ -1,0 +1,187 @@
+package io.pontoon.node.search.vector;
+
+import io.pontoon.node.distance.Sums;
+import io.pontoon.node.store.memory.NativeMemory;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.Arrays;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Measures distances from one origin to stored vectors, and counts the work of an index. A unit of
+ * work is about a nanosecond.
+ */
+@NullMarked
+final class Space {
+  private static final int PIECE = 256;
+
+  private final VectorType type;
+  private final Metric metric;
+  private final int dimension;
+  private final int blobBytes;
+  private final int distanceWork;
+  private final Sums sums = new Sums();
+  private final short[] halves;
+  private final float[] widened;
+
+  /** Room for a query, then for the origin and one other vector widened to floats. */
+  private long scratch;
+
+  private long origin;
+  private long work;
+
+  Space(VectorOptions options) {
+    type = options.type();
+    metric = options.metric();
+    dimension = options.dimension();
+    blobBytes = options.blobBytes();
+    distanceWork = 60 + Math.max(blobBytes, dimension * Float.BYTES) / 8;
+    halves = new short[isHalf() ? PIECE : 0];
+    widened = new float[halves.length];
+  }
+
+  int storedBytes() {
+    return blobBytes + (metric == Metric.COSINE && type.isInteger() ? Float.BYTES : 0);
+  }
+
+  /**
+   * The form in which a vector is stored and searched for. For the cosine it is scaled to length
+   * one; a vector of integers is followed by its length instead.
+   */
+  byte[] prepare(byte[] blob) {
+    if (blob.length != blobBytes) {
+      throw new IllegalArgumentException("a vector of " + blob.length + " bytes, not " + blobBytes);
+    }
+    if (metric != Metric.COSINE) {
+      return blob;
+    }
+    byte[] prepared = Arrays.copyOf(blob, storedBytes());
+    ByteBuffer elements = ByteBuffer.wrap(prepared).order(ByteOrder.LITTLE_ENDIAN);
+    if (type == VectorType.FLOAT32) {
+      normalizeFloats(elements);
+      return prepared;
+    }
+    double squares = 0;
+    for (int i = 0; i < dimension; i++) {
+      double element = type.get(elements, i);
+      squares += element * element;
+    }
+    double length = type == VectorType.FLOAT64 ? Math.sqrt(squares) : (float) Math.sqrt(squares);
+    if (type.isInteger()) {
+      elements.putFloat(blobBytes, (float) length);
+    } else {
+      for (int i = 0; i < dimension; i++) {
+        type.put(elements, i, type.get(elements, i) / length);
+      }
+    }
+    return prepared;
+  }
+
+  /** The usual type has loops of its own, which the compiler can vectorize. */
+  private void normalizeFloats(ByteBuffer elements) {
+    float[] values = new float[dimension];
+    elements.asFloatBuffer().get(values);
+    double squares = 0;
+    for (float value : values) {
+      squares += (double) value * value;
+    }
+    float length = (float) Math.sqrt(squares);
+    for (int i = 0; i < values.length; i++) {
+      values[i] /= length;
+    }
+    elements.asFloatBuffer().put(values);
+  }
+
+  void setOrigin(byte[] prepared) {
+    NativeMemory.copyIn(prepared, 0, scratch(), prepared.length);
+    setOrigin(scratch());
+  }
+
+  void setOrigin(long vector) {
+    origin = isHalf() ? widen(vector, 0) : vector;
+  }
+
+  double distanceTo(long vector) {
+    work += distanceWork;
+    boolean squares = metric == Metric.L2;
+    if (type == VectorType.FLOAT64) {
+      double sum = sums.doubles(origin, vector, dimension, squares);
+      return squares ? sum : 1 - sum;
+    }
+    if (type.isInteger()) {
+      return integerDistance(vector);
+    }
+    float sum = sums.floats(origin, isHalf() ? widen(vector, 1) : vector, dimension, squares);
+    return squares ? sum : 1 - sum;
+  }
+
+  /** The distance as the graph orders it: a float that is never NaN. */
+  float graphDistanceTo(long vector) {
+    float distance = (float) distanceTo(vector);
+    return Float.isNaN(distance) ? Float.POSITIVE_INFINITY : distance;
+  }
+
+  private float integerDistance(long vector) {
+    int sum = sums.bytes(origin, vector, dimension, metric == Metric.L2, type == VectorType.INT8);
+    return switch (metric) {
+      case L2 -> (float) sum;
+      case IP -> (float) (1 - sum);
+      case COSINE -> 1 - (float) sum / (length(origin) * length(vector));
+    };
+  }
+
+  private float length(long vector) {
+    return Float.intBitsToFloat(NativeMemory.getInt(vector + blobBytes));
+  }
+
+  private boolean isHalf() {
+    return type == VectorType.FLOAT16 || type == VectorType.BFLOAT16;
+  }
+
+  private long widen(long vector, int place) {
+    long to = scratch() + blobBytes + (long) place * dimension * Float.BYTES;
+    for (int at = 0; at < dimension; at += PIECE) {
+      int count = Math.min(PIECE, dimension - at);
+      Sums.read(vector + (long) at * Short.BYTES, halves, count);
+      if (type == VectorType.FLOAT16) {
+        for (int i = 0; i < count; i++) {
+          widened[i] = Float.float16ToFloat(halves[i]);
+        }
+      } else {
+        for (int i = 0; i < count; i++) {
+          widened[i] = Float.intBitsToFloat(halves[i] << 16);
+        }
+      }
+      Sums.write(widened, to + (long) at * Float.BYTES, count);
+    }
+    return to;
+  }
+
+  private long scratch() {
+    if (scratch == 0) {
+      long bytes = storedBytes() + (isHalf() ? 2L * dimension * Float.BYTES : 0);
+      scratch = NativeMemory.allocateAligned(64, (bytes + 63) & -64);
+    }
+    return scratch;
+  }
+
+  /** All work so far. */
+  long work() {
+    return work;
+  }
+
+  void charge(long units) {
+    work += units;
+  }
+
+  /** The value of {@link #work} at which a budget is used up. */
+  long limit(long budget) {
+    return work + Math.clamp(budget, 1, Long.MAX_VALUE / 2);
+  }
+
+  /** Frees the native memory. The space stays usable. */
+  void clear() {
+    NativeMemory.free(scratch);
+    scratch = 0;
+  }
+}

@@ -1,5 +1,6 @@
 package io.pontoon.common.search.query;
 
+import java.util.List;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +27,9 @@ public interface Match {
 
   /** Visits all fields of a hash, or a JSON document as the one field {@code $}. */
   void loadAll(BiConsumer<String, String> visitor);
+
+  /** The query's text terms that occur in the document. */
+  List<String> matchedTerms();
 
   /** Counts the sink's own work against the slice, in units of about 10 ns. */
   void charge(long units);

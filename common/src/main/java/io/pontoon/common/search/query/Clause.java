@@ -1,0 +1,85 @@
+package io.pontoon.common.search.query;
+
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** A node of a query's syntax tree. It does not change once the query is parsed. */
+@NullMarked
+public final class Clause {
+  /** The slop of an intersection whose terms may be anywhere. */
+  public static final int ANY_SLOP = -1;
+
+  Operator operator;
+  List<Clause> children;
+  @Nullable BitSet fields;
+  double weight = 1;
+  int slop = ANY_SLOP;
+  @Nullable Boolean inOrder;
+  @Nullable Boolean phonetic;
+
+  Clause(Operator operator) {
+    this.operator = operator;
+    this.children = List.of();
+  }
+
+  Clause(Operator operator, List<Clause> children) {
+    this.operator = operator;
+    this.children = new ArrayList<>(children);
+  }
+
+  public Operator operator() {
+    return operator;
+  }
+
+  public List<Clause> children() {
+    return children;
+  }
+
+  /** The numbers of the text fields in which terms count; null for all. */
+  public @Nullable BitSet fields() {
+    return fields;
+  }
+
+  public double weight() {
+    return weight;
+  }
+
+  /** The most words that may lie between the children of an intersection. */
+  public int slop() {
+    return slop;
+  }
+
+  public boolean inOrder() {
+    return inOrder != null && inOrder;
+  }
+
+  /** Visits this clause and then all below it. */
+  void visit(Consumer<Clause> visitor) {
+    visitor.accept(this);
+    children.forEach(child -> child.visit(visitor));
+  }
+
+  /** Restricts this clause and all below it to text fields. */
+  void restrict(BitSet allowed) {
+    BitSet[] last = {allowed, allowed};
+    visit(
+        clause -> {
+          // Siblings share one set, so that a long query does not copy it for each term.
+          BitSet before = clause.fields;
+          if (before != null && !before.equals(last[0])) {
+            last[0] = before;
+            last[1] = (BitSet) before.clone();
+            last[1].and(allowed);
+          }
+          clause.fields = before == null ? allowed : last[1];
+        });
+  }
+
+  boolean hasAttributes() {
+    return weight != 1 || slop != ANY_SLOP || inOrder != null || phonetic != null;
+  }
+}

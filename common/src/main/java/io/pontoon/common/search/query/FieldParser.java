@@ -1,0 +1,218 @@
+package io.pontoon.common.search.query;
+
+import io.pontoon.common.search.ByteStrings;
+import io.pontoon.common.search.Field;
+import io.pontoon.common.search.FieldType;
+import io.pontoon.common.search.SearchException;
+import io.pontoon.common.search.query.Operator.Circle;
+import io.pontoon.common.search.query.Operator.Logic;
+import io.pontoon.common.search.query.Operator.Range;
+import io.pontoon.common.search.query.Token.Kind;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** Parses the conditions on tag, numeric, geo and vector fields. */
+@NullMarked
+final class FieldParser {
+  private static final double INFINITY = Double.POSITIVE_INFINITY;
+
+  private final Lexer lexer;
+  private final Operands operands;
+
+  private record Bound(double value, boolean open) {}
+
+  FieldParser(Lexer lexer, Operands operands) {
+    this.lexer = lexer;
+    this.operands = operands;
+  }
+
+  static Circle circle(Field field, double longitude, double latitude, double radius, String unit) {
+    Circle circle = new Circle(field, longitude, latitude, radius, unit.toLowerCase(Locale.ROOT));
+    if (Math.abs(longitude) > 180 || Math.abs(latitude) > 90) {
+      throw new SearchException("Invalid GeoFilter lat/lon");
+    }
+    if (radius <= 0) {
+      throw new SearchException("Invalid GeoFilter radius: it must be positive");
+    }
+    if (Double.isNaN(circle.meters())) {
+      throw new SearchException("Invalid GeoFilter unit: use m, km, mi or ft");
+    }
+    return circle;
+  }
+
+  /** Parses the values behind an opening brace. */
+  Clause tags(Token name) {
+    Field field = operands.field(name, FieldType.TAG);
+    List<Clause> values = new ArrayList<>();
+    do {
+      Clause value = tag(field);
+      if (value != null) {
+        values.add(value);
+      }
+    } while (lexer.accept("|"));
+    lexer.expect("}");
+    return field == null ? nothing() : new Clause(new Operator.Tags(field), values);
+  }
+
+  /** Parses the range, circle or vector range behind an opening bracket. */
+  Clause brackets(Token name) {
+    if (lexer.dialect() > 1 && lexer.peek().isKeyword("VECTOR_RANGE")) {
+      return vectorRange(name);
+    }
+    Bound first = bound();
+    if (lexer.dialect() > 1 && !first.open && lexer.accept("]")) {
+      return range(name, first, first);
+    }
+    Bound second = bound();
+    if (lexer.accept("]")) {
+      return range(name, first, second);
+    }
+    if (first.open || second.open) {
+      throw lexer.unexpected();
+    }
+    double radius = number();
+    if (lexer.peek().kind() == Kind.NUMBER) {
+      throw lexer.unexpected();
+    }
+    String unit = operands.nextValue();
+    lexer.expect("]");
+    Field field = operands.field(name, FieldType.GEO);
+    return field == null
+        ? nothing()
+        : operands.leaf(circle(field, first.value, second.value, radius, unit));
+  }
+
+  /** Parses an operator and its number; returns null if no operator follows the field. */
+  @Nullable Clause comparison(Token name) {
+    for (String symbol : List.of("==", "!=", ">", ">=", "<", "<=")) {
+      if (lexer.accept(symbol)) {
+        Bound bound = new Bound(number(), symbol.length() == 1);
+        Clause range =
+            range(
+                name,
+                symbol.startsWith("<") ? new Bound(-INFINITY, false) : bound,
+                symbol.startsWith(">") ? new Bound(INFINITY, false) : bound);
+        return symbol.equals("!=") ? new Clause(Logic.NOT, List.of(range)) : range;
+      }
+    }
+    return null;
+  }
+
+  /** Parses the parentheses behind {@code ismissing}. */
+  Clause missing() {
+    lexer.expect("(");
+    Field field = Objects.requireNonNull(operands.field(lexer.expect(Kind.FIELD)));
+    lexer.expect(")");
+    if (!field.has(Field.Flag.INDEXMISSING)) {
+      throw new SearchException(
+          "'ismissing' requires defining field '" + field.name() + "' with 'INDEXMISSING'");
+    }
+    return operands.leaf(new Operator.Missing(field));
+  }
+
+  /** Parses a KNN clause from its opening bracket on. */
+  VectorClause knn() {
+    lexer.expect("[");
+    if (!lexer.peek().isKeyword("KNN")) {
+      throw Lexer.error("Syntax error: Expecting Vector Similarity command", lexer.peek());
+    }
+    lexer.next();
+    Token count = lexer.peek();
+    double k = number();
+    if (k < 0 || k != Math.rint(k)) {
+      throw Lexer.error("Syntax error: K must be a whole number that is not negative", count);
+    }
+    Operands.limit((long) k, SearchRequest.ROWS_MAX, "nearest neighbors");
+    VectorClause knn = vector(lexer.expect(Kind.FIELD), true, k);
+    while (!lexer.accept("]")) {
+      knn.set(lexer.expect(Kind.WORD).text(), operands.nextValue());
+    }
+    return knn;
+  }
+
+  private Clause vectorRange(Token name) {
+    lexer.next();
+    double radius = number();
+    if (radius < 0) {
+      throw new SearchException(
+          "Error parsing vector similarity query: negative radius ("
+              + ByteStrings.shortNumber(radius)
+              + ") given in a range query");
+    }
+    VectorClause vector = vector(name, false, radius);
+    lexer.expect("]");
+    return operands.leaf(new Operator.VectorRange(vector));
+  }
+
+  private VectorClause vector(Token name, boolean nearest, double limit) {
+    Field field = Objects.requireNonNull(operands.field(name, FieldType.VECTOR));
+    Token blob = lexer.expect(Kind.PARAMETER);
+    return new VectorClause(field, blob.text(), operands.value(blob), nearest, limit);
+  }
+
+  private @Nullable Clause tag(@Nullable Field field) {
+    Token first = lexer.peek();
+    if (first.isAffix() || first.kind() == Kind.WILDCARD) {
+      lexer.next();
+      return field == null ? null : operands.pattern(field, first);
+    }
+    List<String> words = new ArrayList<>();
+    if (first.kind() == Kind.STRING) {
+      words.add(lexer.next().text());
+    } else {
+      while (lexer.peek().isPlain() || lexer.peek().kind() == Kind.PARAMETER) {
+        words.add(operands.value(lexer.expect(lexer.peek().kind())));
+      }
+    }
+    if (words.isEmpty()) {
+      throw lexer.unexpected();
+    }
+    return field == null ? null : operands.tag(field, String.join(" ", words));
+  }
+
+  private Clause range(Token name, Bound min, Bound max) {
+    Field field = operands.field(name, FieldType.NUMERIC);
+    return field == null
+        ? nothing()
+        : operands.leaf(new Range(field, min.value, min.open, max.value, max.open));
+  }
+
+  private Clause nothing() {
+    return operands.leaf(Logic.NOTHING);
+  }
+
+  private Bound bound() {
+    boolean open = lexer.accept("(");
+    Token token = lexer.peek();
+    if (token.kind() == Kind.PARAMETER && !token.isAffix()) {
+      String value = operands.value(lexer.next());
+      boolean marked = value.startsWith("(");
+      return new Bound(parameterNumber(token, marked ? value.substring(1) : value), open || marked);
+    }
+    return new Bound(number(), open);
+  }
+
+  private double number() {
+    int sign = lexer.accept("-") ? -1 : 1;
+    if (lexer.peek().kind() == Kind.PARAMETER) {
+      Token parameter = lexer.expect(Kind.PARAMETER);
+      return sign * parameterNumber(parameter, operands.value(parameter));
+    }
+    return sign * ByteStrings.number(lexer.expect(Kind.NUMBER).text());
+  }
+
+  private static double parameterNumber(Token parameter, String value) {
+    double number = ByteStrings.number(value);
+    if (Double.isNaN(number)) {
+      throw new SearchException(
+          "Invalid numeric value (%s) for parameter `%s`"
+              .formatted(
+                  SearchException.excerpt(value), SearchException.excerpt(parameter.text())));
+    }
+    return number;
+  }
+}

@@ -1,0 +1,201 @@
+package io.pontoon.common.search.query;
+
+import io.pontoon.common.search.Field;
+import io.pontoon.common.search.IndexDefinition;
+import io.pontoon.common.search.Language;
+import io.pontoon.common.search.SearchException;
+import io.pontoon.common.search.Words;
+import io.pontoon.common.search.query.Operator.Logic;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** Collects the options that FT.SEARCH and FT.AGGREGATE share, then parses the query with them. */
+@NullMarked
+public final class QueryOptions {
+  public static final int DIALECT_MAX = 4;
+
+  private final Map<String, String> params = new LinkedHashMap<>();
+  private final List<Clause> filters = new ArrayList<>();
+  private int dialect;
+  private boolean verbatim;
+  private boolean keepsStopWords;
+  private boolean inOrder;
+  private int slop = Clause.ANY_SLOP;
+  private long timeoutMillis;
+  private Scorer scorer = Scorer.BM25STD;
+  private @Nullable Language language;
+  private List<String> inFields = List.of();
+
+  public QueryOptions(int defaultDialect) {
+    dialect = defaultDialect;
+  }
+
+  /** Reads one option, if the next word begins one of them. */
+  public boolean accept(Words words) {
+    if (words.accept("VERBATIM")) {
+      verbatim = true;
+    } else if (words.accept("NOSTOPWORDS")) {
+      keepsStopWords = true;
+    } else if (words.accept("INORDER")) {
+      inOrder = true;
+    } else if (words.accept("SLOP")) {
+      slop = words.nextInt("SLOP", Clause.ANY_SLOP, Integer.MAX_VALUE);
+    } else if (words.accept("PARAMS")) {
+      readParams(words.counted("PARAMS"));
+    } else if (words.accept("DIALECT")) {
+      dialect = words.nextInt("DIALECT", 1, DIALECT_MAX);
+    } else if (words.accept("TIMEOUT")) {
+      timeoutMillis = words.nextLong("TIMEOUT", 0, Long.MAX_VALUE);
+    } else if (words.accept("SCORER")) {
+      scorer = Scorer.parse(words.next("SCORER"));
+    } else if (words.accept("LANGUAGE")) {
+      language = Language.parse(words.next("LANGUAGE"), "No such language");
+    } else if (words.accept("EXPANDER")) {
+      // Redis also uses its default expansion for a name that no extension has registered.
+      words.next("EXPANDER");
+    } else if (words.accept("INFIELDS")) {
+      inFields = words.counted("INFIELDS");
+    } else if (words.accept("INKEYS")) {
+      List<String> keys = words.counted("INKEYS");
+      if (!keys.isEmpty()) {
+        filter(new Operator.Keys(keys));
+      }
+    } else {
+      return false;
+    }
+    return true;
+  }
+
+  /**
+   * Parses a query and checks it against an index's schema.
+   *
+   * @param wantsScores whether the caller reads the scores of matches
+   */
+  public Query parse(String text, IndexDefinition definition, boolean wantsScores) {
+    Query query = parseWithoutBlobs(text, definition, wantsScores);
+    query.root().visit(QueryOptions::checkBlob);
+    if (query.knn() != null) {
+      query.knn().checkBlob();
+    }
+    return query;
+  }
+
+  /** As {@link #parse}, but takes vectors of any size, as FT.EXPLAIN does. */
+  Query parseWithoutBlobs(String text, IndexDefinition definition, boolean wantsScores) {
+    Lexer lexer = new Lexer(text, dialect);
+    Operands operands = new Operands(lexer, definition, params, keepsStopWords);
+    QueryParser parser = new QueryParser(lexer, operands);
+    Clause root = parser.parse();
+    if (!inFields.isEmpty()) {
+      root.restrict(fieldNumbers(definition));
+    }
+    root.visit(this::applyProximity);
+    if (!filters.isEmpty()) {
+      root = new Clause(Logic.AND, List.of(root));
+      root.children.addAll(filters);
+    }
+    Language stemming = language == null ? definition.language() : language;
+    if (!verbatim && operands.hasText()) {
+      new WordExpansion(definition, stemming).expand(root, null);
+    }
+    VectorClause knn = parser.knn();
+    return new Query(
+        definition,
+        root,
+        knn,
+        distances(root, knn, definition),
+        operands.patterns(),
+        operands.hasText(),
+        wantsScores,
+        scorer,
+        stemming,
+        dialect,
+        Collections.unmodifiableMap(params),
+        timeoutMillis);
+  }
+
+  /** Adds a condition that every result must meet besides the query. */
+  void filter(Operator operator) {
+    if (filters.size() == Operands.PATTERNS_MAX) {
+      throw new SearchException("A query is limited to " + filters.size() + " filter options");
+    }
+    filters.add(new Clause(operator));
+  }
+
+  private static void checkBlob(Clause clause) {
+    if (clause.operator instanceof Operator.VectorRange range) {
+      range.vector().checkBlob();
+    }
+  }
+
+  private void readParams(List<String> pairs) {
+    if (!params.isEmpty()) {
+      throw new SearchException(
+          "Multiple PARAMS are not allowed. Parameters can be defined only once");
+    }
+    if (pairs.size() % 2 != 0) {
+      throw new SearchException("Parameters must be specified in PARAM VALUE pairs");
+    }
+    for (int i = 0; i < pairs.size(); i += 2) {
+      if (params.put(pairs.get(i), pairs.get(i + 1)) != null) {
+        throw new SearchException(
+            "Duplicate parameter `" + SearchException.excerpt(pairs.get(i)) + "`");
+      }
+    }
+  }
+
+  private BitSet fieldNumbers(IndexDefinition definition) {
+    BitSet numbers = new BitSet();
+    for (String name : inFields) {
+      Field field = definition.field(name);
+      if (field != null) {
+        numbers.set(field.number());
+      }
+    }
+    return numbers;
+  }
+
+  private void applyProximity(Clause clause) {
+    if (clause.operator == Logic.AND) {
+      clause.slop = clause.slop == Clause.ANY_SLOP ? slop : clause.slop;
+      if (clause.inOrder == null && inOrder) {
+        clause.inOrder = true;
+      }
+    }
+  }
+
+  private static List<VectorClause> distances(
+      Clause root, @Nullable VectorClause knn, IndexDefinition definition) {
+    List<VectorClause> distances = new ArrayList<>();
+    if (knn != null) {
+      distances.add(knn);
+    }
+    root.visit(
+        clause -> {
+          if (clause.operator instanceof Operator.VectorRange range
+              && range.vector().yieldsDistance()) {
+            distances.add(range.vector());
+          }
+        });
+    List<String> names = new ArrayList<>();
+    for (VectorClause vector : distances) {
+      String name = vector.distanceName();
+      if (definition.field(name) != null || names.contains(name)) {
+        throw new SearchException(
+            "Property `"
+                + SearchException.excerpt(name)
+                + (names.contains(name)
+                    ? "` specified more than once"
+                    : "` already exists in schema"));
+      }
+      names.add(name);
+    }
+    return distances;
+  }
+}

@@ -1,0 +1,292 @@
+package io.pontoon.common.search.query;
+
+import io.pontoon.common.search.ByteStrings;
+import io.pontoon.common.search.Field;
+import io.pontoon.common.search.FieldType;
+import io.pontoon.common.search.IndexDefinition;
+import io.pontoon.common.search.IndexDefinition.Option;
+import io.pontoon.common.search.SearchException;
+import io.pontoon.common.search.Words;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** The arguments of FT.SEARCH: a query, the order and page of its rows, and their contents. */
+@NullMarked
+public final class SearchRequest {
+  /** The most rows that a group ranks: offset and count together, or the k of a KNN clause. */
+  public static final int ROWS_MAX = 1_000_000;
+
+  private static final int RETURNED_MAX = 4096;
+
+  /** The options without a value. */
+  public enum Flag {
+    NOCONTENT,
+    WITHSCORES,
+    EXPLAINSCORE,
+    WITHPAYLOADS,
+    WITHSORTKEYS,
+    /** Accepted without effect, like {@link #WITHOUTCOUNT}: totals are always exact. */
+    WITHCOUNT,
+    WITHOUTCOUNT
+  }
+
+  /** What rows are ordered by. Rows without a value come last, and ties go by key. */
+  public enum Order {
+    KEY,
+    SCORE,
+    FIELD,
+    DISTANCE
+  }
+
+  private final List<String> words;
+  private final Query query;
+  private final Set<Flag> flags = EnumSet.noneOf(Flag.class);
+  private final Map<String, String> returned = new LinkedHashMap<>();
+  private int offset;
+  private int count = 10;
+  private @Nullable String sortBy;
+  private boolean descending;
+  private Excerpts.@Nullable Highlight highlight;
+  private Excerpts.@Nullable Summary summary;
+  private final Order order;
+
+  SearchRequest(List<String> words, IndexDefinition definition, int dialect, boolean checksBlobs) {
+    this.words = words;
+    Words cursor = new Words(words);
+    String text = cursor.next("FT.SEARCH");
+    QueryOptions options = new QueryOptions(dialect);
+    while (cursor.hasNext()) {
+      if (!options.accept(cursor)
+          && !readOption(cursor)
+          && !readFilter(cursor, definition, options)) {
+        throw new SearchException(
+            "Unknown argument `%s` at position %d for <main>"
+                .formatted(SearchException.excerpt(cursor.peek()), cursor.position()));
+      }
+    }
+    Query parsed =
+        checksBlobs
+            ? options.parse(text, definition, false)
+            : options.parseWithoutBlobs(text, definition, false);
+    check(parsed);
+    order = chooseOrder(parsed);
+    descending |= order == Order.SCORE;
+    query = parsed.withScores(count > 0 && (has(Flag.WITHSCORES) || order == Order.SCORE));
+  }
+
+  /** Parses the arguments that follow the index's name. */
+  public static SearchRequest parse(
+      List<String> words, IndexDefinition definition, int defaultDialect) {
+    return new SearchRequest(words, definition, defaultDialect, true);
+  }
+
+  /** Arguments that parse to this request whatever the default dialect is. */
+  public List<String> words() {
+    List<String> complete = new ArrayList<>(words);
+    complete.addAll(List.of("DIALECT", Integer.toString(query.dialect())));
+    return complete;
+  }
+
+  public Query query() {
+    return query;
+  }
+
+  public boolean has(Flag flag) {
+    return flags.contains(flag);
+  }
+
+  public int offset() {
+    return offset;
+  }
+
+  public int count() {
+    return count;
+  }
+
+  public Order order() {
+    return order;
+  }
+
+  public boolean descending() {
+    return descending;
+  }
+
+  /** The field or distance that SORTBY names. */
+  public @Nullable String sortBy() {
+    return sortBy;
+  }
+
+  /** Maps each name in the reply to its field, path or distance; empty without RETURN. */
+  public Map<String, String> returned() {
+    return returned;
+  }
+
+  public Excerpts.@Nullable Highlight highlight() {
+    return highlight;
+  }
+
+  public Excerpts.@Nullable Summary summary() {
+    return summary;
+  }
+
+  /** Whether a row has more than its key, score and sort key. */
+  public boolean loadsContents() {
+    return !has(Flag.NOCONTENT) || has(Flag.WITHPAYLOADS) || has(Flag.EXPLAINSCORE);
+  }
+
+  /** The number of best rows that the merge needs from each group. */
+  public int rowsPerGroup() {
+    VectorClause knn = query.knn();
+    int page = count == 0 ? 0 : offset + count;
+    if (knn == null || page == 0) {
+      return page;
+    }
+    boolean nearestFirst =
+        order == Order.DISTANCE
+            && !descending
+            && (sortBy == null || sortBy.equals(knn.distanceName()));
+    // In any other order, only the router knows which rows are among the k nearest of all.
+    return nearestFirst ? Math.min(page, knn.k()) : knn.k();
+  }
+
+  private Order chooseOrder(Query parsed) {
+    if (sortBy != null) {
+      return parsed.definition().field(sortBy) == null ? Order.DISTANCE : Order.FIELD;
+    }
+    if (parsed.knn() != null || (!parsed.hasText() && !parsed.distances().isEmpty())) {
+      return Order.DISTANCE;
+    }
+    boolean ranks =
+        parsed.hasText() || has(Flag.WITHSCORES) || parsed.definition().scoreField() != null;
+    return ranks ? Order.SCORE : Order.KEY;
+  }
+
+  private boolean readOption(Words cursor) {
+    for (Flag flag : Flag.values()) {
+      if (cursor.accept(flag.name())) {
+        flags.add(flag);
+        return true;
+      }
+    }
+    if (cursor.accept("LIMIT")) {
+      long first = cursor.nextLong("LIMIT", 0, Long.MAX_VALUE);
+      long most = cursor.nextLong("LIMIT", 0, Long.MAX_VALUE);
+      if (first > ROWS_MAX || most > ROWS_MAX - first) {
+        throw new SearchException(
+            (first > ROWS_MAX ? "OFFSET" : "LIMIT") + " exceeds maximum of " + ROWS_MAX);
+      }
+      offset = (int) first;
+      count = (int) most;
+    } else if (cursor.accept("SORTBY")) {
+      if (sortBy != null) {
+        throw new SearchException("Multiple SORTBY steps are not allowed");
+      }
+      sortBy = cursor.next("SORTBY");
+      descending = !cursor.accept("ASC") && cursor.accept("DESC");
+    } else if (cursor.accept("RETURN")) {
+      readReturn(new Words(cursor.counted("RETURN")));
+    } else if (cursor.accept("HIGHLIGHT")) {
+      highlight = Excerpts.Highlight.parse(cursor);
+    } else if (cursor.accept("SUMMARIZE")) {
+      summary = Excerpts.Summary.parse(cursor);
+    } else if (cursor.accept("PAYLOAD")) {
+      // No supported scorer reads the query's payload.
+      cursor.next("PAYLOAD");
+    } else {
+      return false;
+    }
+    return true;
+  }
+
+  private void readReturn(Words list) {
+    if (!list.hasNext()) {
+      flags.add(Flag.NOCONTENT);
+    }
+    while (list.hasNext()) {
+      String source = list.next();
+      returned.putIfAbsent(list.accept("AS") ? list.next("RETURN") : source, source);
+      if (returned.size() > RETURNED_MAX) {
+        throw Words.bad("RETURN", "at most " + RETURNED_MAX + " fields are allowed");
+      }
+    }
+  }
+
+  private static boolean readFilter(
+      Words cursor, IndexDefinition definition, QueryOptions options) {
+    if (cursor.accept("FILTER")) {
+      Field field = filtered(cursor.next("FILTER"), FieldType.NUMERIC, definition);
+      String min = cursor.next("FILTER");
+      String max = cursor.next("FILTER");
+      options.filter(
+          new Operator.Range(
+              field,
+              bound(min, "lower"),
+              min.startsWith("("),
+              bound(max, "upper"),
+              max.startsWith("(")));
+      return true;
+    }
+    if (cursor.accept("GEOFILTER")) {
+      Field field = filtered(cursor.next("GEOFILTER"), FieldType.GEO, definition);
+      options.filter(
+          FieldParser.circle(
+              field,
+              cursor.nextDouble("<lon>"),
+              cursor.nextDouble("<lat>"),
+              cursor.nextDouble("<radius>"),
+              cursor.next("GEOFILTER")));
+      return true;
+    }
+    return false;
+  }
+
+  private static Field filtered(String name, FieldType type, IndexDefinition definition) {
+    Field field = definition.field(name);
+    if (field == null || field.type() != type) {
+      throw new SearchException(
+          "Unknown Field '" + SearchException.excerpt(name) + "': expected a " + type + " field");
+    }
+    return field;
+  }
+
+  private static double bound(String word, String which) {
+    double value = ByteStrings.number(word.startsWith("(") ? word.substring(1) : word);
+    if (Double.isNaN(value)) {
+      throw new SearchException("Bad " + which + " range: " + SearchException.excerpt(word));
+    }
+    return value;
+  }
+
+  private void check(Query parsed) {
+    IndexDefinition definition = parsed.definition();
+    if (sortBy != null && definition.field(sortBy) == null) {
+      sortBy = sortBy.startsWith("@") ? sortBy.substring(1) : sortBy;
+      if (definition.field(sortBy) == null && !parsed.distanceNames().contains(sortBy)) {
+        throw new SearchException(
+            "Property `" + SearchException.excerpt(sortBy) + "` not loaded nor in schema");
+      }
+    }
+    if (has(Flag.EXPLAINSCORE) && !has(Flag.WITHSCORES)) {
+      throw new SearchException("EXPLAINSCORE must be accompanied with WITHSCORES");
+    }
+    if ((highlight != null || summary != null)
+        && (definition.has(Option.NOHL) || definition.has(Option.NOOFFSETS))) {
+      throw new SearchException(
+          "Cannot use highlight/summarize because NOOFFSETS or NOHL was specified at index level");
+    }
+    List<String> excerpted = new ArrayList<>(highlight == null ? List.of() : highlight.fields());
+    excerpted.addAll(summary == null ? List.of() : summary.fields());
+    for (String name : excerpted) {
+      if (definition.field(name) == null) {
+        throw new SearchException(
+            "Property `" + SearchException.excerpt(name) + "` is not in schema");
+      }
+    }
+  }
+}

@@ -1,0 +1,136 @@
+package io.pontoon.common.search.query;
+
+import io.pontoon.common.search.ByteStrings;
+import io.pontoon.common.search.Field;
+import io.pontoon.common.search.SearchException;
+import io.pontoon.common.search.VectorOptions;
+import java.util.Locale;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** The parameters of a KNN or VECTOR_RANGE clause. */
+@NullMarked
+public final class VectorClause {
+  private final Field field;
+  private final String parameter;
+  private final String blob;
+  private final boolean nearest;
+  private final double limit;
+  private @Nullable String distanceName;
+  private int efRuntime;
+  private double epsilon;
+  private boolean exact;
+
+  /**
+   * @param limit k if {@code nearest}, otherwise the radius
+   */
+  VectorClause(Field field, String parameter, String blob, boolean nearest, double limit) {
+    this.field = field;
+    this.parameter = parameter;
+    this.blob = blob;
+    this.nearest = nearest;
+    this.limit = limit;
+  }
+
+  public Field field() {
+    return field;
+  }
+
+  public byte[] blob() {
+    return ByteStrings.bytes(blob);
+  }
+
+  public int k() {
+    return (int) limit;
+  }
+
+  public double radius() {
+    return limit;
+  }
+
+  /** The name of the distance in results. A range has one only if {@link #yieldsDistance}. */
+  public String distanceName() {
+    return distanceName == null ? "__" + field.name() + "_score" : distanceName;
+  }
+
+  public boolean yieldsDistance() {
+    return nearest || distanceName != null;
+  }
+
+  /** The EF_RUNTIME of this query, or 0 for the field's. */
+  public int efRuntime() {
+    return efRuntime;
+  }
+
+  /** The EPSILON of this query, or 0 for the field's. */
+  public double epsilon() {
+    return epsilon;
+  }
+
+  /** Whether the filter's matches must be compared one by one, without the graph. */
+  public boolean exact() {
+    return exact;
+  }
+
+  String parameter() {
+    return parameter;
+  }
+
+  void checkBlob() {
+    int expected = field.vector().blobBytes();
+    if (blob.length() != expected) {
+      throw new SearchException(
+          "Error parsing vector similarity query: query vector blob size ("
+              + blob.length()
+              + ") does not match index's expected size ("
+              + expected
+              + ").");
+    }
+  }
+
+  /** Applies a parameter inside the brackets, or an attribute behind them. */
+  void set(String name, String value) {
+    double number = ByteStrings.number(value);
+    boolean count = number >= 1 && number == Math.rint(number) && Double.isFinite(number);
+    boolean hnsw = field.vector().hnsw();
+    switch (name.toUpperCase(Locale.ROOT)) {
+      case "AS", "YIELD_DISTANCE_AS" -> {
+        if (distanceName != null) {
+          throw new SearchException(
+              "Distance field was specified twice for vector query: "
+                  + SearchException.excerpt(distanceName)
+                  + " and "
+                  + SearchException.excerpt(value));
+        }
+        distanceName = value;
+      }
+      case "EF_RUNTIME" -> {
+        check(name, nearest && hnsw, count);
+        efRuntime = (int) Math.min(number, VectorOptions.EF_MAX);
+      }
+      case "EPSILON" -> {
+        check(name, !nearest && hnsw, number > 0);
+        epsilon = number;
+      }
+      case "HYBRID_POLICY" -> {
+        exact = value.equalsIgnoreCase("ADHOC_BF");
+        check(name, nearest, exact || value.equalsIgnoreCase("BATCHES"));
+      }
+      // Every group returns its k nearest in one pass, so these two are only validated.
+      case "BATCH_SIZE" -> check(name, nearest, count);
+      case "SHARD_K_RATIO" -> check(name, nearest, number > 0 && number <= 1);
+      default -> check(name, false, false);
+    }
+  }
+
+  private void check(String name, boolean applies, boolean valid) {
+    if (!applies || !valid) {
+      throw new SearchException(
+          "Error parsing vector similarity parameters: "
+              + (applies ? "Invalid value was given for " : "Invalid option ")
+              + SearchException.excerpt(name)
+              + (nearest ? " in a KNN query on " : " in a range query on ")
+              + field.vector().algorithm());
+    }
+  }
+}

@@ -1,0 +1,88 @@
+package io.pontoon.common.search.query;
+
+import io.pontoon.common.search.Field;
+import io.pontoon.common.search.FieldType;
+import io.pontoon.common.search.IndexDefinition;
+import io.pontoon.common.search.Language;
+import io.pontoon.common.search.SearchException;
+import io.pontoon.common.search.query.Operator.Logic;
+import io.pontoon.common.search.query.Operator.Origin;
+import io.pontoon.common.search.query.Operator.Term;
+import io.pontoon.common.search.text.WordForms;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** Replaces each word of a query by the union of itself, its stem and its phonetic code. */
+@NullMarked
+final class WordExpansion {
+  private final WordForms forms = new WordForms();
+  private final BitSet stemmed = new BitSet();
+  private final BitSet sounded = new BitSet();
+  private final Language language;
+
+  WordExpansion(IndexDefinition definition, Language language) {
+    this.language = language;
+    for (Field field : definition.fields()) {
+      stemmed.set(field.number(), field.type() == FieldType.TEXT && !field.has(Field.Flag.NOSTEM));
+      sounded.set(field.number(), !field.phonetic().isEmpty());
+    }
+  }
+
+  /** Expands a subtree; {@code phonetic} is the nearest $phonetic attribute above it. */
+  void expand(Clause clause, @Nullable Boolean phonetic) {
+    Boolean nearest = clause.phonetic == null ? phonetic : clause.phonetic;
+    if (clause.operator instanceof Term term) {
+      if (term.origin() == Origin.WORD && !term.text().isEmpty()) {
+        expandWord(clause, term, nearest);
+      }
+    } else {
+      clause.children.forEach(child -> expand(child, nearest));
+    }
+  }
+
+  private void expandWord(Clause clause, Term term, @Nullable Boolean phonetic) {
+    BitSet fields = clause.fields;
+    List<Clause> variants = new ArrayList<>();
+    boolean canSound = fields == null ? !sounded.isEmpty() : fields.intersects(sounded);
+    if (phonetic != null && !canSound) {
+      throw new SearchException("field does not support phonetics");
+    }
+    String sound = canSound && (phonetic == null || phonetic) ? forms.sound(term.text()) : null;
+    if (sound != null) {
+      variants.add(variant(sound, fields));
+    }
+    BitSet stemFields = fields == null ? null : stemmedAmong(fields);
+    if (stemFields == null ? !stemmed.isEmpty() : !stemFields.isEmpty()) {
+      String stem = forms.stem(term.text(), language);
+      variants.add(variant(WordForms.STEM_MARK + stem, stemFields));
+      if (!stem.equals(term.text())) {
+        variants.add(variant(stem, stemFields));
+      }
+    }
+    if (!variants.isEmpty()) {
+      // As in Redis, a word's weight does not apply to its other forms.
+      Clause word = new Clause(term);
+      word.fields = fields;
+      word.weight = clause.weight;
+      variants.addFirst(word);
+      clause.operator = Logic.OR;
+      clause.children = variants;
+      clause.weight = 1;
+    }
+  }
+
+  private BitSet stemmedAmong(BitSet fields) {
+    BitSet both = (BitSet) fields.clone();
+    both.and(stemmed);
+    return both.equals(fields) ? fields : both;
+  }
+
+  private static Clause variant(String text, @Nullable BitSet fields) {
+    Clause variant = new Clause(new Term(null, text, Origin.EXPANSION));
+    variant.fields = fields;
+    return variant;
+  }
+}

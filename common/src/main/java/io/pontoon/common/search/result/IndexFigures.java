@@ -1,0 +1,100 @@
+package io.pontoon.common.search.result;
+
+import io.pontoon.common.codec.ByteReader;
+import io.pontoon.common.codec.ByteWriter;
+import io.pontoon.common.resp.DoubleText;
+import io.pontoon.common.resp.RespWriter;
+import io.pontoon.common.search.ByteStrings;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * The sizes and failures of an index for FT.INFO, of one group or summed over several.
+ *
+ * @param terms the distinct text terms of each group, so a sum counts common terms repeatedly
+ * @param records the pairs of a document and one of its terms, tags or numbers
+ * @param failures how often a document was left out because a field could not be indexed
+ * @param lastError the cause of the last failure, or empty
+ */
+@NullMarked
+public record IndexFigures(
+    long documents,
+    long terms,
+    long records,
+    long invertedBytes,
+    long vectorBytes,
+    long failures,
+    String lastError,
+    String lastErrorKey) {
+  public static final IndexFigures NONE = new IndexFigures(0, 0, 0, 0, 0, 0, "", "");
+
+  /** The number of names and values that {@link #write} adds to a map. */
+  public static final int PAIRS = 10;
+
+  private static final double MEGABYTE = 1 << 20;
+
+  public static IndexFigures decode(byte[] bytes) {
+    ByteReader in = new ByteReader(bytes, 0, bytes.length);
+    return new IndexFigures(
+        in.nextVarint(),
+        in.nextVarint(),
+        in.nextVarint(),
+        in.nextVarint(),
+        in.nextVarint(),
+        in.nextVarint(),
+        ByteStrings.read(in),
+        ByteStrings.read(in));
+  }
+
+  public byte[] encode() {
+    ByteWriter out = new ByteWriter(64);
+    for (long count :
+        new long[] {documents, terms, records, invertedBytes, vectorBytes, failures}) {
+      out.putVarint(count);
+    }
+    ByteStrings.write(lastError, out);
+    ByteStrings.write(lastErrorKey, out);
+    return out.toBytes();
+  }
+
+  public IndexFigures plus(IndexFigures other) {
+    IndexFigures failed = other.failures > 0 ? other : this;
+    return new IndexFigures(
+        documents + other.documents,
+        terms + other.terms,
+        records + other.records,
+        invertedBytes + other.invertedBytes,
+        vectorBytes + other.vectorBytes,
+        failures + other.failures,
+        failed.lastError,
+        failed.lastErrorKey);
+  }
+
+  public void write(RespWriter out) {
+    count("num_docs", documents, out);
+    count("max_doc_id", documents, out);
+    count("num_terms", terms, out);
+    count("num_records", records, out);
+    ratio("inverted_sz_mb", invertedBytes / MEGABYTE, out);
+    ratio("vector_index_sz_mb", vectorBytes / MEGABYTE, out);
+    ratio("total_index_memory_sz_mb", (invertedBytes + vectorBytes) / MEGABYTE, out);
+    ratio("records_per_doc_avg", documents == 0 ? 0 : (double) records / documents, out);
+    count("hash_indexing_failures", failures, out);
+    out.simple("Index Errors");
+    out.map(3);
+    count("indexing failures", failures, out);
+    out.simple("last indexing error");
+    out.bulk(failures == 0 ? "N/A" : lastError);
+    out.simple("last indexing error key");
+    out.bulk(failures == 0 ? "N/A" : lastErrorKey);
+  }
+
+  private static void count(String name, long value, RespWriter out) {
+    out.simple(name);
+    out.integer(value);
+  }
+
+  private static void ratio(String name, double value, RespWriter out) {
+    out.simple(name);
+    out.number(DoubleText.of(value));
+  }
+}

@@ -1,0 +1,123 @@
+package io.pontoon.common.search.text;
+
+import io.pontoon.common.search.ByteStrings;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * A description of many terms.
+ *
+ * @param text for a wildcard it has {@code *}, {@code ?} and backslash escapes; otherwise it is
+ *     literal
+ * @param distance the most edits of a fuzzy term
+ */
+@NullMarked
+public record TermPattern(Kind kind, String text, int distance) {
+  /** The longest text of a pattern, which bounds the time of one comparison. */
+  public static final int LENGTH_MAX = 1024;
+
+  /** Redis ignores shorter prefixes and suffixes, because they match too much. */
+  private static final int AFFIX_MIN = 2;
+
+  /** Wildcards and infixes skip longer terms, because matching them takes quadratic time. */
+  private static final int SCANNED_TERM_MAX = 4096;
+
+  /** The syntax of a pattern. */
+  public enum Kind {
+    PREFIX,
+    SUFFIX,
+    INFIX,
+    WILDCARD,
+    FUZZY
+  }
+
+  public boolean matchesNothing() {
+    return kind != Kind.WILDCARD && kind != Kind.FUZZY && text.length() < AFFIX_MIN;
+  }
+
+  /** The bytes with which every matching term begins. */
+  public String prefix() {
+    if (kind != Kind.WILDCARD) {
+      return kind == Kind.PREFIX ? text : "";
+    }
+    int end = 0;
+    while (end < text.length() && "*?\\".indexOf(text.charAt(end)) < 0) {
+      end++;
+    }
+    return text.substring(0, end);
+  }
+
+  /** About the number of byte comparisons that {@link #matches} needs at most. */
+  public int cost(String term) {
+    int passes = kind == Kind.PREFIX || kind == Kind.SUFFIX ? 1 : Math.max(1, text.length());
+    return Math.min(term.length(), SCANNED_TERM_MAX) * passes;
+  }
+
+  public boolean matches(String term) {
+    return switch (kind) {
+      case PREFIX -> term.startsWith(text);
+      case SUFFIX -> term.endsWith(text);
+      case INFIX -> term.length() <= SCANNED_TERM_MAX && term.contains(text);
+      case WILDCARD ->
+          term.length() <= SCANNED_TERM_MAX
+              && matchesGlob(ByteStrings.decode(text), ByteStrings.decode(term));
+      case FUZZY -> !term.isEmpty() && isNear(ByteStrings.decode(text), ByteStrings.decode(term));
+    };
+  }
+
+  private static boolean matchesGlob(String glob, String term) {
+    int g = 0;
+    int t = 0;
+    int afterStar = -1;
+    int starEnd = 0;
+    while (t < term.length()) {
+      int symbol = g < glob.length() ? glob.charAt(g) : -1;
+      int literal = symbol == '\\' && g + 1 < glob.length() ? g + 1 : g;
+      if (symbol == '*') {
+        afterStar = ++g;
+        starEnd = t;
+      } else if (symbol == '?') {
+        g++;
+        t += Character.charCount(term.codePointAt(t));
+      } else if (symbol >= 0 && glob.charAt(literal) == term.charAt(t)) {
+        g = literal + 1;
+        t++;
+      } else if (afterStar >= 0) {
+        g = afterStar;
+        t = ++starEnd;
+      } else {
+        return false;
+      }
+    }
+    while (g < glob.length() && glob.charAt(g) == '*') {
+      g++;
+    }
+    return g == glob.length();
+  }
+
+  /** Computes the Levenshtein distance row by row, until it must exceed the limit. */
+  private boolean isNear(String word, String term) {
+    if (Math.abs(word.length() - term.length()) > distance) {
+      return false;
+    }
+    int[] row = new int[term.length() + 1];
+    for (int j = 0; j < row.length; j++) {
+      row[j] = j;
+    }
+    for (int i = 1; i <= word.length(); i++) {
+      int first = Math.max(1, i - distance);
+      int diagonal = row[first - 1];
+      row[first - 1] = first == 1 ? i : distance + 1;
+      int least = row[first - 1];
+      for (int j = first; j <= Math.min(term.length(), i + distance); j++) {
+        int replaced = diagonal + (word.charAt(i - 1) == term.charAt(j - 1) ? 0 : 1);
+        diagonal = row[j];
+        row[j] = Math.min(replaced, 1 + Math.min(row[j], row[j - 1]));
+        least = Math.min(least, row[j]);
+      }
+      if (least > distance) {
+        return false;
+      }
+    }
+    return row[term.length()] <= distance;
+  }
+}

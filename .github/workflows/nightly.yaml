@@ -36,6 +36,18 @@ jobs:
         env:
           PART: ${{ matrix.part }}
           PONTOON_TEST_NO_SANDBOX: "1" # the runner does not let Chromium start its sandbox
+  simulate:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 240
+    steps:
+      - uses: actions/checkout@v7
+      - uses: actions/setup-java@v5
+        with: {distribution: temurin, java-version: 25, cache: maven}
+      # The seeds start from the clock, so each run has new worlds.
+      - run: mkdir traces && ops/pontoon simulate --seeds 1000 --minutes 1 --keep-going --trace traces
+      - if: failure()
+        uses: actions/upload-artifact@v7
+        with: {name: traces, path: traces}
   kubernetes:
     runs-on: ubuntu-24.04
     timeout-minutes: 90

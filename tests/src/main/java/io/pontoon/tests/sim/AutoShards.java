@@ -47,9 +47,11 @@ final class AutoShards {
   /** The option is set again and again, because a request is lost while there is no controller. */
   static List<Fault> faults(List<Fault> drawn, Settings settings, long safetyNanos) {
     List<Fault> faults = new ArrayList<>(drawn);
-    if (settings.faults().contains(FaultKind.MAXMEMORY)) {
-      faults.removeIf(fault -> fault.kind() == FaultKind.MAXMEMORY);
-      faults.add(new Fault(FaultKind.MAXMEMORY, SECOND, safetyNanos - SECOND, 0));
+    for (FaultKind lasting : List.of(FaultKind.MAXMEMORY, FaultKind.ARCHIVE, FaultKind.SEARCH)) {
+      if (settings.faults().contains(lasting)) {
+        faults.removeIf(fault -> fault.kind() == lasting);
+        faults.add(new Fault(lasting, SECOND, safetyNanos - SECOND, 0));
+      }
     }
     for (long at = SECOND;
         settings.faults().contains(FaultKind.AUTO_SHARDS) && at < safetyNanos;

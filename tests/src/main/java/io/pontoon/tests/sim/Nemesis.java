@@ -140,7 +140,8 @@ public final class Nemesis {
       case MOVE -> move(chance);
       case SLOTS, GROUPS, JOIN, LEAVE, RULES, AUTO_SHARDS, PACKED_LEADERS ->
           members.strike(fault, chance);
-      case MAXMEMORY -> {} // it lasts for the whole world, see TightMemory
+      case MAXMEMORY, ARCHIVE, SEARCH -> {} // These last for the whole world: see WorldClients.
+
       case ZONE_LOSS -> zoneLoss(fault, chance);
       case ADDRESS -> changeAddress(fault, chance);
     }

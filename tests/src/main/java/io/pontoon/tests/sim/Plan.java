@@ -112,7 +112,11 @@ public record Plan(
   }
 
   private static boolean isPlacementOnly(Set<FaultKind> kinds) {
-    return kinds.contains(FaultKind.MAXMEMORY) && FaultKind.placement().containsAll(kinds);
+    return kinds.contains(FaultKind.MAXMEMORY) && kinds.stream().allMatch(Plan::causesNoErrors);
+  }
+
+  private static boolean causesNoErrors(FaultKind kind) {
+    return kind == FaultKind.SEARCH || FaultKind.placement().contains(kind);
   }
 
   public boolean has(FaultKind kind) {
@@ -122,7 +126,7 @@ public record Plan(
   /** Whether nothing happens but placement near {@code maxmemory}, which no client may notice. */
   public boolean isPlacementOnly() {
     return has(FaultKind.MAXMEMORY)
-        && faults.stream().allMatch(fault -> FaultKind.placement().contains(fault.kind()))
+        && faults.stream().allMatch(fault -> causesNoErrors(fault.kind()))
         && routerConfig.get(RouterConfig.DEADLINE)
             >= RouterConfig.defaults().get(RouterConfig.DEADLINE);
   }

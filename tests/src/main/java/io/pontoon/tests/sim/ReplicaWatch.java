@@ -18,6 +18,7 @@ final class ReplicaWatch {
   private final SimNode node;
   private final Replica replica;
   private final GroupTruth truth;
+  private final Coverage.OfReplica coverage;
 
   /** Entries seen, the first of them at {@code first}, and the history up to each. */
   private Entry[] entries = new Entry[256];
@@ -37,6 +38,7 @@ final class ReplicaWatch {
     this.node = node;
     this.replica = replica;
     this.truth = truth;
+    this.coverage = world.coverage().new OfReplica(node, replica);
     if (replica.appliedIndex() > 0 && !world.promises().areBroken()) {
       startAt(replica.appliedIndex(), replica.appliedTerm());
     }
@@ -58,11 +60,13 @@ final class ReplicaWatch {
     long last = replica.lastIndex();
     if (replica.appliedIndex() > applied && installed()) {
       startAt(replica.appliedIndex(), replica.appliedTerm());
+      coverage.installedSnapshot();
     }
     lookAtLog(last);
     lookAtApplied();
     lookAtStanding();
     lookAtConfig();
+    coverage.look();
   }
 
   private void lookAtConfig() {

@@ -10,6 +10,7 @@ import io.pontoon.tests.together.Spread;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /** A client: asks, waits for the answers, thinks, asks again. Reconnects when it must. */
@@ -52,6 +53,7 @@ public final class SimClient {
     this.pipelined = pipelined;
     this.thinks = thinks;
     this.connectionState = workload.standing(number);
+    world.coverage().add(this);
   }
 
   public SimRandom chance() {
@@ -91,6 +93,11 @@ public final class SimClient {
 
   public boolean isIdle() {
     return open.isEmpty() && next.isEmpty();
+  }
+
+  /** Whether a command with such words has been sent and not answered. */
+  boolean awaits(Predicate<String[]> words) {
+    return open.stream().anyMatch(command -> words.test(command.words()));
   }
 
   /** Asks these, one after the other's answer, then says so. */

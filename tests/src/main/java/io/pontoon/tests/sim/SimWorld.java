@@ -43,6 +43,7 @@ public final class SimWorld {
   private final List<SimProcess> processes = new ArrayList<>();
   private final Nemesis nemesis;
   private final Losses losses = new Losses();
+  private final Coverage coverage = new Coverage(this);
   private final Disruptions disruptions = new Disruptions();
   private final List<String> undecided = new ArrayList<>();
 
@@ -182,6 +183,10 @@ public final class SimWorld {
 
   public Disruptions disruptions() {
     return disruptions;
+  }
+
+  public Coverage coverage() {
+    return coverage;
   }
 
   Losses losses() {

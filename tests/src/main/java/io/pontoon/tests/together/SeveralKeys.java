@@ -21,13 +21,14 @@ public final class SeveralKeys {
    * @param clock from which positions in time are taken
    */
   public SeveralKeys(Spread spread, History clock) {
-    this(spread, clock, false);
+    this(spread, clock, false, false);
   }
 
   /**
    * @param backups whether some clients take backups, which only Pontoon knows
+   * @param documents whether some use JSON documents and Bloom filters
    */
-  public SeveralKeys(Spread spread, History clock, boolean backups) {
+  public SeveralKeys(Spread spread, History clock, boolean backups, boolean documents) {
     Bank bank = new Bank(spread);
     WritesInARow rows = new WritesInARow(spread);
     this.backups = new BackedUp(bank::audit, rows::audit);
@@ -41,6 +42,9 @@ public final class SeveralKeys {
       all.add(new RepeatedWrites(spread));
       all.add(new WholeDatabases(spread));
       all.add(new SharedQueues(spread));
+    }
+    if (spread != Spread.NONE && documents) {
+      all.add(new SharedDocuments(spread));
     }
     if (spread != Spread.NONE && backups) {
       all.add(this.backups);

@@ -49,7 +49,7 @@ final class SeveralKeysClients {
     this.addresses = addresses;
     this.answerMillis = answerMillis;
     History clock = History.ofThreads(Clock.system()::monotonicNanos);
-    this.severalKeys = new SeveralKeys(spread, clock, spread == Spread.ALL_GROUPS);
+    this.severalKeys = new SeveralKeys(spread, clock, spread == Spread.ALL_GROUPS, false);
   }
 
   void start(SplittableRandom random) {

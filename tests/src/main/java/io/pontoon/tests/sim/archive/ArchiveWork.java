@@ -50,9 +50,16 @@ public final class ArchiveWork {
   private static final int RESTORED_CUTS = 60;
   private static final int RESTORED_FLUSHES = 4;
 
+  /**
+   * A longer world has fewer writes and cuts a second, and restores fewer points of its longer
+   * logs.
+   */
+  private static final long DENSE_SECONDS = 5;
+
   private final SimWorld world;
   private final SimRandom chance;
   private final SimStore store;
+  private final int stretch;
   private final MarkedWrites writes;
   private final List<SimClient> clients;
   private final List<SimPort.Taken> cuts = new ArrayList<>();
@@ -69,14 +76,16 @@ public final class ArchiveWork {
     this.chance = world.chance().stream("archive");
     this.store = new SimStore(world);
     this.writes = new MarkedWrites(world);
+    long seconds = world.plan().safetyNanos() / MILLI / 1_000;
+    this.stretch = (int) Math.max(1, seconds / DENSE_SECONDS);
     this.clients =
         IntStream.range(0, WRITERS)
-            .mapToObj(i -> new SimClient(world, FIRST_CLIENT + i, writes, 0, 2 * MILLI))
+            .mapToObj(i -> new SimClient(world, FIRST_CLIENT + i, writes, 0, 2 * MILLI * stretch))
             .toList();
-    long seconds = world.plan().safetyNanos() / MILLI / 1_000;
     Schedule schedule =
-        new Schedule(50, 400 * seconds, chance.chance(0.3) ? 300 * seconds : Integer.MAX_VALUE);
-    for (int second = 1; second + 1 < seconds; second += 2) {
+        new Schedule(
+            50L * stretch, 400 * seconds, chance.chance(0.3) ? 300 * seconds : Integer.MAX_VALUE);
+    for (int second = 1; second + 1 < seconds; second += 2 * stretch) {
       int group = 1 + chance.below(world.plan().groups() - 1);
       world.at(
           (second * 1_000L + chance.below(500)) * MILLI,
@@ -126,7 +135,7 @@ public final class ArchiveWork {
       } catch (SimStore.Killed killed) {
         kill();
       }
-      world.until(world.time() + MILLI);
+      world.until(world.time() + stretch * MILLI);
     }
   }
 
@@ -228,7 +237,7 @@ public final class ArchiveWork {
           .forEach(times::add);
       catalog.flushes(range, flushes::add, _ -> {});
     }
-    for (int left = RESTORED_CUTS; left > 0 && !times.isEmpty(); left--) {
+    for (int left = Math.ceilDiv(RESTORED_CUTS, stretch); left > 0 && !times.isEmpty(); left--) {
       checkPoint(restore(catalog).at(times.remove(chance.below(times.size())), false), 0);
     }
     checkPoint(restore(catalog).at(Restore.LATEST, false), quiet);

@@ -15,7 +15,7 @@ public final class Disruptions {
   public static final Set<FaultKind> HARMLESS =
       FaultKind.parse(
           "duplication,reply-duplication,clock-jump,clock-drift,snapshot,hand-over,move,slots,"
-              + "groups,join,leave,rules,auto-shards,maxmemory,packed-leaders");
+              + "groups,join,leave,rules,auto-shards,maxmemory,packed-leaders,archive,search");
 
   /** Faults that disrupt only when they end a process, which is recorded then. */
   private static final Set<FaultKind> END_A_PROCESS =

@@ -104,7 +104,11 @@ public enum FaultKind {
   /** A few slots hold most of the data, and {@code maxmemory} is only a quarter above it. */
   MAXMEMORY,
   /** One node leads all groups if it can, and the controller gathers them there again and again. */
-  PACKED_LEADERS;
+  PACKED_LEADERS,
+  /** An archiver runs and is killed, its store fails, and points are restored at the end. */
+  ARCHIVE,
+  /** Indexes are created and dropped while clients write documents and search. */
+  SEARCH;
 
   /** What placement and operators do to a healthy cluster. */
   public static Set<FaultKind> placement() {
@@ -115,7 +119,8 @@ public enum FaultKind {
   /** All faults that Pontoon promises to bear; the other kinds are asked for by name. */
   public static Set<FaultKind> borne() {
     return EnumSet.complementOf(
-        EnumSet.of(CLOCK_BEYOND, LYING_DISK, AUTO_SHARDS, MAXMEMORY, PACKED_LEADERS));
+        EnumSet.of(
+            CLOCK_BEYOND, LYING_DISK, AUTO_SHARDS, MAXMEMORY, PACKED_LEADERS, ARCHIVE, SEARCH));
   }
 
   public String word() {

@@ -22,6 +22,12 @@ public final class MixedSettings {
   public static Settings draw(long seed, long safetyNanos) {
     SimRandom random = new SimRandom(seed).stream("options");
     Set<FaultKind> faults = faults(random);
+    if (random.stream("search").chance(0.35)) {
+      faults.add(FaultKind.SEARCH);
+    }
+    if (random.stream("archive").chance(0.15)) {
+      faults.add(FaultKind.ARCHIVE);
+    }
     return new Settings(
         random.pick(List.of(3, 4, 5, 5)),
         2,

@@ -4,6 +4,7 @@ import io.pontoon.tests.sim.base.Fault;
 import io.pontoon.tests.sim.base.Settings;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 
 /**
@@ -43,10 +44,17 @@ public final class Shrinker<T> {
 
   /** A part of these, which fail, that fails too; none of it can be left out alone. */
   public List<T> shrink(List<T> steps) {
+    return shrink(steps, left -> true);
+  }
+
+  /**
+   * Shrinks until {@code goOn} says no. It is asked before each run, with the number of steps left.
+   */
+  public List<T> shrink(List<T> steps, IntPredicate goOn) {
     List<T> kept = steps;
     int pieces = 2;
     while (kept.size() > 1 && runsLeft > 0) {
-      List<T> smaller = without(kept, pieces);
+      List<T> smaller = without(kept, pieces, goOn);
       if (smaller != null) {
         kept = smaller;
         pieces = Math.max(2, pieces - 1);
@@ -60,8 +68,11 @@ public final class Shrinker<T> {
   }
 
   /** Leaves out one of so many pieces; null when all are needed. */
-  private List<T> without(List<T> steps, int pieces) {
-    for (int i = 0; i < pieces; i++) {
+  private List<T> without(List<T> steps, int pieces, IntPredicate goOn) {
+    for (int i = 0; i < pieces && runsLeft > 0; i++) {
+      if (!goOn.test(steps.size())) {
+        runsLeft = 0;
+      }
       int from = (int) ((long) steps.size() * i / pieces);
       int to = (int) ((long) steps.size() * (i + 1) / pieces);
       List<T> rest = new ArrayList<>(steps.subList(0, from));

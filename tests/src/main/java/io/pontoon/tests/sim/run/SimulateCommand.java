@@ -20,8 +20,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionService;
 import java.util.concurrent.ExecutionException;
@@ -51,6 +49,9 @@ public final class SimulateCommand implements Verb, Callable<Integer> {
   private static final int SCALE_NODES_MIN = 6;
   private static final int SCALE_NODES_MAX = 1_000;
   private static final long PROGRESS_MILLIS = 2_000;
+
+  /** A mixed run with so many minutes of faults must reach every rare event. */
+  private static final int LONG_RUN_MINUTES = 500;
 
   /** The options that describe a world. Without any of them each seed draws its own. */
   private static final List<String> WORLD_OPTIONS =
@@ -148,12 +149,18 @@ public final class SimulateCommand implements Verb, Callable<Integer> {
   @Option(
       names = "--keep-going",
       description =
-          "run all seeds, print every failure and count each kind; do not shrink, and write no"
-              + " trace")
+          "run all seeds, print every failure and count each kind; do not shrink, and write"
+              + " traces only with --trace")
   private boolean keepGoing;
 
   @Option(names = "--no-shrink", description = "write a failed run's trace with all its faults")
   private boolean noShrink;
+
+  @Option(
+      names = "--shrink-minutes",
+      defaultValue = "10",
+      description = "time limit for minimizing a failed run's faults; default 10")
+  private double shrinkMinutes;
 
   @Option(
       names = "--threads",
@@ -183,12 +190,7 @@ public final class SimulateCommand implements Verb, Callable<Integer> {
 
   private final Clock clock = Clock.system();
   private PrintWriter out;
-  private long done;
-  private long simulated;
-  private long commands;
-  private long struck;
-  private long undecided;
-  private final Map<String, Integer> failuresByKind = new TreeMap<>();
+  private final RunTotals totals = new RunTotals();
   private LongFunction<Settings> settingsOf;
 
   @Override
@@ -210,11 +212,8 @@ public final class SimulateCommand implements Verb, Callable<Integer> {
     Simulation.Outcome failed = runAll(first, began);
     progress(began);
     if (failed == null) {
-      int failures = failuresByKind.values().stream().mapToInt(count -> count).sum();
-      out.println(failures == 0 ? "every promise held" : failures + " worlds failed");
-      failuresByKind.forEach((kind, count) -> out.printf("%6d %s%n", count, kind));
-      out.flush();
-      return failures == 0 ? CommandLine.ExitCode.OK : CommandLine.ExitCode.SOFTWARE;
+      boolean isLong = mixed && seeds * minutes >= LONG_RUN_MINUTES;
+      return totals.report(out, isLong) ? CommandLine.ExitCode.OK : CommandLine.ExitCode.SOFTWARE;
     }
     tell(failed, settingsOf.apply(failed.seed()));
     return CommandLine.ExitCode.SOFTWARE;
@@ -293,7 +292,7 @@ public final class SimulateCommand implements Verb, Callable<Integer> {
 
   /** Returns the first world that failed; null when none did. */
   private Simulation.Outcome runAll(long first, long began)
-      throws InterruptedException, ExecutionException {
+      throws InterruptedException, ExecutionException, StartupException {
     int parallel = threads > 0 ? threads : Runtime.getRuntime().availableProcessors();
     ExecutorService pool = Executors.newFixedThreadPool(parallel);
     CompletionService<Simulation.Outcome> worlds = new ExecutorCompletionService<>(pool);
@@ -304,15 +303,18 @@ public final class SimulateCommand implements Verb, Callable<Integer> {
         submit(worlds, next++);
       }
       long told = began;
-      while (done < seeds) {
+      while (totals.worlds() < seeds) {
         Future<Simulation.Outcome> ended = worlds.poll(PROGRESS_MILLIS, TimeUnit.MILLISECONDS);
         if (ended != null) {
           Simulation.Outcome outcome = ended.get();
-          count(outcome);
+          totals.add(outcome);
           if (outcome.failed()) {
             report(outcome);
             if (!keepGoing) {
               return outcome;
+            }
+            if (spec.commandLine().getParseResult().hasMatchedOption("--trace")) {
+              writeUnshrunk(outcome);
             }
           }
           if (next < last) {
@@ -334,31 +336,13 @@ public final class SimulateCommand implements Verb, Callable<Integer> {
     worlds.submit(() -> Simulation.run(each, settingsOf.apply(each)));
   }
 
-  private void count(Simulation.Outcome outcome) {
-    done++;
-    simulated += outcome.simulatedNanos();
-    commands += outcome.commands();
-    struck += outcome.struck();
-    undecided += outcome.undecided().size();
-  }
-
   private void progress(long began) {
-    double seconds = (clock.monotonicNanos() - began) / 1e9;
-    out.printf(
-        Locale.ROOT,
-        "%d of %d seeds, %.2f simulated hours, %d commands, %d faults, %.2f s a seed%s%n",
-        done,
-        seeds,
-        simulated / 3.6e12,
-        commands,
-        struck,
-        seconds / Math.max(1, done),
-        undecided == 0 ? "" : ", " + undecided + " keys without a verdict");
+    out.println(totals.progress(seeds, (clock.monotonicNanos() - began) / 1e9));
     out.flush();
   }
 
   private void report(Simulation.Outcome failed) {
-    failuresByKind.merge(failed.cause().kind(), 1, Integer::sum);
+
     out.println("seed " + failed.seed() + " failed: " + failed.cause().getMessage());
     if (failed.cause().kind().equals("broken")) {
       Arrays.stream(failed.cause().getCause().getStackTrace())
@@ -369,17 +353,30 @@ public final class SimulateCommand implements Verb, Callable<Integer> {
     out.flush();
   }
 
+  private void writeUnshrunk(Simulation.Outcome failed) throws StartupException {
+    Simulation.Outcome shown =
+        Simulation.run(failed.seed(), settingsOf.apply(failed.seed()), failed.faults(), true);
+    out.println("trace: " + write(failed, failed.faults(), shown));
+    out.flush();
+  }
+
   private void tell(Simulation.Outcome failed, Settings settings) throws StartupException {
     if (noShrink) {
-      Simulation.Outcome shown = Simulation.run(failed.seed(), settings, failed.faults(), true);
-      out.println("trace: " + write(failed, failed.faults(), shown));
-      out.flush();
+      writeUnshrunk(failed);
       return;
     }
     out.println("shrinking its " + failed.faults().size() + " faults");
     out.flush();
     Shrinker<Fault> shrinker = Shrinker.of(failed, settings, SHRINKING_RUNS);
-    List<Fault> minimal = shrinker.shrink(failed.faults());
+    long deadline = clock.monotonicNanos() + (long) (shrinkMinutes * 60e9);
+    List<Fault> minimal =
+        shrinker.shrink(
+            failed.faults(),
+            left -> {
+              out.println("  " + left + " faults left after " + shrinker.runs() + " worlds");
+              out.flush();
+              return clock.monotonicNanos() - deadline < 0;
+            });
     Simulation.Outcome shown = Simulation.run(failed.seed(), settings, minimal, true);
     out.println(minimal.size() + " faults are enough, found in " + shrinker.runs() + " worlds:");
     minimal.forEach(fault -> out.println("  " + fault));

@@ -3,11 +3,13 @@ package io.pontoon.tests.sim.run;
 import io.pontoon.tests.sim.Plan;
 import io.pontoon.tests.sim.SimWorld;
 import io.pontoon.tests.sim.base.Fault;
+import io.pontoon.tests.sim.base.RareEvent;
 import io.pontoon.tests.sim.base.Settings;
 import io.pontoon.tests.sim.base.SimFailure;
 import io.pontoon.tests.sim.base.Trace;
 import io.pontoon.tests.sim.work.WorldClients;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 
 /** Runs worlds. Any thread; each world on the thread that runs it. */
@@ -43,6 +45,7 @@ public final class Simulation {
    * @param struck how many of them came about
    * @param hash of everything that happened: the same for the same seed
    * @param undecided keys whose history was too hard to judge
+   * @param rareEvents how often each has happened, if at all
    * @param trace what happened, line by line; empty unless asked for
    */
   public record Outcome(
@@ -56,6 +59,7 @@ public final class Simulation {
       long commands,
       long events,
       List<String> undecided,
+      Map<RareEvent, Long> rareEvents,
       List<String> trace) {
     public boolean failed() {
       return failure != null;
@@ -101,6 +105,7 @@ public final class Simulation {
         clients.commands(),
         world.turned(),
         List.copyOf(world.undecided()),
+        world.coverage().counts(),
         trace.lines());
   }
 }

@@ -27,10 +27,10 @@ final class SeveralKeysWork implements Work {
   private final SimWorld world;
   private final SeveralKeys severalKeys;
 
-  SeveralKeysWork(SimWorld world, Spread spread) {
+  SeveralKeysWork(SimWorld world, Spread spread, boolean documents) {
     this.world = world;
     boolean backups = spread == Spread.ALL_GROUPS;
-    this.severalKeys = new SeveralKeys(spread, History.ofOneThread(world::now), backups);
+    this.severalKeys = new SeveralKeys(spread, History.ofOneThread(world::now), backups, documents);
   }
 
   List<SimClient> clients() {

@@ -9,6 +9,7 @@ import io.pontoon.tests.sim.SimWorld;
 import io.pontoon.tests.sim.Work;
 import io.pontoon.tests.sim.archive.ArchiveWork;
 import io.pontoon.tests.sim.base.FaultKind;
+import io.pontoon.tests.sim.search.SearchWork;
 import io.pontoon.tests.together.Pipelines;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,6 +43,9 @@ public final class WorldClients {
   /** Null in most worlds. */
   private @Nullable ArchiveWork archive;
 
+  /** Null in worlds without {@link FaultKind#SEARCH}. */
+  private final @Nullable SearchWork search;
+
   public WorldClients(SimWorld world) {
     this.world = world;
     this.plan = world.plan();
@@ -52,24 +56,31 @@ public final class WorldClients {
     for (int i = 0; i < plan.clients(); i++) {
       add(workload, world.chance().chance(0.3) ? 0.3 : 0, plan.thinkNanos());
     }
+    int version = plan.nodeConfig().get(NodeConfig.CLUSTER_VERSION); // 0 is the newest
+    boolean hasModuleTypes = version == 0 || version >= ClusterVersion.MODULE_TYPES;
     if (plan.expiring()) {
       Work expiring = new ExpiringWork(journal);
       for (int i = 0; i < ExpiringWork.CLIENTS; i++) {
         add(expiring, 0.7, 20 * MILLI);
       }
-      int version = plan.nodeConfig().get(NodeConfig.CLUSTER_VERSION); // 0 is the newest
-      Work elements =
-          new ElementWork(journal, version == 0 || version >= ClusterVersion.MODULE_TYPES);
+      Work elements = new ElementWork(journal, hasModuleTypes);
       for (int i = 0; i < ElementWork.CLIENTS; i++) {
         add(elements, 0.3, 20 * MILLI);
       }
       add(scans, 0, 20 * MILLI);
     }
-    this.severalKeys = new SeveralKeysWork(world, plan.spread());
+    this.severalKeys = new SeveralKeysWork(world, plan.spread(), plan.expiring() && hasModuleTypes);
     clients.addAll(severalKeys.clients());
     this.queues = new QueueClients(world, plan.workers());
     this.pipelines = plan.pipelines() == ConnectionOrder.NONE ? null : new PipelineWork(world);
     this.memory = plan.has(FaultKind.MAXMEMORY) ? new TightMemory(world, workload) : null;
+    this.search = plan.has(FaultKind.SEARCH) ? new SearchWork(world) : null;
+    if (search != null) {
+      clients.addAll(search.clients());
+    }
+    if (plan.has(FaultKind.ARCHIVE)) {
+      addArchive();
+    }
     world.aimFaultsAt(journal::keys, this::keysUsedTogether);
   }
 
@@ -123,6 +134,9 @@ public final class WorldClients {
       archive.check();
     }
     aftermath.judge(severalKeys);
+    if (search != null) {
+      search.check();
+    }
     if (pipelines != null) {
       pipelines.check();
     }
@@ -150,6 +164,10 @@ public final class WorldClients {
     return world;
   }
 
+  public @Nullable SearchWork search() {
+    return search;
+  }
+
   public ScanWork scans() {
     return scans;
   }
@@ -169,6 +187,9 @@ public final class WorldClients {
     if (archive != null) {
       keys = Stream.concat(keys.stream(), ArchiveWork.KEYS.stream()).toList();
     }
+    if (search != null) {
+      keys = Stream.concat(keys.stream(), SearchWork.KEYS.stream()).toList();
+    }
     if (memory != null) {
       keys = Stream.concat(keys.stream(), TightMemory.KEYS.stream()).toList();
     }
@@ -181,6 +202,7 @@ public final class WorldClients {
   public long commands() {
     long asked = workload.asked() + severalKeys.carriedOut() + queues.history().size();
     asked += pipelines == null ? 0 : pipelines.history().answered();
+    asked += search == null ? 0 : search.queries();
     return messages == null ? asked : messages.judged();
   }
 }

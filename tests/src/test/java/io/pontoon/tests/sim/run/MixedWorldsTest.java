@@ -38,6 +38,9 @@ final class MixedWorldsTest {
         List.of(
             "auto-shards",
             "maxmemory",
+            "packed-leaders",
+            "archive",
+            "search",
             "--levels",
             "--clients-of-nodes",
             "scripts",

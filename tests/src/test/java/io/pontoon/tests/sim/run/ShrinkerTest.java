@@ -38,6 +38,16 @@ final class ShrinkerTest {
   }
 
   @Test
+  void keepsWhatItHasFoundWhenItsTimeIsOver() {
+    List<Integer> reported = new ArrayList<>();
+    Shrinker<Integer> shrinker = new Shrinker<>(steps -> true, 1_000);
+    List<Integer> left =
+        shrinker.shrink(List.of(1, 2, 3, 4, 5, 6, 7, 8), size -> reported.add(size) && size > 4);
+    assertEquals(List.of(5, 6, 7, 8), left);
+    assertEquals(List.of(8, 4), reported);
+  }
+
+  @Test
   void stopsWhenItHasTriedEnough() {
     List<Fault> all = List.of(fault(FaultKind.LOSS, 1), fault(FaultKind.LOSS, 2));
     Shrinker<Fault> shrinker = new Shrinker<>(faults -> true, 0);

@@ -1,0 +1,79 @@
+package io.pontoon.tests.sim.run;
+
+import io.pontoon.tests.sim.base.RareEvent;
+import java.io.PrintWriter;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+
+/** The sums over the worlds of one {@code pontoon simulate}, and its verdict. */
+@NullMarked
+final class RunTotals {
+  private final Map<String, Integer> failuresByKind = new TreeMap<>();
+  private final Map<RareEvent, Long> rareEvents = new EnumMap<>(RareEvent.class);
+  private long worlds;
+  private long simulatedNanos;
+  private long commands;
+  private long faults;
+  private long undecided;
+
+  void add(Simulation.Outcome outcome) {
+    worlds++;
+    simulatedNanos += outcome.simulatedNanos();
+    commands += outcome.commands();
+    faults += outcome.struck();
+    undecided += outcome.undecided().size();
+    outcome.rareEvents().forEach((event, count) -> rareEvents.merge(event, count, Long::sum));
+    if (outcome.failed()) {
+      failuresByKind.merge(outcome.cause().kind(), 1, Integer::sum);
+    }
+  }
+
+  long worlds() {
+    return worlds;
+  }
+
+  String progress(long planned, double seconds) {
+    return String.format(
+        Locale.ROOT,
+        "%d of %d seeds, %.2f simulated hours, %d commands, %d faults, %.2f s a seed%s",
+        worlds,
+        planned,
+        simulatedNanos / 3.6e12,
+        commands,
+        faults,
+        seconds / Math.max(1, worlds),
+        undecided == 0 ? "" : ", " + undecided + " keys without a verdict");
+  }
+
+  /**
+   * Prints the rare events and the failures. Returns whether the run has passed.
+   *
+   * @param needsAllEvents whether a rare event that never happened fails the run
+   */
+  boolean report(PrintWriter out, boolean needsAllEvents) {
+    for (RareEvent event : RareEvent.values()) {
+      out.printf("%8d %s%n", rareEvents.getOrDefault(event, 0L), event.words());
+    }
+    List<String> missed =
+        Stream.of(RareEvent.values())
+            .filter(event -> needsAllEvents && !rareEvents.containsKey(event))
+            .map(RareEvent::words)
+            .toList();
+    int failures = failuresByKind.values().stream().mapToInt(count -> count).sum();
+    out.println(failures == 0 ? "every promise held" : failures + " worlds failed");
+    failuresByKind.forEach((kind, count) -> out.printf("%6d %s%n", count, kind));
+    if (!missed.isEmpty()) {
+      out.println(
+          "no world reached: "
+              + String.join(", ", missed)
+              + "; the workloads or faults no longer test these cases");
+    }
+    out.flush();
+    return failures == 0 && missed.isEmpty();
+  }
+}

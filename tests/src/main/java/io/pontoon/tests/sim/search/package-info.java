@@ -1,0 +1,5 @@
+/**
+ * Simulated clients that write documents, build indexes and search, and the check of each result
+ * against the history of all documents. Called by the world's clients.
+ */
+package io.pontoon.tests.sim.search;

@@ -1,14 +1,11 @@
 package io.pontoon.common.search.row;
 
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
 /** The value of one property in a row. A property without a value is Java's null. */
 @NullMarked
 public sealed interface Value {
-  Value NULL = new Null();
-
   /** JSON's null, and the result of a function that has none. */
   record Null() implements Value {}
 
@@ -35,10 +32,6 @@ public sealed interface Value {
 
   static Value of(String bytes) {
     return new Text(bytes);
-  }
-
-  static Value of(byte[] bytes) {
-    return new Text(new String(bytes, StandardCharsets.ISO_8859_1));
   }
 
   /** The value that expressions see: the first of several matches, otherwise this one. */

@@ -1,5 +1,2 @@
-/**
- * The values in the rows of an aggregation, and the ports through which an index feeds it with
- * documents. Pure; knows neither indexes nor queries.
- */
+/** The rows of an aggregation: their values, order, encoding and memory. */
 package io.pontoon.common.search.row;

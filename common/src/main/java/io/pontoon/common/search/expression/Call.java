@@ -1,0 +1,50 @@
+package io.pontoon.common.search.expression;
+
+import io.pontoon.common.search.SearchException;
+import io.pontoon.common.search.row.Row;
+import io.pontoon.common.search.row.Value;
+import io.pontoon.common.search.row.Values;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+
+/** The evaluated arguments of one function call. */
+@NullMarked
+record Call(String function, List<Value> arguments, Row row) {
+  int count() {
+    return arguments.size();
+  }
+
+  Value get(int i) {
+    return arguments.get(i);
+  }
+
+  /** Argument {@code i}, which must be a string. */
+  String text(int i) {
+    if (get(i) instanceof Value.Text(String text)) {
+      return text;
+    }
+    throw invalid(i, "a string");
+  }
+
+  String textOr(int i, String absent) {
+    return i < count() ? text(i) : absent;
+  }
+
+  /** Argument {@code i}, which must be a number, without its fraction. */
+  int integer(int i) {
+    if (get(i) instanceof Value.Numeric(double number)) {
+      return (int) number;
+    }
+    throw invalid(i, "a number");
+  }
+
+  /** Argument {@code i} converted to a number, or NaN. */
+  double number(int i) {
+    return Values.number(get(i)).orElse(Double.NaN);
+  }
+
+  private SearchException invalid(int i, String expected) {
+    return new SearchException(
+        "Invalid type for argument " + i + " in function '" + function + "'. Expected " + expected);
+  }
+}

@@ -1,0 +1,256 @@
+package io.pontoon.common.search.aggregate;
+
+import io.pontoon.common.search.ByteStrings;
+import io.pontoon.common.search.Field;
+import io.pontoon.common.search.FieldType;
+import io.pontoon.common.search.IndexDefinition;
+import io.pontoon.common.search.SearchException;
+import io.pontoon.common.search.expression.Expression;
+import io.pontoon.common.search.expression.ExpressionParser;
+import io.pontoon.common.search.query.Match;
+import io.pontoon.common.search.query.Query;
+import io.pontoon.common.search.reducer.Accumulator;
+import io.pontoon.common.search.reducer.Reducers;
+import io.pontoon.common.search.row.Value;
+import io.pontoon.common.search.row.Values;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** Binds the steps of an aggregation to columns, in their order, and builds its {@link Plan}. */
+@NullMarked
+final class Planner {
+  record SortProperty(String name, boolean descending) {}
+
+  record Reduction(String function, List<String> arguments, String alias) {}
+
+  private static final String KEY = "__key";
+  private static final int STEP_WORK = 20;
+
+  private final IndexDefinition definition;
+  private final boolean loadsArrays;
+  private final List<Plan.Load> loads = new ArrayList<>();
+  private final List<Plan.Stage> stages = new ArrayList<>();
+  private final List<Plan.Evaluation> evaluations = new ArrayList<>();
+
+  /** The columns that the groups read, up to and including the first barrier. */
+  private final BitSet readEarly = new BitSet();
+
+  /** The columns with lower-cased values, which a later LOAD replaces. */
+  private final BitSet normalized = new BitSet();
+
+  private Map<String, Integer> columns = new LinkedHashMap<>();
+  private long work = STEP_WORK;
+  private int width;
+  private int allFieldsColumn = -1;
+  private boolean grouped;
+  private boolean readsKeys;
+
+  Planner(IndexDefinition definition, Query query, boolean addsScores) {
+    this.definition = definition;
+    this.loadsArrays = definition.json() && query.dialect() >= 3;
+    List<String> distances = query.distanceNames();
+    for (int i = 0; i < distances.size(); i++) {
+      int position = i;
+      columns.put(distances.get(i), addLoad(match -> distance(match.distance(position))));
+    }
+    if (addsScores) {
+      columns.put("__score", addLoad(match -> Value.of(match.score())));
+    }
+    var knn = query.knn();
+    if (knn != null) {
+      int column = read(Objects.requireNonNull(columns.get(knn.distanceName())));
+      RowOrder order = new RowOrder(List.of(new RowOrder.Key(column, false)));
+      endStage(new Plan.Arrange(order, 0, knn.k(), true));
+    }
+  }
+
+  void load(String path, String name) {
+    checkDocuments();
+    Integer present = columns.get(name);
+    if (present == null || normalized.get(present)) {
+      columns.put(
+          name, path.equals(KEY) ? addLoad(match -> Value.of(match.key())) : addField(path));
+    }
+  }
+
+  void loadAll() {
+    checkDocuments();
+    readsKeys = true;
+    if (allFieldsColumn < 0) {
+      allFieldsColumn = addLoad(Planner::allFields);
+    }
+  }
+
+  void apply(String text, String name) {
+    evaluations.add(new Plan.Evaluation(compile(text), width));
+    columns.put(name, width++);
+  }
+
+  void filter(String text) {
+    evaluations.add(new Plan.Evaluation(compile(text), Plan.Evaluation.FILTER));
+  }
+
+  void arrange(List<SortProperty> properties, long offset, long count) {
+    List<RowOrder.Key> keys = new ArrayList<>();
+    for (SortProperty property : properties) {
+      int column = column(property.name(), "Property `%s` not loaded nor in schema");
+      keys.add(new RowOrder.Key(column, property.descending()));
+    }
+    long kept = Math.min(count, Plan.Arrange.UNLIMITED);
+    endStage(new Plan.Arrange(new RowOrder(keys), offset, kept, false));
+  }
+
+  void group(List<String> properties, List<Reduction> reductions) {
+    Map<String, Integer> output = new LinkedHashMap<>();
+    List<Integer> keys = new ArrayList<>();
+    for (String property : properties) {
+      keys.add(column(property, "No such property `%s`"));
+      addOutput(output, property);
+    }
+    List<Supplier<Accumulator>> reducers = new ArrayList<>();
+    for (Reduction reduction : reductions) {
+      reducers.add(
+          Reducers.parse(
+              reduction.function(),
+              reduction.arguments(),
+              name -> column(name, "Property `%s` not present in document or pipeline")));
+      addOutput(output, reduction.alias());
+    }
+    endStage(new Plan.Group(keys, reducers));
+    columns = output;
+    width = output.size();
+    allFieldsColumn = -1;
+    grouped = true;
+  }
+
+  Plan plan() {
+    if (stages.isEmpty()) {
+      // Without a sort the rows are still merged by key, so their order is that of any placement.
+      arrange(List.of(), 0, Plan.Arrange.UNLIMITED);
+    }
+    endStage(null);
+    return new Plan(
+        loads.stream().filter(load -> readEarly.get(load.column())).toList(),
+        loads.stream().filter(load -> !readEarly.get(load.column())).toList(),
+        stages,
+        columns,
+        allFieldsColumn,
+        readsKeys);
+  }
+
+  private Expression compile(String text) {
+    work += STEP_WORK + text.length() / 2;
+    return ExpressionParser.parse(
+        text,
+        name -> {
+          if (!name.equals(ExpressionParser.MATCHED_TERMS)) {
+            return column(name, "Property `%s` not loaded nor in pipeline");
+          }
+          return grouped ? width++ : read(addLoad(Planner::matchedTerms));
+        });
+  }
+
+  /** The column of a property. A field of the schema is loaded when a step first names it. */
+  private int column(String name, String unknown) {
+    Integer column = columns.get(name);
+    if (column == null) {
+      Field field = grouped ? null : definition.field(name);
+      if (field == null) {
+        throw new SearchException(unknown.replace("%s", SearchException.excerpt(name)));
+      }
+      column = isNormalized(field) ? addNormalized(name) : addField(name);
+      columns.put(name, column);
+    }
+    return read(column);
+  }
+
+  /** Redis reads a sortable field that was not loaded from its sort key, which is in lower case. */
+  private boolean isNormalized(Field field) {
+    return allFieldsColumn < 0
+        && !definition.json()
+        && (field.type() == FieldType.TEXT || field.type() == FieldType.TAG)
+        && field.has(Field.Flag.SORTABLE)
+        && !field.has(Field.Flag.UNF)
+        && !field.has(Field.Flag.CASESENSITIVE);
+  }
+
+  private int read(int column) {
+    if (stages.isEmpty()) {
+      readEarly.set(column);
+    }
+    return column;
+  }
+
+  private int addNormalized(String name) {
+    readsKeys = true;
+    normalized.set(width);
+    return addLoad(
+        match ->
+            match.value(name) instanceof String text
+                ? Value.of(ByteStrings.lowerCase(text))
+                : null);
+  }
+
+  private int addField(String path) {
+    readsKeys = true;
+    if (!loadsArrays) {
+      return addLoad(match -> Values.from(match.value(path)));
+    }
+    return addLoad(
+        match -> {
+          Value first = Objects.requireNonNullElse(Values.from(match.value(path)), Values.NULL);
+          String json = match.load(path);
+          return json == null ? null : new Value.Matches(first, json);
+        });
+  }
+
+  private int addLoad(Function<Match, @Nullable Value> reader) {
+    loads.add(new Plan.Load(width, reader));
+    return width++;
+  }
+
+  private void endStage(Plan.@Nullable Barrier barrier) {
+    stages.add(new Plan.Stage(List.copyOf(evaluations), work, barrier));
+    evaluations.clear();
+    work = STEP_WORK;
+  }
+
+  private void checkDocuments() {
+    if (grouped) {
+      throw new SearchException("LOAD cannot be applied after projectors or reducers");
+    }
+  }
+
+  private static void addOutput(Map<String, Integer> output, String name) {
+    if (output.putIfAbsent(name, output.size()) != null) {
+      throw new SearchException(
+          "Property `" + SearchException.excerpt(name) + "` specified more than once");
+    }
+  }
+
+  private static @Nullable Value distance(double distance) {
+    return Double.isNaN(distance) ? null : Value.of(distance);
+  }
+
+  private static Value allFields(Match match) {
+    List<Value> namesAndValues = new ArrayList<>();
+    match.loadAll(
+        (name, value) -> {
+          namesAndValues.add(Value.of(name));
+          namesAndValues.add(Value.of(value));
+        });
+    return new Value.Array(namesAndValues);
+  }
+
+  private static Value matchedTerms(Match match) {
+    return new Value.Array(match.matchedTerms().stream().map(Value::of).toList());
+  }
+}

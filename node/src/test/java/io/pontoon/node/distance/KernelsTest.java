@@ -1,0 +1,48 @@
+package io.pontoon.node.distance;
+
+import java.lang.foreign.Arena;
+import java.lang.foreign.ValueLayout;
+import org.junit.jupiter.api.Test;
+import java.util.Random;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+class KernelsTest {
+  /** Also shows that the JVM options of the launcher let a process load the Vector API. */
+  @Test
+  void simdAndScalarKernelsGiveTheSameBits() throws ReflectiveOperationException {
+    Kernels simd = SimdWarmUp.load();
+    Kernels scalar = new ScalarKernels();
+    Random random = new Random(1);
+    try (Arena arena = Arena.ofConfined()) {
+      for (int bytes : new int[] {64, 128, 576, 3072}) {
+        long floats = arena.allocateFrom(ValueLayout.JAVA_FLOAT, floats(random, bytes)).address();
+        double[] values = random.doubles(bytes, -1e3, 1e3).toArray();
+        long doubles = arena.allocateFrom(ValueLayout.JAVA_DOUBLE, values).address();
+        for (boolean squares : new boolean[] {false, true}) {
+          float[][] f = new float[2][16];
+          scalar.floats(floats, floats + bytes + 4, bytes, squares, f[0]);
+          simd.floats(floats, floats + bytes + 4, bytes, squares, f[1]);
+          assertArrayEquals(f[0], f[1]);
+          double[][] d = new double[2][8];
+          scalar.doubles(doubles, doubles + bytes + 8, bytes, squares, d[0]);
+          simd.doubles(doubles, doubles + bytes + 8, bytes, squares, d[1]);
+          assertArrayEquals(d[0], d[1]);
+          for (boolean signed : new boolean[] {false, true}) {
+            assertEquals(
+                scalar.bytes(floats, doubles + 1, bytes, squares, signed),
+                simd.bytes(floats, doubles + 1, bytes, squares, signed));
+          }
+        }
+      }
+    }
+  }
+
+  private static float[] floats(Random random, int count) {
+    float[] values = new float[count];
+    for (int i = 0; i < count; i++) {
+      values[i] = (float) (random.nextGaussian() * Math.pow(10, random.nextInt(7) - 3));
+    }
+    return values;
+  }
+}

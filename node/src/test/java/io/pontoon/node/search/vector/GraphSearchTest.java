@@ -1,0 +1,150 @@
+package io.pontoon.node.search.vector;
+
+import org.roaringbitmap.RoaringBitmap;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.AfterEach;
+import java.util.List;
+import java.util.ArrayList;
+import java.util.Random;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+class GraphSearchTest {
+  private static final int SIZE = 3000;
+
+  private final IndexFixture fixture = new IndexFixture();
+  private final VectorIndex index = fixture.index;
+
+  @AfterEach
+  void close() {
+    fixture.close();
+  }
+
+  private void build() {
+    fixture.putRange(0, SIZE);
+    IndexFixture.settle(index);
+  }
+
+  @Test
+  void recallHoldsWithAFilterAndAfterReplacementsAndDeletions() {
+    build();
+    fixture.assertRecall(index, null);
+    RoaringBitmap even = new RoaringBitmap();
+    for (int document = 0; document < SIZE; document += 2) {
+      even.add(document);
+    }
+    fixture.assertRecall(index, even);
+    for (int document = 0; document < SIZE; document += 2) {
+      fixture.putRange(document, document + 1);
+      index.work(VectorIndex.SLICE / 10);
+    }
+    IndexFixture.settle(index);
+    fixture.assertRecall(index, null);
+    long bytes = index.bytes();
+    for (int document = 0; document < SIZE * 3 / 5; document++) {
+      fixture.remove(document);
+    }
+    IndexFixture.settle(index);
+    assertEquals(0, index.deleted());
+    assertTrue(index.bytes() < bytes);
+    fixture.assertRecall(index, null);
+    IndexFixture.assertConsistent(index);
+  }
+
+  @Test
+  void aWriteIsVisibleBeforeItIsLinkedAndAnUnchangedVectorKeepsItsLinks() {
+    build();
+    index.put(5, fixture.documents.get(5));
+    assertFalse(index.hasWork());
+    byte[] vector = fixture.vector();
+    fixture.put(5, List.of(vector));
+    assertEquals(1, index.pending());
+    assertEquals(List.of(5), IndexFixture.nearest(index, vector, 1, Candidates.ALL));
+    IndexFixture.settle(index);
+    fixture.remove(5);
+    assertFalse(IndexFixture.nearest(index, vector, 10, Candidates.ALL).contains(5));
+  }
+
+  @Test
+  void aRangeSearchFindsNearlyAllMatchesAndNothingElse() {
+    build();
+    long found = 0;
+    long expected = 0;
+    for (double radius : new double[] {0, 5, 10, 20, 60, 1e9}) {
+      byte[] query = fixture.vector();
+      RangeSearch walk = index.within(query, radius, 0, Candidates.ALL);
+      RangeSearch scan = index.within(query, radius, 0, IndexFixture.EXACT);
+      IndexFixture.run(walk);
+      IndexFixture.run(scan);
+      assertTrue(scan.documents().contains(walk.documents()));
+      found += radius < 1e9 ? walk.documents().getCardinality() : 0;
+      expected += radius < 1e9 ? scan.documents().getCardinality() : 0;
+      assertTrue(radius < 1e9 || walk.documents().getCardinality() == SIZE);
+    }
+    assertTrue(expected > 100 && found >= expected * 0.98, found + " of " + expected);
+  }
+
+  @Test
+  void copiesOfOneVectorAndDocumentsWithManyVectorsStillGiveKResults() {
+    byte[] copied = fixture.vector();
+    for (int document = 0; document < SIZE; document++) {
+      fixture.put(document, List.of(document % 3 == 0 ? copied : fixture.vector()));
+    }
+    byte[] repeated = fixture.vector();
+    List<byte[]> many = new ArrayList<>();
+    for (int i = 0; i < 100; i++) {
+      many.add(repeated.clone());
+      many.getLast()[0] += (byte) i;
+    }
+    fixture.put(SIZE, many);
+    IndexFixture.settle(index);
+    List<Integer> copies = IndexFixture.nearest(index, copied, 20, Candidates.ALL);
+    assertEquals(20, copies.stream().filter(document -> document % 3 == 0).distinct().count());
+    List<Integer> near = IndexFixture.nearest(index, repeated, 10, Candidates.ALL);
+    assertEquals(SIZE, near.getFirst());
+    assertEquals(10, near.stream().distinct().count());
+    IndexFixture.assertConsistent(index);
+  }
+
+  @Test
+  void changesBetweenTheStepsOfSearchesAndOfBackgroundWorkDoNoHarm() {
+    build();
+    Random random = fixture.random;
+    for (int round = 0; round < 150; round++) {
+      NearestSearch search =
+          index.nearest(fixture.vector(), 10, 0, Candidates.ALL, Integer::compare);
+      while (!search.done()) {
+        search.step(2_000);
+        int document = random.nextInt(SIZE);
+        switch (random.nextInt(3)) {
+          case 0 -> fixture.remove(document);
+          case 1 -> fixture.put(document, List.of(fixture.vector(), fixture.vector()));
+          default -> fixture.putRange(document, document + 1);
+        }
+        index.work(random.nextInt(150_000));
+      }
+      assertEquals(10, IndexFixture.results(search).stream().distinct().count());
+    }
+    IndexFixture.assertConsistent(index);
+    IndexFixture.settle(index);
+    fixture.assertRecall(index, null);
+  }
+
+  @Test
+  void noStepTakesMuchMoreThanItsBudget() {
+    fixture.putRange(0, SIZE);
+    for (int removed = 0; index.hasWork(); removed++) {
+      long spent = index.work(10_000);
+      assertTrue(spent < 40_000, spent + " units");
+      if (removed % 20 == 0) {
+        fixture.remove(removed / 20);
+      }
+    }
+    NearestSearch all = index.nearest(fixture.vector(), SIZE, 0, Candidates.ALL, Integer::compare);
+    while (!all.done()) {
+      assertTrue(all.step(10_000) < 20_000);
+    }
+    assertEquals(index.size(), all.size());
+  }
+}

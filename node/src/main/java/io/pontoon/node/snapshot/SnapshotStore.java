@@ -24,7 +24,7 @@ public final class SnapshotStore {
   /** What every file that is not a whole snapshot ends with. */
   static final String UNFINISHED = ".part";
 
-  private static final String WRITTEN = ".written" + UNFINISHED;
+  static final String WRITTEN = ".written" + UNFINISHED;
   private static final String RECEIVED = ".received" + UNFINISHED;
 
   private static final int NAME_LENGTH = 10 + 1 + 19 + 1 + 19 + SUFFIX.length();
@@ -54,6 +54,11 @@ public final class SnapshotStore {
   /** As {@link #open}, for a directory in which nothing may be changed. */
   public static SnapshotStore openReadOnly(Disk disk, long clusterId) {
     return new SnapshotStore(disk, clusterId);
+  }
+
+  /** The saved graphs in the same directory. */
+  public GraphStore graphs() {
+    return new GraphStore(disk, clusterId);
   }
 
   /**
@@ -174,7 +179,7 @@ public final class SnapshotStore {
 
   /**
    * Drops the group's snapshots before this index, received parts of such included; {@code
-   * Long.MAX_VALUE} for all. Readers that are open may go on on a real disk.
+   * Long.MAX_VALUE} for all, and for its graphs. Readers that are open may go on on a real disk.
    */
   public void deleteBefore(int group, long index) throws IOException {
     for (SnapshotId id : list(group)) {
@@ -183,6 +188,9 @@ public final class SnapshotStore {
       }
     }
     dropReceived(group, index, "");
+    if (index == Long.MAX_VALUE) {
+      graphs().retain(group, List.of());
+    }
     disk.syncDirectory();
   }
 

@@ -1,11 +1,12 @@
 package io.pontoon.node.distance;
 
-import java.lang.foreign.Arena;
-import java.lang.foreign.ValueLayout;
-import org.junit.jupiter.api.Test;
-import java.util.Random;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.lang.foreign.Arena;
+import java.lang.foreign.ValueLayout;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
 
 class KernelsTest {
   /** Also shows that the JVM options of the launcher let a process load the Vector API. */

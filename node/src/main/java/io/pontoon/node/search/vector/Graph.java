@@ -35,6 +35,7 @@ final class Graph {
   private int deletedCount;
   private int pendingCount;
   private int linkedCount;
+  private long insertions;
   private int entry = Nodes.NONE;
   private @Nullable Insertion insertion;
   private @Nullable Repair repair;
@@ -75,6 +76,10 @@ final class Graph {
 
   int linkedCount() {
     return linkedCount;
+  }
+
+  long insertions() {
+    return insertions;
   }
 
   int deletedCount() {
@@ -215,6 +220,7 @@ final class Graph {
         markLinked(insertion.node());
       }
       insertion = null;
+      insertions++;
     }
   }
 

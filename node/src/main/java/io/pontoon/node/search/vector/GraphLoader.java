@@ -172,7 +172,7 @@ public final class GraphLoader extends GraphTransfer {
   /** Gives up an unfinished load; all nodes are pending again. */
   @Override
   public void close() {
-    if (isOpen()) {
+    if (isOpen() && saved > 0) {
       graph.unlinkAll();
     }
     super.close();

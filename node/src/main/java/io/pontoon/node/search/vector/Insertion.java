@@ -82,7 +82,7 @@ final class Insertion {
 
   private void choose() {
     int level = walk.level();
-    if (position < candidates.length && chosenCount < links.capacity(level)) {
+    if (position < candidates.length && chosenCount < links.capacity(1)) {
       long candidate = candidates[position++];
       int other = NodeHeap.node(candidate);
       if (isUsable(other, level)

@@ -188,6 +188,18 @@ final class Nodes {
     return (long) places * vectorBytes + tables + placeOfNode.bytes();
   }
 
+  /** Frees one chunk with its vectors, on the way to {@link #clear}; false if there is none. */
+  boolean releaseLastChunk() {
+    for (int chunk = chunks.length - 1; chunk >= 0; chunk--) {
+      if (chunks[chunk] != 0) {
+        NativeMemory.free(chunks[chunk]);
+        chunks[chunk] = 0;
+        return true;
+      }
+    }
+    return false;
+  }
+
   /** Frees all nodes and all memory. */
   void clear() {
     for (long chunk : chunks) {

@@ -35,7 +35,7 @@ final class Space {
     metric = options.metric();
     dimension = options.dimension();
     blobBytes = options.blobBytes();
-    distanceWork = 60 + Math.max(blobBytes, dimension * Float.BYTES) / 8;
+    distanceWork = 60 + Math.max(blobBytes, dimension * Float.BYTES) / 10;
     halves = new short[isHalf() ? PIECE : 0];
     widened = new float[halves.length];
   }

@@ -169,6 +169,11 @@ public final class VectorIndex implements AutoCloseable {
     return graph == null ? 0 : graph.deletedCount();
   }
 
+  /** How many vectors background work has linked so far, which tells how old a saved graph is. */
+  public long insertions() {
+    return graph == null ? 0 : graph.insertions();
+  }
+
   /** The memory outside the heap. */
   public long bytes() {
     return nodes.bytes() + (graph == null ? 0 : graph.links().bytes());
@@ -182,6 +187,18 @@ public final class VectorIndex implements AutoCloseable {
     }
     nodes.clear();
     space.clear();
+  }
+
+  /** Frees a part of the memory; returns whether all is freed. Until then, call nothing else. */
+  public boolean closeStep() {
+    if (graph != null) {
+      graph.clear();
+    }
+    if (nodes.releaseLastChunk()) {
+      return false;
+    }
+    close();
+    return true;
   }
 
   Space space() {

@@ -1,12 +1,13 @@
 package io.pontoon.node.search.vector;
 
-import org.roaringbitmap.RoaringBitmap;
-import org.junit.jupiter.api.Test;
-import java.util.List;
-import java.util.Random;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+import org.roaringbitmap.RoaringBitmap;
 
 class ExactSearchTest {
   private static VectorIndex flat(VectorType type, int dimension, Metric metric) {

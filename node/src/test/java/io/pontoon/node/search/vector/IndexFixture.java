@@ -1,14 +1,15 @@
 package io.pontoon.node.search.vector;
 
-import org.roaringbitmap.RoaringBitmap;
-import java.util.Arrays;
-import java.util.List;
-import java.util.ArrayList;
-import java.util.Random;
-import java.util.Map;
-import java.util.TreeMap;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.TreeMap;
+import org.roaringbitmap.RoaringBitmap;
 
 /** A vector index of clustered vectors, with the checks that its tests share. */
 final class IndexFixture implements AutoCloseable {

@@ -1,11 +1,12 @@
 package io.pontoon.node.search.vector;
 
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.AfterEach;
-import java.util.List;
-import java.util.ArrayList;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 
 class SavedGraphTest {
   private static final int SIZE = 2000;
@@ -84,7 +85,8 @@ class SavedGraphTest {
       damaged.set(at, pieces.get(at).clone());
       damaged.get(at)[fixture.random.nextInt(pieces.get(at).length)] ^= (byte) 0x80;
       load(damaged);
-      assertEquals(10, IndexFixture.nearest(restarted, fixture.vector(), 10, Candidates.ALL).size());
+      assertEquals(
+          10, IndexFixture.nearest(restarted, fixture.vector(), 10, Candidates.ALL).size());
     }
     fixture.putRange(0, SIZE);
     load(pieces);

@@ -1,5 +1,6 @@
 package io.pontoon.node.distance;
 
+import java.lang.foreign.MemorySegment;
 import java.nio.ByteOrder;
 import jdk.incubator.vector.DoubleVector;
 import jdk.incubator.vector.FloatVector;
@@ -12,7 +13,8 @@ import org.jspecify.annotations.NullMarked;
 /**
  * The kernels with the Vector API. A block takes two registers of 256 bits, or two passes with two
  * of 128 bits. No method passes a vector to another: unless that call is inlined, the vector
- * becomes an object on the heap.
+ * becomes an object on the heap. Slices of the exact length let the compiler drop the bounds
+ * checks.
  */
 @NullMarked
 final class SimdKernels implements Kernels {
@@ -28,14 +30,16 @@ final class SimdKernels implements Kernels {
 
   @Override
   public void floats(long a, long b, int bytes, boolean squares, float[] partialSums) {
+    MemorySegment first = Sums.ALL.asSlice(a, bytes);
+    MemorySegment second = Sums.ALL.asSlice(b, bytes);
     for (int part = 0; part < BLOCK; part += 2 * WIDTH) {
       FloatVector low = FloatVector.zero(FLOATS);
       FloatVector high = FloatVector.zero(FLOATS);
-      for (int at = part; at < bytes; at += BLOCK) {
-        FloatVector x = FloatVector.fromMemorySegment(FLOATS, Sums.ALL, a + at, ORDER);
-        FloatVector y = FloatVector.fromMemorySegment(FLOATS, Sums.ALL, b + at, ORDER);
-        FloatVector u = FloatVector.fromMemorySegment(FLOATS, Sums.ALL, a + at + WIDTH, ORDER);
-        FloatVector v = FloatVector.fromMemorySegment(FLOATS, Sums.ALL, b + at + WIDTH, ORDER);
+      for (long at = part; at < bytes; at += BLOCK) {
+        FloatVector x = FloatVector.fromMemorySegment(FLOATS, first, at, ORDER);
+        FloatVector y = FloatVector.fromMemorySegment(FLOATS, second, at, ORDER);
+        FloatVector u = FloatVector.fromMemorySegment(FLOATS, first, at + WIDTH, ORDER);
+        FloatVector v = FloatVector.fromMemorySegment(FLOATS, second, at + WIDTH, ORDER);
         if (squares) {
           x = x.sub(y);
           y = x;
@@ -52,14 +56,16 @@ final class SimdKernels implements Kernels {
 
   @Override
   public void doubles(long a, long b, int bytes, boolean squares, double[] partialSums) {
+    MemorySegment first = Sums.ALL.asSlice(a, bytes);
+    MemorySegment second = Sums.ALL.asSlice(b, bytes);
     for (int part = 0; part < BLOCK; part += 2 * WIDTH) {
       DoubleVector low = DoubleVector.zero(DOUBLES);
       DoubleVector high = DoubleVector.zero(DOUBLES);
-      for (int at = part; at < bytes; at += BLOCK) {
-        DoubleVector x = DoubleVector.fromMemorySegment(DOUBLES, Sums.ALL, a + at, ORDER);
-        DoubleVector y = DoubleVector.fromMemorySegment(DOUBLES, Sums.ALL, b + at, ORDER);
-        DoubleVector u = DoubleVector.fromMemorySegment(DOUBLES, Sums.ALL, a + at + WIDTH, ORDER);
-        DoubleVector v = DoubleVector.fromMemorySegment(DOUBLES, Sums.ALL, b + at + WIDTH, ORDER);
+      for (long at = part; at < bytes; at += BLOCK) {
+        DoubleVector x = DoubleVector.fromMemorySegment(DOUBLES, first, at, ORDER);
+        DoubleVector y = DoubleVector.fromMemorySegment(DOUBLES, second, at, ORDER);
+        DoubleVector u = DoubleVector.fromMemorySegment(DOUBLES, first, at + WIDTH, ORDER);
+        DoubleVector v = DoubleVector.fromMemorySegment(DOUBLES, second, at + WIDTH, ORDER);
         if (squares) {
           x = x.sub(y);
           y = x;
@@ -77,12 +83,14 @@ final class SimdKernels implements Kernels {
   /** Each lane holds four elements, which shifts take out one after the other. */
   @Override
   public int bytes(long a, long b, int bytes, boolean squares, boolean signed) {
+    MemorySegment first = Sums.ALL.asSlice(a, bytes);
+    MemorySegment second = Sums.ALL.asSlice(b, bytes);
     IntVector mask = IntVector.broadcast(INTS, signed ? -1 : 0xff);
     IntVector sum = IntVector.zero(INTS);
     for (int shift = 0; shift < Integer.SIZE; shift += Byte.SIZE) {
-      for (int at = 0; at < bytes; at += WIDTH) {
-        IntVector x = IntVector.fromMemorySegment(INTS, Sums.ALL, a + at, ORDER);
-        IntVector y = IntVector.fromMemorySegment(INTS, Sums.ALL, b + at, ORDER);
+      for (long at = 0; at < bytes; at += WIDTH) {
+        IntVector x = IntVector.fromMemorySegment(INTS, first, at, ORDER);
+        IntVector y = IntVector.fromMemorySegment(INTS, second, at, ORDER);
         x = x.lanewise(VectorOperators.LSHL, shift).lanewise(VectorOperators.ASHR, 24).and(mask);
         y = y.lanewise(VectorOperators.LSHL, shift).lanewise(VectorOperators.ASHR, 24).and(mask);
         if (squares) {

@@ -1,6 +1,5 @@
 package io.pontoon.node.search.vector;
 
-import io.pontoon.node.store.memory.NativeMemory;
 import java.util.function.IntConsumer;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.NullMarked;
@@ -30,10 +29,6 @@ final class Walk {
   private float radius = Float.NaN;
   private int level;
   private int ef;
-
-  /** Written only so that the compiler keeps the reads of {@link #expand}. */
-  @SuppressWarnings("UnusedVariable")
-  private int prefetched;
 
   /** Begins at the graph's entry point, above its highest level. The origin must be set. */
   Walk(Graph graph) {
@@ -109,7 +104,6 @@ final class Walk {
     int count = links.level(node) < level ? 0 : links.read(node, level, neighbors);
     space.charge((count + 4L) * LINK_WORK);
     int fresh = 0;
-    int sum = 0;
     for (int i = 0; i < count; i++) {
       long vector = visited.add(neighbors[i]) ? nodes.vector(neighbors[i]) : 0;
       if (vector != 0) {
@@ -117,11 +111,7 @@ final class Walk {
         vectors[fresh++] = vector;
       }
     }
-    // Java has no prefetch instruction. These reads are independent, so their cache misses overlap.
-    for (int i = 0; i < fresh; i++) {
-      sum += NativeMemory.getByte(vectors[i]);
-    }
-    prefetched = sum;
+    space.prefetch(vectors, fresh);
     for (int i = 0; i < fresh; i++) {
       consider(neighbors[i], space.graphDistanceTo(vectors[i]));
     }

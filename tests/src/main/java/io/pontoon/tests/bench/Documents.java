@@ -51,7 +51,7 @@ final class Documents {
   }
 
   /** The rates of two sides, in each round. */
-  private record Rates(List<Double> first, List<Double> second) {
+  record Rates(List<Double> first, List<Double> second) {
     static double median(List<Double> rates) {
       return Run.median(rates, rate -> rate);
     }
@@ -110,6 +110,13 @@ final class Documents {
     memory(run);
   }
 
+  /** Only the rows that compare SET and GET with the checkout that {@code --before} names. */
+  static void plainCommandsOnly(Run run) throws Exception {
+    try (Cluster cluster = new Cluster(run, "", CLUSTER)) {
+      new Documents(run, cluster).plainCommands(Path.of(run.text("before"), "ops", "pontoon"));
+    }
+  }
+
   /** Each call runs about {@code --seconds}, judging by the rate of the call before. */
   private Callable<Double> side(Cluster on, Shape shape, int keys, String... command) {
     double[] rate = {2000};
@@ -120,8 +127,8 @@ final class Documents {
     };
   }
 
-  private static Rates alternate(
-      int warmUps, int rounds, Callable<Double> first, Callable<Double> second) throws Exception {
+  static Rates alternate(int warmUps, int rounds, Callable<Double> first, Callable<Double> second)
+      throws Exception {
     Rates rates = new Rates(new ArrayList<>(), new ArrayList<>());
     for (int round = -warmUps; round < rounds; round++) {
       double one = first.call();

@@ -66,6 +66,7 @@ final class Workloads {
           Rest.WORKLOAD,
           Types.WORKLOAD,
           Documents.WORKLOAD,
+          Search.WORKLOAD,
           Import.WORKLOAD,
           Failover.WORKLOAD,
           Detection.WORKLOAD,

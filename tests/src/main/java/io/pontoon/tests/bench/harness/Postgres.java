@@ -28,12 +28,21 @@ public final class Postgres implements AutoCloseable {
   private final int port;
 
   public Postgres() throws IOException, InterruptedException {
+    this(newestOfDebian(), "");
+  }
+
+  private static Path newestOfDebian() throws IOException {
     if (!Files.isDirectory(VERSIONS)) {
       throw new IOException("PostgreSQL is needed: apt-get install postgresql");
     }
     try (Stream<Path> versions = Files.list(VERSIONS)) {
-      programs = versions.max(Comparator.naturalOrder()).orElseThrow().resolve("bin");
+      return versions.max(Comparator.naturalOrder()).orElseThrow().resolve("bin");
     }
+  }
+
+  /** A server from another directory of programs, with more options. */
+  public Postgres(Path programs, String settings) throws IOException, InterruptedException {
+    this.programs = programs;
     try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       port = free.getLocalPort();
     }
@@ -44,7 +53,16 @@ public final class Postgres implements AutoCloseable {
     }
     asOwner("initdb", "--no-sync", "-A", "trust", "-U", "bench", "-D", data);
     String options = "-p %d -h 127.0.0.1 -k %s -c synchronous_commit=on".formatted(port, directory);
-    asOwner("pg_ctl", "start", "-w", "-D", data, "-l", directory + "/log", "-o", options);
+    asOwner(
+        "pg_ctl",
+        "start",
+        "-w",
+        "-D",
+        data,
+        "-l",
+        directory + "/log",
+        "-o",
+        options + " " + settings);
   }
 
   private void asOwner(String program, String... arguments)
@@ -68,6 +86,11 @@ public final class Postgres implements AutoCloseable {
 
   public void execute(String sql) throws IOException, InterruptedException {
     client("psql", sql, "-v ON_ERROR_STOP=1");
+  }
+
+  /** The rows of a query's result. */
+  public List<String> rows(String sql) throws IOException, InterruptedException {
+    return client("psql", sql, "-v ON_ERROR_STOP=1 -A -t").lines().toList();
   }
 
   /** Transactions a second of a pgbench script, with prepared statements. */

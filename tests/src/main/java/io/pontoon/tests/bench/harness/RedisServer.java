@@ -18,13 +18,17 @@ public final class RedisServer implements AutoCloseable {
   private Process process;
 
   public RedisServer(Run run, String... options) throws Exception {
+    this(run, Path.of("redis-server"), options);
+  }
+
+  public RedisServer(Run run, Path program, String... options) throws Exception {
     directory = Files.createDirectory(run.directory.resolve("redis"));
     try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       port = free.getLocalPort();
     }
     List<String> line =
         new ArrayList<>(
-            List.of("redis-server", "--port", "" + port, "--bind", "127.0.0.1", "--save", ""));
+            List.of("" + program, "--port", "" + port, "--bind", "127.0.0.1", "--save", ""));
     line.addAll(List.of(options));
     builder = new ProcessBuilder(line).directory(directory.toFile());
     process = start();

@@ -1,0 +1,236 @@
+package io.pontoon.tests.bench;
+
+import io.pontoon.tests.bench.harness.Cluster;
+import io.pontoon.tests.bench.harness.Load;
+import io.pontoon.tests.bench.harness.Postgres;
+import io.pontoon.tests.bench.harness.Run;
+import io.pontoon.tests.bench.harness.Sample;
+import io.pontoon.tests.bench.harness.Workload;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** The workload {@code search}. Its rows for vectors are in {@link VectorRows}. */
+@NullMarked
+final class Search {
+  static final Workload WORKLOAD =
+      new Workload(
+          "search",
+          "rows=tags,vectors,restart,replaced groups=1,6 nodes=1 scale=1 dimension=768"
+              + " construction=200 rounds=3 seconds=3 redis= postgres= before=",
+          """
+          FT.SEARCH beside Redis's vector sets and PostgreSQL, with its targets, in 25 min
+          Use ops/bench/search.sh, which installs the peers; --redis and --postgres name their
+          directories, and a peer without one is left out. Each of --groups gets a cluster of
+          --nodes with one lane each, and a router. The --rows are:
+            tags      a backfill of a million hashes; then a tag and a range, sorted, top 10
+            vectors   100,000 clustered vectors in graphs with M 16; each server gets the least
+                      ef with a recall@10 of 0.95, and 8 connections; filters; memory
+            restart   the time until a killed node has its graphs again; needs vectors
+            replaced  recall after half of the vectors were replaced; needs vectors
+          Sizes are multiplied by --scale. Servers take turns for --rounds of --seconds each;
+          rates are medians. --before names a built checkout, whose SET and GET are compared
+          with this one's.
+          """,
+          Search::measure);
+
+  private static final int TAGS = 100;
+  private static final int PRICES = 1_000_000;
+  private static final int RANGE = PRICES / 10;
+  private static final int BATCH = 100;
+  private static final int CONNECTIONS = 8;
+
+  private Search() {}
+
+  private static void measure(Run run) throws Exception {
+    run.print("| Measure | result | target | |\n| --- | --- | --- | --- |");
+    if (!run.text("before").isEmpty()) {
+      Documents.plainCommandsOnly(run);
+    }
+    if (wants(run, "tags")) {
+      try (Postgres postgres = postgres(run)) {
+        if (postgres != null) {
+          fill(postgres, run.scaled(1_000_000));
+        }
+        for (int groups : run.numbers("groups")) {
+          tags(run, groups, postgres);
+        }
+      }
+    }
+    if (wants(run, "vectors")) {
+      new VectorRows(run).measure();
+    }
+  }
+
+  static boolean wants(Run run, String row) {
+    return List.of(run.text("rows").split("[ ,]+", -1)).contains(row);
+  }
+
+  static @Nullable Postgres postgres(Run run) throws IOException, InterruptedException {
+    String home = run.text("postgres");
+    return home.isEmpty() ? null : new Postgres(Path.of(home, "bin"), "-c shared_buffers=2GB");
+  }
+
+  static Cluster cluster(Run run, int groups) throws Exception {
+    String options =
+        "--nodes %s --shards %d --set lanes=1 --set router.deadline=60s"
+            .formatted(run.text("nodes"), groups);
+    return new Cluster(run, "", options.split(" ", -1));
+  }
+
+  static String name(String row, int groups) {
+    return row + (groups == 1 ? ", one group" : ", " + groups + " groups");
+  }
+
+  /** Sends one command for each number below {@code count}, a batch at a time. */
+  static void fill(int port, int count, int batch, Writes writes) throws IOException {
+    Load.Source source =
+        request -> {
+          int first = (int) request.number() * batch;
+          for (int number = first; number < Math.min(count, first + batch); number++) {
+            writes.add(request, number);
+          }
+        };
+    Load load =
+        Load.to(port).connections(4).requests(Math.ceilDiv(count, batch)).start(source).join();
+    if (load.errors() > 0) {
+      throw new IOException("a command has failed" + load.firstError());
+    }
+  }
+
+  interface Writes {
+    void add(Load.Request request, int number);
+  }
+
+  static void create(Cluster cluster, String schema) throws IOException {
+    List<String> reply =
+        cluster.call(("FT.CREATE idx PREFIX 1 doc: SCHEMA " + schema).split(" ", -1));
+    if (!reply.equals(List.of("OK"))) {
+      throw new IOException("FT.CREATE: " + reply);
+    }
+  }
+
+  /** Whether {@code FT.INFO} has this value for a name. */
+  static boolean reports(Cluster cluster, String name, long value) {
+    List<String> info = cluster.call("FT.INFO", "idx");
+    return info.contains(name) && info.get(info.indexOf(name) + 1).equals("" + value);
+  }
+
+  private static long price(long number) {
+    return number * 2_654_435_761L % 4_294_967_291L % PRICES;
+  }
+
+  private static void fill(Postgres postgres, int count) throws IOException, InterruptedException {
+    postgres.execute(
+        """
+        CREATE TABLE docs (id int PRIMARY KEY, tag text, price int, note text);
+        INSERT INTO docs SELECT i, 't' || i %% %d, i * 2654435761 %% 4294967291 %% %d, 'item ' || i
+          FROM generate_series(0, %d) i;
+        CREATE INDEX ON docs (tag, price);
+        VACUUM ANALYZE;
+        CHECKPOINT;
+        """
+            .formatted(TAGS, PRICES, count - 1));
+  }
+
+  private static void tags(Run run, int groups, @Nullable Postgres postgres) throws Exception {
+    int count = run.scaled(1_000_000);
+    try (Cluster cluster = cluster(run, groups)) {
+      fill(
+          cluster.port,
+          count,
+          BATCH,
+          (request, i) ->
+              request.add(
+                  "HSET",
+                  "doc:" + i,
+                  "tag",
+                  "t" + i % TAGS,
+                  "price",
+                  "" + price(i),
+                  "note",
+                  "item " + i));
+      backfill(cluster, groups, count);
+      double seconds = run.decimal("seconds");
+      query(cluster, CONNECTIONS, 4 * seconds);
+      Sample single = query(cluster, 1, run.number("rounds") * seconds);
+      run.report(
+          name("tag and range, top 10 of %,d".formatted(count), groups),
+          "p50 %.2f ms, p99 %.2f ms".formatted(single.millis(0.5), single.millis(0.99)),
+          "p99 below 5 ms",
+          single.millis(0.99) < 5);
+      if (postgres != null) {
+        Documents.Rates rates =
+            Documents.alternate(
+                1,
+                run.number("rounds"),
+                () -> query(cluster, CONNECTIONS, seconds).rate(),
+                () -> postgres.rate(pgbenchScript(), CONNECTIONS, seconds));
+        run.report(
+            name("the same and PostgreSQL", groups), rates.toString(), "goal: above 1", true);
+      }
+    }
+  }
+
+  /** As {@code FT.SEARCH} does, it returns the number of all matches with the first rows. */
+  private static String pgbenchScript() {
+    String matches = "FROM docs WHERE tag = 't' || :tag::int AND price BETWEEN :low AND :high";
+    return """
+    \\set tag random(0, %d)
+    \\set low random(0, %d)
+    \\set high :low + %d
+    SELECT *, (SELECT count(*) %4$s) %4$s ORDER BY price LIMIT 10;
+    """
+        .formatted(TAGS - 1, PRICES - RANGE, RANGE, matches);
+  }
+
+  private static void backfill(Cluster cluster, int groups, int count) throws Exception {
+    Load.Source get = request -> request.add("GET", "absent" + request.number());
+    Load.to(cluster.port).measure(3, get);
+    try (Load reads = Load.to(cluster.port).rate(200, 0).start(get)) {
+      Run.pause(2_000);
+      double idle = reads.take().millis(0.99);
+      double began = Run.seconds();
+      create(cluster, "tag TAG price NUMERIC SORTABLE");
+      Run.require("the backfill", 100, () -> reports(cluster, "indexing", 0));
+      double rate = count / (Run.seconds() - began);
+      double busy = reads.take().millis(0.99);
+      if (!reports(cluster, "num_docs", count)) {
+        throw new IOException("documents are missing: " + cluster.call("FT.INFO", "idx"));
+      }
+      cluster.run.report(
+          name("backfill on one lane", groups),
+          "%,.0f documents a second".formatted(rate),
+          "at least 50,000",
+          rate >= 50_000);
+      cluster.run.report(
+          name("p99 of GET before and during it", groups),
+          "%.1f and %.1f ms".formatted(idle, busy),
+          "up by less than 5 ms",
+          busy < idle + 5);
+    }
+  }
+
+  private static Sample query(Cluster cluster, int connections, double seconds) throws IOException {
+    Load.Source source =
+        request -> {
+          int low = request.random.nextInt(PRICES - RANGE);
+          String query =
+              "@tag:{t"
+                  + request.random.nextInt(TAGS)
+                  + "} @price:["
+                  + low
+                  + " "
+                  + (low + RANGE)
+                  + "]";
+          request.add("FT.SEARCH", "idx", query, "SORTBY", "price", "DIALECT", "2");
+        };
+    Sample sample = Load.to(cluster.port).connections(connections).measure(seconds, source);
+    if (sample.errors() > 0) {
+      throw new IOException("a query has failed" + sample.firstError());
+    }
+    return sample;
+  }
+}

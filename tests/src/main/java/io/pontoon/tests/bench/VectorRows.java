@@ -1,0 +1,291 @@
+package io.pontoon.tests.bench;
+
+import io.pontoon.tests.bench.harness.Cluster;
+import io.pontoon.tests.bench.harness.Embeddings;
+import io.pontoon.tests.bench.harness.Neighbors;
+import io.pontoon.tests.bench.harness.Pgvector;
+import io.pontoon.tests.bench.harness.Postgres;
+import io.pontoon.tests.bench.harness.RedisServer;
+import io.pontoon.tests.bench.harness.Run;
+import io.pontoon.tests.bench.harness.VectorServer;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.function.IntFunction;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The rows of {@link Search} for vectors. Each graph is built once, the peers' in the background.
+ */
+@NullMarked
+final class VectorRows {
+  private static final double RECALL = 0.95;
+  private static final int EF_MAX = 1000;
+  private static final int BATCH = 10;
+
+  /** A server with the least ef that reaches {@link #RECALL}. */
+  private record Tuned(VectorServer server, int ef, double recall) {
+    @Override
+    public String toString() {
+      return "%.3f at ef %d".formatted(recall, ef);
+    }
+  }
+
+  /** {@code least}: the target for our rate over the peer's. */
+  private record Peer(String name, double least, Future<Tuned> built) {}
+
+  private final Run run;
+  private final int count;
+  private final Embeddings embeddings;
+  private final Neighbors neighbors;
+  private final List<Peer> peers = new ArrayList<>();
+  private @Nullable Neighbors afterReplacement;
+
+  VectorRows(Run run) {
+    this.run = run;
+    count = run.scaled(100_000);
+    embeddings = new Embeddings(run.number("dimension"));
+    neighbors = new Neighbors(embeddings, count, embeddings::vector);
+  }
+
+  void measure() throws Exception {
+    String redisHome = run.text("redis");
+    ExecutorService builders = Executors.newCachedThreadPool();
+    try (RedisServer redis =
+            redisHome.isEmpty()
+                ? null
+                : new RedisServer(run, Path.of(redisHome, "bin", "redis-server"));
+        Postgres postgres = Search.postgres(run)) {
+      if (redis != null) {
+        peers.add(new Peer("Redis's vector sets", 0.7, builders.submit(() -> vectorSet(redis))));
+      }
+      if (postgres != null) {
+        peers.add(new Peer("pgvector", 1, builders.submit(() -> pgvector(postgres))));
+      }
+      for (int groups : run.numbers("groups")) {
+        try (Cluster cluster = Search.cluster(run, groups)) {
+          measure(cluster, groups);
+        }
+      }
+    } finally {
+      builders.shutdownNow();
+    }
+  }
+
+  private Tuned vectorSet(RedisServer redis) throws Exception {
+    String construction = run.text("construction");
+    Search.fill(
+        redis.port,
+        count,
+        BATCH,
+        (request, i) -> {
+          byte[] blob = Embeddings.blob(embeddings.vector(i));
+          request
+              .begin(10)
+              .add("VADD")
+              .add("set")
+              .add("FP32")
+              .add(blob)
+              .add("doc:" + i)
+              .add("NOQUANT")
+              .add("M")
+              .add("16")
+              .add("EF")
+              .add(construction);
+        });
+    VectorServer.Query query =
+        (ef, blob, begin) ->
+            begin
+                .apply(9)
+                .add("VSIM")
+                .add("set")
+                .add("FP32")
+                .add(blob)
+                .add("WITHSCORES")
+                .add("COUNT")
+                .add("" + Neighbors.K)
+                .add("EF")
+                .add("" + ef);
+    return tune(VectorServer.of(redis.port, neighbors, query), neighbors, 1);
+  }
+
+  private Tuned pgvector(Postgres postgres) throws Exception {
+    Pgvector server = new Pgvector(postgres);
+    server.build(run, neighbors, count, embeddings::vector);
+    return tune(server, neighbors, 1);
+  }
+
+  /** Doubles ef until the recall is reached, then bisects. */
+  private static Tuned tune(VectorServer server, Neighbors expected, int oneIn) throws Exception {
+    int tooLow = Neighbors.K - 1;
+    Tuned enough = probe(server, expected, oneIn, Neighbors.K);
+    while (enough.recall < RECALL && enough.ef < EF_MAX) {
+      tooLow = enough.ef;
+      enough = probe(server, expected, oneIn, Math.min(EF_MAX, 2 * tooLow));
+    }
+    while (enough.recall >= RECALL && enough.ef - tooLow > 1) {
+      Tuned middle = probe(server, expected, oneIn, (tooLow + enough.ef) / 2);
+      if (middle.recall >= RECALL) {
+        enough = middle;
+      } else {
+        tooLow = middle.ef;
+      }
+    }
+    return enough;
+  }
+
+  private static Tuned probe(VectorServer server, Neighbors expected, int oneIn, int ef)
+      throws Exception {
+    return new Tuned(server, ef, expected.recall(oneIn, server.results(ef)));
+  }
+
+  private VectorServer ours(Cluster cluster, int oneIn) {
+    String knn =
+        "%s=>[KNN %d @v $q EF_RUNTIME $ef AS d]"
+            .formatted(oneIn == 1 ? "*" : "(@in:{of" + oneIn + "})", Neighbors.K);
+    return VectorServer.of(
+        cluster.port,
+        neighbors,
+        (ef, blob, begin) ->
+            begin
+                .apply(14)
+                .add("FT.SEARCH")
+                .add("idx")
+                .add(knn)
+                .add("RETURN")
+                .add("1")
+                .add("d")
+                .add("PARAMS")
+                .add("4")
+                .add("q")
+                .add(blob)
+                .add("ef")
+                .add("" + ef)
+                .add("DIALECT")
+                .add("2"));
+  }
+
+  private void measure(Cluster cluster, int groups) throws Exception {
+    Search.create(
+        cluster,
+        "in TAG v VECTOR HNSW 10 TYPE FLOAT32 DIM %s DISTANCE_METRIC COSINE M 16 EF_CONSTRUCTION %s"
+            .formatted(run.text("dimension"), run.text("construction")));
+    double began = Run.seconds();
+    write(cluster, 1, embeddings::vector);
+    run.log("%,d vectors are linked after %.0f s".formatted(count, Run.seconds() - began));
+    Run.pause(3_000);
+    long extra = cluster.metric(1, "search_index_bytes") / count - 4L * run.number("dimension");
+    run.report(
+        Search.name("index memory for a vector with its key and a tag", groups),
+        "its raw size and %d bytes".formatted(extra),
+        "at most 250 more",
+        extra <= 250);
+    Tuned tuned = tune(ours(cluster, 1), neighbors, 1);
+    run.report(
+        Search.name("recall@10 of %,d vectors".formatted(count), groups),
+        tuned.toString(),
+        "at least " + RECALL,
+        tuned.recall >= RECALL);
+    compareWithPeers(tuned, groups);
+    for (int oneIn : Neighbors.ONE_IN.subList(1, Neighbors.ONE_IN.size())) {
+      String row = "recall with a filter that keeps %d %%".formatted(100 / oneIn);
+      recall(Search.name(row, groups), ours(cluster, oneIn), neighbors, oneIn, tuned.ef);
+    }
+    if (Search.wants(run, "restart")) {
+      restart(cluster, groups, tuned);
+    }
+    if (Search.wants(run, "replaced")) {
+      replace(cluster, groups, tuned);
+    }
+  }
+
+  private void compareWithPeers(Tuned tuned, int groups) throws Exception {
+    for (Peer peer : peers) {
+      peer.built.get();
+    }
+    double seconds = run.decimal("seconds");
+    Callable<Double> rate = () -> tuned.server.rate(tuned.ef, seconds);
+    tuned.server.rate(tuned.ef, 6 * seconds);
+    for (Peer peer : peers) {
+      Tuned other = peer.built.get();
+      Documents.Rates rates =
+          Documents.alternate(
+              1, run.number("rounds"), rate, () -> other.server.rate(other.ef, seconds));
+      run.report(
+          Search.name("queries, and those of %s (%s)".formatted(peer.name, other), groups),
+          rates.toString(),
+          "at least " + peer.least,
+          rates.ratio() >= peer.least);
+    }
+  }
+
+  /** Writes every {@code step}-th document, and waits until the graphs have them. */
+  private void write(Cluster cluster, int step, IntFunction<float[]> vectorOf) throws Exception {
+    Search.fill(
+        cluster.port,
+        Math.ceilDiv(count, step),
+        BATCH,
+        (request, number) -> {
+          int i = number * step;
+          String tags = "of1" + (i % 2 == 0 ? ",of2" : "") + (i % 100 == 0 ? ",of100" : "");
+          request
+              .begin(6)
+              .add("HSET")
+              .add("doc:" + i)
+              .add("in")
+              .add(tags)
+              .add("v")
+              .add(Embeddings.blob(vectorOf.apply(i)));
+        });
+    awaitGraphs(cluster);
+  }
+
+  private void awaitGraphs(Cluster cluster) throws Exception {
+    Callable<Boolean> linked =
+        () ->
+            Search.reports(cluster, "num_docs", count)
+                && Search.reports(cluster, "pending_vectors", 0)
+                && cluster.sum(run.number("nodes"), "search_pending_vectors") == 0;
+    if (!Run.await(3600, 500, linked)) {
+      throw new IOException("the graphs are not complete: " + cluster.call("FT.INFO", "idx"));
+    }
+  }
+
+  /**
+   * Reports the recall at the ef of the plain queries, and if it is short, the ef that it takes.
+   */
+  private void recall(String row, VectorServer server, Neighbors expected, int oneIn, int ef)
+      throws Exception {
+    Tuned same = probe(server, expected, oneIn, ef);
+    boolean met = same.recall >= RECALL;
+    String rate = "%.0f queries a second".formatted(server.rate(ef, run.decimal("seconds")));
+    String needed = met ? "" : "; " + tune(server, expected, oneIn);
+    run.report(row, same + ", " + rate + needed, "at least " + RECALL, met);
+  }
+
+  private void restart(Cluster cluster, int groups, Tuned tuned) throws Exception {
+    cluster.kill(1);
+    double began = Run.seconds();
+    cluster.restart(1);
+    awaitGraphs(cluster);
+    String row = "recall after a restart, with all graphs after %.0f s";
+    row = Search.name(row.formatted(Run.seconds() - began), groups);
+    recall(row, tuned.server, neighbors, 1, tuned.ef);
+  }
+
+  private void replace(Cluster cluster, int groups, Tuned tuned) throws Exception {
+    IntFunction<float[]> replaced = i -> embeddings.vector(i % 2 == 0 ? (long) count + i : i);
+    write(cluster, 2, replaced);
+    if (afterReplacement == null) {
+      afterReplacement = new Neighbors(embeddings, count, replaced);
+    }
+    String row = Search.name("recall after half of the vectors were replaced", groups);
+    recall(row, tuned.server, afterReplacement, 1, tuned.ef);
+  }
+}

@@ -84,7 +84,7 @@ public final class SearchRounds {
       return;
     }
     ByteReader in = new ByteReader(answer, 0, answer.length);
-    long matches = in.nextVarint();
+    long matches = in.nextLong();
     while (in.hasMore()) {
       Row row = Row.read(in);
       bytes += row.bytes();

@@ -1,0 +1,165 @@
+package io.pontoon.node.search;
+
+import io.pontoon.common.search.Field;
+import io.pontoon.common.search.IndexDefinition;
+import io.pontoon.common.search.query.MatchSink;
+import io.pontoon.common.search.query.Query;
+import io.pontoon.common.search.query.SearchRequest;
+import io.pontoon.common.search.result.IndexFigures;
+import io.pontoon.common.search.result.Round;
+import io.pontoon.common.search.result.TextStatistics;
+import io.pontoon.node.search.index.IndexContents;
+import io.pontoon.node.search.query.DeferredTask;
+import io.pontoon.node.search.query.MatchTask;
+import io.pontoon.node.search.query.SearchTask;
+import io.pontoon.node.search.query.StatisticsTask;
+import io.pontoon.node.search.query.TagValuesTask;
+import io.pontoon.node.search.table.Dictionary;
+import io.pontoon.node.search.table.Window;
+import io.pontoon.node.search.task.Budget;
+import io.pontoon.node.search.task.QueryTask;
+import io.pontoon.node.search.task.Scope;
+import io.pontoon.node.search.vector.VectorIndex;
+import io.pontoon.node.store.Keyspace;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One index over the keys of one group. Its owner tells it which keys have changed, and runs its
+ * queries in slices. Any number of queries may be open, but the index must not be updated between
+ * the first and the last step of one. Owned by one lane.
+ */
+@NullMarked
+public final class SearchIndex implements AutoCloseable {
+  private static final int VECTOR_UNITS_OF_UNIT = 10;
+
+  private final IndexContents contents;
+
+  /** Throws a {@code SearchException} if a JSONPath or the filter is invalid. */
+  public SearchIndex(IndexDefinition definition) {
+    contents = new IndexContents(definition);
+  }
+
+  /** Throws what the constructor would. */
+  public static void check(IndexDefinition definition) {
+    new IndexContents(definition).close();
+  }
+
+  public IndexDefinition definition() {
+    return contents.definition();
+  }
+
+  /**
+   * Indexes a key's current value, or removes the key if its entry is absent or of another type. A
+   * document that cannot be indexed is left out and counted. Returns the units of work.
+   *
+   * @param key as clients name it; it must begin with one of the index's prefixes
+   */
+  public long update(byte[] key, int slot, Keyspace keyspace, long entry, long now) {
+    return contents.update(key, slot, keyspace, entry, now);
+  }
+
+  /** Returns the units of work. */
+  public long remove(byte[] key) {
+    return contents.remove(key);
+  }
+
+  public boolean contains(byte[] key) {
+    return contents.documents().find(key) != Dictionary.ABSENT;
+  }
+
+  /**
+   * Up to {@code max} keys that have expired, or have an expired field. Queries skip them until
+   * they are updated, so a hash that has lost one field is found again only after that.
+   */
+  public List<byte[]> dueKeys(Keyspace keyspace, long now, int max) {
+    List<byte[]> keys = new ArrayList<>();
+    long time = keyspace.expiry().expiryTime(now);
+    int windows = Window.count(contents.documents().end());
+    for (int window = 0; window < windows && keys.size() < max; window++) {
+      contents
+          .deadlines()
+          .visitExpired(
+              window, time, id -> keys.add(contents.documents().key(id)) && keys.size() < max);
+    }
+    return keys;
+  }
+
+  /** Builds and repairs graphs, and returns idle memory. Returns whether there is more to do. */
+  public boolean maintain(Budget budget) {
+    boolean more = contents.tidy();
+    for (VectorIndex index : contents.vectors().values()) {
+      if (index.hasWork() && !budget.isSpent()) {
+        budget.spend(index.work(budget.left() * VECTOR_UNITS_OF_UNIT) / VECTOR_UNITS_OF_UNIT);
+      }
+      more |= index.hasWork();
+    }
+    return more;
+  }
+
+  /** The indexes of the vector fields, by name. */
+  public Map<String, VectorIndex> vectors() {
+    return Collections.unmodifiableMap(contents.vectors());
+  }
+
+  /** The number of vectors that are not yet in a graph. */
+  public int pendingVectors() {
+    return contents.vectors().values().stream().mapToInt(VectorIndex::pending).sum();
+  }
+
+  /** The number of documents, in all slots and whether expired or not. */
+  public int size() {
+    return contents.documents().size();
+  }
+
+  public long bytes() {
+    return contents.bytes();
+  }
+
+  public IndexFigures figures() {
+    return contents.figures();
+  }
+
+  /** One round of FT.SEARCH, as {@code SearchRounds} has encoded it. */
+  public QueryTask search(SearchRequest request, byte[] encodedRound, Scope scope) {
+    Round round = Round.decode(encodedRound);
+    return round.kind() == Round.Kind.STATISTICS
+        ? statistics(request.query(), scope)
+        : new DeferredTask(contents, () -> new SearchTask(contents, request, round, scope));
+  }
+
+  /** Its result is an encoded {@link TextStatistics}, which also counts the scope's documents. */
+  public QueryTask statistics(Query query, Scope scope) {
+    return new DeferredTask(contents, () -> new StatisticsTask(contents, query, scope));
+  }
+
+  /**
+   * Feeds a sink with a query's matches. Its result is empty.
+   *
+   * @param statistics those of all groups; null to use this group's
+   */
+  public QueryTask matches(
+      Query query, @Nullable TextStatistics statistics, Scope scope, MatchSink sink) {
+    return new DeferredTask(
+        contents, () -> new MatchTask(contents, query, statistics, scope, sink));
+  }
+
+  /** Its result is for {@code TagValues}. */
+  public QueryTask tagValues(Field field, Scope scope) {
+    return new DeferredTask(contents, () -> new TagValuesTask(contents, field, scope));
+  }
+
+  /** Frees a part of the memory; returns true when all is free. Nothing else may be called then. */
+  public boolean closeStep() {
+    return contents.closeStep();
+  }
+
+  @Override
+  public void close() {
+    contents.close();
+  }
+}

@@ -1,0 +1,108 @@
+package io.pontoon.node.search.document;
+
+import io.pontoon.common.search.ByteStrings;
+import io.pontoon.common.search.SearchException;
+import io.pontoon.node.store.Keyspace;
+import io.pontoon.node.store.index.ValueType;
+import io.pontoon.node.store.json.JsonDocument;
+import io.pontoon.node.store.json.JsonNode;
+import io.pontoon.node.store.json.path.JsonPath;
+import io.pontoon.node.store.json.text.JsonBudget;
+import io.pontoon.node.store.json.text.JsonException;
+import io.pontoon.node.store.json.text.Slice;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.function.Supplier;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** Opens documents one at a time, and bounds and counts what is read from each. */
+@NullMarked
+public final class DocumentReader {
+  private static final long STEPS_MAX = 5_000_000;
+  private static final int UNITS_OF_STEP = 5;
+  private static final int UNITS_OF_VALUE = 15;
+  private static final int BYTES_OF_UNIT = 16;
+
+  /** What a string costs on the heap besides its bytes. */
+  private static final int VALUE_OVERHEAD = 48;
+
+  private final boolean json;
+  private final Supplier<SearchException> tooLarge;
+  private final JsonBudget budget = new JsonBudget(this::charge, Long.MAX_VALUE);
+  private final Map<String, JsonPath> paths = new LinkedHashMap<>();
+  private long steps;
+  private long work;
+  private long bytesLeft;
+
+  public DocumentReader(boolean json, Supplier<SearchException> tooLarge) {
+    this.json = json;
+    this.tooLarge = tooLarge;
+  }
+
+  /** Opens an entry; returns null if it is absent or of the other type. */
+  public @Nullable StoredDocument open(Keyspace keyspace, long entry, long now, long maxBytes) {
+    if (entry == Keyspace.ABSENT
+        || keyspace.type(entry) != (json ? ValueType.JSON : ValueType.HASH)) {
+      return null;
+    }
+    steps = 0;
+    bytesLeft = maxBytes;
+    work += 2 * UNITS_OF_VALUE;
+    long expireAt = keyspace.expiry().expireAt(entry);
+    long lastsUntil = expireAt == Keyspace.NO_EXPIRY ? Long.MAX_VALUE : expireAt;
+    if (!json) {
+      return new StoredHash(this, keyspace, entry, keyspace.expiry().expiryTime(now), lastsUntil);
+    }
+    JsonNode root = JsonDocument.open(keyspace, entry, budget, 0).root();
+    return new StoredJson(this, root, lastsUntil);
+  }
+
+  /** Parses a JSONPath once for all documents; throws a {@link SearchException} for a bad one. */
+  public JsonPath path(String text) {
+    JsonPath path = paths.get(text);
+    if (path == null) {
+      try {
+        path = JsonPath.parse(Slice.of(ByteStrings.bytes(text)), budget);
+      } catch (JsonException e) {
+        throw new SearchException(
+            "Invalid JSONPath '" + SearchException.excerpt(text) + "': " + e.reply());
+      }
+      paths.put(text, path);
+    }
+    return path;
+  }
+
+  /** Returns the units of work since the last call. */
+  public long takeWork() {
+    budget.settle();
+    long units = work;
+    work = 0;
+    return units;
+  }
+
+  /** Counts a value that is about to be copied to the heap. */
+  void reserve(long bytes) {
+    work += UNITS_OF_VALUE + bytes / BYTES_OF_UNIT;
+    bytesLeft -= VALUE_OVERHEAD + bytes;
+    if (bytesLeft < 0) {
+      throw tooLarge.get();
+    }
+  }
+
+  void countWork(long units) {
+    work += units;
+  }
+
+  private void charge(long more) {
+    steps += more;
+    work += more * UNITS_OF_STEP;
+    if (steps > STEPS_MAX) {
+      steps = 0;
+      throw new SearchException(
+          "The JSONPaths visit more than "
+              + STEPS_MAX
+              + " values of a document; use narrower ones");
+    }
+  }
+}

@@ -1,0 +1,249 @@
+package io.pontoon.node.search.index;
+
+import io.pontoon.common.search.ByteStrings;
+import io.pontoon.common.search.Field;
+import io.pontoon.common.search.FieldType;
+import io.pontoon.common.search.IndexDefinition;
+import io.pontoon.common.search.SearchException;
+import io.pontoon.common.search.expression.Condition;
+import io.pontoon.common.search.result.IndexFigures;
+import io.pontoon.common.search.text.WordForms;
+import io.pontoon.node.search.document.DocumentReader;
+import io.pontoon.node.search.document.StoredDocument;
+import io.pontoon.node.search.table.Dictionary;
+import io.pontoon.node.search.table.TableMemory;
+import io.pontoon.node.search.vector.VectorIndex;
+import io.pontoon.node.store.Keyspace;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** All structures of one index, and the updates that keep them consistent. Not thread-safe. */
+@NullMarked
+public final class IndexContents implements AutoCloseable {
+  private static final int UNITS_OF_DOCUMENT = 60;
+  private static final int UNITS_OF_RECORD = 40;
+
+  private final IndexDefinition definition;
+  private final @Nullable Condition filter;
+  private final DocumentReader reader;
+  private final TableMemory memory = new TableMemory();
+  private final WordForms forms = new WordForms();
+  private final DocumentTable documents;
+  private final Deadlines deadlines = new Deadlines(memory);
+  private final TextIndex text = new TextIndex(memory);
+  private final List<FieldIndex> fields;
+  private final List<Field> textFields;
+  private final Map<String, VectorIndex> vectors = new LinkedHashMap<>();
+  private long changes;
+  private long failures;
+  private String lastError = "";
+  private String lastErrorKey = "";
+
+  /** Throws a {@link SearchException} if a JSONPath or the filter is invalid. */
+  public IndexContents(IndexDefinition definition) {
+    this.definition = definition;
+    filter = definition.filter() == null ? null : Condition.parse(definition.filter());
+    reader = new DocumentReader(definition.json(), ParsedDocument::tooLarge);
+    if (definition.json()) {
+      definition.fields().forEach(field -> reader.path(field.identifier()));
+      Stream.of(definition.languageField(), definition.scoreField(), definition.payloadField())
+          .filter(Objects::nonNull)
+          .forEach(reader::path);
+    }
+    documents = new DocumentTable(memory, definition.prefixes());
+    fields = definition.fields().stream().map(field -> new FieldIndex(memory, field)).toList();
+    textFields =
+        definition.fields().stream()
+            .filter(field -> field.type() == FieldType.TEXT && !field.has(Field.Flag.NOINDEX))
+            .toList();
+    definition
+        .fields()
+        .forEach(field -> vectors.compute(field.name(), (_, _) -> field(field).vectors()));
+  }
+
+  public IndexDefinition definition() {
+    return definition;
+  }
+
+  public DocumentTable documents() {
+    return documents;
+  }
+
+  public Deadlines deadlines() {
+    return deadlines;
+  }
+
+  public TextIndex text() {
+    return text;
+  }
+
+  public FieldIndex field(Field field) {
+    return fields.get(field.number());
+  }
+
+  /** The tags of a field, or the words of all text fields for null; null if none are indexed. */
+  public @Nullable Terms terms(@Nullable Field tagField) {
+    return tagField == null ? text.terms() : field(tagField).tags();
+  }
+
+  /** The text fields whose words are indexed. */
+  public List<Field> textFields() {
+    return textFields;
+  }
+
+  /** The indexes of the vector fields, by name. */
+  public Map<String, VectorIndex> vectors() {
+    return vectors;
+  }
+
+  /** Grows with every update and removal. */
+  public long changes() {
+    return changes;
+  }
+
+  /** Makes the index agree with a key's entry, and returns the units of work. */
+  public long update(byte[] key, int slot, Keyspace keyspace, long entry, long now) {
+    StoredDocument stored = reader.open(keyspace, entry, now, ParsedDocument.BYTES_MAX);
+    ParsedDocument parsed = stored == null ? null : parse(key, stored);
+    if (stored == null || parsed == null) {
+      return remove(key) + reader.takeWork();
+    }
+    changes++;
+    if (documents.size() == 0) {
+      memory.seed(keyspace.hash(key, 0, key.length));
+    }
+    int document = documents.find(key);
+    if (document == Dictionary.ABSENT) {
+      document = documents.add(key, slot);
+      fit();
+    }
+    documents.update(document, slot, parsed.score());
+    deadlines.set(document, stored.lastsUntil());
+    return write(document, parsed) + reader.takeWork();
+  }
+
+  /** Removes a key if it is indexed, and returns the units of work. */
+  public long remove(byte[] key) {
+    int document = documents.find(key);
+    if (document == Dictionary.ABSENT) {
+      return UNITS_OF_RECORD;
+    }
+    changes++;
+    long before = records();
+    long work = write(document, new ParsedDocument(List.of(), definition.language(), 0));
+    deadlines.set(document, Long.MAX_VALUE);
+    documents.remove(document);
+    fit();
+    return work + (before - records()) * UNITS_OF_RECORD;
+  }
+
+  /** A field's first value: a Double if the field is numeric, otherwise as the document has it. */
+  public static @Nullable Object first(StoredDocument stored, Field field) {
+    Object value = stored.first(field.identifier());
+    if (value instanceof String string && field.type() == FieldType.NUMERIC) {
+      double number = ByteStrings.number(string);
+      return Double.isNaN(number) ? null : number;
+    }
+    return value;
+  }
+
+  public long bytes() {
+    return memory.bytes() + vectorBytes();
+  }
+
+  public IndexFigures figures() {
+    return new IndexFigures(
+        documents.size(),
+        text.terms().size(),
+        records(),
+        memory.bytes(),
+        vectorBytes(),
+        failures,
+        lastError,
+        lastErrorKey);
+  }
+
+  /** Returns some idle memory to the system; returns whether there is more. */
+  public boolean tidy() {
+    return memory.cells().tidy();
+  }
+
+  /** Frees a part of the memory; returns true when all is free. */
+  public boolean closeStep() {
+    changes++;
+    if (!vectors.isEmpty()) {
+      Objects.requireNonNull(vectors.remove(vectors.keySet().iterator().next())).close();
+      return false;
+    }
+    return memory.closeStep();
+  }
+
+  @Override
+  public void close() {
+    boolean closed = false;
+    while (!closed) {
+      closed = closeStep();
+    }
+  }
+
+  /** Returns null for a document that the filter rejects, or that cannot be indexed. */
+  private @Nullable ParsedDocument parse(byte[] key, StoredDocument stored) {
+    try {
+      boolean wanted = filter == null || filter.test(name -> property(name, key, stored));
+      return wanted ? ParsedDocument.of(definition, stored) : null;
+    } catch (SearchException e) {
+      failures++;
+      lastError = e.reply();
+      lastErrorKey = SearchException.excerpt(ByteStrings.of(key));
+      return null;
+    }
+  }
+
+  private @Nullable Object property(String name, byte[] key, StoredDocument stored) {
+    Field field = definition.field(name);
+    if (field != null) {
+      return first(stored, field);
+    }
+    return name.equals("__key") ? ByteStrings.of(key) : stored.first(name);
+  }
+
+  private long write(int document, ParsedDocument parsed) {
+    long records = 0;
+    for (Field field : definition.fields()) {
+      ParsedDocument.Values values = parsed.of(field);
+      field(field).set(document, values);
+      records += values.tags.size() + 2L * values.codes.length;
+    }
+    if (!textFields.isEmpty()) {
+      Occurrences occurrences = new Occurrences(definition, text.terms(), forms, parsed.language());
+      textFields.forEach(field -> occurrences.add(field, parsed.of(field).read));
+      text.set(document, occurrences);
+      records += occurrences.count();
+    }
+    return UNITS_OF_DOCUMENT + fields.size() + records * UNITS_OF_RECORD;
+  }
+
+  private void fit() {
+    int end = documents.end();
+    deadlines.fit(end);
+    text.fit(end);
+    fields.forEach(field -> field.fit(end));
+  }
+
+  private long records() {
+    return text.terms().records() + fields.stream().mapToLong(FieldIndex::records).sum();
+  }
+
+  private long vectorBytes() {
+    long bytes = 0;
+    for (VectorIndex index : vectors.values()) {
+      bytes += index.bytes();
+    }
+    return bytes;
+  }
+}

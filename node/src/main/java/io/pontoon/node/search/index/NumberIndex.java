@@ -1,0 +1,147 @@
+package io.pontoon.node.search.index;
+
+import io.pontoon.node.search.table.Bits;
+import io.pontoon.node.search.table.Column;
+import io.pontoon.node.search.table.OrderedIds;
+import io.pontoon.node.search.table.TableMemory;
+import io.pontoon.node.store.memory.CellArena;
+import io.pontoon.node.store.memory.NativeMemory;
+import java.util.Arrays;
+import java.util.function.LongPredicate;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * The numbers or points of one field, as codes whose unsigned order is that of the values. A column
+ * serves wide ranges and sorting, and a tree serves narrow ranges.
+ */
+@NullMarked
+public final class NumberIndex {
+  /** The code of no value. It is less than all others. */
+  private static final long NONE = 0;
+
+  private final CellArena cells;
+  private final OrderedIds ordered;
+
+  /**
+   * Holds a document's only code, or a cell with a count and codes if it is in {@link #several}.
+   */
+  private final Column codes;
+
+  private final Bits several;
+  private long records;
+
+  NumberIndex(TableMemory memory) {
+    cells = memory.cells();
+    ordered = new OrderedIds(memory);
+    codes = memory.longs();
+    several = new Bits(memory);
+  }
+
+  /** The code of a number that is not NaN. Both zeros have one code. */
+  public static long code(double number) {
+    long bits = Double.doubleToRawLongBits(number + 0.0);
+    return bits < 0 ? ~bits : bits | Long.MIN_VALUE;
+  }
+
+  /** The pairs of a code and a document. */
+  public OrderedIds ordered() {
+    return ordered;
+  }
+
+  /** A document's first number, or NaN. */
+  public double first(int document) {
+    long code = codes.get(document);
+    if (several.get(document)) {
+      code = NativeMemory.getLong(cells.address(code) + Long.BYTES);
+    }
+    return code == NONE
+        ? Double.NaN
+        : Double.longBitsToDouble(code < 0 ? code & Long.MAX_VALUE : ~code);
+  }
+
+  /** The number of codes that a document has. */
+  public int count(int document) {
+    long code = codes.get(document);
+    if (several.get(document)) {
+      return (int) NativeMemory.getLong(cells.address(code));
+    }
+    return code == NONE ? 0 : 1;
+  }
+
+  public boolean anyMatch(int document, LongPredicate test) {
+    long code = codes.get(document);
+    if (!several.get(document)) {
+      return code != NONE && test.test(code);
+    }
+    long address = cells.address(code);
+    for (long i = NativeMemory.getLong(address); i > 0; i--) {
+      if (test.test(NativeMemory.getLong(address + i * Long.BYTES))) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** The bits of the documents with several codes among the 64 from {@code first} on. */
+  public long several(int first) {
+    return several.word(first >>> 6);
+  }
+
+  /**
+   * Narrows candidates among the 64 documents from {@code first} on to those whose only code is in
+   * a range, and those that have several.
+   */
+  public long select(int first, long candidates, long min, long max) {
+    return codes.select(first, candidates, min, max) | (candidates & several(first));
+  }
+
+  long records() {
+    return records;
+  }
+
+  void fit(int end) {
+    codes.fit(end);
+    several.fit(end);
+  }
+
+  void set(int document, long[] after) {
+    long[] before = read(document);
+    if (Arrays.equals(before, after)) {
+      return;
+    }
+    for (long code : before) {
+      ordered.remove(code, other -> other < document);
+    }
+    for (long code : after) {
+      ordered.add(code, document, other -> other < document);
+    }
+    records += after.length - before.length;
+    if (before.length > 1) {
+      cells.free(codes.get(document));
+    }
+    several.set(document, after.length > 1);
+    codes.set(document, write(after));
+  }
+
+  private long[] read(int document) {
+    long code = codes.get(document);
+    long[] all = new long[count(document)];
+    for (int i = 0; i < all.length; i++) {
+      all[i] = all.length == 1 ? code : NativeMemory.getLong(cells.address(code) + 8L * (i + 1));
+    }
+    return all;
+  }
+
+  private long write(long[] all) {
+    if (all.length < 2) {
+      return all.length == 0 ? NONE : all[0];
+    }
+    long cell = cells.allocate(8L * (all.length + 1));
+    long address = cells.address(cell);
+    NativeMemory.putLong(address, all.length);
+    for (int i = 0; i < all.length; i++) {
+      NativeMemory.putLong(address + 8L * (i + 1), all[i]);
+    }
+    return cell;
+  }
+}

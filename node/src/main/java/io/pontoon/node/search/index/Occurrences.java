@@ -1,0 +1,123 @@
+package io.pontoon.node.search.index;
+
+import io.pontoon.common.search.Field;
+import io.pontoon.common.search.IndexDefinition;
+import io.pontoon.common.search.Language;
+import io.pontoon.common.search.text.Tokenizer;
+import io.pontoon.common.search.text.WordForms;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+
+/** Analyzes the texts of one document into the occurrences of its terms, in order of position. */
+@NullMarked
+final class Occurrences {
+  private static final int STEMMED_MIN = 4;
+  private static final int SOUNDED_MIN = 3;
+  private static final float STEM_WEIGHT = 0.2f;
+  private static final int WEIGHT_MAX = 1 << 20;
+
+  /** The positions between the elements of an array, which keep a phrase within one element. */
+  private static final int VALUE_GAP = 100;
+
+  private final IndexDefinition definition;
+  private final Terms terms;
+  private final WordForms forms;
+  private final Language language;
+
+  /** Each has a term's ID in its high half, and its index in the other arrays in the low half. */
+  private long[] keys = new long[32];
+
+  private int[] positions = new int[32];
+  private int[] weights = new int[32];
+  private char[] fields = new char[32];
+  private int count;
+  private int position;
+  private long length;
+
+  Occurrences(IndexDefinition definition, Terms terms, WordForms forms, Language language) {
+    this.definition = definition;
+    this.terms = terms;
+    this.forms = forms;
+    this.language = language;
+  }
+
+  void add(Field field, List<Object> texts) {
+    for (int i = 0; i < texts.size(); i++) {
+      String text = (String) texts.get(i);
+      position += i > 0 ? VALUE_GAP : 0;
+      if (text.isEmpty() && field.has(Field.Flag.INDEXEMPTY)) {
+        addWord(field, text);
+      }
+      Tokenizer tokenizer = new Tokenizer(text);
+      while (tokenizer.next()) {
+        String word = tokenizer.word();
+        if (!definition.isStopWord(word)) {
+          addWord(field, word);
+        }
+      }
+    }
+  }
+
+  /** Orders the occurrences by term, and those of one term by position. */
+  void sort() {
+    Arrays.sort(keys, 0, count);
+  }
+
+  int count() {
+    return count;
+  }
+
+  /** The document's length: the sum of its words' weights. */
+  int length() {
+    return (int) Math.min(length, Integer.MAX_VALUE);
+  }
+
+  int term(int index) {
+    return (int) (keys[index] >>> 32);
+  }
+
+  int position(int index) {
+    return positions[(int) keys[index]];
+  }
+
+  int field(int index) {
+    return fields[(int) keys[index]];
+  }
+
+  int weight(int index) {
+    return weights[(int) keys[index]];
+  }
+
+  private void addWord(Field field, String word) {
+    position++;
+    float weight = (float) field.weight();
+    length += addTerm(field, word, weight);
+    if (word.length() >= STEMMED_MIN && !field.has(Field.Flag.NOSTEM)) {
+      String stem = forms.stem(word, language);
+      if (!stem.equals(word)) {
+        addTerm(field, WordForms.STEM_MARK + stem, weight * STEM_WEIGHT);
+      }
+    }
+    String sound =
+        word.length() < SOUNDED_MIN || field.phonetic().isEmpty() ? null : forms.sound(word);
+    if (sound != null) {
+      addTerm(field, sound, weight);
+    }
+  }
+
+  /** Returns what the occurrence adds to the term's frequency, which is an integer as in Redis. */
+  private int addTerm(Field field, String term, float weight) {
+    if (count == keys.length) {
+      keys = Arrays.copyOf(keys, 2 * count);
+      positions = Arrays.copyOf(positions, 2 * count);
+      weights = Arrays.copyOf(weights, 2 * count);
+      fields = Arrays.copyOf(fields, 2 * count);
+    }
+    keys[count] = ((long) terms.intern(term) << 32) | count;
+    positions[count] = position;
+    fields[count] = (char) field.number();
+    weights[count] = Math.clamp((int) weight, 1, WEIGHT_MAX);
+    return weights[count++];
+  }
+}

@@ -1,0 +1,109 @@
+package io.pontoon.node.search.index;
+
+import io.pontoon.common.search.ByteStrings;
+import io.pontoon.common.search.Field;
+import io.pontoon.common.search.IndexDefinition;
+import io.pontoon.common.search.Language;
+import io.pontoon.common.search.SearchException;
+import io.pontoon.node.search.document.StoredDocument;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A document's validated values. All that can fail happens here, before the index changes.
+ *
+ * @param fields by their numbers; empty for a document that is being removed
+ */
+@NullMarked
+record ParsedDocument(List<Values> fields, Language language, float score) {
+  /** Bounds the heap and the pause that indexing one document takes. */
+  static final int BYTES_MAX = 8 << 20;
+
+  private static final int TAGS_MAX = 1 << 17;
+  private static final long[] NO_CODES = {};
+
+  /** One field's values: as they were read, and as tags or codes if its type has them. */
+  static final class Values {
+    static final Values NONE = new Values(List.of(), false);
+
+    final List<Object> read;
+    final boolean missing;
+    List<String> tags = List.of();
+    long[] codes = NO_CODES;
+
+    Values(List<Object> read, boolean missing) {
+      this.read = read;
+      this.missing = missing;
+    }
+  }
+
+  /** Reads a document; throws a {@link SearchException} if it cannot be indexed. */
+  static ParsedDocument of(IndexDefinition definition, StoredDocument stored) {
+    List<Values> fields = new ArrayList<>(definition.fields().size());
+    for (Field field : definition.fields()) {
+      boolean unused = field.has(Field.Flag.NOINDEX) && !field.has(Field.Flag.SORTABLE);
+      fields.add(unused ? Values.NONE : convert(field, stored.values(field)));
+    }
+    Object name = optional(stored, definition.languageField());
+    Language language = name instanceof String text ? Language.find(text) : null;
+    Object given = optional(stored, definition.scoreField());
+    double score = given instanceof Double number ? number : Double.NaN;
+    score = given instanceof String text ? ByteStrings.number(text) : score;
+    return new ParsedDocument(
+        fields,
+        language == null ? definition.language() : language,
+        (float) (Float.isFinite((float) score) ? score : definition.score()));
+  }
+
+  static SearchException tooLarge() {
+    return new SearchException(
+        "The document's indexed fields exceed %d bytes or %d tags; split the document"
+            .formatted(BYTES_MAX, TAGS_MAX));
+  }
+
+  static void checkCount(int tags) {
+    if (tags > TAGS_MAX) {
+      throw tooLarge();
+    }
+  }
+
+  Values of(Field field) {
+    return fields.isEmpty() ? Values.NONE : fields.get(field.number());
+  }
+
+  private static @Nullable Object optional(StoredDocument stored, @Nullable String path) {
+    return path == null ? null : stored.first(path);
+  }
+
+  private static Values convert(Field field, @Nullable List<Object> read) {
+    if (read == null) {
+      return new Values(List.of(), true);
+    }
+    Values values = new Values(read, false);
+    switch (field.type()) {
+      case TAG -> values.tags = TagIndex.split(field, read);
+      case NUMERIC, GEO -> {
+        values.codes = new long[read.size()];
+        for (int i = 0; i < read.size(); i++) {
+          values.codes[i] =
+              read.get(i) instanceof Double number
+                  ? NumberIndex.code(number)
+                  : GeoPoints.parse((String) read.get(i));
+        }
+      }
+      case VECTOR -> read.forEach(blob -> checkBlob(field, ((String) blob).length()));
+      case TEXT -> {}
+    }
+    return values;
+  }
+
+  private static void checkBlob(Field field, int length) {
+    if (length != field.vector().blobBytes()) {
+      throw new SearchException(
+          "Could not add vector with blob size %d (expected size %d)"
+              .formatted(length, field.vector().blobBytes()));
+    }
+  }
+}

@@ -1,0 +1,43 @@
+package io.pontoon.node.search.match;
+
+import io.pontoon.node.search.index.IndexContents;
+import io.pontoon.node.search.table.Window;
+import io.pontoon.node.search.task.Budget;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+
+/** What the matchers of one query share. */
+@NullMarked
+final class Evaluation {
+  /** The work of one pass over a window's bitmap. */
+  static final int UNITS_OF_PASS = 10;
+
+  final IndexContents contents;
+  final Scoring scoring;
+
+  /** A bitmap whose content is valid only until a matcher returns. */
+  final long[] scratch;
+
+  /** The budget of the current slice. */
+  Budget budget = new Budget(0);
+
+  /** How many more documents the narrow ranges may list on the heap. */
+  long listable = 1 << 16;
+
+  private final List<long[]> bitmaps = new ArrayList<>();
+
+  Evaluation(IndexContents contents, Scoring scoring) {
+    this.contents = contents;
+    this.scoring = scoring;
+    scratch = Window.bitmap(contents.documents().end());
+  }
+
+  /** One of two bitmaps that belong to whichever matcher is running at a depth of the tree. */
+  long[] bitmap(int depth, int which) {
+    while (bitmaps.size() <= 2 * depth + which) {
+      bitmaps.add(new long[scratch.length]);
+    }
+    return bitmaps.get(2 * depth + which);
+  }
+}

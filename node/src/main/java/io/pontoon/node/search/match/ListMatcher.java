@@ -1,0 +1,47 @@
+package io.pontoon.node.search.match;
+
+import io.pontoon.node.search.table.Window;
+import java.util.Arrays;
+import org.jspecify.annotations.NullMarked;
+import org.roaringbitmap.PeekableIntIterator;
+import org.roaringbitmap.RoaringBitmap;
+
+/** Matches documents that were listed before the scan: by their keys, or by a vector range. */
+@NullMarked
+final class ListMatcher extends Matcher {
+  RoaringBitmap members = new RoaringBitmap();
+
+  ListMatcher(Evaluation evaluation, double weight) {
+    super(evaluation, weight);
+  }
+
+  /** Clears the bits of a window's documents that are not in a list. */
+  static void keep(RoaringBitmap list, long[] bits, int window, Evaluation evaluation) {
+    Arrays.fill(evaluation.scratch, 0);
+    PeekableIntIterator members = list.getIntIterator();
+    members.advanceIfNeeded(Window.first(window, 0));
+    int count = 0;
+    for (; members.hasNext() && members.peekNext() >>> Window.SHIFT == window; count++) {
+      Window.set(evaluation.scratch, members.next());
+    }
+    Window.and(bits, evaluation.scratch);
+    evaluation.budget.spend(Evaluation.UNITS_OF_PASS + count / 2);
+  }
+
+  @Override
+  boolean narrow(long[] bits, int window) {
+    keep(members, bits, window, evaluation);
+    return true;
+  }
+
+  @Override
+  boolean test(int document) {
+    score = evaluation.scoring.condition(document, weight);
+    return members.contains(document);
+  }
+
+  @Override
+  long estimate() {
+    return members.getLongCardinality();
+  }
+}

@@ -1,0 +1,177 @@
+package io.pontoon.node.search.match;
+
+import io.pontoon.common.search.ByteStrings;
+import io.pontoon.common.search.Field;
+import io.pontoon.common.search.query.Clause;
+import io.pontoon.common.search.query.Operator;
+import io.pontoon.common.search.query.Operator.Logic;
+import io.pontoon.common.search.query.VectorClause;
+import io.pontoon.common.search.result.TextStatistics;
+import io.pontoon.node.search.index.IndexContents;
+import io.pontoon.node.search.index.NumberIndex;
+import io.pontoon.node.search.index.Terms;
+import io.pontoon.node.search.table.Dictionary;
+import io.pontoon.node.search.vector.Candidates;
+import io.pontoon.node.search.vector.RangeSearch;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Deque;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Builds the matchers of a query, and then prepares its terms, keys and vector ranges in slices.
+ */
+@NullMarked
+final class MatcherTree {
+  private final Evaluation evaluation;
+  private final IndexContents contents;
+  private final TextStatistics statistics;
+  private final Visibility visibility;
+  private final BitSet textFields = new BitSet();
+  private final List<TermMatcher> unresolved = new ArrayList<>();
+
+  /** Each does a piece of work, and returns true after its last. */
+  private final Deque<BooleanSupplier> preparations = new ArrayDeque<>();
+
+  private final Matcher root;
+  private int size;
+
+  MatcherTree(
+      Evaluation evaluation, Clause clause, TextStatistics statistics, Visibility visibility) {
+    this.evaluation = evaluation;
+    this.contents = evaluation.contents;
+    this.statistics = statistics;
+    this.visibility = visibility;
+    contents.textFields().forEach(field -> textFields.set(field.number()));
+    root = build(clause, 0);
+    evaluation.budget.spend(5L * size);
+  }
+
+  /** Returns true when {@link #root} is ready. */
+  boolean prepare() {
+    while (!unresolved.isEmpty() || !preparations.isEmpty()) {
+      if (evaluation.budget.isSpent()) {
+        return false;
+      }
+      if (!unresolved.isEmpty()) {
+        unresolved.removeLast().resolve();
+      } else if (preparations.getFirst().getAsBoolean()) {
+        preparations.removeFirst();
+      }
+    }
+    return true;
+  }
+
+  Matcher root() {
+    return root;
+  }
+
+  /** The number of matchers. */
+  int size() {
+    return size;
+  }
+
+  private Matcher build(Clause clause, int depth) {
+    size++;
+    List<Matcher> children = new ArrayList<>(clause.children().size());
+    clause.children().forEach(child -> children.add(build(child, depth + 1)));
+    double weight = clause.weight();
+    return switch (clause.operator()) {
+      case Logic.ALL -> new BitsMatcher(evaluation, weight, contents.documents().live());
+      case Logic.NOTHING -> nothing();
+      case Logic.AND, Logic.PHRASE -> new AndMatcher(evaluation, clause, children);
+      case Logic.OR -> new OrMatcher(evaluation, weight, children, depth, false);
+      case Logic.NOT -> new NotMatcher(evaluation, children.getFirst(), depth);
+      case Logic.OPTIONAL -> new OptionalMatcher(evaluation, weight, children.getFirst());
+      case Operator.Tags _ -> new OrMatcher(evaluation, weight, children, depth, false);
+      case Operator.Term term -> term(term.tagField(), term.text(), weight, limited(clause));
+      case Operator.Pattern pattern -> {
+        BitSet fields = limited(clause);
+        for (String text : statistics.expansions(pattern.number())) {
+          size++;
+          children.add(term(pattern.tagField(), text, 1, fields));
+        }
+        yield new OrMatcher(evaluation, weight, children, depth, true);
+      }
+      case Operator.Range range -> {
+        NumberIndex numbers = numbers(range.field());
+        yield numbers == null ? nothing() : RangeMatcher.of(evaluation, weight, numbers, range);
+      }
+      case Operator.Circle circle -> {
+        NumberIndex points = numbers(circle.field());
+        yield points == null ? nothing() : RangeMatcher.of(evaluation, weight, points, circle);
+      }
+      case Operator.Missing missing ->
+          new BitsMatcher(
+              evaluation, 0, Objects.requireNonNull(contents.field(missing.field()).missing()));
+      case Operator.Keys keys -> keys(keys.keys().iterator());
+      case Operator.VectorRange range -> vectorRange(range.vector(), weight);
+    };
+  }
+
+  private Matcher nothing() {
+    return new ListMatcher(evaluation, 0);
+  }
+
+  private @Nullable NumberIndex numbers(Field field) {
+    return field.has(Field.Flag.NOINDEX) ? null : contents.field(field).numbers();
+  }
+
+  /** A clause's text fields; null if they exclude none, so that no occurrence needs a check. */
+  private @Nullable BitSet limited(Clause clause) {
+    BitSet fields = clause.fields();
+    return textFields.equals(fields) ? null : fields;
+  }
+
+  private Matcher term(
+      @Nullable Field tagField, String text, double weight, @Nullable BitSet fields) {
+    Terms terms = contents.terms(tagField);
+    if (terms == null) {
+      return nothing();
+    }
+    unresolved.add(
+        new TermMatcher(
+            evaluation, weight, terms, tagField, text, tagField == null ? fields : null));
+    return unresolved.getLast();
+  }
+
+  private Matcher keys(Iterator<String> keys) {
+    ListMatcher matcher = new ListMatcher(evaluation, 0);
+    preparations.add(
+        () -> {
+          byte[] key = ByteStrings.bytes(keys.next());
+          int document = contents.documents().find(key);
+          if (document != Dictionary.ABSENT) {
+            matcher.members.add(document);
+          }
+          evaluation.budget.spend(30 + key.length / 16);
+          return !keys.hasNext();
+        });
+    return matcher;
+  }
+
+  private Matcher vectorRange(VectorClause clause, double weight) {
+    ListMatcher matcher = new ListMatcher(evaluation, weight);
+    RangeSearch search =
+        Matches.vectors(contents, clause)
+            .within(
+                clause.blob(),
+                clause.radius(),
+                clause.epsilon(),
+                new Candidates(null, visibility::sees, false));
+    preparations.add(
+        () -> {
+          if (Matches.advance(search, evaluation.budget)) {
+            matcher.members = search.documents();
+          }
+          return search.done();
+        });
+    return matcher;
+  }
+}

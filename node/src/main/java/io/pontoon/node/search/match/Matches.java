@@ -1,0 +1,271 @@
+package io.pontoon.node.search.match;
+
+import io.pontoon.common.search.query.Operator;
+import io.pontoon.common.search.query.Query;
+import io.pontoon.common.search.query.VectorClause;
+import io.pontoon.common.search.result.TextStatistics;
+import io.pontoon.node.search.index.IndexContents;
+import io.pontoon.node.search.table.Window;
+import io.pontoon.node.search.task.Budget;
+import io.pontoon.node.search.task.Scope;
+import io.pontoon.node.search.vector.Candidates;
+import io.pontoon.node.search.vector.NearestSearch;
+import io.pontoon.node.search.vector.RangeSearch;
+import io.pontoon.node.search.vector.VectorIndex;
+import io.pontoon.node.search.vector.VectorSearch;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.roaringbitmap.BitSetUtil;
+import org.roaringbitmap.RoaringBitmap;
+
+/**
+ * A resumable cursor over the documents that match a query: in the order of their IDs, or nearest
+ * first for a KNN query. Each slice must begin with {@link #prepare}.
+ */
+@NullMarked
+public final class Matches {
+  /** What {@link #next} returns when the budget is spent. */
+  public static final int PAUSED = -1;
+
+  /** What {@link #next} returns after the last match. */
+  public static final int END = -2;
+
+  private static final int VECTOR_UNITS_OF_UNIT = 10;
+  private static final int BYTES_OF_MATCHER = 200;
+  private static final int BYTES_OF_NEIGHBOR = 24;
+
+  /** Drops matches that the caller has no use for. They still count in the total. */
+  @FunctionalInterface
+  public interface Pruner {
+    /** Returns which of the candidates among the 64 documents from {@code first} on to keep. */
+    long keep(int first, long candidates);
+  }
+
+  private final IndexContents contents;
+  private final Query query;
+  private final Visibility visibility;
+  private final long[] bits;
+  private final List<RangeSearch> rulers = new ArrayList<>();
+  private @Nullable TextStatistics statistics;
+  private @Nullable TermCounter counter;
+  private @Nullable Evaluation evaluation;
+  private @Nullable MatcherTree tree;
+  private @Nullable RoaringBitmap filter;
+  private @Nullable NearestSearch nearest;
+  private Budget budget = new Budget(0);
+  private int window = -1;
+  private boolean narrowing;
+  private int word;
+  private long rest;
+  private int rank;
+  private long total;
+
+  /**
+   * @param statistics those of all groups; null to use this group's
+   */
+  public Matches(
+      IndexContents contents, Query query, @Nullable TextStatistics statistics, Scope scope) {
+    this.contents = contents;
+    this.query = query;
+    this.statistics =
+        statistics == null && !query.needsStatistics() ? new TextStatistics() : statistics;
+    visibility = new Visibility(contents, scope);
+    bits = Window.bitmap(contents.documents().end());
+    word = bits.length;
+  }
+
+  /** Begins a slice. Returns false if its budget went into preparing the query. */
+  public boolean prepare(Budget slice) {
+    budget = slice;
+    if (!visibility.prepare(budget)) {
+      return false;
+    }
+    if (statistics == null) {
+      counter = counter == null ? new TermCounter(contents, query, visibility) : counter;
+      if (!counter.step(budget)) {
+        return false;
+      }
+      statistics = counter.statistics();
+    }
+    if (evaluation == null) {
+      evaluation = new Evaluation(contents, new Scoring(contents, query, statistics));
+    }
+    evaluation.budget = budget;
+    tree = tree == null ? new MatcherTree(evaluation, query.root(), statistics, visibility) : tree;
+    return tree.prepare();
+  }
+
+  /** The next match that the pruner keeps, {@link #PAUSED} or {@link #END}. KNN is not pruned. */
+  public int next(Pruner pruner) {
+    VectorClause knn = query.knn();
+    if (knn != null) {
+      return nextNearest(knn);
+    }
+    while (!budget.isSpent()) {
+      budget.spend(1);
+      if (rest != 0) {
+        int bit = Long.numberOfTrailingZeros(rest);
+        rest &= rest - 1;
+        return Window.first(window, word - 1) + bit;
+      }
+      if (word < bits.length) {
+        pruneNextWord(pruner);
+      } else if (isScanned()) {
+        return END;
+      } else if (scanWindow()) {
+        total += Window.size(bits);
+        word = 0;
+      }
+    }
+    return PAUSED;
+  }
+
+  /** The number of matches, once {@link #next} has returned {@link #END}. */
+  public long total() {
+    return total;
+  }
+
+  /** Tests one document against the query's condition, without its KNN clause. */
+  public boolean contains(int document) {
+    return visibility.sees(document) && root().evaluate(document);
+  }
+
+  /** The score of a match; 0 if the query has no scores. */
+  public double score(int document) {
+    return query.scored() && root().evaluate(document)
+        ? Objects.requireNonNull(evaluation).scoring.total(document, root())
+        : 0;
+  }
+
+  /** A match's distance with this position in the query's distance names, or NaN. */
+  public double distance(int document, int position) {
+    while (rulers.size() <= position) {
+      // These searches never run; they only hold the prepared query vectors.
+      VectorClause clause = query.distances().get(rulers.size());
+      rulers.add(vectors(contents, clause).within(clause.blob(), 0, 0, Candidates.ALL));
+    }
+    VectorClause clause = query.distances().get(position);
+    if (!vectors(contents, clause).contains(document)) {
+      return Double.NaN;
+    }
+    budget.spend(10 + clause.field().vector().blobBytes() / 128);
+    double distance = rulers.get(position).distanceOf(document);
+    boolean isRange = position > 0 || query.knn() == null;
+    return isRange && distance > clause.radius() ? Double.NaN : distance;
+  }
+
+  public List<MatchedTerm> terms(int document) {
+    List<MatchedTerm> terms = new ArrayList<>();
+    if (root().evaluate(document)) {
+      root().visitTerms(term -> terms.add(term.describe()));
+    }
+    return terms;
+  }
+
+  /** The reply to EXPLAINSCORE for a match. */
+  public String explanation(int document) {
+    double score = score(document);
+    return ScoreExplanation.of(
+        query.scorer().name(), score, contents.documents().score(document), root());
+  }
+
+  /** The statistics in use, after {@link #prepare} has returned true. */
+  public TextStatistics statistics() {
+    return Objects.requireNonNull(statistics);
+  }
+
+  public long heapBytes() {
+    VectorClause knn = query.knn();
+    return 8L * Long.BYTES * bits.length
+        + (tree == null ? 0 : (long) BYTES_OF_MATCHER * tree.size())
+        + (filter == null ? 0 : filter.getLongSizeInBytes())
+        + (knn == null
+            ? 0
+            : (long) BYTES_OF_NEIGHBOR * Math.min(knn.k(), contents.documents().size()));
+  }
+
+  static VectorIndex vectors(IndexContents contents, VectorClause clause) {
+    return Objects.requireNonNull(contents.field(clause.field()).vectors());
+  }
+
+  /** Continues a vector search within a budget; returns whether it is done. */
+  static boolean advance(VectorSearch search, Budget budget) {
+    while (!search.done() && !budget.isSpent()) {
+      long units = Math.min(budget.left(), Budget.SLICE) * VECTOR_UNITS_OF_UNIT;
+      budget.spend(1 + search.step(units) / VECTOR_UNITS_OF_UNIT);
+    }
+    return search.done();
+  }
+
+  private Matcher root() {
+    return Objects.requireNonNull(tree).root();
+  }
+
+  private void pruneNextWord(Pruner pruner) {
+    while (rest == 0 && word < bits.length) {
+      long candidates = bits[word++];
+      if (candidates != 0) {
+        rest = pruner.keep(Window.first(window, word - 1), candidates);
+        budget.spend(1 + Long.bitCount(candidates) / 4);
+      }
+    }
+  }
+
+  private boolean isScanned() {
+    return !narrowing && window + 1 == Window.count(contents.documents().end());
+  }
+
+  /** Continues with the next window; returns true when {@link #bits} holds its matches. */
+  private boolean scanWindow() {
+    if (!narrowing) {
+      visibility.copy(++window, bits);
+      budget.spend(4 * Evaluation.UNITS_OF_PASS);
+    }
+    narrowing = !root().narrow(bits, window);
+    return !narrowing;
+  }
+
+  private int nextNearest(VectorClause knn) {
+    if (knn.k() == 0) {
+      return END;
+    }
+    if (nearest == null) {
+      if (query.root().operator() != Operator.Logic.ALL && !collectFilter()) {
+        return PAUSED;
+      }
+      Candidates candidates = new Candidates(filter, visibility::sees, knn.exact());
+      nearest =
+          vectors(contents, knn)
+              .nearest(
+                  knn.blob(),
+                  knn.k(),
+                  knn.efRuntime(),
+                  candidates,
+                  contents.documents()::compareKeys);
+    }
+    if (!advance(nearest, budget) || budget.isSpent()) {
+      return PAUSED;
+    }
+    budget.spend(1);
+    total = nearest.size();
+    return rank == total ? END : nearest.document(rank++);
+  }
+
+  private boolean collectFilter() {
+    filter = filter == null ? new RoaringBitmap() : filter;
+    while (!isScanned()) {
+      if (budget.isSpent() || !scanWindow()) {
+        return false;
+      }
+      int size = Window.size(bits);
+      if (size > 0) {
+        filter.or(RoaringBitmap.addOffset(BitSetUtil.bitmapOf(bits), Window.first(window, 0)));
+        budget.spend(100 + Math.min(size, 8192) / 2);
+      }
+    }
+    return true;
+  }
+}

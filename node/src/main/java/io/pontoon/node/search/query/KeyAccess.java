@@ -1,0 +1,83 @@
+package io.pontoon.node.search.query;
+
+import io.pontoon.common.search.Field;
+import io.pontoon.common.search.SearchException;
+import io.pontoon.common.search.query.Query;
+import io.pontoon.node.search.document.DocumentReader;
+import io.pontoon.node.search.document.StoredDocument;
+import io.pontoon.node.search.index.IndexContents;
+import io.pontoon.node.search.match.Matches;
+import io.pontoon.node.search.task.Budget;
+import io.pontoon.node.search.task.Documents;
+import io.pontoon.node.search.task.Scope;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the keys of a query's matches, which may have changed since they were indexed. */
+@NullMarked
+final class KeyAccess {
+  private static final int UNITS_OF_LOOKUP = 30;
+  private static final int UNITS_OF_INDEX = 5000;
+
+  private final IndexContents contents;
+  private final Query query;
+  private final Scope scope;
+  private final Documents keys;
+  private final DocumentReader reader;
+
+  KeyAccess(IndexContents contents, Query query, Scope scope) {
+    this.contents = contents;
+    this.query = query;
+    this.scope = scope;
+    keys = scope.documents();
+    reader =
+        new DocumentReader(
+            query.definition().json(), () -> SearchException.tooLarge(scope.maxBytes()));
+  }
+
+  boolean isHeld(byte[] key) {
+    return keys.state(key) == Documents.State.HELD;
+  }
+
+  boolean hasChanged(byte[] key) {
+    return keys.state(key) != Documents.State.INDEXED;
+  }
+
+  /** Whether a changed key still meets the query's condition. */
+  boolean stillMatches(int document, byte[] key, Matches matches, Budget budget) {
+    // An index of this one key gives the answer that the real one will give after its update.
+    try (IndexContents single = new IndexContents(query.definition())) {
+      int slot = contents.documents().slot(document);
+      budget.spend(single.update(key, slot, keys.keyspace(), keys.find(key), scope.now()));
+      Matches again = new Matches(single, query, matches.statistics(), scope);
+      Budget whole = new Budget(Long.MAX_VALUE);
+      boolean found = single.documents().size() == 1 && again.prepare(whole) && again.contains(0);
+      budget.spend(UNITS_OF_INDEX + (Long.MAX_VALUE - whole.left()));
+      return found;
+    }
+  }
+
+  /** Opens a key's current value; null if it is gone. */
+  @Nullable StoredDocument open(byte[] key, long maxBytes) {
+    return reader.open(keys.keyspace(), keys.find(key), scope.now(), maxBytes);
+  }
+
+  /** Charges the reads since the last call. */
+  void charge(Budget budget) {
+    budget.spend(UNITS_OF_LOOKUP + reader.takeWork());
+  }
+
+  /** The hash field or JSONPath that a name in a query stands for; null if there can be none. */
+  @Nullable String path(String nameOrPath) {
+    Field field = query.definition().field(nameOrPath);
+    if (field != null) {
+      return field.identifier();
+    }
+    return query.definition().json() && !nameOrPath.startsWith("$") ? null : nameOrPath;
+  }
+
+  /** Whether JSON values are returned as the arrays of all matches of their paths. */
+  boolean returnsArrays() {
+    return query.dialect() >= 3;
+  }
+}

@@ -1,0 +1,185 @@
+package io.pontoon.node.search.query;
+
+import io.pontoon.common.search.SearchException;
+import io.pontoon.common.search.query.Excerpts;
+import io.pontoon.common.search.text.Tokenizer;
+import io.pontoon.node.search.match.MatchedTerm;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.PriorityQueue;
+import java.util.Set;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** Groups the matching words of a text into passages, and renders HIGHLIGHT and SUMMARIZE. */
+@NullMarked
+final class Passages {
+  /** A match that is more words away from the one before begins a new passage. */
+  private static final int GAP_MAX = 8;
+
+  /** SUMMARIZE's LEN counts words, and Redis converts it to bytes with this factor. */
+  private static final int BYTES_OF_WORD = 6;
+
+  private static final Comparator<Passage> WORST_FIRST =
+      Comparator.<Passage>comparingDouble(passage -> passage.score)
+          .thenComparingInt(passage -> -passage.firstMatch);
+
+  private static final class Passage {
+    int firstMatch;
+    int matchCount;
+    int firstPosition;
+    int lastPosition;
+    double score;
+  }
+
+  private final String text;
+  private final Excerpts.@Nullable Summary summary;
+  private final String open;
+  private final String close;
+  private final long maxBytes;
+  private final PriorityQueue<Passage> best = new PriorityQueue<>(WORST_FIRST);
+  private final Set<String> currentTerms = new LinkedHashSet<>();
+  private Passage current = new Passage();
+
+  /** The start and end of each match. */
+  private int[] bounds = new int[16];
+
+  private int matches;
+
+  Passages(
+      String text,
+      Excerpts.@Nullable Highlight highlight,
+      Excerpts.@Nullable Summary summary,
+      long maxBytes) {
+    this.text = text;
+    this.summary = summary;
+    this.maxBytes = maxBytes;
+    open = highlight == null ? "" : highlight.open();
+    close = highlight == null ? "" : highlight.close();
+  }
+
+  String text() {
+    return text;
+  }
+
+  /** Adds the next match: its bytes, and its position among the words. */
+  void add(int start, int end, int position, MatchedTerm term) {
+    long separator = summary == null ? 0 : summary.separator().length();
+    if (text.length() + (matches + 1L) * (open.length() + close.length() + separator + 8)
+        > maxBytes) {
+      throw SearchException.tooLarge(maxBytes);
+    }
+    if (current.matchCount == 0 || position - current.lastPosition > GAP_MAX) {
+      endPassage();
+      current.firstMatch = matches;
+      current.firstPosition = position;
+    }
+    current.matchCount++;
+    current.lastPosition = position;
+    current.score += currentTerms.add(term.text()) ? term.idf() : 0;
+    if (2 * matches == bounds.length) {
+      bounds = Arrays.copyOf(bounds, 2 * bounds.length);
+    }
+    bounds[2 * matches] = start;
+    bounds[2 * matches++ + 1] = end;
+  }
+
+  String render() {
+    StringBuilder out = new StringBuilder();
+    if (summary == null) {
+      append(0, text.length(), 0, matches, out);
+      return out.toString();
+    }
+    if (matches == 0) {
+      return head((long) summary.fragments() * summary.length() * BYTES_OF_WORD);
+    }
+    endPassage();
+    List<Passage> chosen = new ArrayList<>(best);
+    chosen.sort(Comparator.comparingInt(passage -> passage.firstMatch));
+    for (int i = 0; i < chosen.size(); i++) {
+      int from = i == 0 ? 0 : end(chosen.get(i - 1));
+      int last = i + 1 == chosen.size() ? text.length() - 1 : start(chosen.get(i + 1));
+      out.append(withContext(chosen.get(i), from, last, summary.length()))
+          .append(summary.separator());
+    }
+    return out.toString();
+  }
+
+  private void endPassage() {
+    if (summary != null && current.matchCount > 0) {
+      best.add(current);
+      if (best.size() > summary.fragments()) {
+        best.remove();
+      }
+    }
+    current = new Passage();
+    currentTerms.clear();
+  }
+
+  /** A passage with whole words around it, from the bytes {@code floor} to {@code ceiling}. */
+  private String withContext(Passage passage, int floor, int ceiling, int words) {
+    int from = start(passage);
+    int to = end(passage);
+    int inner = passage.lastPosition - passage.firstPosition + 1 - passage.matchCount;
+    if (words > inner) {
+      long reach = (words - inner) / 2 * (long) BYTES_OF_WORD;
+      from = skipWord((int) Math.max(floor, from - reach), from, 1);
+      to = Math.max(to, skipWord((int) Math.min(ceiling, to + reach), to, -1) + 1);
+    }
+    StringBuilder out = new StringBuilder();
+    append(from, to, passage.firstMatch, passage.matchCount, out);
+    return collapseSpaces(out);
+  }
+
+  /** Moves towards {@code limit} over a word that may be cut, and the separators next to it. */
+  private int skipWord(int from, int limit, int direction) {
+    int at = from;
+    while ((limit - at) * direction > 0 && Tokenizer.isWordByte(text.charAt(at))) {
+      at += direction;
+    }
+    while ((limit - at) * direction > 0 && !Tokenizer.isWordByte(text.charAt(at))) {
+      at += direction;
+    }
+    return at;
+  }
+
+  /** The summary of a text without matches. */
+  private String head(long length) {
+    int end = length >= text.length() ? text.length() : skipWord((int) length, 0, -1) + 1;
+    return collapseSpaces(text.subSequence(0, end));
+  }
+
+  private void append(int from, int to, int firstMatch, int count, StringBuilder out) {
+    int at = from;
+    for (int match = firstMatch; match < firstMatch + count; match++) {
+      out.append(text, at, bounds[2 * match]).append(open);
+      at = bounds[2 * match + 1];
+      out.append(text, bounds[2 * match], at).append(close);
+    }
+    out.append(text, at, to);
+  }
+
+  private int start(Passage passage) {
+    return bounds[2 * passage.firstMatch];
+  }
+
+  private int end(Passage passage) {
+    return bounds[2 * (passage.firstMatch + passage.matchCount) - 1];
+  }
+
+  private static String collapseSpaces(CharSequence passage) {
+    StringBuilder out = new StringBuilder(passage.length());
+    for (int i = 0; i < passage.length(); i++) {
+      char c = passage.charAt(i);
+      if (!Character.isWhitespace(c)) {
+        out.append(c);
+      } else if (i == 0 || !Character.isWhitespace(passage.charAt(i - 1))) {
+        out.append(' ');
+      }
+    }
+    return out.toString();
+  }
+}

@@ -1,0 +1,82 @@
+package io.pontoon.node.search.table;
+
+import io.pontoon.node.store.memory.NativeMemory;
+import org.jspecify.annotations.NullMarked;
+
+/** An off-heap array of ints or longs, indexed by ID. New elements are zero. */
+@NullMarked
+public final class Column {
+  /** Bounds what one resize has to clear. Large blocks move by the page table, without a copy. */
+  private static final int SLACK_MAX = 32_768;
+
+  private final TableMemory memory;
+  private final int width;
+  private long address;
+  private int capacity;
+
+  Column(TableMemory memory, int width) {
+    this.memory = memory;
+    this.width = width;
+  }
+
+  /** Grows or shrinks so that it holds at least {@code count} elements, and few more. */
+  public void fit(int count) {
+    int slack = count == 0 ? 0 : Math.min(16 + count / 4, SLACK_MAX);
+    if (count <= capacity && capacity <= count + 2L * slack) {
+      return;
+    }
+    int wanted = count + slack;
+    if (wanted == 0) {
+      NativeMemory.free(address);
+      address = 0;
+    } else {
+      address = NativeMemory.reallocate(address, (long) wanted * width);
+    }
+    if (wanted > capacity) {
+      NativeMemory.zero(address + (long) capacity * width, (long) (wanted - capacity) * width);
+    }
+    memory.count((long) (wanted - capacity) * width);
+    capacity = wanted;
+  }
+
+  public long get(int index) {
+    assert width == Long.BYTES && index >= 0 && index < capacity;
+    return NativeMemory.getLong(address + (long) index * Long.BYTES);
+  }
+
+  public void set(int index, long value) {
+    assert width == Long.BYTES && index >= 0 && index < capacity;
+    NativeMemory.putLong(address + (long) index * Long.BYTES, value);
+  }
+
+  public int getInt(int index) {
+    assert width == Integer.BYTES && index >= 0 && index < capacity;
+    return NativeMemory.getInt(address + (long) index * Integer.BYTES);
+  }
+
+  public void setInt(int index, int value) {
+    assert width == Integer.BYTES && index >= 0 && index < capacity;
+    NativeMemory.putInt(address + (long) index * Integer.BYTES, value);
+  }
+
+  /**
+   * Of the 64 elements from {@code first} on that {@code candidates} selects, returns the bits of
+   * those from {@code min} to {@code max}, compared as unsigned numbers.
+   */
+  public long select(int first, long candidates, long min, long max) {
+    long base = address + (long) first * Long.BYTES;
+    long limit = max - min + Long.MIN_VALUE;
+    long shift = Long.MIN_VALUE - min;
+    long selected = 0;
+    for (long rest = candidates; rest != 0; rest &= rest - 1) {
+      int bit = Long.numberOfTrailingZeros(rest);
+      assert first + bit < capacity;
+      long value = NativeMemory.getLong(base + (long) bit * Long.BYTES) + shift;
+      // The outcome is unpredictable, so this computes "value <= limit" without a branch.
+      long difference = limit - value;
+      long above = (difference ^ ((limit ^ value) & (difference ^ limit))) >>> 63;
+      selected |= (above ^ 1) << bit;
+    }
+    return selected;
+  }
+}

@@ -1,0 +1,97 @@
+package io.pontoon.node.search.table;
+
+import io.pontoon.node.store.memory.CellArena;
+import io.pontoon.node.store.memory.NativeMemory;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+
+/** Owns and counts the memory of one index's tables. Not thread-safe. */
+@NullMarked
+public final class TableMemory {
+  private final CellArena cells = new CellArena();
+  private final List<Column> columns = new ArrayList<>();
+  private long otherBytes;
+  private long seed;
+  private boolean cleared;
+
+  public CellArena cells() {
+    return cells;
+  }
+
+  /** A new, empty column of longs. */
+  public Column longs() {
+    return register(new Column(this, Long.BYTES));
+  }
+
+  /** A new, empty column of ints. */
+  public Column ints() {
+    return register(new Column(this, Integer.BYTES));
+  }
+
+  /** Sets the secret that makes hash collisions hard to aim at. No dictionary may have entries. */
+  public void seed(long secret) {
+    seed = secret;
+  }
+
+  /** Stores a byte string in a new cell. */
+  public long store(byte[] bytes) {
+    long cell = cells.allocate((long) Integer.BYTES + bytes.length);
+    long address = cells.address(cell);
+    NativeMemory.putInt(address, bytes.length);
+    NativeMemory.copyIn(bytes, 0, address + Integer.BYTES, bytes.length);
+    return cell;
+  }
+
+  /** The byte string in a cell of {@link #store}. */
+  public byte[] load(long cell) {
+    long address = cells.address(cell);
+    byte[] bytes = new byte[NativeMemory.getInt(address)];
+    NativeMemory.copyOut(address + Integer.BYTES, bytes, 0, bytes.length);
+    return bytes;
+  }
+
+  public long bytes() {
+    return cells.usedBytes() + otherBytes;
+  }
+
+  /** Frees a part of the memory; returns true when all is free. The tables are unusable then. */
+  public boolean closeStep() {
+    if (!cleared) {
+      cleared = true;
+      cells.clear();
+    }
+    long before = otherBytes;
+    while (!columns.isEmpty() && before - otherBytes < 4 << 20) {
+      columns.removeLast().fit(0);
+    }
+    if (!columns.isEmpty() || cells.tidy()) {
+      return false;
+    }
+    cells.close();
+    otherBytes = 0;
+    return true;
+  }
+
+  long seed() {
+    return seed;
+  }
+
+  /** Counts memory outside the cells; negative bytes are released. */
+  void count(long bytes) {
+    otherBytes += bytes;
+  }
+
+  /** Moves the first {@code used} bytes of a cell to a new one of {@code bytes}. */
+  long resize(long cell, long used, long bytes) {
+    long moved = cells.allocate(bytes);
+    NativeMemory.copy(cells.address(cell), cells.address(moved), used);
+    cells.free(cell);
+    return moved;
+  }
+
+  private Column register(Column column) {
+    columns.add(column);
+    return column;
+  }
+}

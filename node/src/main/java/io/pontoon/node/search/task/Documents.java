@@ -1,0 +1,24 @@
+package io.pontoon.node.search.task;
+
+import io.pontoon.node.store.Keyspace;
+import org.jspecify.annotations.NullMarked;
+
+/** A query's access to the keys of its index, which may change while the query runs. */
+@NullMarked
+public interface Documents {
+  /** How a key relates to what the index holds of it. */
+  enum State {
+    INDEXED,
+    /** It has changed since it was indexed, so a row is checked again before it is loaded. */
+    CHANGED,
+    /** It has uncommitted changes, so the query waits. */
+    HELD
+  }
+
+  Keyspace keyspace();
+
+  /** The live entry of a key as the index names it, or {@link Keyspace#ABSENT}. */
+  long find(byte[] key);
+
+  State state(byte[] key);
+}

@@ -1,0 +1,23 @@
+package io.pontoon.node.search.task;
+
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * One group's part of a query. The index must not change between its first and last step. It holds
+ * only heap, so its owner cancels it by dropping it.
+ */
+@NullMarked
+public interface QueryTask {
+  /**
+   * Works until the budget is spent, or a key that it needs is held; returns true when done.
+   *
+   * @throws io.pontoon.common.search.SearchException if the query exceeds a bound
+   */
+  boolean step(Budget budget);
+
+  /** The group's answer, once {@link #step} has returned true. */
+  byte[] result();
+
+  /** About the bytes that it holds now. */
+  long heapBytes();
+}

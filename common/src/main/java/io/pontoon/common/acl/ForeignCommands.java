@@ -14,7 +14,7 @@ final class ForeignCommands {
   private static final Set<String> NAMES =
       Set.of(
           """
-          @array @cms @cuckoo @search @tdigest @timeseries @topk
+          @array @cms @cuckoo @tdigest @timeseries @topk
           arcount ardel ardelrange arget argetrange argrep arinfo arinsert arlastitems arlen armget
           armset arnext arop arring arscan arseek arset
           vadd vcard vdim vemb vgetattr vinfo vismember vlinks vrandmember vrange vrem vsetattr vsim

@@ -115,6 +115,17 @@ public final class Permissions {
     return null;
   }
 
+  /** Whether the command may read, or write, every key that has one of these prefixes. */
+  public boolean coversPrefixes(
+      CommandSpec spec, Args args, List<String> prefixes, boolean writes) {
+    return unrestricted
+        || selectors.stream()
+            .anyMatch(
+                selector ->
+                    prefixes.stream()
+                        .allMatch(each -> selector.coversPrefix(spec, args, each, writes)));
+  }
+
   /** Whether the user may stay subscribed to a channel or pattern. */
   public boolean allowsChannel(String name, boolean isPattern) {
     return selectors.stream().anyMatch(selector -> selector.allowsChannel(name, isPattern));

@@ -186,6 +186,20 @@ public final class Selector {
             .anyMatch(own -> isPattern ? own.text.equals(name) : Glob.matches(own.text, name));
   }
 
+  /** Whether it allows the command to read, or to write, every key that has this prefix. */
+  boolean coversPrefix(CommandSpec spec, Args args, String prefix, boolean writes) {
+    int needed = writes ? WRITE : READ;
+    return commands.allows(spec, args)
+        && (allKeys
+            || keys.stream()
+                .anyMatch(
+                    own ->
+                        (own.access & needed) != 0
+                            && own.text.endsWith("*")
+                            && !own.text.endsWith("\\*")
+                            && Glob.matches(own.text, prefix)));
+  }
+
   /** Whether it allows the command to read any key at all. */
   boolean readsAllKeys(CommandSpec spec, Args args) {
     return commands.allows(spec, args)

@@ -44,6 +44,12 @@ public final class CommandErrors {
   public static String unknownCommand(byte[] name, int offset, int length, Args args) {
     StringBuilder text = new StringBuilder("ERR unknown command '");
     show(text, name, offset, length, SHOWN_MAX);
+    String feature =
+        OmittedSearch.feature(
+            new String(name, offset, Math.min(length, SHOWN_MAX), StandardCharsets.ISO_8859_1));
+    if (feature != null) {
+      return text.append("': Pontoon's search has no ").append(feature).toString();
+    }
     text.append("', with args beginning with: ");
     int from = text.length();
     for (int i = 0; i < args.count() && text.length() - from < SHOWN_MAX; i++) {

@@ -37,7 +37,8 @@ public final class CommandTable {
           "transaction",
           "scripting",
           "json",
-          "bloom");
+          "bloom",
+          "search");
 
   private static final int ID_MAX = 0xffff; // two bytes in CommandCodec
 

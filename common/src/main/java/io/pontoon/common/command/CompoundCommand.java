@@ -76,6 +76,7 @@ public final class CompoundCommand {
   private final CommandSpec privateSizes;
   private final CommandSpec outcomeOfPart;
   private final CommandSpec upload;
+  private final CommandSpec searchDefine;
 
   public CompoundCommand(CommandTable table) {
     this.table = table;
@@ -113,6 +114,7 @@ public final class CompoundCommand {
     this.privateSizes = table.internal("private_sizes");
     this.outcomeOfPart = table.internal("outcome_of_part");
     this.upload = table.internal("upload");
+    this.searchDefine = table.internal("search_define");
   }
 
   /** The row for a group's part of a transaction over several. */
@@ -426,6 +428,10 @@ public final class CompoundCommand {
   private void checkIds(CommandSpec spec, Args args) {
     boolean sound = spec.accepts(args.count());
     if (spec.name().equals("debug_object") || spec == privateSizes) { // a key, or names
+      requireSound(sound, spec);
+      return;
+    }
+    if (spec.has(Trait.SEARCH) || spec == searchDefine) { // checked where they are decoded
       requireSound(sound, spec);
       return;
     }

@@ -63,7 +63,9 @@ public enum Trait {
   /** MONITOR and SLOWLOG redact the two arguments after AUTH. */
   SECRET_AUTH_OPTION,
   /** MONITOR and SLOWLOG redact the values of security settings. */
-  SECRET_SETTINGS;
+  SECRET_SETTINGS,
+  /** Uses search indexes. In MULTI or a script the router plans it in its place. */
+  SEARCH;
 
   // Nothing is ordered by it: it only selects a bit.
   @SuppressWarnings("EnumOrdinal")

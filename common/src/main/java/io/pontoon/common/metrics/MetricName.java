@@ -75,6 +75,30 @@ public enum MetricName {
       Kind.COUNT,
       "",
       "The archiver's failed calls to the object store"),
+  SEARCH_INDEX_BYTES(
+      Of.NODE,
+      "pontoon_search_index_bytes",
+      Kind.GAUGE,
+      "",
+      "Memory of the search indexes of this node's replicas"),
+  SEARCH_HEAP_BYTES(
+      Of.NODE,
+      "pontoon_search_heap_bytes",
+      Kind.GAUGE,
+      "",
+      "Heap for queries in progress and for keys that wait to be indexed"),
+  SEARCH_UNINDEXED_SLOTS(
+      Of.NODE,
+      "pontoon_search_backfill_slots",
+      Kind.GAUGE,
+      "",
+      "Slots that backfills have yet to scan, summed over indexes and replicas"),
+  SEARCH_PENDING_VECTORS(
+      Of.NODE,
+      "pontoon_search_pending_vectors",
+      Kind.GAUGE,
+      "",
+      "Vectors that are not in their HNSW graph yet, and are searched exactly"),
   PINNED_SLOTS(
       Of.NODE, "pontoon_pinned_slots", Kind.GAUGE, "", "Slots pinned to a group; the limit is 256"),
   SLOT_BYTES(

@@ -24,6 +24,9 @@ public final class RdbWriter {
    */
   public static final String ACTIVE_TIMES = "pontoon-active-times";
 
+  /** Names the field with the value of the search catalog's key, in Base64. */
+  public static final String SEARCH_CATALOG = "pontoon-search-catalog";
+
   private static final int AUX = 250;
   private static final int EXPIRE_MILLIS = 252;
   private static final int DATABASE = 254;

@@ -24,6 +24,7 @@ public final class GroupSettings {
   private record Encoded(ClusterSettings newest, List<Earlier> earlier) {}
 
   private final Keyspace keyspace;
+  private final IndexDefinitions indexes = new IndexDefinitions();
   private final TreeMap<Transactions.Id, ClusterSettings> earlier = new TreeMap<>();
   private ClusterSettings newest = ClusterSettings.DEFAULTS;
   private ClusterSettings current = newest;
@@ -69,6 +70,10 @@ public final class GroupSettings {
 
   public void moduleTypes(boolean allowed) {
     moduleTypes = allowed;
+  }
+
+  public IndexDefinitions indexes() {
+    return indexes;
   }
 
   /** Of the newest settings in the log. */

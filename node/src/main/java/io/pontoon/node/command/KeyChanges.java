@@ -88,9 +88,10 @@ public final class KeyChanges {
     }
   }
 
-  /** Fails the snapshot reads and the watches that have seen the key. */
+  /** Fails the snapshot reads and the watches that have seen the key, and tells the indexes. */
   private void invalidateReads(byte[] key, int offset, int length) {
     transactions.keyChanged(key, offset, length);
+    keyspace.edited(key, offset, length);
     if (!watches.isEmpty()) {
       watches.changed(key, offset, length);
     }

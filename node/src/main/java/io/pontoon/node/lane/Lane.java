@@ -32,9 +32,12 @@ import io.pontoon.node.replica.ReplicaMeters;
 import io.pontoon.node.replica.batch.Allowance;
 import io.pontoon.node.replica.machine.Eviction;
 import io.pontoon.node.replica.machine.StateMachine;
+import io.pontoon.node.replica.search.SearchUsage;
+import io.pontoon.node.replica.search.Slice;
 import io.pontoon.node.snapshot.SnapshotId;
 import io.pontoon.node.transaction.Inquiry;
 import java.util.BitSet;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -75,6 +78,7 @@ public final class Lane implements ReplicaHost {
   private final LaneReplicas replicas = new LaneReplicas();
   private final FollowerBacklogs backlogs = new FollowerBacklogs();
   private final BatchTimer batchTimer = new BatchTimer(this);
+  private final LaneSearch search = new LaneSearch(this);
   private final LaneTicker laneTicker;
 
   /** The groups' part of the settings in the newest map. */
@@ -281,6 +285,7 @@ public final class Lane implements ReplicaHost {
 
   private void cycle() {
     inbox.begin();
+    search.beginCycle();
     readClock();
     drainInbox();
     if (closed) {
@@ -302,6 +307,7 @@ public final class Lane implements ReplicaHost {
         replica = replicas.nextActive()) {
       replica.time(now, wallMillis);
       replica.doWork();
+      search.track(replica);
       replicas.settle(replica);
       buffers.settle(replica);
       backlogs.track(replica);
@@ -323,6 +329,16 @@ public final class Lane implements ReplicaHost {
     } else if (replicaLifecycle.map().version() >= ClusterVersion.LARGE_COMMANDS) {
       pause.begin(group, bytes);
     }
+  }
+
+  @Override
+  public boolean inSearchTurn(Replica replica, int bytes, Consumer<Slice> step) {
+    return search.add(replica, bytes, step);
+  }
+
+  @Override
+  public SearchUsage searchUsage() {
+    return parts.search();
   }
 
   @Override

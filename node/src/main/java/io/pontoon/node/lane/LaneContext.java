@@ -13,6 +13,7 @@ import io.pontoon.node.lane.wire.NodeMessageHandler;
 import io.pontoon.node.lane.wire.PeerLinks;
 import io.pontoon.node.lane.wire.SnapshotRateLimiter;
 import io.pontoon.node.lane.wire.TransferLimit;
+import io.pontoon.node.replica.search.SearchUsage;
 import io.pontoon.node.snapshot.SnapshotStore;
 import io.pontoon.node.wal.Wal;
 import java.util.concurrent.Executor;
@@ -33,6 +34,7 @@ public record LaneContext(
     LeaderBroadcast leaderBroadcast,
     MemoryLimit memory,
     BufferBudget buffers,
+    SearchUsage search,
     SnapshotMemory snapshotMemory,
     NodeFitness fitness,
     ProgressBoard progress,

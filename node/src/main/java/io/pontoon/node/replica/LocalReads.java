@@ -306,6 +306,9 @@ final class LocalReads implements BatchOrigin.Position {
    */
   private void serve(
       ReadKind kind, EncodedCommands commands, boolean locks, BatchOrigin batchOrigin) {
+    if (replica.search().serve(commands, batchOrigin, kind != ReadKind.ALL)) {
+      return;
+    }
     StateMachine machine = replica.machine();
     long ahead = replica.unixAhead();
     if (machine.read(commands, replica.stampNow(), ahead, locks, batchOrigin)) {

@@ -60,6 +60,7 @@ public final class Replica {
   private final ReplicaRules rules;
   private final TransactionResolver transactions;
   private final ReplicaEffects effects;
+  private final ReplicaSearch search;
   private final ApplyBacklog backlog = new ApplyBacklog();
   private GroupInfo info;
   private SoftState softState;
@@ -105,6 +106,8 @@ public final class Replica {
     this.snapshots = new ReplicaSnapshots(this, config, host, raft, restored);
     this.tail = new LogTail(this, config, host, raft);
     this.effects = new ReplicaEffects(this, host);
+    this.search = new ReplicaSearch(this, host);
+    search.follow(machine);
     this.heap = new ReplicaHeap(this, host, raft, proposals, reads);
     this.checksums = new ReplicaChecksums(this, config, host, machine);
   }
@@ -404,7 +407,7 @@ public final class Replica {
     snapshots.retention().tick();
     shareSeed();
     machine.tidy();
-    return due;
+    return search.onTick() || due;
   }
 
   /**
@@ -491,6 +494,11 @@ public final class Replica {
   /** Transactions over several groups whose routers do not end them. */
   public TransactionResolver transactions() {
     return transactions;
+  }
+
+  /** The search indexes over this replica's state, and their queries. */
+  public ReplicaSearch search() {
+    return search;
   }
 
   /** The checksums of this replica's state. */
@@ -631,6 +639,7 @@ public final class Replica {
     slots.follow(machine);
     machine.beforeLongWork(bytes -> host.pause(group(), bytes), host::monotonicNanos);
     checksums.installed(machine);
+    search.follow(machine);
     host.dispose(old);
     machine.inUse();
     appliedIndex = snapshot.index();
@@ -669,6 +678,7 @@ public final class Replica {
     proposals.refuse(Status.NOT_LEADER, 0);
     reads.close();
     snapshots.close();
+    search.close();
     machine.close();
   }
 }

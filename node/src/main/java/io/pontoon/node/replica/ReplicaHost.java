@@ -12,9 +12,12 @@ import io.pontoon.node.raft.Ready;
 import io.pontoon.node.replica.batch.Allowance;
 import io.pontoon.node.replica.machine.Eviction;
 import io.pontoon.node.replica.machine.StateMachine;
+import io.pontoon.node.replica.search.SearchUsage;
+import io.pontoon.node.replica.search.Slice;
 import io.pontoon.node.snapshot.SnapshotId;
 import io.pontoon.node.transaction.Inquiry;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * What the lane does for its replicas. Called on the lane's thread, during {@link Replica#doWork}
@@ -150,6 +153,17 @@ public interface ReplicaHost {
 
   /** Tells the meta group that a phase of a change of the prefix rules is complete; may be lost. */
   void reportRules(MapChange.RulesReported report);
+
+  /** Runs a step of a query now or when its turn comes; false if too many wait. */
+  default boolean inSearchTurn(Replica replica, int bytes, Consumer<Slice> step) {
+    step.accept(new Slice(this::monotonicNanos, Slice.NANOS));
+    return true;
+  }
+
+  /** What search takes on this node. */
+  default SearchUsage searchUsage() {
+    return new SearchUsage(Integer.MAX_VALUE);
+  }
 
   /** Reads the monotonic clock, which a replica otherwise gets once in a cycle. */
   default long monotonicNanos() {

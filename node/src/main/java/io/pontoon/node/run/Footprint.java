@@ -6,6 +6,7 @@ import io.pontoon.common.command.CompoundCommand;
 import io.pontoon.common.command.KeyCursor;
 import io.pontoon.common.command.KeyHashes;
 import io.pontoon.common.command.ScriptRequest;
+import io.pontoon.common.command.Trait;
 import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.resp.Args;
 import java.util.Arrays;
@@ -51,6 +52,9 @@ public final class Footprint {
   private boolean reachesAnyKey(CommandSpec spec, Args args) {
     if (!spec.isInternal()) {
       return !spec.hasKeys();
+    }
+    if (spec.has(Trait.SEARCH)) {
+      return true;
     }
     if (ScriptRequest.is(spec)) {
       return args.count() == 0

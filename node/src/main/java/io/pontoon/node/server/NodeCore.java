@@ -37,6 +37,7 @@ import io.pontoon.node.lane.wire.PeerLinks;
 import io.pontoon.node.lane.wire.SnapshotRateLimiter;
 import io.pontoon.node.lane.wire.TransferLimit;
 import io.pontoon.node.meta.MapChange;
+import io.pontoon.node.replica.search.SearchUsage;
 import io.pontoon.node.server.directory.CurrentMap;
 import io.pontoon.node.server.directory.Fork;
 import io.pontoon.node.server.directory.NodeFiles;
@@ -374,6 +375,7 @@ public final class NodeCore {
     metrics.gauge(MetricName.MEMORY_LIMIT, memory::refusedAbove);
     BufferBudget buffers = new BufferBudget(NodeSettings.bufferBytes(config));
     metrics.gauge(MetricName.MEMORY_BUFFERS, buffers::usedBytes);
+    SearchUsage search = NodeMeters.search(metrics);
     TransferLimit transfers = new TransferLimit(config.get(NodeConfig.SNAPSHOT_TRANSFERS_MAX));
     long memoryMax = config.get(NodeConfig.MEMORY_MAX);
     SnapshotMemory snapshotMemory = new SnapshotMemory(memoryMax, memory::usedBytes);
@@ -398,6 +400,7 @@ public final class NodeCore {
               leaderBroadcast,
               memory,
               buffers,
+              search,
               snapshotMemory,
               fitness,
               progress,

@@ -17,6 +17,7 @@ import io.pontoon.node.lane.archive.LaneArchive;
 import io.pontoon.node.lane.capacity.SyncTimes;
 import io.pontoon.node.lane.pool.Lanes;
 import io.pontoon.node.lane.replicas.LaneReport;
+import io.pontoon.node.replica.search.SearchUsage;
 import io.pontoon.node.wal.Wal;
 import io.pontoon.node.wal.WalListener;
 import java.util.Optional;
@@ -87,6 +88,16 @@ final class NodeMeters {
       Lane lane = lanes.all().get(i);
       metrics.gauge(MetricName.LANE_INBOX, Integer.toString(i), lane::inboxSize);
     }
+  }
+
+  /** Creates the node's account of search, which may take a quarter of the heap for queries. */
+  static SearchUsage search(Metrics metrics) {
+    SearchUsage usage = new SearchUsage(Runtime.getRuntime().maxMemory() / 4);
+    metrics.gauge(MetricName.SEARCH_INDEX_BYTES, () -> usage.total().indexBytes());
+    metrics.gauge(MetricName.SEARCH_HEAP_BYTES, () -> usage.total().heapBytes());
+    metrics.gauge(MetricName.SEARCH_UNINDEXED_SLOTS, () -> usage.total().unindexedSlots());
+    metrics.gauge(MetricName.SEARCH_PENDING_VECTORS, () -> usage.total().pendingVectors());
+    return usage;
   }
 
   private static void archive(Metrics metrics, Lanes lanes) {

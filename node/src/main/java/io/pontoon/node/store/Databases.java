@@ -56,6 +56,11 @@ public final class Databases {
     return map().storedName(name, 0, name.length);
   }
 
+  /** The database under whose prefix the keys of this one are stored. */
+  public int stored(int database) {
+    return map().stored(database);
+  }
+
   /** The present name of the key that is stored under this one. */
   public byte[] visibleName(byte[] stored) {
     return map().visibleName(stored, 0, stored.length);

@@ -6,6 +6,7 @@ import io.pontoon.node.store.index.Cell;
 import io.pontoon.node.store.index.DatabaseSizes;
 import io.pontoon.node.store.index.EntryListener;
 import io.pontoon.node.store.index.KeyIndex;
+import io.pontoon.node.store.index.KeyObserver;
 import io.pontoon.node.store.index.Traffic;
 import io.pontoon.node.store.index.ValueType;
 import io.pontoon.node.store.memory.CellArena;
@@ -46,6 +47,9 @@ public final class EntryWriter {
   private int epoch;
   private DigestWalk walk;
   private EntryListener listener;
+
+  /** Null while the group has no search index. */
+  private KeyObserver observer;
 
   /** Null when nothing is to be undone. */
   private UndoJournal journal;
@@ -102,6 +106,10 @@ public final class EntryWriter {
   /** From now on changes are told; null: nobody listens. */
   void toldTo(EntryListener listening) {
     listener = listening;
+  }
+
+  void observedBy(KeyObserver observing) {
+    observer = observing;
   }
 
   /** From now on what entries were is kept there; null: nowhere. */
@@ -180,6 +188,9 @@ public final class EntryWriter {
         journal.made(cell, hash);
       }
       tell(slot, entry);
+    }
+    if (observer != null && type.isKey()) {
+      observer.changed(key, keyOffset, keyLength);
     }
     if (type == ValueType.LAZY_FREE) {
       pages.added(key, keyOffset);
@@ -339,6 +350,10 @@ public final class EntryWriter {
       NativeMemory.copyOut(Cell.keyAt(cell), keyScratch, 0, Pages.NAME);
       pages.removed(keyScratch, 0);
     }
+    if (observer != null && placedSlot < Slots.COUNT) {
+      int length = copyKey(cell);
+      observer.changed(keyScratch, 0, length);
+    }
     leaving(entry, placedSlot, placedHash);
     databases.changed(cell, placedSlot, -1);
     index.remove(placedSlot, placedHash, entry, Cell.expireAt(cell));
@@ -362,16 +377,22 @@ public final class EntryWriter {
       place(entry, keySlot, keyHash);
       return;
     }
-    int length = Cell.keyLength(cell);
-    if (length > keyScratch.length) {
-      keyScratch = new byte[length];
-    }
-    NativeMemory.copyOut(Cell.keyAt(cell), keyScratch, 0, length);
+    int length = copyKey(cell);
     int slot =
         Cell.type(cell) < ValueType.PAGE.code
             ? rules.get().slot(keyScratch, 0, length)
             : Pages.part(Pages.slot(keyScratch, 0));
     place(entry, slot, index.hash(keyScratch, 0, length));
+  }
+
+  /** Copies a cell's key to {@link #keyScratch}, and returns its length. */
+  private int copyKey(long cell) {
+    int length = Cell.keyLength(cell);
+    if (length > keyScratch.length) {
+      keyScratch = new byte[length];
+    }
+    NativeMemory.copyOut(Cell.keyAt(cell), keyScratch, 0, length);
+    return length;
   }
 
   int grownBytes() {

@@ -10,6 +10,7 @@ import io.pontoon.node.store.index.Digest;
 import io.pontoon.node.store.index.EntryListener;
 import io.pontoon.node.store.index.HiddenSlots;
 import io.pontoon.node.store.index.KeyIndex;
+import io.pontoon.node.store.index.KeyObserver;
 import io.pontoon.node.store.index.Traffic;
 import io.pontoon.node.store.index.ValueType;
 import io.pontoon.node.store.memory.CellArena;
@@ -56,6 +57,7 @@ public final class Keyspace implements AutoCloseable {
   private KeyIndex index;
   private EntryWriter writer;
   private EntryListener listener;
+  private KeyObserver observer;
   final ReusedBuffers buffers = new ReusedBuffers();
   private final Hashes hashes = new Hashes(this, ValueType.HASH);
   private final Lists lists = new Lists(this);
@@ -149,6 +151,7 @@ public final class Keyspace implements AutoCloseable {
     index = new KeyIndex(arena, seed);
     writer = new EntryWriter(arena, index, use, this::rules);
     writer.toldTo(listener);
+    writer.observedBy(observer);
     views.begin(arena, index, writer);
   }
 
@@ -408,6 +411,28 @@ public final class Keyspace implements AutoCloseable {
     writer.toldTo(listening);
   }
 
+  /** Sets who is told of changed keys; null for nobody. */
+  public void observe(KeyObserver observing) {
+    observer = observing;
+    writer.observedBy(observing);
+  }
+
+  /**
+   * A command has changed this key. The observer learns of edits in place only so, because a page
+   * does not name its key.
+   */
+  public void edited(byte[] key, int offset, int length) {
+    if (observer == null) {
+      return;
+    }
+    if (databaseMap.renames(key, offset, length)) {
+      byte[] name = databaseMap.storedName(key, offset, length);
+      observer.changed(name, 0, name.length);
+    } else {
+      observer.changed(key, offset, length);
+    }
+  }
+
   /** Begins at zero again after {@link #clear}. */
   public Traffic traffic() {
     return writer.traffic();
@@ -551,6 +576,9 @@ public final class Keyspace implements AutoCloseable {
     databaseMap = DatabaseMap.IDENTITY;
     beginEmpty();
     expiry.cleared();
+    if (observer != null) {
+      observer.cleared();
+    }
   }
 
   /**

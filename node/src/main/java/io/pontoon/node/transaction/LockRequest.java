@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.Predicate;
 
 /**
  * The keys that a command or a part of a transaction needs, each to read or to change. A key is
@@ -93,6 +94,14 @@ public final class LockRequest {
   /** The names of the keys, each the whole of its array. */
   public Collection<ByteBuffer> names() {
     return keys.keySet();
+  }
+
+  /** Whether it may change a key that {@code wanted} accepts by its name without a database. */
+  public boolean changesAny(Predicate<byte[]> wanted) {
+    return everything
+        || hasJournal()
+        || keys.entrySet().stream()
+            .anyMatch(key -> key.getValue() && wanted.test(key.getKey().array()));
   }
 
   /** Whether it is {@link #ofEverything}. */

@@ -311,6 +311,7 @@ public final class Dispatcher implements CommandDispatcher {
     blocking.late().onTimer(now);
     numberedWrites.onTimer(now);
     outcomes.onTimer(now);
+    routing.search().onTimer();
   }
 
   @Override

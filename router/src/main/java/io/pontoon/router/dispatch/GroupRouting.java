@@ -16,6 +16,7 @@ import io.pontoon.router.cluster.reply.ReplySink;
 import io.pontoon.router.command.blocking.BlockingCommands;
 import io.pontoon.router.command.blocking.MoveChains;
 import io.pontoon.router.command.script.ScriptCommands;
+import io.pontoon.router.command.search.SearchHandlers;
 import io.pontoon.router.pipeline.Pipelines;
 import io.pontoon.router.read.Consistency;
 import io.pontoon.router.read.Level;
@@ -48,6 +49,7 @@ final class GroupRouting implements Routing {
   private final FanOut fanOut;
   private final TransactionCoordinator coordinator;
   private final ScriptCommands scripts;
+  private final SearchHandlers search;
   private final SnapshotReads snapshotReads;
   private final MoveChains moveChains;
   private final Pipelines pipelines;
@@ -73,9 +75,10 @@ final class GroupRouting implements Routing {
     this.moveChains = new MoveChains(table, loop);
     this.compound = new CompoundCommand(table);
     this.pipelines = new Pipelines(loop, fanOut, coordinator);
+    this.search = new SearchHandlers(table, loop, this, coordinator, randomness);
     this.scripts =
         new ScriptCommands(
-            table, loop, this, pipelines, coordinator, randomness, facts.isNodePort());
+            table, loop, this, pipelines, coordinator, search, randomness, facts.isNodePort());
     this.snapshotReads = new SnapshotReads(table, fanOut, this::lock);
   }
 
@@ -83,9 +86,14 @@ final class GroupRouting implements Routing {
     return pipelines;
   }
 
-  /** Binds scripts, and the rows for groups that no other handler has taken. */
+  SearchHandlers search() {
+    return search;
+  }
+
+  /** Binds scripts, search, and the rows for groups that no other handler has taken. */
   void register() {
     scripts.register(handlers);
+    search.register(handlers);
     handlers.bindRest(
         row ->
             row.route() != CommandSpec.Route.ROUTER

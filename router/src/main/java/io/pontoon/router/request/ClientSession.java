@@ -9,6 +9,7 @@ import io.pontoon.common.resp.Args;
 import io.pontoon.router.cluster.ClusterClient;
 import io.pontoon.router.cluster.Submitter;
 import io.pontoon.router.cluster.group.ClientReads;
+import io.pontoon.router.cluster.group.FollowerReads;
 import io.pontoon.router.cluster.group.GroupLink;
 import io.pontoon.router.cluster.reply.Failure;
 import io.pontoon.router.cluster.reply.ReplySink;
@@ -171,6 +172,23 @@ public final class ClientSession implements Submitter {
       link.markChanges();
     }
     return refused;
+  }
+
+  /**
+   * Sends a plain read at this level in a batch of its own. The client has no write in flight.
+   *
+   * @param preferred the node to try first if any replica may serve it; 0 for none
+   * @return false if too much waits already
+   */
+  public boolean readAlone(int group, int preferred, CommandSpec spec, Args args, ReplySink sink) {
+    Level level = consistency.level();
+    long atLeast = level == Level.SESSION ? state.sessionIndexes.of(group) : 0;
+    int maxLag = consistency.maxLagMillis();
+    FollowerReads reads = clusterClient().reads();
+    return reads.alone(
+        group,
+        preferred,
+        () -> reads.add(group, mode(level), atLeast, maxLag, spec.id(), 0, args, sink, loop.now()));
   }
 
   /** A read behind a write of this client takes a place in the log, where nothing is marked. */

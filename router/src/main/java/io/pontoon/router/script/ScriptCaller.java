@@ -3,6 +3,7 @@ package io.pontoon.router.script;
 import io.pontoon.common.acl.Permissions;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.resp.Args;
+import io.pontoon.router.transaction.plan.Planner;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
@@ -31,6 +32,15 @@ public interface ScriptCaller {
 
   /** Runs a command that the router answers itself and that changes nothing. */
   void runAtRouter(CommandSpec spec, Args args, Consumer<byte[]> reply);
+
+  /** Plans an FT command. */
+  void search(
+      Planner planner,
+      CommandSpec spec,
+      Args args,
+      int database,
+      boolean resp3,
+      Consumer<byte[]> reply);
 
   /** Notes a PUBLISH for when the script has committed; returns false when there are too many. */
   boolean publishLater(CommandSpec spec, Args args);

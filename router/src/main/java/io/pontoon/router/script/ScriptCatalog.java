@@ -84,6 +84,11 @@ public final class ScriptCatalog {
     return spec.has(CommandSpec.Flag.NO_MANDATORY_KEYS);
   }
 
+  /** Whether the row keeps its place in a MULTI block, although the router may execute it. */
+  public static boolean isPlanned(CommandSpec spec) {
+    return isInvocation(spec) || spec.has(Trait.SEARCH);
+  }
+
   private static boolean isFunction(CommandSpec spec) {
     return spec.has(Trait.CALLS_FUNCTION);
   }

@@ -267,6 +267,8 @@ public final class ScriptProcedure implements Procedure {
         replyLine(NOT_ALLOWED); // no lock covers a slot
       } else if (spec.route() != CommandSpec.Route.ROUTER) {
         callOnKeys(spec, args);
+      } else if (spec.has(Trait.SEARCH)) {
+        caller.search(planner, spec, args, database, script.resp3(), this::reply);
       } else if (spec.has(Trait.SELECTS_DATABASE)) {
         select(args);
       } else if (Publications.takes(spec)) {

@@ -6,6 +6,7 @@ import io.pontoon.common.command.Across;
 import io.pontoon.common.command.CatalogKey;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.CompoundCommand;
+import io.pontoon.common.command.SearchKey;
 import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.ring.Database;
@@ -30,12 +31,13 @@ import java.util.stream.IntStream;
 public final class DatabaseCommands {
   private static final int FLUSHED_AT_ONCE = 1024;
   private static final byte[] CATALOG = CatalogKey.name();
+  private static final byte[] SEARCH = SearchKey.name();
 
   private DatabaseCommands() {}
 
   public static void bind(Binder binder, CommandTable table) {
     binder.bind("dbsize", x -> x.reply.integer(x.keyspace.databases().size(x.database())));
-    binder.bind("flushall", DatabaseCommands::flush);
+    binder.bind("flushall", x -> flush(x, true));
     binder.bind("flushdb", DatabaseCommands::flushDatabase);
     binder.bind("swapdb", DatabaseCommands::swap);
     binder.bind(table.internal("keyspace"), DatabaseCommands::sizes);
@@ -47,13 +49,14 @@ public final class DatabaseCommands {
   }
 
   /** ASYNC and SYNC are the same: the store drops its keys at once either way. */
-  private static void flush(Execution x) {
+  private static void flush(Execution x, boolean dropsIndexes) {
     if (x.args.count() > 0 && !isWay(x)) {
       x.reply.error(Errors.SYNTAX);
       return;
     }
     x.changes.removingAll(false);
-    byte[] catalog = catalog(x);
+    byte[] catalog = catalog(x, CATALOG);
+    byte[] search = catalog(x, SEARCH);
     if (x.keyspace.journals().isUndoable()) {
       removeEach(x, x.scratch::addFound);
     } else {
@@ -63,13 +66,34 @@ public final class DatabaseCommands {
       x.keyspace.putString(
           CATALOG, 0, CATALOG.length, catalog, 0, catalog.length, Keyspace.NO_EXPIRY);
     }
+    if (search != null) {
+      x.keyspace.putString(SEARCH, 0, SEARCH.length, search, 0, search.length, Keyspace.NO_EXPIRY);
+    }
+    if (dropsIndexes) {
+      dropIndexes(x);
+    }
     x.reply.ok();
   }
 
-  /** The function libraries, which outlive a flush; null when this group does not have them. */
-  private static byte[] catalog(Execution x) {
-    long entry = find(x, CATALOG);
-    int slot = x.keyspace.rules().slot(CATALOG);
+  /** As in Redis, the search indexes end with the keys of database 0. */
+  private static void dropIndexes(Execution x) {
+    byte[] search = catalog(x, SEARCH);
+    if (search != null && SearchKey.indexesAt(search) < search.length) {
+      byte[] next = SearchKey.flushed(search);
+      x.keyspace.putString(SEARCH, 0, SEARCH.length, next, 0, next.length, Keyspace.NO_EXPIRY);
+      x.changes.changed(SEARCH);
+    }
+    if (!x.keyspace.journals().isUndoable()) {
+      x.settings().indexes().dropAll();
+    }
+  }
+
+  /**
+   * The value of a catalog's key, which outlives a flush; null when this group does not have it.
+   */
+  private static byte[] catalog(Execution x, byte[] name) {
+    long entry = find(x, name);
+    int slot = x.keyspace.rules().slot(name);
     if (entry == ABSENT || x.keyspace.hidden().next(slot) == slot) {
       return null;
     }
@@ -82,10 +106,16 @@ public final class DatabaseCommands {
    * The keys of one database, one by one where others have keys too: as long as Redis's own takes.
    */
   private static void flushDatabase(Execution x) {
-    long keys = x.keyspace.size() - (catalog(x) == null ? 0 : 1);
+    long keys =
+        x.keyspace.size()
+            - (catalog(x, CATALOG) == null ? 0 : 1)
+            - (catalog(x, SEARCH) == null ? 0 : 1);
     if (keys == x.keyspace.databases().size(x.database()) || x.args.count() > 0 && !isWay(x)) {
-      flush(x);
+      flush(x, x.database() == 0);
       return;
+    }
+    if (x.database() == 0) {
+      dropIndexes(x);
     }
     if (x.keyspace.databases().size(x.database()) == 0) {
       x.reply.ok(); // and the others need not be looked at

@@ -6,6 +6,7 @@ import static io.pontoon.node.store.Keyspace.NO_EXPIRY;
 import static io.pontoon.node.store.index.ValueType.STRING;
 
 import io.pontoon.common.command.CatalogKey;
+import io.pontoon.common.command.SearchKey;
 import io.pontoon.common.resp.Args;
 import io.pontoon.node.command.Deadlines;
 import io.pontoon.node.command.Errors;
@@ -144,6 +145,7 @@ final class SetCommand {
     long expireAt = x.settings().defaultExpireAt(x.now);
     return expireAt == NO_EXPIRY
             || CatalogKey.is(x.args.array(), x.args.offset(0), x.args.length(0))
+            || SearchKey.is(x.args.array(), x.args.offset(0), x.args.length(0))
         ? NO_EXPIRY
         : expireAt;
   }

@@ -8,6 +8,7 @@ import io.pontoon.node.command.CommandFunction;
 import io.pontoon.node.command.CommandRunner;
 import io.pontoon.node.command.Execution;
 import io.pontoon.node.command.GroupSettings;
+import io.pontoon.node.command.IndexDefinitions;
 import io.pontoon.node.command.KeyspaceEvents;
 import io.pontoon.node.command.Uploads;
 import io.pontoon.node.command.dump.DumpCommand;
@@ -96,6 +97,7 @@ public final class Commands implements CommandRunner {
     binder.bind("restore", RestoreCommand::run);
     SlotCommands.bind(binder);
     GroupSettings.bind(binder, table);
+    IndexDefinitions.bind(binder, table);
     Uploads.bind(binder, table);
     MessageCommands.bind(binder, table);
     GatherCommands.bind(binder, table, this);

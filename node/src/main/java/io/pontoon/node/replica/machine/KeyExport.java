@@ -1,6 +1,7 @@
 package io.pontoon.node.replica.machine;
 
 import io.pontoon.common.command.CatalogKey;
+import io.pontoon.common.command.SearchKey;
 import io.pontoon.common.rdb.RdbWriter;
 import io.pontoon.common.rdb.ValueForm;
 import io.pontoon.common.rdb.ValueWriter;
@@ -12,6 +13,7 @@ import io.pontoon.node.store.Keyspace;
 import io.pontoon.node.store.index.ValueType;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.Base64;
 
 /** Writes keys of one group into a dump that Redis reads; those that have expired are left out. */
 public final class KeyExport {
@@ -70,6 +72,11 @@ public final class KeyExport {
       byte[] libraries = new byte[keyspace.valueLength(entry) - CatalogKey.HEADER];
       keyspace.readValue(entry, CatalogKey.HEADER, libraries, 0, libraries.length);
       to.write(libraries, 0, libraries.length);
+    }
+    if (SearchKey.is(name, 0, length)) {
+      byte[] catalog = new byte[keyspace.valueLength(entry)];
+      keyspace.readValue(entry, 0, catalog, 0, catalog.length);
+      to.about(RdbWriter.SEARCH_CATALOG, Base64.getEncoder().encodeToString(catalog));
     }
     if (its >= Database.COUNT) {
       return; // no client can select it, and no Redis has it

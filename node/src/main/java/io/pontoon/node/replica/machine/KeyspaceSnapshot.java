@@ -25,15 +25,17 @@ public final class KeyspaceSnapshot implements StateMachine.SnapshotSource {
 
   /**
    * Version 2 adds transactions over several groups, 3 the cluster's settings, 4 mailboxes, 5
-   * scripts, 6 their clock, 7 prefix rules, 8 size limits and uploads, 9 swapped databases.
+   * scripts, 6 their clock, 7 prefix rules, 8 size limits and uploads, 9 swapped databases, 10
+   * search indexes.
    */
-  private static final int VERSION_MAX = 9;
+  private static final int VERSION_MAX = 10;
 
   /** The number of the part that holds the prefix rules. */
   static final int RULES_PART = 8;
 
   static final int UPLOADS_PART = 9;
   static final int DATABASES_PART = 10;
+  static final int INDEXES_PART = 11;
 
   private static final int PARTS_AT = 1 + 8;
   private static final int PIECE_BYTES = 4 << 20;

@@ -140,7 +140,8 @@ final class KeyspaceState {
         scriptClock.write(),
         slots.rules().write(),
         uploads.write(),
-        keyspace.databases().write());
+        keyspace.databases().write(),
+        settings.indexes().write());
   }
 
   /** A digest of everything but the keys and slots. */
@@ -201,6 +202,7 @@ final class KeyspaceState {
     slots.rules().read(loader.part(KeyspaceSnapshot.RULES_PART));
     uploads.read(loader.part(KeyspaceSnapshot.UPLOADS_PART));
     keyspace.databases().read(loader.part(KeyspaceSnapshot.DATABASES_PART));
+    settings.indexes().read(loader.part(KeyspaceSnapshot.INDEXES_PART));
     sessions.read(loader.sessions());
   }
 

@@ -23,6 +23,8 @@ import io.pontoon.node.replica.batch.LateReplies;
 import io.pontoon.node.replica.batch.LogPayload;
 import io.pontoon.node.replica.batch.LongReplies;
 import io.pontoon.node.replica.batch.Sessions;
+import io.pontoon.node.replica.search.GroupIndexes;
+import io.pontoon.node.replica.search.GroupState;
 import io.pontoon.node.store.Keyspace;
 import io.pontoon.node.store.index.Digest;
 import io.pontoon.node.transaction.Transactions;
@@ -50,6 +52,9 @@ public final class KeyspaceStateMachine implements StateMachine {
   private final ExpirySweep sweep;
   private final Evictor evictor;
   private Consumer<SlotChange> slotChanged = change -> {};
+
+  /** Derived from the state; null unless a replica serves it. */
+  private GroupIndexes indexes;
 
   public KeyspaceStateMachine(
       CommandTable table,
@@ -105,6 +110,16 @@ public final class KeyspaceStateMachine implements StateMachine {
   /** Sets who is told of the slot changes that the log makes. */
   public void onSlotChange(Consumer<SlotChange> listener) {
     slotChanged = listener;
+  }
+
+  public GroupState searchState() {
+    return new GroupState(
+        keyspace, transactions, slots.table(), state.settings.indexes(), this::stamp);
+  }
+
+  /** Sets the indexes that are told of arriving slots, and whose memory counts as the state's. */
+  public void indexes(GroupIndexes derived) {
+    indexes = derived;
   }
 
   /** The slots that the group holds. */
@@ -198,6 +213,9 @@ public final class KeyspaceStateMachine implements StateMachine {
     }
     state.leapTo(slots.apply(change, state.stamp));
     transactions.allKeysChanged();
+    if (indexes != null && change instanceof SlotChange.Piece piece && piece.last()) {
+      indexes.arrived(piece.slot());
+    }
     slotChanged.accept(change);
   }
 
@@ -317,7 +335,7 @@ public final class KeyspaceStateMachine implements StateMachine {
 
   @Override
   public long usedBytes() {
-    return state.usedBytes();
+    return state.usedBytes() + (indexes == null ? 0 : indexes.bytes());
   }
 
   @Override

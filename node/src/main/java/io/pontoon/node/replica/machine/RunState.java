@@ -51,6 +51,11 @@ public final class RunState {
     return !reservations.isEmpty() && reservations.hides(footprint.of(spec, flags, read), applied);
   }
 
+  /** Whether a read of any key at the leader must take a place in the log. */
+  public boolean hidesAny(long applied) {
+    return !reservations.isEmpty() && hides(table.find("dbsize"), 0, new Args(), applied);
+  }
+
   /** Whether a key of a read may have changed in an entry after {@code index}. */
   boolean isChanged(CommandSpec spec, Args read, long index, long applied) {
     changes.track(applied);

@@ -12,6 +12,7 @@ import io.pontoon.router.read.ReadMeters;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 
 /** Reads of one loop that any replica may serve, by group. */
 public final class FollowerReads {
@@ -80,6 +81,17 @@ public final class FollowerReads {
       busy.add(reads);
     }
     return added;
+  }
+
+  /**
+   * Gives the read that {@code add} adds a batch of its own, so that its replica can let it wait
+   * without delaying others. It may have mode LEASE. Returns what {@code add} returns.
+   *
+   * @param preferred the node to try first; 0 for none
+   */
+  public boolean alone(int group, int preferred, BooleanSupplier add) {
+    GroupReads reads = of(group);
+    return reads.alone(preferred, add);
   }
 
   /** See {@link GroupLink#markChanges}, for a read that was just added in mode INDEX. */

@@ -15,6 +15,7 @@ import io.pontoon.router.cluster.reply.ReplySource;
 import io.pontoon.router.read.ReadMeters;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 
 /**
  * Reads of one group that any of its replicas may serve. Reads with the same terms share a batch,
@@ -111,6 +112,14 @@ final class GroupReads {
     return open.add(proved, index, lag, id, flags, args, sink, now, deadline, nodeSender.epoch());
   }
 
+  /** Gives the read that {@code add} adds a batch of its own; returns what it returns. */
+  boolean alone(int preferred, BooleanSupplier add) {
+    open.beginAlone();
+    boolean added = add.getAsBoolean();
+    open.endAlone(preferred);
+    return added;
+  }
+
   /** See {@link GroupLink#markChanges}; {@code known} is an index that a replica has applied. */
   void markChanges(long known) {
     open.markChanges(known);
@@ -130,7 +139,9 @@ final class GroupReads {
         if (now >= batch.notBefore) {
           send(batch, now);
         }
-      } else if (!batch.isHedged() && now - batch.firstSentAt > hedgePolicy.nanos()) {
+      } else if (!batch.isHedged()
+          && !batch.isAlone
+          && now - batch.firstSentAt > hedgePolicy.nanos()) {
         hedge(batch, now);
       }
     }
@@ -157,6 +168,11 @@ final class GroupReads {
       int leader = replicaSelector.place(nodeSender.leader(group));
       return leader >= 0 && (batch.passed & 1L << leader) == 0 ? leader : -1;
     }
+    int wanted = batch.mode == ReadTerms.Mode.LEASE ? nodeSender.leader(group) : batch.preferred;
+    int place = wanted == 0 ? -1 : replicaSelector.place(wanted);
+    if (place >= 0 && (batch.passed & bit(place)) == 0) {
+      return place;
+    }
     return replicaSelector.pick(batch.passed, late(now), confirmer(batch), now);
   }
 
@@ -169,7 +185,7 @@ final class GroupReads {
     long late = 0;
     for (int i = 0; i < underWay.size(); i++) {
       ReadBatch batch = underWay.get(i);
-      if (batch.firstNode != 0 && now - batch.firstSentAt > hedgePolicy.nanos()) {
+      if (batch.firstNode != 0 && !batch.isAlone && now - batch.firstSentAt > hedgePolicy.nanos()) {
         late |= bit(replicaSelector.place(batch.firstNode));
       }
       if (batch.secondNode != 0 && now - batch.secondSentAt > hedgePolicy.nanos()) {
@@ -229,7 +245,9 @@ final class GroupReads {
     }
     long sentAt = batch.sentAt(node, (int) requestId & 0xffff);
     if (reply.status() == Status.OK) {
-      hedgePolicy.took(now - sentAt);
+      if (!batch.isAlone) {
+        hedgePolicy.took(now - sentAt);
+      }
       if (batch.mode == ReadTerms.Mode.INDEX || batch.mode == ReadTerms.Mode.ALL) {
         slotArrivals.told(batch.commands.epoch, replySource.index());
       }
@@ -377,7 +395,7 @@ final class GroupReads {
       if (batch.isAsked()) {
         long last = batch.isHedged() ? batch.secondSentAt : batch.firstSentAt;
         if (now - last > settings.silence() << batch.commands.silences) {
-          if (++batch.commands.silences >= ClientSettings.SILENCES_MAX) {
+          if (!batch.isAlone && ++batch.commands.silences >= ClientSettings.SILENCES_MAX) {
             end(batch, i, errors.late(batch));
             continue;
           }

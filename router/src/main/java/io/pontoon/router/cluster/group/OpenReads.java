@@ -94,6 +94,21 @@ final class OpenReads {
     return true;
   }
 
+  /** The next read that is added gets a batch of its own; {@link #endAlone} must follow. */
+  void beginAlone() {
+    sealAll();
+  }
+
+  void endAlone(int preferred) {
+    for (ReadBatch batch : open) {
+      if (batch != null) {
+        batch.isAlone = true;
+        batch.preferred = preferred;
+      }
+    }
+    sealAll();
+  }
+
   void markChanges(long known) {
     markChanges(open[ReadTerms.Mode.INDEX.ordinal()], known);
     markChanges(open[ReadTerms.Mode.ALL.ordinal()], known);
@@ -150,7 +165,7 @@ final class OpenReads {
 
   private boolean isUnderWay(ReadTerms.Mode mode) {
     for (int i = 0; i < underWay.size(); i++) {
-      if (underWay.get(i).mode == mode) {
+      if (underWay.get(i).mode == mode && !underWay.get(i).isAlone) {
         return true;
       }
     }

@@ -29,6 +29,12 @@ final class ReadBatch {
   /** Earliest time of the next transmission. */
   long notBefore;
 
+  /** Whether it holds one read that may wait at its replica, and so is never hedged. */
+  boolean isAlone;
+
+  /** The node to try first; 0 for none. */
+  int preferred;
+
   /** The last refusal, for the error at the deadline. */
   Status refusal;
 
@@ -40,6 +46,8 @@ final class ReadBatch {
     passed = 0;
     notBefore = Long.MIN_VALUE;
     refusal = null;
+    isAlone = false;
+    preferred = 0;
     unasked();
   }
 

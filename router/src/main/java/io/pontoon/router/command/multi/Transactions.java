@@ -124,7 +124,7 @@ public final class Transactions {
     CommandSpec spec = request.spec();
     Args command = request.args();
     Transaction transaction = client.transaction();
-    boolean isScript = ScriptCatalog.isInvocation(spec);
+    boolean isScript = ScriptCatalog.isPlanned(spec);
     boolean beside = spec.route() == CommandSpec.Route.ROUTER && !isScript;
     int database = transaction.database(client.state().database) << CommandCodec.DATABASE_SHIFT;
     long bytes = (long) transaction.bytes() + CommandCodec.sizeBound(command);

@@ -14,6 +14,7 @@ import io.pontoon.common.resp.RespWriter;
 import io.pontoon.common.script.Invocation;
 import io.pontoon.router.cluster.reply.Failure;
 import io.pontoon.router.cluster.reply.ReplySink;
+import io.pontoon.router.command.search.SearchHandlers;
 import io.pontoon.router.pipeline.Pipelines;
 import io.pontoon.router.request.ClientSession;
 import io.pontoon.router.request.Handlers;
@@ -59,6 +60,7 @@ public final class ScriptCommands {
   private final ScriptCatalog catalog;
   private final ScriptRouting scriptRouting;
   private final ExecRouting execRouting;
+  private final SearchHandlers search;
   private final boolean isNodePort;
 
   public ScriptCommands(
@@ -67,9 +69,11 @@ public final class ScriptCommands {
       Routing routing,
       Pipelines pipelines,
       TransactionCoordinator coordinator,
+      SearchHandlers search,
       Randomness randomness,
       boolean isNodePort) {
     this.isNodePort = isNodePort;
+    this.search = search;
     this.randomness = randomness;
     this.table = table;
     this.loop = loop;
@@ -130,7 +134,7 @@ public final class ScriptCommands {
 
   private ScriptResult result(Request own, ReplySink sink) {
     return new ScriptResult(
-        table, routing, own, sink, compound.isTransaction(own.spec(), own.args()));
+        table, routing, search, own, sink, compound.isTransaction(own.spec(), own.args()));
   }
 
   /**
@@ -171,7 +175,7 @@ public final class ScriptCommands {
     }
     int first = compound.firstCommand(args);
     for (int i = first; i < args.count(); i++) {
-      if (ScriptCatalog.isInvocation(compound.command(args, i))) {
+      if (ScriptCatalog.isPlanned(compound.command(args, i))) {
         return true;
       }
     }
@@ -275,6 +279,9 @@ public final class ScriptCommands {
           args,
           found -> then.accept(procedure(found, database, result)),
           error -> then.accept(failing(error)));
+    } else if (spec.has(Trait.SEARCH)) {
+      then.accept(
+          (planner, reply) -> result.search(planner, spec, args, database, result.resp3(), reply));
     } else if (spec.has(Trait.READS_CLOCK)) {
       then.accept((planner, reply) -> result.runAtRouter(spec, args, reply));
     } else if (Publications.takes(spec)) {

@@ -9,6 +9,7 @@ import io.pontoon.common.resp.Args;
 import io.pontoon.router.cluster.reply.Failure;
 import io.pontoon.router.cluster.reply.ReplyScan;
 import io.pontoon.router.cluster.reply.ReplySink;
+import io.pontoon.router.command.search.SearchHandlers;
 import io.pontoon.router.locality.UsageObserver;
 import io.pontoon.router.request.ClientContext;
 import io.pontoon.router.request.ClientSession;
@@ -19,6 +20,7 @@ import io.pontoon.router.scatter.Countdown;
 import io.pontoon.router.script.PublishingReply;
 import io.pontoon.router.script.ScriptCaller;
 import io.pontoon.router.transaction.plan.PlannedTransaction;
+import io.pontoon.router.transaction.plan.Planner;
 import io.pontoon.router.transaction.plan.Procedure;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -36,6 +38,7 @@ final class ScriptResult implements ScriptCaller, ReplySink {
 
   private final CommandTable table;
   private final Routing routing;
+  private final SearchHandlers search;
   private final ClientContext client;
   private final PendingReply pendingReply;
   private final ReplySink sink;
@@ -48,9 +51,15 @@ final class ScriptResult implements ScriptCaller, ReplySink {
   private UsageObserver.ScriptUsage usage;
 
   ScriptResult(
-      CommandTable table, Routing routing, Request request, ReplySink sink, boolean isExec) {
+      CommandTable table,
+      Routing routing,
+      SearchHandlers search,
+      Request request,
+      ReplySink sink,
+      boolean isExec) {
     this.table = table;
     this.routing = routing;
+    this.search = search;
     this.client = request.client();
     this.pendingReply = request.reply();
     this.sink = sink;
@@ -116,6 +125,17 @@ final class ScriptResult implements ScriptCaller, ReplySink {
   public void runAtRouter(CommandSpec spec, Args args, Consumer<byte[]> reply) {
     PendingReply part = client.partOf(pendingReply.whole(), new Copying(reply));
     routing.handle(new Request(client, client.session(), spec, args, part));
+  }
+
+  @Override
+  public void search(
+      Planner planner,
+      CommandSpec spec,
+      Args args,
+      int database,
+      boolean resp3,
+      Consumer<byte[]> reply) {
+    search.plan(planner, SearchHandlers.caller(client, database, resp3), spec, args, reply);
   }
 
   @Override

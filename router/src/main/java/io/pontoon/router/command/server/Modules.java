@@ -2,19 +2,27 @@ package io.pontoon.router.command.server;
 
 import io.pontoon.common.rdb.ModuleType;
 import io.pontoon.common.resp.RespWriter;
+import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
-/** Reports the built-in module types as Redis's modules, because libraries look for them. */
+/**
+ * Reports the built-in module types and search as Redis's modules, because libraries look for them.
+ */
 @NullMarked
 final class Modules {
+  private static final List<String> NAMES =
+      Stream.concat(Stream.of(ModuleType.values()).map(ModuleType::moduleName), Stream.of("search"))
+          .toList();
+
   private Modules() {}
 
   /** The reply of MODULE LIST, which is also a part of HELLO's. */
   static void list(RespWriter to) {
-    to.array(ModuleType.values().length);
-    for (ModuleType type : ModuleType.values()) {
+    to.array(NAMES.size());
+    for (String name : NAMES) {
       to.map(4);
-      AdminCommands.pair(to, "name", type.moduleName());
+      AdminCommands.pair(to, "name", name);
       to.bulk("ver");
       to.integer(ModuleType.VERSION);
       AdminCommands.pair(to, "path", "");
@@ -25,11 +33,8 @@ final class Modules {
 
   /** The lines of INFO modules. */
   static void describe(StringBuilder to) {
-    for (ModuleType type : ModuleType.values()) {
-      to.append("module:name=")
-          .append(type.moduleName())
-          .append(",ver=")
-          .append(ModuleType.VERSION);
+    for (String name : NAMES) {
+      to.append("module:name=").append(name).append(",ver=").append(ModuleType.VERSION);
       to.append(",api=1,filters=0,usedby=[],using=[],options=[]\r\n");
     }
   }

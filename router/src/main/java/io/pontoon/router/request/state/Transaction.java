@@ -138,7 +138,7 @@ public final class Transaction {
     boolean fits = commands.addOwn(spec, flags, args);
     count += fits ? 1 : 0;
     ofAllKeys |= spec.isOfAllKeys();
-    hasScripts |= ScriptCatalog.isInvocation(spec);
+    hasScripts |= ScriptCatalog.isPlanned(spec);
     leavesSlots |= spec.across() == Across.PATTERNS && SortSyntax.leavesSlot(args);
     return fits;
   }

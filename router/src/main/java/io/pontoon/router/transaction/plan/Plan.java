@@ -335,6 +335,16 @@ final class Plan {
     return reply;
   }
 
+  /** Ends the chunk if it has a write; returns whether it has. */
+  boolean endChunkOfWrites() {
+    endsChunk = groups.keySet().stream().anyMatch(id -> !writes(id).isEmpty());
+    return endsChunk;
+  }
+
+  boolean writesAllKeys() {
+    return writesAllKeys;
+  }
+
   /** A trial of a command on all keys follows, which would repeat all writes of this chunk. */
   void beforeTrialOfAllKeys() {
     endsChunk = calls >= CALLS_BEFORE_ALL_KEYS;

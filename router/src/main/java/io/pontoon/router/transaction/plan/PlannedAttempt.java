@@ -22,6 +22,7 @@ import io.pontoon.router.transaction.TransactionBatch;
 import io.pontoon.router.transaction.TransactionCoordinator;
 import io.pontoon.router.transaction.plan.Plan.Call;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -66,6 +67,8 @@ final class PlannedAttempt extends Attempt<PlannedTransaction> {
 
   private final Map<Integer, List<byte[]>> locks;
 
+  private final List<Runnable> afterCommit = new ArrayList<>(0);
+  private final List<Runnable> afterAbort = new ArrayList<>(0);
   private Runnable onGiveUp = () -> {};
   private boolean readsClock;
   private boolean isLong;
@@ -125,6 +128,26 @@ final class PlannedAttempt extends Attempt<PlannedTransaction> {
     giveUp(history::lockAll);
   }
 
+  boolean locksCluster() {
+    return history.locksCluster();
+  }
+
+  void lockCluster() {
+    giveUp(history::lockCluster);
+  }
+
+  long number() {
+    return round.number();
+  }
+
+  void afterAbort(Runnable action) {
+    afterAbort.add(action);
+  }
+
+  void afterCommit(Runnable action) {
+    afterCommit.add(action);
+  }
+
   boolean mayAssume(CommandSpec spec) {
     return history.mayAssume(spec);
   }
@@ -143,7 +166,7 @@ final class PlannedAttempt extends Attempt<PlannedTransaction> {
 
   void begin() {
     if (history.locksAll()) {
-      Arrays.stream(groups()).forEach(round::enlist);
+      Arrays.stream(locksCluster() ? routes.owners() : groups()).forEach(round::enlist);
     }
     locks.keySet().forEach(round::enlist);
     lock(
@@ -379,6 +402,7 @@ final class PlannedAttempt extends Attempt<PlannedTransaction> {
         routes.hasKeyspaceEvents() ? plan.eventOrder() : null,
         () -> batch.members().forEach(each -> each.sink.onReply(each.reply, 0, each.reply.length)));
     batch.release();
+    afterCommit.forEach(Runnable::run);
   }
 
   /** Runs calls at their group's leader without effect; {@code then} takes the last one's reply. */
@@ -443,6 +467,7 @@ final class PlannedAttempt extends Attempt<PlannedTransaction> {
       history.worked(progressedAt - began);
     }
     onGiveUp.run();
+    afterAbort.forEach(Runnable::run);
   }
 
   void restartDeadline() {

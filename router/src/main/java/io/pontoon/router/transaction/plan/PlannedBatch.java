@@ -39,6 +39,7 @@ public final class PlannedBatch {
 
   private final Set<ByteBuffer> locks = new LinkedHashSet<>();
   private boolean locksAll;
+  private boolean locksCluster;
   private boolean lockedForClock;
   private boolean overMemory;
   private boolean hasChunks;
@@ -132,6 +133,16 @@ public final class PlannedBatch {
 
   OwnWrites ownWrites() {
     return ownWrites;
+  }
+
+  boolean locksCluster() {
+    return locksCluster;
+  }
+
+  /** As {@link #lockAll}; at a node's own port this includes the groups of other nodes. */
+  void lockCluster() {
+    locksCluster = true;
+    lockAll();
   }
 
   /** A procedure has called a command that concerns all keys. */

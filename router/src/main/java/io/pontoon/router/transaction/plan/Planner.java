@@ -231,6 +231,40 @@ public final class Planner {
     return new Prefetch(this, attempt, plan);
   }
 
+  /**
+   * Makes the groups' keys show the calls so far, for a read that cannot be a trial. All keys of
+   * the cluster are locked, for which the run may begin again. Returns false, and does nothing, if
+   * a call flushes or swaps databases.
+   */
+  public boolean showWrites(Runnable then) {
+    if (plan.writesAllKeys()) {
+      return false;
+    }
+    if (!attempt.locksCluster()) {
+      attempt.lockCluster();
+    } else if (plan.endChunkOfWrites()) {
+      attempt.sendChunk(then);
+    } else {
+      then.run();
+    }
+    return true;
+  }
+
+  /** The number by which groups know this run's transaction. */
+  public long transaction() {
+    return attempt.number();
+  }
+
+  /** Adds something to do if this run is given up. */
+  public void afterAbort(Runnable action) {
+    attempt.afterAbort(action);
+  }
+
+  /** Adds something to do when this run has been committed. */
+  public void afterCommit(Runnable action) {
+    attempt.afterCommit(action);
+  }
+
   /** Gives the run up, and begins it again with all keys locked. */
   public void lockAll() {
     attempt.lockAll();

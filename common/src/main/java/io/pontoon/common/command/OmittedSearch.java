@@ -1,0 +1,28 @@
+package io.pontoon.common.command;
+
+import java.util.Locale;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** The commands of Redis's query engine that Pontoon lacks. */
+@NullMarked
+final class OmittedSearch {
+  private OmittedSearch() {}
+
+  /** What the command is for, and what to use instead; null for any other name. */
+  static @Nullable String feature(String name) {
+    return switch (name.toUpperCase(Locale.ROOT)) {
+      case "FT.HYBRID" -> "rank fusion; use FT.SEARCH with a filtered KNN clause";
+      case "FT.PROFILE" -> "profiler; FT.EXPLAIN shows how a query is parsed";
+      case "FT.SUGADD", "FT.SUGGET", "FT.SUGDEL", "FT.SUGLEN" ->
+          "suggestion dictionaries; use a prefix query";
+      case "FT.SYNADD", "FT.SYNUPDATE", "FT.SYNDUMP" ->
+          "synonyms; join the words with | in the query";
+      case "FT.SPELLCHECK", "FT.DICTADD", "FT.DICTDEL", "FT.DICTDUMP" ->
+          "spelling correction; use a fuzzy query";
+      case "FT.ADD", "FT.SAFEADD", "FT.DEL", "FT.GET", "FT.MGET" ->
+          "document commands of RediSearch 1; use HSET, DEL and HGETALL";
+      default -> null;
+    };
+  }
+}

@@ -1,0 +1,54 @@
+package io.pontoon.common.command;
+
+import io.pontoon.common.ring.Database;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * The key that holds the definitions of a cluster's search indexes, so that they are replicated,
+ * moved, locked and backed up as data is. No client can name it, and it is never evicted.
+ *
+ * <p>Its value is a revision (8 bytes), the length of the settings (4 bytes), the settings, and the
+ * indexes. A missing key has revision 0.
+ */
+@NullMarked
+public final class SearchKey {
+  /** Bytes before the settings. */
+  public static final int HEADER = Long.BYTES + Integer.BYTES;
+
+  private static final byte[] NAME = name();
+
+  private SearchKey() {}
+
+  /** No session has this name, because it has no space. */
+  public static byte[] name() {
+    return Database.named(Database.SESSIONS, "search".getBytes(StandardCharsets.US_ASCII));
+  }
+
+  public static boolean is(byte[] key, int offset, int length) {
+    return Arrays.equals(NAME, 0, NAME.length, key, offset, offset + length);
+  }
+
+  /** The revision of a value, of which the first bytes suffice. */
+  public static long revision(byte[] value) {
+    return value.length < Long.BYTES ? 0 : ByteBuffer.wrap(value).getLong();
+  }
+
+  /** Where the indexes of a value begin; its length if it has none or is damaged. */
+  public static int indexesAt(byte[] value) {
+    int settings = value.length < HEADER ? -1 : ByteBuffer.wrap(value).getInt(Long.BYTES);
+    return settings < 0 || settings > value.length - HEADER ? value.length : HEADER + settings;
+  }
+
+  /** The value after a flush of database 0, which drops the indexes and keeps the settings. */
+  public static byte[] flushed(byte[] value) {
+    if (indexesAt(value) == value.length) {
+      return value;
+    }
+    byte[] next = Arrays.copyOf(value, indexesAt(value));
+    ByteBuffer.wrap(next).putLong(revision(value) + 1);
+    return next;
+  }
+}

@@ -1,0 +1,82 @@
+package io.pontoon.common.search.catalog;
+
+import io.pontoon.common.codec.ByteReader;
+import io.pontoon.common.codec.ByteWriter;
+import io.pontoon.common.ring.PrefixRules;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * One index in the {@link SearchCatalog}. Strings have one character for each byte.
+ *
+ * @param id random, and different for each definition that the index has had
+ * @param keyspace the private keyspace of its creator; empty for the common one
+ * @param words the canonical form of its definition, with names as its creator knows them
+ * @param partialUntil Unix time in ms until which queries may be answered before the first backfill
+ *     has ended; 0 once it is known to have ended
+ */
+@NullMarked
+public record IndexEntry(
+    long id, String keyspace, List<String> words, List<String> aliases, long partialUntil) {
+  public String name() {
+    return words.get(0);
+  }
+
+  /** One of its names as users of the common keyspace write it. */
+  public String qualified(String name) {
+    return keyPrefix() + name;
+  }
+
+  /** What stands before the stored name of each of its keys. */
+  public String keyPrefix() {
+    return keyspace.isEmpty() ? "" : PrefixRules.PRIVATE_KEYSPACE + keyspace + ":";
+  }
+
+  public IndexEntry withAliases(List<String> changed) {
+    return new IndexEntry(id, keyspace, words, List.copyOf(changed), partialUntil);
+  }
+
+  /** This index after its first backfill. */
+  public IndexEntry backfilled() {
+    return new IndexEntry(id, keyspace, words, aliases, 0);
+  }
+
+  public byte[] encode() {
+    ByteWriter to = new ByteWriter(256);
+    write(to);
+    return to.toBytes();
+  }
+
+  void write(ByteWriter to) {
+    to.putLong(id);
+    to.putText(keyspace);
+    writeAll(words, to);
+    writeAll(aliases, to);
+    to.putVarint(partialUntil);
+  }
+
+  private static void writeAll(List<String> texts, ByteWriter to) {
+    to.putVarint(texts.size());
+    texts.forEach(to::putText);
+  }
+
+  /** Throws {@link IllegalArgumentException} if the bytes are damaged. */
+  public static IndexEntry read(ByteReader from) {
+    IndexEntry entry =
+        new IndexEntry(
+            from.nextLong(), from.nextText(), readAll(from), readAll(from), from.nextVarint());
+    if (entry.words.isEmpty()) {
+      throw new IllegalArgumentException("an index without a name");
+    }
+    return entry;
+  }
+
+  private static List<String> readAll(ByteReader from) {
+    List<String> texts = new ArrayList<>();
+    for (int left = from.nextLength(); left > 0; left--) {
+      texts.add(from.nextText());
+    }
+    return List.copyOf(texts);
+  }
+}

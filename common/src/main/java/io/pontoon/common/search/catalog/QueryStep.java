@@ -1,0 +1,45 @@
+package io.pontoon.common.search.catalog;
+
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * A router's request that a replica work on a query for one slice. It is repeated until the whole
+ * result has been returned. It holds all that the query needs, so any replica can start on it.
+ *
+ * <p>The arguments of {@code search_step} are this record, the slots as a bit set, the {@link
+ * IndexEntry}, bytes that belong to the kind of query, and the query's words.
+ *
+ * @param query random; names the work in progress at the replica
+ * @param offset how many bytes of the result the router has
+ * @param epoch of the map that gave the slots to the group
+ * @param revision of the catalog in which the router found the index
+ * @param confirmed whether the router has read that revision since the query began
+ * @param fenced whether the query has taken a place in the group's log, see {@link
+ *     StepReply.Status#FENCE}
+ * @param partial whether slots need not wait for their backfill
+ * @param transaction the number of the transaction that runs the query and holds all keys, or
+ *     {@link #NO_TRANSACTION}
+ */
+@NullMarked
+public record QueryStep(
+    long query,
+    QueryKind kind,
+    int offset,
+    long epoch,
+    long revision,
+    boolean confirmed,
+    boolean fenced,
+    boolean partial,
+    long transaction) {
+  public static final long NO_TRANSACTION = -1;
+
+  // Positions among the arguments.
+  public static final int SLOTS = 1;
+  public static final int INDEX = 2;
+  public static final int EXTRA = 3;
+  public static final int WORDS = 4;
+
+  public boolean isInTransaction() {
+    return transaction != NO_TRANSACTION;
+  }
+}

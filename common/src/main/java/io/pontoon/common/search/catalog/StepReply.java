@@ -1,0 +1,49 @@
+package io.pontoon.common.search.catalog;
+
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * A replica's answer to a {@link QueryStep}, sent as a bulk string.
+ *
+ * @param outdated whether the group's copy of the catalog is older than the router's
+ * @param refused with a result: the slots that it does not cover, as a bit set
+ * @param stamp with a result: tells it from another result of the same query
+ * @param length of the whole result; -1 if the group serves none of the slots
+ * @param piece the bytes of the result from the requested offset on
+ */
+@NullMarked
+@SuppressWarnings("ArrayRecordComponent") // These records are never compared.
+public record StepReply(
+    Status status, boolean outdated, byte[] refused, long stamp, int length, byte[] piece) {
+  /** New constants go to the end. */
+  public enum Status {
+    RESULT,
+    /** The slice has ended, and the router asks again at once. */
+    WORKING,
+    /** A transaction or another query is in the way. */
+    WAITING,
+    /** Some of the slots are not indexed yet. */
+    BACKFILLING,
+    /**
+     * The query must first take a place in the log: behind the reserved writes of pipelines, and at
+     * a time by which its documents have expired for every later leader too.
+     */
+    FENCE,
+    /** The catalog has changed. */
+    STALE,
+    /** The rest of the result is not here. */
+    LOST,
+    /** A slot has left while its documents were read. */
+    SLOT_LEFT
+  }
+
+  private static final byte[] NONE = {};
+
+  public static StepReply of(Status status) {
+    return new StepReply(status, false, NONE, 0, 0, NONE);
+  }
+
+  public StepReply withOutdated(boolean is) {
+    return new StepReply(status, is, refused, stamp, length, piece);
+  }
+}

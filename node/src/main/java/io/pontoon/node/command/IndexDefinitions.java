@@ -1,0 +1,59 @@
+package io.pontoon.node.command;
+
+import io.pontoon.common.command.CommandTable;
+import io.pontoon.common.command.SearchKey;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * A group's copy of the value of the {@link SearchKey}, by which its replicas build their indexes.
+ * It is replicated, but no command's result depends on it. Owned by the group's lane.
+ */
+@NullMarked
+public final class IndexDefinitions {
+  /** Is told of each change, between the same two commands on every replica. */
+  public interface Listener {
+    /** {@code isFresh}: whether the client that has made the change still waits for its reply. */
+    void changed(boolean isFresh);
+  }
+
+  private byte[] catalog = {};
+  private Listener listener = isFresh -> {};
+
+  public static void bind(Binder binder, CommandTable table) {
+    binder.bind(
+        table.internal("search_define"),
+        x -> {
+          x.settings().indexes().offer(x.args.bytes(0), x.args.count() > 1);
+          x.reply.ok();
+        });
+    binder.bind(table.internal("search_step"), x -> x.reply.ok());
+  }
+
+  public void onChange(Listener changed) {
+    listener = changed;
+  }
+
+  private void offer(byte[] value, boolean isFresh) {
+    if (SearchKey.revision(value) >= SearchKey.revision(catalog)) {
+      catalog = value;
+      listener.changed(isFresh);
+    }
+  }
+
+  /** Database 0 was flushed; the key itself changes in the same way. */
+  public void dropAll() {
+    if (SearchKey.indexesAt(catalog) < catalog.length) {
+      read(SearchKey.flushed(catalog));
+    }
+  }
+
+  /** For snapshots and checksums; no bytes if no copy has arrived. Must not be modified. */
+  public byte[] write() {
+    return catalog;
+  }
+
+  public void read(byte[] value) {
+    catalog = value;
+    listener.changed(false);
+  }
+}

@@ -1,0 +1,310 @@
+package io.pontoon.node.replica.search;
+
+import io.pontoon.common.ring.Database;
+import io.pontoon.common.ring.Slots;
+import io.pontoon.common.search.IndexDefinition;
+import io.pontoon.common.search.catalog.IndexEntry;
+import io.pontoon.node.search.SearchIndex;
+import io.pontoon.node.store.Keyspace;
+import io.pontoon.node.store.index.ValueType;
+import io.pontoon.node.transaction.Transactions;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One index at one replica, with the changed keys and unscanned slots that it has yet to read. It
+ * reads nothing while a query is in progress on it. Keys are byte strings, as the index's users
+ * name them.
+ */
+@NullMarked
+final class LiveIndex {
+  private static final int SCANNED_AT_ONCE = 64;
+
+  /** The backfill goes on only while fewer keys than these wait. */
+  private static final int SCAN_AHEAD = 1024;
+
+  private static final int DUE_AT_ONCE = 256;
+
+  private final GroupState group;
+  private final IndexDefinition definition;
+  private final SearchIndex index;
+  private final String keyPrefix;
+  private final List<byte[]> prefixes;
+  private final DirtyKeys dirty = new DirtyKeys();
+  private final BitSet unscanned = new BitSet();
+
+  /** The database under whose prefix the keys of database 0 were stored when this began. */
+  private final int storedDatabase;
+
+  private IndexEntry entry;
+
+  /** The slot that is being scanned, the position in it, and the order of keys that this means. */
+  private int scannedSlot = -1;
+
+  private long cursor;
+  private long order;
+
+  /** No query may begin before the keys up to this position are read. */
+  private long floor;
+
+  /** The position of the last key that the backfill has marked. */
+  private long scannedUpTo;
+
+  /** The open transaction that holds some of the dirty keys. */
+  private Transactions.@Nullable Id holder;
+
+  /** Whether {@link #holder} is older than this index, which then has not seen all its changes. */
+  private boolean missedChanges;
+
+  private int queries;
+  private boolean needsMaintenance;
+  private boolean isRetired;
+
+  /** Throws a {@link SearchException} for a definition that this build cannot index. */
+  LiveIndex(GroupState group, IndexEntry entry, boolean scans) {
+    this.group = group;
+    this.entry = entry;
+    this.definition = IndexDefinition.parse(entry.words());
+    this.index = new SearchIndex(definition);
+    this.keyPrefix = entry.keyPrefix();
+    this.prefixes = definition.prefixes().stream().map(each -> bytes(keyPrefix + each)).toList();
+    this.storedDatabase = group.keyspace().databases().stored(0);
+    this.holder = group.open();
+    this.missedChanges = holder != null;
+    if (scans || !definition.has(IndexDefinition.Option.SKIPINITIALSCAN)) {
+      unscanned.set(0, Slots.COUNT);
+    }
+  }
+
+  static byte[] bytes(String text) {
+    return text.getBytes(StandardCharsets.ISO_8859_1);
+  }
+
+  IndexEntry entry() {
+    return entry;
+  }
+
+  /** Takes a later entry with the same ID. */
+  void entry(IndexEntry newer) {
+    entry = newer;
+  }
+
+  IndexDefinition definition() {
+    return definition;
+  }
+
+  SearchIndex index() {
+    return index;
+  }
+
+  /** The name by which commands know a key. */
+  byte[] name(String key) {
+    return Database.named(0, bytes(keyPrefix + key));
+  }
+
+  /** Whether the index covers the key with this name, which has no database's prefix. */
+  boolean covers(byte[] name, int offset, int length) {
+    for (int i = 0; i < prefixes.size(); i++) {
+      byte[] prefix = prefixes.get(i);
+      if (length >= prefix.length
+          && Arrays.equals(name, offset, offset + prefix.length, prefix, 0, prefix.length)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** A key of this stored database has changed; its name has no database's prefix. */
+  void changed(int database, byte[] name, int offset, int length) {
+    if (database == storedDatabase && covers(name, offset, length)) {
+      int own = keyPrefix.length();
+      dirty.mark(new String(name, offset + own, length - own, StandardCharsets.ISO_8859_1));
+    }
+  }
+
+  void arrived(int slot) {
+    unscanned.set(slot);
+    scannedSlot = slot == scannedSlot ? -1 : scannedSlot;
+  }
+
+  /** Whether SWAPDB has replaced all its keys. */
+  boolean isSwapped() {
+    return storedDatabase != group.keyspace().databases().stored(0);
+  }
+
+  /** Returns the keys of a transaction that has ended to the queue. */
+  void followTransactions() {
+    if (holder != null && !group.transactions().isOpen(holder)) {
+      holder = null;
+      missedChanges = false;
+      dirty.release(true);
+      floor = dirty.marked();
+    }
+  }
+
+  /** Whether an open transaction keeps the index from showing all committed values. */
+  boolean awaitsTransaction() {
+    return missedChanges || dirty.hasHeld() || dirty.hasUncommitted();
+  }
+
+  /** The open transaction queries the index, which must then show that transaction's values. */
+  void releaseHeld() {
+    dirty.release(false);
+  }
+
+  /** The position of the newest changed key. */
+  long position() {
+    return dirty.marked();
+  }
+
+  boolean hasRead(long position) {
+    return dirty.isTakenUpTo(Math.max(position, floor));
+  }
+
+  boolean hasScanned(BitSet slots) {
+    return !unscanned.intersects(slots);
+  }
+
+  /** How many of these slots may have keys that the backfill has not indexed. */
+  int unindexed(BitSet slots) {
+    BitSet left = (BitSet) unscanned.clone();
+    left.and(slots);
+    return Math.max(left.cardinality(), dirty.isTakenUpTo(scannedUpTo) ? 0 : 1);
+  }
+
+  int unscannedSlots() {
+    return unscanned.isEmpty() ? 0 : unscanned.cardinality();
+  }
+
+  boolean isDirty(String key) {
+    return dirty.contains(key);
+  }
+
+  int backlog() {
+    return dirty.size();
+  }
+
+  long heapBytes() {
+    return dirty.heapBytes();
+  }
+
+  /** Whether a query is in progress, so that the index must not change. */
+  boolean isInUse() {
+    return queries > 0;
+  }
+
+  void addQueries(int more) {
+    queries += more;
+  }
+
+  /** Whether it was dropped or replaced; its queries must begin again. */
+  boolean isRetired() {
+    return isRetired;
+  }
+
+  void retire() {
+    isRetired = true;
+  }
+
+  /** The first backfill must not take memory beyond the limit; a later one has fitted before. */
+  boolean isPaused(boolean overMemory) {
+    return overMemory && entry.partialUntil() != 0 && !unscanned.isEmpty();
+  }
+
+  boolean hasWork(boolean overMemory) {
+    return !isInUse()
+        && (dirty.size() > 0 || (unscanned.isEmpty() ? needsMaintenance : !isPaused(overMemory)));
+  }
+
+  /**
+   * Reads changed keys and scans slots until the slice ends.
+   *
+   * @param readsHeld whether the open transaction has asked, and gets its uncommitted values
+   */
+  void catchUp(Slice slice, boolean overMemory, boolean readsHeld) {
+    long now = group.useLogTime();
+    while (!isInUse()) {
+      boolean scans = !unscanned.isEmpty() && dirty.size() < SCAN_AHEAD && !isPaused(overMemory);
+      if ((!scans && dirty.size() == 0) || !slice.take(Slice.KEY)) {
+        return;
+      }
+      if (scans) {
+        scan();
+      } else {
+        read(dirty.take(), now, readsHeld);
+      }
+    }
+  }
+
+  /** Builds and repairs graphs until the slice ends. */
+  void maintain(Slice slice) {
+    while (needsMaintenance && unscanned.isEmpty() && !isInUse() && slice.take(Slice.STEP)) {
+      needsMaintenance = index.maintain(QueryTasks.budget());
+    }
+  }
+
+  /** Marks documents whose key or field has expired by this time; returns whether there are any. */
+  boolean markDue(long time) {
+    List<byte[]> due = index.dueKeys(group.keyspace(), time, DUE_AT_ONCE);
+    due.forEach(key -> dirty.mark(new String(key, StandardCharsets.ISO_8859_1)));
+    return !due.isEmpty();
+  }
+
+  private void read(String key, long now, boolean readsHeld) {
+    byte[] name = name(key);
+    if (group.isHeld(name)) {
+      holder = group.open();
+      if (!readsHeld) {
+        dirty.hold(key);
+        return;
+      }
+      dirty.indexedUncommitted(key);
+    }
+    Keyspace keyspace = group.keyspace();
+    int slot = keyspace.rules().slot(name);
+    long found =
+        keyspace.hidden().contains(slot)
+            ? Keyspace.ABSENT
+            : keyspace.find(name, 0, name.length, now);
+    index.update(bytes(key), slot, keyspace, found, now);
+    needsMaintenance = true;
+  }
+
+  private void scan() {
+    Keyspace keyspace = group.keyspace();
+    int slot = unscanned.nextSetBit(Math.max(0, scannedSlot));
+    slot = slot < 0 ? unscanned.nextSetBit(0) : slot;
+    while (slot >= 0 && (keyspace.hidden().contains(slot) || keyspace.walk().slotSize(slot) == 0)) {
+      unscanned.clear(slot);
+      slot = unscanned.nextSetBit(slot);
+    }
+    if (slot < 0) {
+      scannedSlot = -1;
+      return;
+    }
+    long present = keyspace.hash(prefixes.getFirst(), 0, 0);
+    long from = slot == scannedSlot && present == order ? cursor : 0;
+    cursor = keyspace.walk().scanSlot(slot, from, SCANNED_AT_ONCE, this::visit);
+    scannedSlot = slot;
+    order = present;
+    scannedUpTo = dirty.marked();
+    if (cursor == 0) {
+      unscanned.clear(slot);
+    }
+  }
+
+  private void visit(long found) {
+    Keyspace keyspace = group.keyspace();
+    if (keyspace.type(found) == (definition.json() ? ValueType.JSON : ValueType.HASH)
+        && keyspace.databases().of(found) == 0) {
+      byte[] name = new byte[keyspace.keyLength(found)];
+      keyspace.readKey(found, name, 0);
+      int prefix = Database.prefixLength(name, 0, name.length);
+      changed(storedDatabase, name, prefix, name.length - prefix);
+    }
+  }
+}

@@ -1,0 +1,66 @@
+package io.pontoon.node.replica.search;
+
+import io.pontoon.common.search.catalog.QueryStep;
+import io.pontoon.common.search.catalog.StepReply;
+import io.pontoon.node.search.task.Documents;
+import io.pontoon.node.store.Keyspace;
+import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** The keys from which a query loads fields. It notes when one cannot be read as committed. */
+@NullMarked
+final class QueryDocuments implements Documents {
+  private final GroupState group;
+  private final LiveIndex index;
+  private final QueryStep step;
+  private StepReply.@Nullable Status obstacle;
+
+  QueryDocuments(GroupState group, LiveIndex index, QueryStep step) {
+    this.group = group;
+    this.index = index;
+    this.step = step;
+  }
+
+  /** Why the query must begin again; null if it need not. */
+  StepReply.@Nullable Status obstacle() {
+    return obstacle;
+  }
+
+  @Override
+  public Keyspace keyspace() {
+    return group.keyspace();
+  }
+
+  @Override
+  public long find(byte[] key) {
+    byte[] name = index.name(text(key));
+    return state(key) == State.HELD
+        ? Keyspace.ABSENT
+        : group.keyspace().find(name, 0, name.length, group.stamp().getAsLong());
+  }
+
+  @Override
+  public State state(byte[] key) {
+    String text = text(key);
+    boolean isDirty = index.isDirty(text);
+    if (group.slots().mustCheck(step.epoch()) || !group.keyspace().hidden().isEmpty() || isDirty) {
+      byte[] name = index.name(text);
+      int slot = group.keyspace().rules().slot(name);
+      if (group.keyspace().hidden().contains(slot)
+          || (isDirty && group.slots().redirects(slot, step.epoch()))) {
+        obstacle = StepReply.Status.SLOT_LEFT;
+        return State.HELD;
+      }
+      if (isDirty && group.isHeld(name) && !RunningQuery.ownsOpen(group, step)) {
+        obstacle = obstacle == null ? StepReply.Status.WAITING : obstacle;
+        return State.HELD;
+      }
+    }
+    return isDirty ? State.CHANGED : State.INDEXED;
+  }
+
+  private static String text(byte[] key) {
+    return new String(key, StandardCharsets.ISO_8859_1);
+  }
+}

@@ -1,0 +1,47 @@
+package io.pontoon.node.replica.search;
+
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.NullMarked;
+
+/** What search takes on a node. Thread-safe: each replica adds its changes. */
+@NullMarked
+public final class SearchUsage {
+  /** The figures of one replica, or their sums. */
+  public record Figures(long indexBytes, long heapBytes, long unindexedSlots, long pendingVectors) {
+    static final Figures NONE = new Figures(0, 0, 0, 0);
+  }
+
+  private final long heapMax;
+  private final AtomicLong indexBytes = new AtomicLong();
+  private final AtomicLong heapBytes = new AtomicLong();
+  private final AtomicLong unindexedSlots = new AtomicLong();
+  private final AtomicLong pendingVectors = new AtomicLong();
+
+  /** {@code heapMax}: for queries in progress and for the names of changed keys. */
+  public SearchUsage(long heapMax) {
+    this.heapMax = heapMax;
+  }
+
+  public Figures total() {
+    return new Figures(
+        indexBytes.get(), heapBytes.get(), unindexedSlots.get(), pendingVectors.get());
+  }
+
+  long heapMax() {
+    return heapMax;
+  }
+
+  /** Negative if the bound is exceeded. */
+  long heapLeft() {
+    return heapMax - heapBytes.get();
+  }
+
+  void replace(Figures old, Figures next) {
+    if (!next.equals(old)) {
+      indexBytes.addAndGet(next.indexBytes - old.indexBytes);
+      heapBytes.addAndGet(next.heapBytes - old.heapBytes);
+      unindexedSlots.addAndGet(next.unindexedSlots - old.unindexedSlots);
+      pendingVectors.addAndGet(next.pendingVectors - old.pendingVectors);
+    }
+  }
+}

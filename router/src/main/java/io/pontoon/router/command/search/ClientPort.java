@@ -1,0 +1,129 @@
+package io.pontoon.router.command.search;
+
+import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.command.SearchKey;
+import io.pontoon.common.resp.Args;
+import io.pontoon.common.search.catalog.QueryStep;
+import io.pontoon.router.cluster.reply.Failure;
+import io.pontoon.router.cluster.reply.ReplySink;
+import io.pontoon.router.read.Consistency;
+import io.pontoon.router.request.ClientContext;
+import io.pontoon.router.request.ClientSession;
+import io.pontoon.router.request.PendingReply;
+import io.pontoon.router.request.Request;
+import io.pontoon.router.request.Routing;
+import io.pontoon.router.search.SearchPort;
+import io.pontoon.router.transaction.RetryDriver;
+import io.pontoon.router.transaction.plan.PlannedTransaction;
+import io.pontoon.router.transaction.plan.Procedure;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.NullMarked;
+
+/** The way of an FT command that a client has sent on its own. */
+@NullMarked
+final class ClientPort implements SearchPort {
+  private final Request request;
+  private final ClientContext client;
+  private final ClientSession session;
+  private final Routing routing;
+  private final CommandSpec get;
+  private final RetryDriver<PlannedTransaction> planned;
+
+  ClientPort(
+      Request request, Routing routing, CommandSpec get, RetryDriver<PlannedTransaction> planned) {
+    this.request = request;
+    this.client = request.client();
+    this.session =
+        request.spec().has(CommandSpec.Flag.READONLY)
+            ? request.session()
+            : client.session(Consistency.STRONG);
+    this.routing = routing;
+    this.get = get;
+    this.planned = planned;
+  }
+
+  @Override
+  public long transaction() {
+    return QueryStep.NO_TRANSACTION;
+  }
+
+  /** A write goes on, as it would in Redis. */
+  @Override
+  public boolean isOver() {
+    return client.isClosed() && !request.spec().isWrite();
+  }
+
+  @Override
+  public void onGiveUp(Runnable action) {
+    // Each of its callbacks is called.
+  }
+
+  @Override
+  public void beforeQuery(Runnable then) {
+    then.run();
+  }
+
+  @Override
+  public boolean step(int group, int node, CommandSpec spec, Args args, ReplySink sink) {
+    return session.readAlone(group, node, spec, args, new Observed(session, sink));
+  }
+
+  @Override
+  public void call(CommandSpec spec, Args args, Consumer<byte[]> then) {
+    PendingReply part = client.partOf(request.reply(), new Copied(then));
+    Request inner = new Request(client, session, spec, args, part);
+    if (spec.isWrite()) {
+      routing.byKeys(inner);
+      return;
+    }
+    int group = client.clusterClient().table().groupOf(args.bytes(0));
+    String refused = session.submit(group, spec, args, part, 0);
+    if (refused != null) {
+      part.onError(Failure.of(refused));
+    }
+  }
+
+  @Override
+  public void transact(Procedure procedure, Consumer<byte[]> then) {
+    Args key = Args.of(List.of(SearchKey.name()));
+    planned.run(new PlannedTransaction(session, get, key, procedure, new Copied(then)));
+  }
+
+  @Override
+  public void later(long nanos, Runnable then) {
+    client.loop().later(nanos, then);
+  }
+
+  private record Copied(Consumer<byte[]> then) implements ReplySink {
+    @Override
+    public void onReply(byte[] from, int offset, int length) {
+      then.accept(Arrays.copyOfRange(from, offset, offset + length));
+    }
+
+    @Override
+    public void onError(Failure failure) {
+      then.accept(failure.reply());
+    }
+  }
+
+  /** Shows each reply's log index to the session, so that its later reads are no older. */
+  private record Observed(ClientSession session, ReplySink sink) implements ReplySink {
+    @Override
+    public void onReply(byte[] from, int offset, int length) {
+      session.answered();
+      sink.onReply(from, offset, length);
+    }
+
+    @Override
+    public void onError(Failure failure) {
+      sink.onError(failure);
+    }
+
+    @Override
+    public void onMoved() {
+      sink.onMoved();
+    }
+  }
+}

@@ -1,0 +1,99 @@
+package io.pontoon.router.command.search;
+
+import io.pontoon.common.command.CommandErrors;
+import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.command.CommandTable;
+import io.pontoon.common.command.Trait;
+import io.pontoon.common.env.Randomness;
+import io.pontoon.common.resp.Args;
+import io.pontoon.router.cluster.reply.Failure;
+import io.pontoon.router.cluster.reply.ReplySink;
+import io.pontoon.router.request.ClientContext;
+import io.pontoon.router.request.ClientSession;
+import io.pontoon.router.request.Handlers;
+import io.pontoon.router.request.Request;
+import io.pontoon.router.request.RouterLoop;
+import io.pontoon.router.request.Routing;
+import io.pontoon.router.search.Caller;
+import io.pontoon.router.search.PlannedPort;
+import io.pontoon.router.search.SearchCommands;
+import io.pontoon.router.search.SearchContext;
+import io.pontoon.router.transaction.RetryDriver;
+import io.pontoon.router.transaction.TransactionCoordinator;
+import io.pontoon.router.transaction.plan.PlannedBatch;
+import io.pontoon.router.transaction.plan.PlannedTransaction;
+import io.pontoon.router.transaction.plan.Planner;
+import java.util.function.Consumer;
+import org.jspecify.annotations.NullMarked;
+
+/** Runs FT commands for clients, and for their transactions and scripts. One for each loop. */
+@NullMarked
+public final class SearchHandlers {
+  private final RouterLoop loop;
+  private final Routing routing;
+  private final CommandSpec get;
+  private final RetryDriver<PlannedTransaction> planned;
+  private final SearchCommands commands;
+
+  public SearchHandlers(
+      CommandTable table,
+      RouterLoop loop,
+      Routing routing,
+      TransactionCoordinator coordinator,
+      Randomness randomness) {
+    this.loop = loop;
+    this.routing = routing;
+    this.get = table.find("get");
+    this.planned = PlannedBatch.driver(coordinator);
+    this.commands =
+        new SearchCommands(
+            new SearchContext(table, loop, randomness, () -> loop.wallMicros() / 1000));
+  }
+
+  public void register(Handlers handlers) {
+    handlers.bindRest(
+        row -> row.has(Trait.SEARCH) && !row.isInternal(),
+        row -> request -> request.afterEarlier(this::run));
+  }
+
+  /** The client's later commands wait, so a query never sees a write that was sent behind it. */
+  private void run(Request own) {
+    ReplySink sink = own.holdUntilReply();
+    ClientSession session = own.session();
+    commands.run(
+        new ClientPort(own, routing, get, planned),
+        caller(own.client(), session.database(), session.resp3()),
+        own.spec(),
+        own.args(),
+        reply -> sink.onReply(reply, 0, reply.length));
+  }
+
+  /** Runs a command of a MULTI block or a script. A failure of the cluster ends all of that. */
+  public void plan(
+      Planner planner, Caller caller, CommandSpec spec, Args args, Consumer<byte[]> then) {
+    commands.run(
+        new PlannedPort(planner, loop),
+        caller,
+        spec,
+        args.copy(),
+        reply -> {
+          if (planner.isOver()) {
+            return;
+          }
+          if (CommandErrors.isOfTheMoment(reply, 0, reply.length)) {
+            planner.cancel(Failure.ofReply(reply, 0).text());
+          } else {
+            then.accept(reply);
+          }
+        });
+  }
+
+  public static Caller caller(ClientContext client, int database, boolean resp3) {
+    return new Caller(client.state().userName(), client.state().permissions(), database, resp3);
+  }
+
+  /** Every 100 ms. */
+  public void onTimer() {
+    commands.onTimer();
+  }
+}

@@ -1,0 +1,12 @@
+package io.pontoon.router.search;
+
+import io.pontoon.common.acl.Permissions;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Who has sent an FT command, and how it is to be answered.
+ *
+ * @param user the user's name
+ */
+@NullMarked
+public record Caller(String user, Permissions permissions, int database, boolean resp3) {}

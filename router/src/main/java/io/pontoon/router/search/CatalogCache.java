@@ -1,0 +1,159 @@
+package io.pontoon.router.search;
+
+import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.command.CommandTable;
+import io.pontoon.common.command.SearchKey;
+import io.pontoon.common.resp.Args;
+import io.pontoon.common.search.IndexDefinition;
+import io.pontoon.common.search.catalog.IndexEntry;
+import io.pontoon.common.search.catalog.SearchCatalog;
+import io.pontoon.router.cluster.group.ClientReads;
+import io.pontoon.router.cluster.group.GroupLink;
+import io.pontoon.router.cluster.group.RouteTable;
+import io.pontoon.router.cluster.reply.Failure;
+import io.pontoon.router.cluster.reply.ReplyScan;
+import io.pontoon.router.cluster.reply.ReplySink;
+import io.pontoon.router.scatter.Countdown;
+import io.pontoon.router.transaction.TransactionLoop;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * One loop's copy of the search catalog. It may be out of date: each command confirms it, a query
+ * in passing at the group that has the {@link SearchKey}.
+ *
+ * <p>Groups have copies too, by which all their replicas build the indexes ahead of queries. These
+ * are sent after each change, to new groups, and to a group that reports an older one.
+ */
+@NullMarked
+final class CatalogCache {
+  private static final long RESEND_NANOS = 1_000_000_000;
+
+  private final TransactionLoop loop;
+  private final CommandSpec define;
+  private final CommandSpec get;
+  private final Map<Long, IndexDefinition> parsed = new TreeMap<>();
+
+  /** When each group that reported an older copy was last sent this one. */
+  private final Map<Integer, Long> sentAt = new TreeMap<>();
+
+  private SearchCatalog current = SearchCatalog.EMPTY;
+
+  /** Groups with higher IDs have appeared since the last look; IDs are never reused. */
+  private int newestGroup = Integer.MAX_VALUE;
+
+  CatalogCache(CommandTable table, TransactionLoop loop) {
+    this.loop = loop;
+    this.get = table.find("get");
+    this.define = table.internal("search_define");
+  }
+
+  SearchCatalog current() {
+    return current;
+  }
+
+  /** Takes a catalog that is known to be committed. */
+  void adopt(SearchCatalog committed) {
+    current = committed;
+    parsed
+        .keySet()
+        .retainAll(committed.indexes().stream().map(IndexEntry::id).collect(Collectors.toSet()));
+    sentAt.clear();
+  }
+
+  IndexDefinition definition(IndexEntry entry) {
+    if (parsed.size() > 2 * SearchCatalog.INDEXES_MAX) {
+      parsed.clear(); // transactions add definitions that may never be committed
+    }
+    return parsed.computeIfAbsent(entry.id(), id -> IndexDefinition.parse(entry.words()));
+  }
+
+  /**
+   * Takes a catalog that this loop has committed; {@code then} runs when the groups have it.
+   *
+   * @param creates whether it adds an index, and the client's reply waits for {@code then}
+   */
+  void publish(SearchCatalog committed, boolean creates, Runnable then) {
+    if (committed.revision() > current.revision()) {
+      adopt(committed);
+    }
+    int[] groups = loop.clusterClient().table().groups();
+    Args copy = Args.of(List.of(committed.encode()));
+    Runnable sent = new Countdown(groups.length + 1, then);
+    for (int group : groups) {
+      if (loop.clusterClient().leader(group) == 0) {
+        send(group, copy, () -> {});
+        sent.run();
+      } else {
+        send(group, creates ? Args.of(List.of(copy.bytes(0), new byte[0])) : copy, sent);
+      }
+    }
+    sent.run();
+  }
+
+  /** A group has reported that its copy is older than this one. */
+  void refresh(int group) {
+    Long last = sentAt.get(group);
+    if (current.revision() > 0 && (last == null || loop.now() - last > RESEND_NANOS)) {
+      sentAt.put(group, loop.now());
+      send(group, Args.of(List.of(current.encode())), () -> {});
+    }
+  }
+
+  /** Sends the catalog to new groups, so that they index their slots as these arrive. */
+  void onTimer() {
+    RouteTable table = loop.clusterClient().table();
+    if (table == null || table.groups().length == 0) {
+      return;
+    }
+    int[] groups = table.groups();
+    int known = newestGroup;
+    newestGroup = groups[groups.length - 1];
+    if (newestGroup > known && table.map().effectiveVersion() >= define.clusterVersion()) {
+      Consumer<byte[]> read =
+          reply -> {
+            if (!ReplyScan.isError(reply, 0)) {
+              adopt(SearchCatalog.decode(SearchCall.bulk(reply)));
+              Arrays.stream(groups).filter(group -> group > known).forEach(this::refresh);
+            }
+          };
+      send(table.groupOf(SearchKey.name()), get, SearchCall.keyAnd(), read);
+    }
+  }
+
+  /** A failure is harmless: the group's next query brings the definition, and reports the copy. */
+  private void send(int group, Args copy, Runnable then) {
+    send(group, define, copy, reply -> then.run());
+  }
+
+  private void send(int group, CommandSpec spec, Args args, Consumer<byte[]> then) {
+    GroupLink link = loop.clusterClient().link(group);
+    ReplySink sink = new Answer(then);
+    if (link == null
+        || !link.add(spec.id(), 0, spec.isWrite(), new ClientReads(), args, sink, loop.now())) {
+      sink.onError(Failure.busy(group));
+    }
+  }
+
+  private record Answer(Consumer<byte[]> then) implements ReplySink {
+    @Override
+    public void onReply(byte[] from, int offset, int length) {
+      then.accept(Arrays.copyOfRange(from, offset, offset + length));
+    }
+
+    @Override
+    public void onError(Failure failure) {
+      then.accept(failure.reply());
+    }
+
+    @Override
+    public boolean isForClient() {
+      return false;
+    }
+  }
+}

@@ -1,0 +1,135 @@
+package io.pontoon.router.search;
+
+import io.pontoon.common.command.CommandErrors;
+import io.pontoon.common.command.wire.CommandCodec;
+import io.pontoon.common.resp.RespWriter;
+import io.pontoon.common.search.SearchException;
+import io.pontoon.common.search.catalog.IndexEntry;
+import io.pontoon.common.search.catalog.QueryStep;
+import io.pontoon.common.search.catalog.SearchCatalog;
+import io.pontoon.router.cluster.reply.Failure;
+import io.pontoon.router.cluster.reply.ReplyScan;
+import io.pontoon.router.transaction.plan.Planner;
+import io.pontoon.router.transaction.plan.Procedure;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** Reads, changes and writes the {@link SearchKey} in a planned transaction. */
+@NullMarked
+final class CatalogChange implements Procedure {
+  private final SearchContext context;
+  private final UnaryOperator<SearchCatalog> change;
+  private final boolean publishesAtCommit;
+
+  /** What the latest run has written. */
+  private @Nullable SearchCatalog written;
+
+  private boolean creates;
+
+  private CatalogChange(
+      SearchContext context, UnaryOperator<SearchCatalog> change, boolean publishesAtCommit) {
+    this.context = context;
+    this.change = change;
+    this.publishesAtCommit = publishesAtCommit;
+  }
+
+  /** {@code then} takes OK or an error; outside a transaction, when the groups have the change. */
+  static void run(
+      SearchContext context,
+      SearchPort port,
+      UnaryOperator<SearchCatalog> change,
+      Consumer<byte[]> then) {
+    boolean isPart = port.transaction() != QueryStep.NO_TRANSACTION;
+    CatalogChange procedure = new CatalogChange(context, change, isPart);
+    port.transact(
+        procedure,
+        reply -> {
+          if (isPart || procedure.written == null || ReplyScan.isError(reply, 0)) {
+            then.accept(reply);
+          } else {
+            context.catalog.publish(procedure.written, procedure.creates, () -> then.accept(reply));
+          }
+        });
+  }
+
+  /** {@code then} runs after a failure too; the next complete query tries again. */
+  static void markBackfilled(SearchContext context, SearchPort port, long id, Runnable then) {
+    List<Runnable> waiting = context.marking.get(id);
+    if (waiting != null) {
+      waiting.add(then);
+      return;
+    }
+    List<Runnable> own = new ArrayList<>(List.of(then));
+    context.marking.put(id, own);
+    run(
+        context,
+        port,
+        catalog -> {
+          IndexEntry index = catalog.byId(id);
+          return index == null ? catalog : catalog.with(index.backfilled());
+        },
+        reply -> {
+          context.marking.remove(id);
+          own.forEach(Runnable::run);
+        });
+  }
+
+  @Override
+  public void run(Planner planner, Consumer<byte[]> result) {
+    written = null;
+    planner.call(
+        context.table.find("get"),
+        0,
+        SearchCall.keyAnd(),
+        true,
+        reply -> write(planner, SearchCall.bulk(reply), result));
+  }
+
+  private void write(Planner planner, byte[] old, Consumer<byte[]> result) {
+    RespWriter out = new RespWriter(64);
+    SearchCatalog before = SearchCatalog.decode(old);
+    SearchCatalog changed = before;
+    try {
+      changed = checked(change.apply(before));
+      out.ok();
+    } catch (SearchException refused) {
+      out.error(refused.reply());
+    }
+    if (changed.equals(before)) {
+      result.accept(out.toBytes());
+      return;
+    }
+    SearchCatalog next = changed.next(context.unixMillis());
+    byte[] value = next.encode();
+    boolean grows = value.length > old.length;
+    if (grows && planner.isOverMemory()) {
+      result.accept(Failure.of(CommandErrors.OUT_OF_MEMORY).reply());
+      return;
+    }
+    written = next;
+    creates = next.indexes().size() > before.indexes().size();
+    if (publishesAtCommit) {
+      planner.afterCommit(() -> context.catalog.publish(next, false, () -> {}));
+    }
+    int flags = grows ? 0 : CommandCodec.ALLOW_OOM;
+    planner.call(context.table.find("set"), flags, SearchCall.keyAnd(value), false, result);
+  }
+
+  private static SearchCatalog checked(SearchCatalog catalog) {
+    if (catalog.indexes().size() > SearchCatalog.INDEXES_MAX) {
+      throw new SearchException(
+          "ERR a cluster can have at most "
+              + SearchCatalog.INDEXES_MAX
+              + " indexes; drop one first");
+    }
+    if (catalog.encode().length > SearchCatalog.BYTES_MAX) {
+      throw new SearchException(
+          "ERR the definitions and aliases of all indexes would exceed 4 MiB; drop some first");
+    }
+    return catalog;
+  }
+}

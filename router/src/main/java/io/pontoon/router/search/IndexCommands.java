@@ -1,0 +1,179 @@
+package io.pontoon.router.search;
+
+import io.pontoon.common.resp.RespWriter;
+import io.pontoon.common.search.IndexDefinition;
+import io.pontoon.common.search.SearchException;
+import io.pontoon.common.search.catalog.IndexEntry;
+import io.pontoon.common.search.catalog.QueryKind;
+import io.pontoon.common.search.catalog.SearchCatalog;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+
+/** The commands that create, change, name and drop indexes. */
+@NullMarked
+final class IndexCommands {
+  private static final String EXISTS = "Index already exists";
+
+  /** For so long after its creation an index that has never been complete may answer partially. */
+  private static final long NEW_MILLIS = 15 * 60_000;
+
+  private static final byte[] NONE = {};
+
+  private IndexCommands() {}
+
+  /** Some libraries send it before every write, so a duplicate costs only one read. */
+  static void create(SearchCall call) {
+    if (call.caller().database() != 0) {
+      throw new SearchException("Cannot create index on db != 0");
+    }
+    List<String> words = new ArrayList<>(call.words());
+    words.set(0, call.enter(words.getFirst()));
+    refuseTaken(call, call.catalog(), words.getFirst());
+    IndexDefinition definition = IndexDefinition.parse(words);
+    call.checkAccess(definition, false);
+    IndexEntry entry = entry(call, definition, List.of(), call.context().unixMillis() + NEW_MILLIS);
+    check(
+        call,
+        new KnownIndex(entry, definition),
+        () ->
+            call.change(
+                catalog -> {
+                  refuseTaken(call, catalog, entry.name());
+                  return catalog.with(entry);
+                }));
+  }
+
+  private static void refuseTaken(SearchCall call, SearchCatalog catalog, String name) {
+    if (catalog.named(call.keyspace(), name) != null) {
+      throw new SearchException(EXISTS);
+    }
+  }
+
+  private static IndexEntry entry(
+      SearchCall call, IndexDefinition definition, List<String> aliases, long partialUntil) {
+    long id = call.context().randomness.nextLong();
+    return new IndexEntry(id, call.keyspace(), definition.words(), aliases, partialUntil);
+  }
+
+  private static void check(SearchCall call, KnownIndex index, Runnable then) {
+    call.scatter(index, QueryKind.CHECK, List.of(), NONE, results -> then.run());
+  }
+
+  static void alter(SearchCall call) {
+    KnownIndex altered = altered(call, call.catalog());
+    check(
+        call, altered, () -> call.change(catalog -> catalog.with(altered(call, catalog).entry())));
+  }
+
+  private static KnownIndex altered(SearchCall call, SearchCatalog catalog) {
+    List<String> words = call.words();
+    KnownIndex old = call.index(catalog, words.getFirst(), SearchCall.UNKNOWN_INDEX);
+    IndexDefinition definition = old.definition().alter(words.subList(1, words.size()));
+    return new KnownIndex(
+        entry(call, definition, old.entry().aliases(), old.entry().partialUntil()), definition);
+  }
+
+  static void dropIndex(SearchCall call) {
+    drop(call, hasOption(call, "DD"));
+  }
+
+  /** FT.DROP, which deletes the documents by default. */
+  static void drop(SearchCall call) {
+    drop(call, !hasOption(call, "KEEPDOCS"));
+  }
+
+  /** Old clients send an empty argument in place of the option. */
+  private static boolean hasOption(SearchCall call, String option) {
+    List<String> words = call.words();
+    boolean has = words.size() == 2 && words.get(1).equalsIgnoreCase(option);
+    if (!has && words.size() > 1 && !(words.size() == 2 && words.get(1).isEmpty())) {
+      throw new SearchException("Unknown argument: the only option is " + option);
+    }
+    return has;
+  }
+
+  private static void drop(SearchCall call, boolean withDocuments) {
+    String name = call.words().getFirst();
+    Runnable remove =
+        () ->
+            call.change(
+                catalog ->
+                    catalog.without(call.index(catalog, name, SearchCall.UNKNOWN_INDEX).entry()));
+    if (withDocuments) {
+      KnownIndex index = call.index(call.catalog(), name, SearchCall.UNKNOWN_INDEX);
+      call.checkAccess(index.definition(), true);
+      new DocumentDeletion(call, index, remove).next();
+    } else {
+      remove.run();
+    }
+  }
+
+  static void addAlias(SearchCall call) {
+    call.change(catalog -> withAlias(call, catalog));
+  }
+
+  static void updateAlias(SearchCall call) {
+    call.change(catalog -> withAlias(call, withoutAlias(call, catalog)));
+  }
+
+  static void deleteAlias(SearchCall call) {
+    call.change(
+        catalog -> {
+          SearchCatalog next = withoutAlias(call, catalog);
+          if (next.equals(catalog)) {
+            throw new SearchException("Alias does not exist");
+          }
+          return next;
+        });
+  }
+
+  private static SearchCatalog withAlias(SearchCall call, SearchCatalog catalog) {
+    String alias = call.enter(call.words().get(0));
+    String name = call.words().get(1);
+    String missing = "Unknown index name (or name is an alias itself)";
+    IndexEntry index = call.index(catalog, name, missing).entry();
+    if (!index.name().equals(call.enter(name))) {
+      throw new SearchException(missing);
+    }
+    if (catalog.aliased(call.keyspace(), alias) != null) {
+      throw new SearchException("Alias already exists");
+    }
+    if (catalog.named(call.keyspace(), alias) != null) {
+      throw new SearchException("Alias conflicts with an existing index name");
+    }
+    return catalog.with(
+        index.withAliases(Stream.concat(index.aliases().stream(), Stream.of(alias)).toList()));
+  }
+
+  private static SearchCatalog withoutAlias(SearchCall call, SearchCatalog catalog) {
+    String alias = call.enter(call.words().getFirst());
+    IndexEntry index = catalog.aliased(call.keyspace(), alias);
+    if (index == null) {
+      return catalog;
+    }
+    call.checkAccess(call.context().catalog.definition(index), false);
+    return catalog.with(
+        index.withAliases(index.aliases().stream().filter(each -> !each.equals(alias)).toList()));
+  }
+
+  static void list(SearchCall call) {
+    String own = call.keyspace();
+    List<String> names =
+        call.catalog().indexes().stream()
+            .filter(index -> own.isEmpty() || index.keyspace().equals(own))
+            .map(index -> own.isEmpty() ? index.qualified(index.name()) : index.name())
+            .toList();
+    RespWriter out = call.writer();
+    out.set(names.size());
+    for (String name : names) {
+      if (name.contains("\r") || name.contains("\n")) {
+        out.bulk(name);
+      } else {
+        out.simple(name);
+      }
+    }
+    call.reply(out);
+  }
+}

@@ -1,0 +1,83 @@
+package io.pontoon.router.search;
+
+import io.pontoon.common.codec.MessageCodec;
+import io.pontoon.common.resp.DoubleText;
+import io.pontoon.common.resp.RespWriter;
+import io.pontoon.common.ring.Slots;
+import io.pontoon.common.search.DefinitionInfo;
+import io.pontoon.common.search.catalog.PartialInfo;
+import io.pontoon.common.search.catalog.QueryKind;
+import io.pontoon.common.search.result.IndexFigures;
+import java.util.BitSet;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+
+/** FT.INFO: an index's definition, and its figures summed over the groups. */
+@NullMarked
+final class InfoCommand {
+  private static final int OWN_PAIRS = 4;
+
+  private IndexFigures figures = IndexFigures.NONE;
+  private long documents;
+  private long unindexedSlots;
+  private long pendingVectors;
+
+  /** A group answers more than once if slots reach it during the command. */
+  private InfoCommand(List<byte[]> results) {
+    BitSet groups = new BitSet();
+    for (byte[] result : results) {
+      PartialInfo part = MessageCodec.decode(PartialInfo.class, result);
+      documents += part.documents();
+      unindexedSlots += part.unindexedSlots();
+      if (!groups.get(part.group())) {
+        groups.set(part.group());
+        figures = figures.plus(IndexFigures.decode(part.figures()));
+        pendingVectors += part.pendingVectors();
+      }
+    }
+  }
+
+  static void run(SearchCall call) {
+    KnownIndex index =
+        call.index(call.catalog(), call.words().getFirst(), SearchCall.UNKNOWN_INDEX);
+    call.scatter(
+        index,
+        QueryKind.INFO,
+        List.of(),
+        new byte[0],
+        results -> {
+          InfoCommand info = new InfoCommand(results);
+          RespWriter out = call.writer();
+          info.write(index, out);
+          if (info.unindexedSlots == 0) {
+            call.markBackfilled(index.entry(), () -> call.reply(out));
+          } else {
+            call.reply(out);
+          }
+        });
+  }
+
+  private void write(KnownIndex index, RespWriter out) {
+    out.map(DefinitionInfo.pairs(index.definition()) + IndexFigures.PAIRS + OWN_PAIRS);
+    DefinitionInfo.write(index.definition(), out);
+    new IndexFigures(
+            documents,
+            figures.terms(),
+            figures.records(),
+            figures.invertedBytes(),
+            figures.vectorBytes(),
+            figures.failures(),
+            figures.lastError(),
+            figures.lastErrorKey())
+        .write(out);
+    out.simple("indexing");
+    out.integer(unindexedSlots == 0 ? 0 : 1);
+    out.simple("percent_indexed");
+    out.number(DoubleText.of(1 - (double) unindexedSlots / Slots.COUNT));
+    out.simple("pending_vectors");
+    out.integer(pendingVectors);
+    out.simple("aliases");
+    out.array(index.entry().aliases().size());
+    index.entry().aliases().forEach(out::bulk);
+  }
+}

@@ -1,0 +1,90 @@
+package io.pontoon.router.search;
+
+import io.pontoon.common.resp.RespWriter;
+import io.pontoon.common.search.IndexDefinition;
+import io.pontoon.common.search.catalog.QueryKind;
+import io.pontoon.common.search.query.Explanation;
+import io.pontoon.common.search.query.SearchRequest;
+import io.pontoon.common.search.result.SearchRounds;
+import io.pontoon.common.search.result.TagValues;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+
+/** FT.SEARCH, FT.TAGVALS and FT.EXPLAIN. */
+@NullMarked
+final class QueryCommands {
+  private QueryCommands() {}
+
+  static void search(SearchCall call) {
+    List<String> words = call.words();
+    KnownIndex index = call.index(words.getFirst());
+    SearchRequest request =
+        SearchRequest.parse(
+            words.subList(1, words.size()), index.definition(), call.defaultDialect());
+    call.timeout(request.query().timeoutMillis());
+    nextRound(
+        call,
+        index,
+        request.words(),
+        new SearchRounds(request, call.expectsOneResult(), call.bytesMax()));
+  }
+
+  private static void nextRound(
+      SearchCall call, KnownIndex index, List<String> words, SearchRounds rounds) {
+    byte[] round = rounds.next();
+    if (round == null) {
+      RespWriter out = call.writer();
+      rounds.reply(out);
+      call.reply(out);
+      return;
+    }
+    call.scatter(
+        index,
+        QueryKind.SEARCH,
+        words,
+        round,
+        results -> {
+          results.forEach(rounds::accept);
+          nextRound(call, index, words, rounds);
+        });
+  }
+
+  static void tagValues(SearchCall call) {
+    List<String> words = call.words();
+    KnownIndex index = call.index(call.catalog(), words.getFirst(), SearchCall.UNKNOWN_INDEX);
+    TagValues.field(index.definition(), words.get(1));
+    call.scatter(
+        index,
+        QueryKind.TAG_VALUES,
+        words.subList(1, 2),
+        new byte[0],
+        results -> {
+          TagValues values = new TagValues(call.bytesMax());
+          results.forEach(values::accept);
+          RespWriter out = call.writer();
+          values.reply(out);
+          call.reply(out);
+        });
+  }
+
+  static void explain(SearchCall call) {
+    RespWriter out = call.writer();
+    out.bulk(explanation(call));
+    call.reply(out);
+  }
+
+  static void explainInLines(SearchCall call) {
+    String[] lines = explanation(call).split("\n", -1);
+    RespWriter out = call.writer();
+    out.array(lines.length);
+    Stream.of(lines).forEach(out::simple);
+    call.reply(out);
+  }
+
+  private static String explanation(SearchCall call) {
+    List<String> words = call.words();
+    IndexDefinition definition = call.index(words.getFirst()).definition();
+    return Explanation.of(words.subList(1, words.size()), definition, call.defaultDialect());
+  }
+}

@@ -1,0 +1,404 @@
+package io.pontoon.router.search;
+
+import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.command.SearchKey;
+import io.pontoon.common.resp.Args;
+import io.pontoon.common.resp.RespWriter;
+import io.pontoon.common.ring.PrefixRules;
+import io.pontoon.common.search.IndexDefinition;
+import io.pontoon.common.search.SearchException;
+import io.pontoon.common.search.Words;
+import io.pontoon.common.search.catalog.IndexEntry;
+import io.pontoon.common.search.catalog.QueryKind;
+import io.pontoon.common.search.catalog.QueryStep;
+import io.pontoon.common.search.catalog.SearchCatalog;
+import io.pontoon.router.cluster.reply.Failure;
+import io.pontoon.router.cluster.reply.ReplyScan;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * One FT command on its way. Its handler starts on the loop's copy of the catalog. No reply leaves
+ * before that copy is confirmed, and the handler runs again if it was out of date.
+ */
+@NullMarked
+public final class SearchCall {
+  /** The error of commands that manage an index. */
+  public static final String UNKNOWN_INDEX = "Unknown Index name";
+
+  private static final String DENIED =
+      "NOPERM User does not have the required permissions to query the index";
+
+  private static final long TIMEOUT_MILLIS_MAX = 3_600_000;
+  private static final int RESULT_BYTES_MAX = 512 << 20;
+
+  private final SearchContext context;
+  private final SearchPort port;
+  private final Caller caller;
+  private final CommandSpec spec;
+  private final Args args;
+  private final SearchCommand handler;
+  private final Consumer<byte[]> done;
+  private final List<Runnable> atEnd = new ArrayList<>(0);
+  private long began;
+  private SearchCatalog catalog;
+  private String keyspace;
+
+  /** Whether {@link #catalog} was current at some time since the command began. */
+  private boolean isConfirmed;
+
+  private long timeoutNanos;
+
+  /** Whether a part of the command has been executed for good. */
+  private boolean hasWritten;
+
+  /**
+   * @param args are kept
+   * @param done takes the reply
+   */
+  public SearchCall(
+      SearchContext context,
+      SearchPort port,
+      Caller caller,
+      CommandSpec spec,
+      Args args,
+      SearchCommand handler,
+      Consumer<byte[]> done) {
+    this.context = context;
+    this.port = port;
+    this.caller = caller;
+    this.keyspace = caller.permissions().keyspace();
+    this.spec = spec;
+    this.args = args;
+    this.handler = handler;
+    this.done =
+        reply -> {
+          release();
+          done.accept(reply);
+        };
+    this.began = context.loop.now();
+    this.catalog = context.catalog.current();
+  }
+
+  public void start() {
+    port.onGiveUp(this::release);
+    if (isInTransaction()) {
+      readCatalog(); // the transaction may have changed it
+    } else {
+      runHandler();
+    }
+  }
+
+  /** Adds something to do when this run of the handler has ended, for whatever reason. */
+  public void atEnd(Runnable action) {
+    atEnd.add(action);
+  }
+
+  private void release() {
+    atEnd.forEach(Runnable::run);
+    atEnd.clear();
+  }
+
+  /** Monotonic nanoseconds. */
+  public long now() {
+    return context.loop.now();
+  }
+
+  private void runHandler() {
+    release();
+    guarded(() -> handler.run(this));
+  }
+
+  private void guarded(Runnable work) {
+    try {
+      work.run();
+    } catch (SearchException refused) {
+      RespWriter out = writer();
+      out.error(refused.reply());
+      reply(out);
+    }
+  }
+
+  /** The command's arguments, one character for each byte. */
+  public List<String> words() {
+    return Words.of(args, 0);
+  }
+
+  public Caller caller() {
+    return caller;
+  }
+
+  /** An empty writer in the client's protocol. */
+  public RespWriter writer() {
+    return new RespWriter(256).protocol(caller.resp3());
+  }
+
+  /** The bound on what the command may collect in the router. */
+  public int bytesMax() {
+    return (int) Math.min(RESULT_BYTES_MAX, Runtime.getRuntime().maxMemory() / 16);
+  }
+
+  /** Whether a query probably has one partial result. */
+  public boolean expectsOneResult() {
+    return context.loop.clusterClient().table().owners().length == 1;
+  }
+
+  public boolean isInTransaction() {
+    return port.transaction() != QueryStep.NO_TRANSACTION;
+  }
+
+  public int defaultDialect() {
+    return (int) SearchSetting.DEFAULT_DIALECT.number(catalog);
+  }
+
+  /** Lets queries take so long in all, in place of {@code router.deadline}; 0 for the default. */
+  public void timeout(long millis) {
+    long chosen = millis > 0 ? millis : SearchSetting.TIMEOUT.number(catalog);
+    timeoutNanos = Math.min(chosen, TIMEOUT_MILLIS_MAX) * 1_000_000;
+  }
+
+  /** The index that a query names; throws if there is none, or the user may not read its keys. */
+  public KnownIndex index(String name) {
+    return index(catalog, name, name + ": no such index");
+  }
+
+  KnownIndex index(SearchCatalog in, String name, String missing) {
+    String local = enter(name);
+    IndexEntry entry = caller.database() == 0 ? in.find(keyspace, local) : null;
+    if (entry == null) {
+      throw new SearchException(missing);
+    }
+    IndexDefinition definition = context.catalog.definition(entry);
+    checkAccess(definition, false);
+    return new KnownIndex(entry, definition);
+  }
+
+  /**
+   * Selects the {@link #keyspace} of an index's name, and returns the name within it. Users of the
+   * common keyspace reach a private index as they reach a private key: by its prefix.
+   */
+  String enter(String name) {
+    keyspace = caller.permissions().keyspace();
+    int from = PrefixRules.PRIVATE_KEYSPACE.length();
+    int end = name.indexOf(':', from);
+    if (!keyspace.isEmpty() || !name.startsWith(PrefixRules.PRIVATE_KEYSPACE) || end <= from) {
+      return name;
+    }
+    keyspace = name.substring(from, end);
+    return name.substring(end + 1);
+  }
+
+  void checkAccess(IndexDefinition definition, boolean writes) {
+    String outer =
+        keyspace.equals(caller.permissions().keyspace())
+            ? ""
+            : PrefixRules.PRIVATE_KEYSPACE + keyspace + ":";
+    List<String> prefixes = definition.prefixes().stream().map(each -> outer + each).toList();
+    if (!caller.permissions().coversPrefixes(spec, args, prefixes, writes)) {
+      throw new SearchException(DENIED);
+    }
+  }
+
+  /**
+   * Runs a query on all slots. {@code then} takes the partial results, each slot in exactly one; a
+   * failure ends the command instead.
+   *
+   * @param extra reaches the groups beside the words
+   */
+  public void scatter(
+      KnownIndex index,
+      QueryKind kind,
+      List<String> words,
+      byte[] extra,
+      Consumer<List<byte[]>> then) {
+    SlotQuery query = new SlotQuery(this, index.entry(), kind, words, extra, then);
+    atEnd(query::release);
+    if (kind == QueryKind.CHECK) {
+      query.start();
+    } else {
+      port.beforeQuery(query::start);
+    }
+  }
+
+  /** Lets the loop do other work, then continues unless the client has left. */
+  public void later(Runnable then) {
+    port.later(0, () -> guarded(port.isOver() ? this::abandon : then));
+  }
+
+  /** Continues when the catalog is confirmed, for a handler that must not be run again. */
+  public void whenConfirmed(Runnable then) {
+    if (isConfirmed) {
+      guarded(then);
+      return;
+    }
+    Args header = keyAnd(bytes("0"), bytes(Integer.toString(Long.BYTES - 1)));
+    execute(
+        "getrange",
+        header,
+        reply -> {
+          isConfirmed = SearchKey.revision(bulk(reply)) == catalog.revision();
+          if (isConfirmed) {
+            then.run();
+          } else {
+            readCatalog();
+          }
+        });
+  }
+
+  public void reply(RespWriter out) {
+    whenConfirmed(() -> done.accept(out.toBytes()));
+  }
+
+  void replyOk() {
+    RespWriter out = writer();
+    out.ok();
+    reply(out);
+  }
+
+  /** Ends the command with an error that does not depend on the catalog. */
+  public void fail(String error) {
+    RespWriter out = writer();
+    boolean isPartly = hasWritten && !Failure.of(error).isIndeterminate();
+    out.error(
+        isPartly
+            ? "INDETERMINATE only some documents were deleted; repeat the command: " + error
+            : error);
+    done.accept(out.toBytes());
+  }
+
+  /** Ends a command whose reply nobody reads. */
+  void abandon() {
+    fail("ERR the client has left; not executed");
+  }
+
+  private void readCatalog() {
+    execute(
+        "get",
+        keyAnd(),
+        reply -> {
+          catalog = SearchCatalog.decode(bulk(reply));
+          isConfirmed = true;
+          if (!isInTransaction()) {
+            context.catalog.adopt(catalog);
+          }
+          runHandler();
+        });
+  }
+
+  /** Executes a command whose keys are in one group; an error ends the call. */
+  void execute(String command, Args its, Consumer<byte[]> then) {
+    port.call(
+        context.table.find(command), its, reply -> unlessError(reply, () -> then.accept(reply)));
+  }
+
+  private void unlessError(byte[] reply, Runnable then) {
+    if (ReplyScan.isError(reply, 0)) {
+      fail(Failure.ofReply(reply, 0).text());
+    } else {
+      guarded(then);
+    }
+  }
+
+  /** Changes the catalog in a transaction, and replies OK. {@code change} may throw. */
+  void change(UnaryOperator<SearchCatalog> change) {
+    CatalogChange.run(
+        context,
+        port,
+        change,
+        reply -> {
+          isConfirmed = true;
+          unlessError(reply, this::replyOk);
+        });
+  }
+
+  /** Records that an index has had its first backfill: no later answer may be partial. */
+  void markBackfilled(IndexEntry index, Runnable then) {
+    if (index.partialUntil() == 0 || isInTransaction()) {
+      then.run();
+    } else {
+      CatalogChange.markBackfilled(context, port, index.id(), () -> guarded(then));
+    }
+  }
+
+  void onAnswered(IndexEntry index, QueryKind kind, boolean isPartial, Runnable then) {
+    if (kind != QueryKind.CHECK) {
+      isConfirmed = true;
+      if (kind != QueryKind.INFO && !isPartial) {
+        markBackfilled(index, () -> {});
+      }
+    }
+    guarded(then);
+  }
+
+  /** The command has deleted documents; that progress gives it its whole deadline again. */
+  void onWritten() {
+    hasWritten = !isInTransaction();
+    release();
+    began = context.loop.now();
+  }
+
+  void onStale() {
+    readCatalog();
+  }
+
+  void onOutdated(int group) {
+    if (!isInTransaction()) {
+      context.catalog.refresh(group);
+    }
+  }
+
+  boolean hasTimeout() {
+    return timeoutNanos > 0;
+  }
+
+  boolean isOverdue() {
+    long limit = hasTimeout() ? timeoutNanos : context.loop.clusterClient().deadline();
+    return context.loop.now() - began > limit;
+  }
+
+  boolean isConfirmed() {
+    return isConfirmed;
+  }
+
+  long revision() {
+    return catalog.revision();
+  }
+
+  SearchCatalog catalog() {
+    return catalog;
+  }
+
+  String keyspace() {
+    return keyspace;
+  }
+
+  SearchContext context() {
+    return context;
+  }
+
+  SearchPort port() {
+    return port;
+  }
+
+  static Args keyAnd(byte[]... more) {
+    List<byte[]> words = new ArrayList<>(List.of(more));
+    words.addFirst(SearchKey.name());
+    return Args.of(words);
+  }
+
+  static byte[] bytes(String text) {
+    return text.getBytes(StandardCharsets.ISO_8859_1);
+  }
+
+  /** The content of a bulk string; empty for nil. */
+  static byte[] bulk(byte[] reply) {
+    return ReplyScan.isNil(reply, 0)
+        ? new byte[0]
+        : Arrays.copyOfRange(reply, ReplyScan.afterLine(reply, 0), reply.length - 2);
+  }
+}

@@ -1,0 +1,82 @@
+package io.pontoon.router.search;
+
+import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.command.CommandTable;
+import io.pontoon.common.env.Randomness;
+import io.pontoon.common.ring.Slots;
+import io.pontoon.router.cluster.group.RouteTable;
+import io.pontoon.router.transaction.TransactionLoop;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.NullMarked;
+
+/** What the FT commands of one loop share. */
+@NullMarked
+public final class SearchContext {
+  final CommandTable table;
+  final TransactionLoop loop;
+  final Randomness randomness;
+  final CatalogCache catalog;
+  final CommandSpec step;
+
+  /** Who waits until an index, by its ID, is marked as backfilled. */
+  final Map<Long, List<Runnable>> marking = new TreeMap<>();
+
+  private final LongSupplier unixMillis;
+
+  /** The slots of each group by the map of {@link #slotsEpoch}, as encoded bit sets. */
+  private Map<Integer, byte[]> slots = Map.of();
+
+  private long slotsEpoch = -1;
+
+  public SearchContext(
+      CommandTable table, TransactionLoop loop, Randomness randomness, LongSupplier unixMillis) {
+    this.table = table;
+    this.loop = loop;
+    this.randomness = randomness;
+    this.unixMillis = unixMillis;
+    this.catalog = new CatalogCache(table, loop);
+    this.step = table.internal("search_step");
+  }
+
+  public TransactionLoop loop() {
+    return loop;
+  }
+
+  public Randomness randomness() {
+    return randomness;
+  }
+
+  long unixMillis() {
+    return unixMillis.getAsLong();
+  }
+
+  /** Every 100 ms. */
+  public void onTimer() {
+    catalog.onTimer();
+  }
+
+  /** All slots by their groups. */
+  Map<Integer, byte[]> allSlots(RouteTable routes) {
+    if (slotsEpoch != routes.slotsEpoch()) {
+      BitSet all = new BitSet();
+      all.set(0, Slots.COUNT);
+      slots = byGroup(all, routes);
+      slotsEpoch = routes.slotsEpoch();
+    }
+    return slots;
+  }
+
+  static Map<Integer, byte[]> byGroup(BitSet wanted, RouteTable routes) {
+    Map<Integer, BitSet> sets = new TreeMap<>();
+    wanted.stream()
+        .forEach(
+            slot -> sets.computeIfAbsent(routes.groupOf(slot), group -> new BitSet()).set(slot));
+    Map<Integer, byte[]> encoded = new TreeMap<>();
+    sets.forEach((group, set) -> encoded.put(group, set.toByteArray()));
+    return encoded;
+  }
+}

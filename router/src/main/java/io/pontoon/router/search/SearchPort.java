@@ -1,0 +1,40 @@
+package io.pontoon.router.search;
+
+import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.resp.Args;
+import io.pontoon.router.cluster.reply.ReplySink;
+import io.pontoon.router.transaction.plan.Procedure;
+import java.util.function.Consumer;
+import org.jspecify.annotations.NullMarked;
+
+/** How one FT command reaches the groups: directly, or as a part of a planned transaction. */
+@NullMarked
+public interface SearchPort {
+  /** See {@link QueryStep#transaction}. */
+  long transaction();
+
+  /** Whether nobody waits for the command's reply any more. */
+  boolean isOver();
+
+  /** Sets what is done if the command is given up, after which callbacks may not be called. */
+  void onGiveUp(Runnable action);
+
+  /** Runs {@code then} when the groups' keys show the client's earlier writes. */
+  void beforeQuery(Runnable then);
+
+  /**
+   * Sends a step of a query. Returns false if too much waits for the group.
+   *
+   * @param node the replica that has begun the query; 0 for none
+   */
+  boolean step(int group, int node, CommandSpec spec, Args args, ReplySink sink);
+
+  /** Executes a command whose keys are in one group; a failure arrives as an error reply. */
+  void call(CommandSpec spec, Args args, Consumer<byte[]> then);
+
+  /** Runs a procedure on the {@link SearchKey} in a transaction; a failure arrives as above. */
+  void transact(Procedure procedure, Consumer<byte[]> then);
+
+  /** Continues in a later turn of the loop. */
+  void later(long nanos, Runnable then);
+}

@@ -1,0 +1,382 @@
+package io.pontoon.router.search;
+
+import io.pontoon.common.codec.MessageCodec;
+import io.pontoon.common.command.SearchKey;
+import io.pontoon.common.command.wire.CommandCodec;
+import io.pontoon.common.resp.Args;
+import io.pontoon.common.search.catalog.IndexEntry;
+import io.pontoon.common.search.catalog.QueryKind;
+import io.pontoon.common.search.catalog.QueryStep;
+import io.pontoon.common.search.catalog.StepReply;
+import io.pontoon.router.cluster.ClusterClient;
+import io.pontoon.router.cluster.group.ClientReads;
+import io.pontoon.router.cluster.group.GroupLink;
+import io.pontoon.router.cluster.group.LargeLimits;
+import io.pontoon.router.cluster.group.RouteTable;
+import io.pontoon.router.cluster.reply.Failure;
+import io.pontoon.router.cluster.reply.ReplyScan;
+import io.pontoon.router.cluster.reply.ReplySink;
+import io.pontoon.router.scatter.Countdown;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs one query on every slot exactly once. Each group answers for the slots that it serves and
+ * names the others, which are then asked of their new owners. In each round every unfinished part
+ * gets one slice of its replica's time, so a query whose client has left simply stops.
+ */
+@NullMarked
+final class SlotQuery {
+  private static final long PAUSE_NANOS_MIN = 200_000;
+  private static final long PAUSE_NANOS_MAX = 20_000_000;
+
+  /** A new index answers with what it has after its backfill was awaited for so long. */
+  private static final long PARTIAL_AFTER_NANOS = 1_000_000_000;
+
+  /** Parts are halved up to this number. */
+  private static final int PARTS_MAX = 256;
+
+  /** Longer results are reserved in the router's heap. */
+  private static final int UNRESERVED_MAX = 64 << 10;
+
+  private final SearchCall call;
+  private final SearchContext context;
+  private final ClusterClient cluster;
+  private final IndexEntry index;
+  private final QueryKind kind;
+
+  /** The arguments of each step behind its slots. */
+  private final List<byte[]> body = new ArrayList<>();
+
+  private final Consumer<List<byte[]>> then;
+  private final List<byte[]> results = new ArrayList<>();
+  private final List<Part> parts = new ArrayList<>();
+
+  /** The slots that have neither a result nor a part. */
+  private final BitSet missing = new BitSet();
+
+  private long rulesRevision;
+  private long reserved;
+  private @Nullable Failure failure;
+  private boolean isStale;
+
+  /** Whether the last round has made progress, and so the next one need not wait. */
+  private boolean advanced;
+
+  private long advancedAt;
+
+  /** Whether a part has waited for its backfill, since when, and whether in the last round. */
+  private boolean awaitedBackfill;
+
+  private long backfillSince;
+  private boolean awaitsBackfill;
+  private boolean isPartial;
+
+  SlotQuery(
+      SearchCall call,
+      IndexEntry index,
+      QueryKind kind,
+      List<String> words,
+      byte[] extra,
+      Consumer<List<byte[]>> then) {
+    this.call = call;
+    this.context = call.context();
+    this.cluster = context.loop.clusterClient();
+    this.index = index;
+    this.kind = kind;
+    this.then = then;
+    body.add(index.encode());
+    body.add(extra);
+    words.forEach(word -> body.add(word.getBytes(StandardCharsets.ISO_8859_1)));
+  }
+
+  void start() {
+    RouteTable routes = cluster.table();
+    rulesRevision = routes.map().rules().revision();
+    advancedAt = context.loop.now();
+    results.clear();
+    parts.clear();
+    missing.clear();
+    release();
+    if (kind == QueryKind.CHECK) {
+      missing.set(routes.rules().slot(SearchKey.name()));
+    } else {
+      addParts(context.allSlots(routes), routes);
+    }
+    round();
+  }
+
+  private void addParts(Map<Integer, byte[]> slots, RouteTable routes) {
+    slots.forEach((group, its) -> parts.add(new Part(group, its, routes.slotsEpoch())));
+  }
+
+  private void round() {
+    RouteTable routes = cluster.table();
+    if (call.port().isOver()) {
+      release();
+      call.abandon();
+      return;
+    }
+    if (routes.map().rules().revision() != rulesRevision) {
+      start(); // the results so far are of other slots
+      return;
+    }
+    if (!missing.isEmpty()) {
+      addParts(SearchContext.byGroup(missing, routes), routes);
+      missing.clear();
+    }
+    advanced = false;
+    awaitsBackfill = false;
+    List<Part> asked = List.copyOf(parts);
+    parts.clear();
+    Runnable replied = new Countdown(asked.size(), this::afterRound);
+    asked.forEach(part -> part.ask(replied));
+  }
+
+  private void afterRound() {
+    boolean isComplete = parts.isEmpty() && missing.isEmpty();
+    if (!isComplete && failure == null) {
+      failure = overdue();
+    }
+    if (call.port().isOver()) {
+      release();
+      call.abandon();
+    } else if (isStale) {
+      call.onStale();
+    } else if (failure != null) {
+      call.fail(failure.text());
+    } else if (isComplete) {
+      call.onAnswered(index, kind, isPartial, () -> then.accept(results));
+    } else {
+      if (!missing.isEmpty()) {
+        cluster.mapIsStale();
+      }
+      long idle = context.loop.now() - advancedAt;
+      call.port()
+          .later(
+              advanced ? 0 : Math.clamp(idle / 4, PAUSE_NANOS_MIN, PAUSE_NANOS_MAX), this::round);
+    }
+  }
+
+  private @Nullable Failure overdue() {
+    long now = context.loop.now();
+    advancedAt = advanced ? now : advancedAt;
+    isPartial |=
+        awaitsBackfill
+            && now - backfillSince > PARTIAL_AFTER_NANOS
+            && context.unixMillis() < index.partialUntil();
+    if (!call.isOverdue() && now - advancedAt < cluster.deadline()) {
+      return null;
+    }
+    if (awaitsBackfill) {
+      return Failure.of(
+          "TRYAGAIN the index is still being built; FT.INFO shows its progress; not executed");
+    }
+    if (parts.isEmpty()) {
+      return Failure.SLOTS_MOVED;
+    }
+    return Failure.of(
+        advanced || call.hasTimeout()
+            ? "Timeout limit was reached: narrow the query, or give it a longer TIMEOUT"
+            : "BUSY transactions or other queries held the index until the deadline; not executed");
+  }
+
+  void release() {
+    cluster.large().giveBack(reserved);
+    reserved = 0;
+  }
+
+  /** Some slots at one group. */
+  private final class Part implements ReplySink {
+    private static final byte[] NONE = {};
+
+    private final long id = context.randomness.nextLong();
+    private final int group;
+    private final byte[] slots;
+    private final long epoch;
+    private Runnable replied = () -> {};
+    private int node;
+    private boolean needsFence;
+    private boolean fenced;
+    private byte[] result = NONE;
+    private int offset;
+    private long stamp;
+
+    Part(int group, byte[] slots, long epoch) {
+      this.group = group;
+      this.slots = slots;
+      this.epoch = epoch;
+    }
+
+    void ask(Runnable whenReplied) {
+      replied = whenReplied;
+      GroupLink link = cluster.link(group);
+      if (link == null) {
+        onMoved();
+      } else if (!(needsFence
+          ? fence(link)
+          : call.port().step(group, node, context.step, args(), this))) {
+        onError(Failure.busy(group));
+      }
+    }
+
+    private boolean fence(GroupLink link) {
+      return link.add(
+          context.step.id(),
+          CommandCodec.ORDERED_READ,
+          true,
+          new ClientReads(),
+          new Args(),
+          this,
+          context.loop.now());
+    }
+
+    private Args args() {
+      QueryStep step =
+          new QueryStep(
+              id,
+              kind,
+              offset,
+              epoch,
+              call.revision(),
+              call.isConfirmed(),
+              fenced,
+              isPartial,
+              call.port().transaction());
+      List<byte[]> words = new ArrayList<>(2 + body.size());
+      words.add(MessageCodec.encode(step));
+      words.add(slots);
+      words.addAll(body);
+      return Args.of(words);
+    }
+
+    @Override
+    public void onReply(byte[] from, int at, int length) {
+      if (ReplyScan.isError(from, at)) {
+        onError(Failure.ofReply(from, at));
+        return;
+      }
+      if (needsFence) {
+        needsFence = false;
+        fenced = true;
+        proceed(true);
+      } else {
+        node = cluster.replySource().node();
+        int size = (int) ReplyScan.number(from, at);
+        take(
+            MessageCodec.decode(
+                StepReply.class,
+                ByteBuffer.wrap(from, ReplyScan.afterLine(from, at), size).slice()));
+      }
+      replied.run();
+    }
+
+    private void take(StepReply reply) {
+      if (reply.outdated()) {
+        call.onOutdated(group);
+      }
+      switch (reply.status()) {
+        case RESULT -> takePiece(reply);
+        case WORKING -> proceed(true);
+        case WAITING -> proceed(false);
+        case BACKFILLING -> {
+          backfillSince = awaitedBackfill ? backfillSince : context.loop.now();
+          awaitedBackfill = true;
+          awaitsBackfill = true;
+          proceed(false);
+        }
+        case FENCE -> {
+          needsFence = true;
+          proceed(true);
+        }
+        case STALE -> isStale = true;
+        case LOST -> missing.or(BitSet.valueOf(slots));
+        case SLOT_LEFT -> halve();
+      }
+    }
+
+    private void proceed(boolean atOnce) {
+      parts.add(this);
+      advanced |= atOnce;
+    }
+
+    private void takePiece(StepReply reply) {
+      if (offset == 0) {
+        if (reply.length() > UNRESERVED_MAX && !reserve(reply.length())) {
+          return;
+        }
+        result = reply.piece().length >= reply.length() ? reply.piece() : new byte[reply.length()];
+        stamp = reply.stamp();
+      } else if (reply.stamp() != stamp || reply.length() != result.length) {
+        missing.or(BitSet.valueOf(slots));
+        return;
+      }
+      System.arraycopy(reply.piece(), 0, result, offset, reply.piece().length);
+      offset += reply.piece().length;
+      if (offset < reply.length()) {
+        proceed(true);
+        return;
+      }
+      missing.or(BitSet.valueOf(reply.refused()));
+      if (reply.length() >= 0) {
+        results.add(result);
+        advanced = true;
+      }
+    }
+
+    /** A result is on the heap again when it is decoded, and in the reply. */
+    private boolean reserve(int length) {
+      long bytes = (long) LargeLimits.COPIES * length;
+      if (!cluster.large().take(bytes)) {
+        failure = Failure.of(cluster.large().refusal(reserved + bytes));
+        return false;
+      }
+      reserved += bytes;
+      return true;
+    }
+
+    /** Smaller parts end sooner, so a long query advances while slots keep leaving. */
+    private void halve() {
+      BitSet first = BitSet.valueOf(slots);
+      BitSet second = new BitSet();
+      if (parts.size() + results.size() < PARTS_MAX) {
+        first.stream().skip(Math.ceilDiv(first.cardinality(), 2)).forEach(second::set);
+        first.andNot(second);
+      }
+      for (BitSet half : List.of(first, second)) {
+        if (!half.isEmpty()) {
+          parts.add(new Part(group, half.toByteArray(), epoch));
+        }
+      }
+      advanced = true;
+    }
+
+    @Override
+    public void onError(Failure cause) {
+      if (needsFence && cause.isIndeterminate()) {
+        failure = Failure.silent(group);
+      } else if (failure == null) {
+        failure = cause;
+      }
+      replied.run();
+    }
+
+    @Override
+    public void onMoved() {
+      missing.or(BitSet.valueOf(slots));
+      replied.run();
+    }
+
+    @Override
+    public boolean isForClient() {
+      return false;
+    }
+  }
+}

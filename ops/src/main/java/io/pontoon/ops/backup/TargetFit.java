@@ -3,6 +3,7 @@ package io.pontoon.ops.backup;
 import io.pontoon.common.env.Clock;
 import io.pontoon.common.rdb.ModuleInput;
 import io.pontoon.common.rdb.ModuleType;
+import io.pontoon.common.rdb.RdbWriter;
 import io.pontoon.common.rdb.StreamVisitor;
 import io.pontoon.common.rdb.ValueVisitor;
 import io.pontoon.common.script.Script;
@@ -64,8 +65,8 @@ public final class TargetFit implements Snapshots.Keys {
     }
     if (fit.size.hasModuleValues && lacksModuleTypes(target)) {
       throw fit.refusal(
-          "cannot store the backup's JSON documents or Bloom filters; upgrade all its members, then"
-              + " run UPGRADE FINISH");
+          "cannot store the backup's JSON documents or Bloom filters, or its search indexes;"
+              + " upgrade all its members, then run UPGRADE FINISH");
     }
     if (maxmemory > 0 && fit.size.bytes * replicas > maxmemory) {
       throw fit.refusal(
@@ -113,6 +114,12 @@ public final class TargetFit implements Snapshots.Keys {
     }
     size.bytes += key.name().length;
     return size;
+  }
+
+  /** Search indexes need the same cluster version as module types. */
+  @Override
+  public void about(String name, String value) {
+    size.hasModuleValues |= name.equals(RdbWriter.SEARCH_CATALOG);
   }
 
   /** {@code FLUSHALL} keeps the libraries, so a cluster without keys may still have some. */

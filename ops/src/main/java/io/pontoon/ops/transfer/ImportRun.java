@@ -3,6 +3,7 @@ package io.pontoon.ops.transfer;
 import io.pontoon.ops.source.KeyReader;
 import io.pontoon.ops.source.Source;
 import io.pontoon.ops.source.Timer;
+import io.pontoon.ops.transfer.index.IndexWriter;
 import io.pontoon.ops.transfer.key.Key;
 import io.pontoon.ops.transfer.key.Messages;
 import io.pontoon.ops.transfer.key.Pipeline;
@@ -10,6 +11,7 @@ import io.pontoon.ops.transfer.key.TargetFailure;
 import io.pontoon.ops.transfer.key.TransferException;
 import io.pontoon.ops.transfer.key.TransferReport;
 import io.pontoon.ops.transfer.key.Words;
+import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 
 /** What the threads of one live import share. */
@@ -46,6 +48,15 @@ record ImportRun(
   KeyWriter writer(TransferReport counting) {
     return new KeyWriter(target, true, options.tempDirectory(), counting)
         .replacingFunctions(options.overwrites());
+  }
+
+  /** Gives Pontoon the search indexes that the source has now; see {@link IndexWriter#copy}. */
+  void copyIndexes(KeyReader from, Set<String> failed) {
+    try (Pipeline to = new Pipeline(target.place())) {
+      boolean replaces = options.overwrites() || has(ImportOptions.Flag.FLUSH);
+      new IndexWriter(to, report, replaces, has(ImportOptions.Flag.SKIP_UNSUPPORTED))
+          .copy(command -> from.call(0, command), failed);
+    }
   }
 
   void unsupported(Key key, String what) {

@@ -5,6 +5,7 @@ import io.pontoon.common.rdb.ValueVisitor;
 import io.pontoon.ops.client.CommandBytes;
 import io.pontoon.ops.client.Reply;
 import io.pontoon.ops.source.KeyReader;
+import io.pontoon.ops.transfer.index.IndexWriter;
 import io.pontoon.ops.transfer.key.Functions;
 import io.pontoon.ops.transfer.key.Key;
 import io.pontoon.ops.transfer.key.MovedSlots;
@@ -136,6 +137,11 @@ final class KeyWriter implements AutoCloseable {
     if (reply.isError() && !reply.utf8().equals(WriteStream.NO_LIBRARY)) {
       report.notTaken("deletions of libraries, since Pontoon answers: " + reply.utf8(), library);
     }
+  }
+
+  /** Recreates the search indexes of one of Pontoon's own dumps. */
+  void indexes(String catalog) {
+    new IndexWriter(pipelines.all().getFirst(), report, replaces, false).restore(catalog);
   }
 
   /** Loads a script that later commands may call by its hash. */

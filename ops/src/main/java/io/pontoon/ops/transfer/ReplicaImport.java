@@ -5,6 +5,8 @@ import io.pontoon.ops.source.SourceLayout;
 import io.pontoon.ops.source.Timer;
 import io.pontoon.ops.transfer.key.KeySet;
 import io.pontoon.ops.transfer.key.TransferReport;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -91,6 +93,8 @@ final class ReplicaImport {
     }
     try (KeyReader source = run.sourceReader();
         KeyReader target = run.targetReader()) {
+      Set<String> failedIndexes = new HashSet<>();
+      run.copyIndexes(source, failedIndexes);
       KeySet staleStreams = new KeySet();
       Comparison comparison =
           new Comparison(report, run.options(), run.messages())
@@ -125,6 +129,7 @@ final class ReplicaImport {
         report.incomplete(STILL_WRITTEN);
       }
       shards.close();
+      run.copyIndexes(source, failedIndexes); // a new snapshot has flushed them
       if (report.isWhole()) {
         new StreamRepair(run, source, target).repair(staleStreams);
       }

@@ -11,6 +11,7 @@ import io.pontoon.ops.transfer.key.KeySet;
 import io.pontoon.ops.transfer.key.Snapshots;
 import io.pontoon.ops.transfer.key.TransferException;
 import io.pontoon.ops.transfer.key.TransferReport;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
@@ -67,8 +68,11 @@ final class ScanImport {
     try (source;
         target) {
       if (admit()) {
+        Set<String> failedIndexes = new HashSet<>();
         copyAll();
+        run.copyIndexes(source, failedIndexes);
         converge();
+        run.copyIndexes(source, failedIndexes);
         run.state().reportLastEvictions(report);
       }
     }

@@ -1,5 +1,6 @@
 package io.pontoon.ops.transfer;
 
+import io.pontoon.common.rdb.RdbWriter;
 import io.pontoon.common.rdb.ValueVisitor;
 import io.pontoon.ops.transfer.key.IgnoredValue;
 import io.pontoon.ops.transfer.key.Key;
@@ -60,6 +61,8 @@ final class SnapshotLoad implements Snapshots.Keys {
       streamDatabase = Long.parseLong(value);
     } else if (name.equals("lua")) {
       writer.script(value);
+    } else if (name.equals(RdbWriter.SEARCH_CATALOG)) {
+      writer.indexes(value);
     }
   }
 }

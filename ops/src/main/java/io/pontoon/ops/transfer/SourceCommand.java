@@ -79,6 +79,13 @@ final class SourceCommand {
         words.add(CommandBytes.utf8("REPLACE")); // the source may have replaced an expired key
         convertPayload(3);
       }
+      case "FT._CREATEIFNX",
+          "FT._ALTERIFNX",
+          "FT._ALIASADDIFNX",
+          "FT._ALIASDELIFX",
+          "FT._DROPIFX",
+          "FT._DROPINDEXIFX" ->
+          words.set(0, CommandBytes.utf8(name.replaceAll("_|IFN?X$", "")));
       case "BLESS" -> setsNoEvictMark = is(1, "SET");
       case "XADD", "XTRIM" -> adaptStreamOptions();
       case "HPEXPIREAT" -> limitFieldDeadline(2);

@@ -5,6 +5,7 @@ import io.pontoon.common.ring.Database;
 import io.pontoon.common.ring.Slots;
 import io.pontoon.ops.client.Endpoint;
 import io.pontoon.ops.client.Reply;
+import io.pontoon.ops.transfer.index.IndexWriter;
 import io.pontoon.ops.transfer.key.Key;
 import io.pontoon.ops.transfer.key.Pipeline;
 import io.pontoon.ops.transfer.key.TargetFailure;
@@ -126,8 +127,12 @@ final class WriteStream implements AutoCloseable {
       throw new TargetFailure("Pontoon answers " + name + " with: " + reply.utf8());
     }
 
-    // Each shard of a cluster sends FUNCTION DELETE.
-    if (counts.getAsBoolean() && reply.isError() && !reply.utf8().equals(NO_LIBRARY)) {
+    // Each shard of a cluster sends FUNCTION DELETE, and the changes of search indexes.
+    boolean isRepeated =
+        reply.isError()
+            && (reply.utf8().equals(NO_LIBRARY)
+                || (name.startsWith("FT.") && IndexWriter.isAlreadyDone(reply)));
+    if (counts.getAsBoolean() && reply.isError() && !isRepeated) {
       String error = reply.utf8().replaceFirst("(?s), with args beginning with.*", "");
       report.notTaken(name + " commands, since Pontoon answers: " + error, "");
     } else {

@@ -76,6 +76,28 @@ final class BackupAndRestoreTest {
   }
 
   @Test
+  void searchIndexesAreRestoredWithTheirAliases(TestCluster cluster) throws IOException {
+    Path file = directory.resolve("backup.rdb");
+    try (RespConnection client = cluster.connect()) {
+      client.ask("FT.CREATE idx SKIPINITIALSCAN SCHEMA name TEXT PHONETIC dm:en".split(" "));
+      client.ask("FT.CREATE keyspace:t:own SCHEMA name TAG".split(" "));
+      client.ask("FT.ALIASADD", "people", "idx");
+      for (int i = 0; i < ENTRIES; i++) {
+        client.ask("HSET", "person:" + i, "name", "John");
+      }
+      client.ask("HSET", "keyspace:t:one", "name", "Mary");
+      new BackupFile(at(cluster.port()), file).save();
+      client.ask("FLUSHALL");
+
+      Processes.Ended restored = restore(cluster, file);
+      assertEquals(0, restored.exit(), restored.text());
+      assertEquals(ENTRIES, client.ask("FT.SEARCH", "people", "jon").parts().getFirst().number());
+      assertEquals(
+          "*[:1, $one]", client.ask("FT.SEARCH", "keyspace:t:own", "*", "NOCONTENT").toString());
+    }
+  }
+
+  @Test
   void aLargeStreamIsRestoredWithoutTheSystemsTemporaryDirectory(TestCluster cluster)
       throws IOException {
     Path file = directory.resolve("backup.rdb");

@@ -1,0 +1,181 @@
+package io.pontoon.ops.transfer.index;
+
+import io.pontoon.common.rdb.RdbException;
+import io.pontoon.common.resp.RespWriter;
+import io.pontoon.common.search.DefinitionInfo;
+import io.pontoon.common.search.IndexDefinition;
+import io.pontoon.common.search.SearchException;
+import io.pontoon.common.search.catalog.IndexEntry;
+import io.pontoon.common.search.catalog.SearchCatalog;
+import io.pontoon.ops.client.Reply;
+import io.pontoon.ops.transfer.key.Pipeline;
+import io.pontoon.ops.transfer.key.TransferReport;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+
+/** Creates search indexes in Pontoon, and reports those that it does not take. */
+@NullMarked
+public final class IndexWriter {
+  private final Pipeline to;
+  private final TransferReport report;
+  private final boolean replaces;
+  private final boolean skipsUnsupported;
+
+  /** {@code replaces}: whether another index with the same name is dropped. */
+  public IndexWriter(
+      Pipeline to, TransferReport report, boolean replaces, boolean skipsUnsupported) {
+    this.to = to;
+    this.report = report;
+    this.replaces = replaces;
+    this.skipsUnsupported = skipsUnsupported;
+  }
+
+  /** Takes the value of a dump's field {@link RdbWriter#SEARCH_CATALOG}. */
+  public void restore(String encoded) {
+    SearchCatalog catalog;
+    try {
+      catalog = SearchCatalog.decode(Base64.getDecoder().decode(encoded));
+    } catch (IllegalArgumentException damaged) {
+      throw new RdbException("the definitions of its search indexes are damaged");
+    }
+    to.select(0);
+    for (IndexEntry index : catalog.indexes()) {
+      List<String> words = new ArrayList<>(index.words());
+      words.set(0, index.qualified(index.name()));
+      create(words, index.aliases().stream().map(index::qualified).toList(), true);
+    }
+    catalog
+        .settings()
+        .forEach(
+            (name, value) -> {
+              Reply reply = call("FT.CONFIG", List.of("SET", name, value));
+              if (reply.isError()) {
+                report.note(
+                    "FT.CONFIG SET " + name + " " + value + " was refused: " + reply.utf8());
+              }
+            });
+  }
+
+  /**
+   * Copies the indexes that a server lists.
+   *
+   * @param source executes a command there
+   * @param failed the names that were reported already; gets further ones
+   */
+  public void copy(Function<String[], Reply> source, Set<String> failed) {
+    Reply list = source.apply(new String[] {"FT._LIST"});
+    if (list.isError() && !list.utf8().contains("unknown command") && failed.add("")) {
+      report.note(
+          "search indexes, if any, were not copied, because FT._LIST fails: " + list.utf8());
+    }
+    for (Reply listed : list.parts() == null ? List.<Reply>of() : list.parts()) {
+      String name = Objects.requireNonNullElse(listed.text(), "");
+      if (failed.contains(name)) {
+        continue;
+      }
+      Reply reply = source.apply(new String[] {"FT.INFO", listed.utf8()});
+      IndexInfo info = new IndexInfo(reply);
+      if (reply.isError()) {
+        report.unsupported(
+            "search indexes, since the source answers FT.INFO with: " + reply.utf8(),
+            listed.utf8(),
+            skipsUnsupported);
+      }
+      if (reply.isError() || !create(info.words(name), info.aliases(), false)) {
+        failed.add(name);
+      }
+    }
+  }
+
+  /** {@code isExact}: whether the words have all options, also those that FT.INFO lacks. */
+  private boolean create(List<String> given, List<String> aliases, boolean isExact) {
+    String name = given.getFirst();
+    List<String> words = withScan(given);
+    Reply reply = call("FT.CREATE", words);
+    if (reply.isError() && isAlreadyDone(reply)) {
+      if (isSame(words) && !(isExact && replaces)) {
+        reply = Reply.of('+', new byte[0]);
+      } else if (replaces && !call("FT.DROPINDEX", List.of(name)).isError()) {
+        reply = call("FT.CREATE", words);
+      }
+    }
+    for (int i = 0; i < aliases.size() && !reply.isError(); i++) {
+      reply = call("FT.ALIASUPDATE", List.of(aliases.get(i), name));
+    }
+    if (reply.isError()) {
+      report.unsupported(
+          "search indexes, since Pontoon answers: " + reply.utf8(), name, skipsUnsupported);
+    }
+    return !reply.isError();
+  }
+
+  /** Keys may arrive before their index, which must then find them. */
+  private static List<String> withScan(List<String> words) {
+    try {
+      IndexDefinition definition = IndexDefinition.parse(words);
+      if (!definition.has(IndexDefinition.Option.SKIPINITIALSCAN)) {
+        return words;
+      }
+      List<String> canonical = new ArrayList<>(definition.words());
+      for (int i = 1; i < canonical.size(); i++) {
+        if (canonical.get(i).equals("SKIPINITIALSCAN") && isOption(canonical, i)) {
+          canonical.remove(i);
+          break;
+        }
+      }
+      return canonical;
+    } catch (SearchException refused) {
+      return words; // Pontoon's own refusal is reported
+    }
+  }
+
+  /** The word could also be a prefix, a stop word or a field's name. */
+  private static boolean isOption(List<String> words, int position) {
+    List<String> without = new ArrayList<>(words);
+    without.remove(position);
+    try {
+      return !IndexDefinition.parse(without).has(IndexDefinition.Option.SKIPINITIALSCAN);
+    } catch (SearchException refused) {
+      return false;
+    }
+  }
+
+  /** Whether Pontoon's index of this name has the same definition, as far as FT.INFO tells. */
+  private boolean isSame(List<String> words) {
+    String name = words.getFirst();
+    try {
+      RespWriter described = new RespWriter(256);
+      RespWriter ours = new RespWriter(256);
+      DefinitionInfo.write(IndexDefinition.parse(words), described);
+      DefinitionInfo.write(
+          IndexDefinition.parse(new IndexInfo(call("FT.INFO", List.of(name))).words(name)), ours);
+      return Arrays.equals(described.toBytes(), ours.toBytes());
+    } catch (SearchException refused) {
+      return false;
+    }
+  }
+
+  /** Whether an error says only that a change of a definition has been made before. */
+  public static boolean isAlreadyDone(Reply reply) {
+    return reply
+        .utf8()
+        .matches(
+            "(?s)(Index|Alias) already exists|Alias does not exist|Unknown Index name|Duplicate"
+                + " field in schema.*");
+  }
+
+  private Reply call(String command, List<String> arguments) {
+    List<byte[]> words = new ArrayList<>();
+    Stream.concat(Stream.of(command), arguments.stream())
+        .forEach(word -> words.add(word.getBytes(StandardCharsets.ISO_8859_1)));
+    return to.insist(words, true);
+  }
+}

@@ -1,0 +1,2 @@
+/** Recreates the definitions of search indexes in Pontoon, from a server or from a backup. */
+package io.pontoon.ops.transfer.index;

@@ -5,6 +5,7 @@ import io.pontoon.router.locality.RuleSuggestions;
 import io.pontoon.router.message.MessageMeters;
 import io.pontoon.router.request.state.ClientState;
 import io.pontoon.router.script.RunningScripts;
+import io.pontoon.router.search.Cursors;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -28,6 +29,7 @@ public final class Clients {
   private final BackupMeters backupMeters;
   private final MessageMeters messageMeters;
   private final RunningScripts scripts = new RunningScripts(Runtime.getRuntime().maxMemory());
+  private final Cursors cursors = new Cursors(Runtime.getRuntime().maxMemory() / 16);
   private volatile int max;
   private volatile int silenceMax;
   private volatile Runnable whenEmpty = () -> {};
@@ -58,6 +60,10 @@ public final class Clients {
 
   public MessageMeters messageMeters() {
     return messageMeters;
+  }
+
+  public Cursors cursors() {
+    return cursors;
   }
 
   public RunningScripts scripts() {

@@ -15,7 +15,7 @@ import org.jspecify.annotations.NullMarked;
 /** FT.INFO: an index's definition, and its figures summed over the groups. */
 @NullMarked
 final class InfoCommand {
-  private static final int OWN_PAIRS = 4;
+  private static final int OWN_PAIRS = 5;
 
   private IndexFigures figures = IndexFigures.NONE;
   private long documents;
@@ -49,12 +49,27 @@ final class InfoCommand {
           InfoCommand info = new InfoCommand(results);
           RespWriter out = call.writer();
           info.write(index, out);
+          writeCursors(call.context().cursors, index, out);
           if (info.unindexedSlots == 0) {
             call.markBackfilled(index.entry(), () -> call.reply(out));
           } else {
             call.reply(out);
           }
         });
+  }
+
+  /** Only the cursors of this router are known. */
+  private static void writeCursors(Cursors cursors, KnownIndex index, RespWriter out) {
+    out.simple("cursor_stats");
+    out.map(4);
+    out.simple("global_idle");
+    out.integer(cursors.count());
+    out.simple("global_total");
+    out.integer(cursors.count());
+    out.simple("index_capacity");
+    out.integer(Cursors.PER_INDEX_MAX);
+    out.simple("index_total");
+    out.integer(cursors.count(index.entry().id()));
   }
 
   private void write(KnownIndex index, RespWriter out) {

@@ -68,6 +68,20 @@ public final class PlannedPort implements SearchPort {
     procedure.run(planner, then);
   }
 
+  @Override
+  public void afterCommit(Runnable action) {
+    planner.afterCommit(action);
+  }
+
+  @Override
+  public void afterAbort(Runnable action) {
+    if (planner.isOver()) {
+      action.run();
+    } else {
+      planner.afterAbort(action);
+    }
+  }
+
   /** The pause renews the transaction's locks. */
   @Override
   public void later(long nanos, Runnable then) {

@@ -31,6 +31,9 @@ public final class SearchCall {
   /** The error of commands that manage an index. */
   public static final String UNKNOWN_INDEX = "Unknown Index name";
 
+  static final String TIMED_OUT =
+      "Timeout limit was reached: narrow the query, or give it a longer TIMEOUT";
+
   private static final String DENIED =
       "NOPERM User does not have the required permissions to query the index";
 

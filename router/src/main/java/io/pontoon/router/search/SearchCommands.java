@@ -25,6 +25,8 @@ public final class SearchCommands {
     bind("ft._list", IndexCommands::list);
     bind("ft.info", InfoCommand::run);
     bind("ft.search", QueryCommands::search);
+    bind("ft.aggregate", AggregateCommand::run);
+    bind("ft.cursor", CursorCommand::run);
     bind("ft.tagvals", QueryCommands::tagValues);
     bind("ft.explain", QueryCommands::explain);
     bind("ft.explaincli", QueryCommands::explainInLines);

@@ -18,6 +18,7 @@ import org.jspecify.annotations.NullMarked;
 public final class SearchContext {
   final CommandTable table;
   final TransactionLoop loop;
+  final Cursors cursors;
   final Randomness randomness;
   final CatalogCache catalog;
   final CommandSpec step;
@@ -33,9 +34,14 @@ public final class SearchContext {
   private long slotsEpoch = -1;
 
   public SearchContext(
-      CommandTable table, TransactionLoop loop, Randomness randomness, LongSupplier unixMillis) {
+      CommandTable table,
+      TransactionLoop loop,
+      Cursors cursors,
+      Randomness randomness,
+      LongSupplier unixMillis) {
     this.table = table;
     this.loop = loop;
+    this.cursors = cursors;
     this.randomness = randomness;
     this.unixMillis = unixMillis;
     this.catalog = new CatalogCache(table, loop);
@@ -57,6 +63,7 @@ public final class SearchContext {
   /** Every 100 ms. */
   public void onTimer() {
     catalog.onTimer();
+    cursors.onTimer(loop.now());
   }
 
   /** All slots by their groups. */

@@ -35,6 +35,12 @@ public interface SearchPort {
   /** Runs a procedure on the {@link SearchKey} in a transaction; a failure arrives as above. */
   void transact(Procedure procedure, Consumer<byte[]> then);
 
+  /** Runs an action once the command's transaction has committed; at once if there is none. */
+  void afterCommit(Runnable action);
+
+  /** Runs an action if the command's transaction is given up, after which it may run again. */
+  void afterAbort(Runnable action);
+
   /** Continues in a later turn of the loop. */
   void later(long nanos, Runnable then);
 }

@@ -184,7 +184,7 @@ final class SlotQuery {
     }
     return Failure.of(
         advanced || call.hasTimeout()
-            ? "Timeout limit was reached: narrow the query, or give it a longer TIMEOUT"
+            ? SearchCall.TIMED_OUT
             : "BUSY transactions or other queries held the index until the deadline; not executed");
   }
 

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 public final class AggregateReply {
   private static final int ROW_WORK = 30;
 
-  private final ResultRows rows;
+  private final ResultRows.Reader rows;
   private final long total;
   private final long cursorId;
   private final MemoryAccount memory;
@@ -24,7 +24,12 @@ public final class AggregateReply {
 
   /** {@code cursorId} is negative for a reply without a cursor. */
   AggregateReply(
-      ResultRows rows, long count, long total, long cursorId, boolean resp3, MemoryAccount memory) {
+      ResultRows.Reader rows,
+      long count,
+      long total,
+      long cursorId,
+      boolean resp3,
+      MemoryAccount memory) {
     this.rows = rows;
     this.left = count;
     this.total = total;
@@ -52,7 +57,7 @@ public final class AggregateReply {
   public @Nullable RespWriter step(long budget) {
     long spent = 0;
     for (; left > 0 && spent < budget; left--) {
-      writeRow(rows.take());
+      writeRow(rows.next());
       long bytes = out.length() - counted;
       memory.add(bytes);
       counted += bytes;
@@ -70,8 +75,12 @@ public final class AggregateReply {
     if (cursorId >= 0) {
       out.integer(cursorId);
     }
-    memory.add(-counted);
     return out;
+  }
+
+  /** The position after the rows that have been written. */
+  public ResultRows.Position position() {
+    return rows.position();
   }
 
   private void writeRow(Map<String, Value> properties) {

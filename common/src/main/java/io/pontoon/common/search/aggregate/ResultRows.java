@@ -7,16 +7,23 @@ import io.pontoon.common.search.row.Row;
 import io.pontoon.common.search.row.Value;
 import io.pontoon.common.search.row.ValueCodec;
 import io.pontoon.common.search.row.Values;
-import java.util.ArrayDeque;
-import java.util.Deque;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 
-/** The finished rows of an aggregation, encoded compactly until replies have taken them. */
+/**
+ * The finished rows of an aggregation, encoded compactly. They do not change once they are
+ * complete, so any thread can write a reply from any position.
+ */
 @NullMarked
 public final class ResultRows {
+  /** A place between rows: the number of rows before it, and where the next one is encoded. */
+  public record Position(long row, int chunk, int offset) {
+    public static final Position START = new Position(0, 0, 0);
+  }
+
   private static final int CHUNK_BYTES = 32 << 10;
   private static final int FIELD_WORK = 40;
 
@@ -24,56 +31,58 @@ public final class ResultRows {
   private final List<Integer> columns;
   private final int allFieldsColumn;
   private final boolean reorders;
-  private final MemoryAccount memory;
-  private final Deque<byte[]> chunks = new ArrayDeque<>();
+  private final List<byte[]> chunks = new ArrayList<>();
   private ByteWriter filling = new ByteWriter(256);
-  private ByteReader reading = new ByteReader(new byte[0], 0, 0);
-  private int readingBytes;
-  private long left;
+  private long bytes;
+  private long count;
   private long total;
-  private boolean begun;
 
-  ResultRows(Plan plan, MemoryAccount memory) {
+  ResultRows(Plan plan) {
     this.names = List.copyOf(plan.columns().keySet());
     this.columns = List.copyOf(plan.columns().values());
     this.allFieldsColumn = plan.allFieldsColumn();
     this.reorders = plan.reorders();
-    this.memory = memory;
-    memory.add(names.stream().mapToLong(name -> 96 + name.length()).sum());
+    this.bytes = 1024 + names.stream().mapToLong(name -> 96 + name.length()).sum();
   }
 
-  /** The number of rows that no reply has taken. */
-  public long left() {
-    return left;
+  public long count() {
+    return count;
+  }
+
+  /** An estimate of the heap that the rows occupy. */
+  public long bytes() {
+    return bytes;
   }
 
   /** Begins the reply with all rows. */
-  public AggregateReply all(boolean resp3) {
-    return new AggregateReply(this, left, total, -1, resp3, memory);
+  public AggregateReply all(boolean resp3, MemoryAccount memory) {
+    return new AggregateReply(new Reader(Position.START), count, total, -1, resp3, memory);
   }
 
   /**
-   * Begins a cursor's reply with up to {@code count} rows. As in Redis, only the first reply of a
+   * Begins a cursor's reply with up to {@code most} rows. As in Redis, only the first reply of a
    * sorted or grouped result has its total; the others count their own rows.
    */
-  public AggregateReply page(int count, long cursorId, boolean resp3) {
-    long rows = Math.min(count, left);
-    long reported = !begun && (reorders || left == 0) ? total : rows;
-    begun = true;
-    return new AggregateReply(this, rows, reported, cursorId, resp3, memory);
+  public AggregateReply page(
+      Position from, long most, long cursorId, boolean resp3, MemoryAccount memory) {
+    long rows = Math.min(most, count - from.row());
+    long reported = from.row() == 0 && (reorders || count == 0) ? total : rows;
+    return new AggregateReply(new Reader(from), rows, reported, cursorId, resp3, memory);
   }
 
-  long add(Row row) {
+  /** Appends a row, and returns the work that this cost. */
+  long add(Row row, MemoryAccount memory) {
     int before = filling.length();
     columns.forEach(column -> ValueCodec.write(row.get(column), filling));
     ValueCodec.write(allFieldsColumn < 0 ? null : row.get(allFieldsColumn), filling);
-    int bytes = filling.length() - before;
-    memory.add(bytes);
-    left++;
+    long added = (long) filling.length() - before;
+    memory.add(added);
+    bytes += added;
+    count++;
     if (filling.length() >= CHUNK_BYTES) {
       seal();
     }
-    return (long) FIELD_WORK * columns.size() + bytes / 8;
+    return (long) FIELD_WORK * columns.size() + added / 8;
   }
 
   void complete(long totalRows) {
@@ -81,33 +90,42 @@ public final class ResultRows {
     seal();
   }
 
-  /** Removes the next row, and returns the properties that have a value. */
-  Map<String, Value> take() {
-    if (!reading.hasMore()) {
-      memory.add(-readingBytes);
-      byte[] chunk = chunks.removeFirst();
-      readingBytes = chunk.length;
-      reading = new ByteReader(chunk, 0, chunk.length);
-    }
-    left--;
-    Map<String, Value> properties = new LinkedHashMap<>();
-    for (String name : names) {
-      Value value = ValueCodec.read(reading);
-      if (value != null) {
-        properties.put(name, value);
-      }
-    }
-    List<Value> fields = Values.items(ValueCodec.read(reading));
-    for (int i = 0; i < fields.size(); i += 2) {
-      properties.putIfAbsent(Values.text(fields.get(i)), fields.get(i + 1));
-    }
-    return properties;
+  private void seal() {
+    chunks.add(filling.toBytes());
+    filling = new ByteWriter(256);
   }
 
-  private void seal() {
-    if (filling.length() > 0) {
-      chunks.add(filling.toBytes());
-      filling = new ByteWriter(256);
+  final class Reader {
+    private Position position;
+
+    private Reader(Position from) {
+      this.position = from;
+    }
+
+    Position position() {
+      return position;
+    }
+
+    /** The next row's properties that have a value. */
+    Map<String, Value> next() {
+      byte[] chunk = chunks.get(position.chunk());
+      ByteReader in = new ByteReader(chunk, position.offset(), chunk.length);
+      Map<String, Value> properties = new LinkedHashMap<>();
+      for (String name : names) {
+        Value value = ValueCodec.read(in);
+        if (value != null) {
+          properties.put(name, value);
+        }
+      }
+      List<Value> fields = Values.items(ValueCodec.read(in));
+      for (int i = 0; i < fields.size(); i += 2) {
+        properties.putIfAbsent(Values.text(fields.get(i)), fields.get(i + 1));
+      }
+      position =
+          in.hasMore()
+              ? new Position(position.row() + 1, position.chunk(), in.skip(0))
+              : new Position(position.row() + 1, position.chunk() + 1, 0);
+      return properties;
     }
   }
 }

@@ -35,7 +35,7 @@ public final class RouterAggregation {
     this.plan = request.plan();
     this.memory = memory;
     this.parts = new ArrayDeque<>(parts);
-    this.result = new ResultRows(plan, memory);
+    this.result = new ResultRows(plan);
     this.source =
         switch (plan.firstBarrier()) {
           case Plan.Arrange arrange -> new RunMerge(arrange.order(), memory);
@@ -106,7 +106,7 @@ public final class RouterAggregation {
       total--;
       return work;
     }
-    return work + (collector == null ? result.add(row) : collector.add(row));
+    return work + (collector == null ? result.add(row, memory) : collector.add(row));
   }
 
   private void endStage() {

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pontoon.common.search.SearchException;
 import io.pontoon.common.search.aggregate.Aggregations.Document;
+import io.pontoon.common.search.row.MemoryAccount;
 import io.pontoon.common.search.row.MemoryPool;
 import java.util.ArrayList;
 import java.util.List;
@@ -51,7 +52,7 @@ class AggregationTest {
     check(
         "* SORTBY 1 @n MAX 3 GROUPBY 1 @kind REDUCE COUNT 0 AS c",
         "[2, [kind, city, c, 1], [kind, road, c, 2]]");
-    assertEquals(10, Aggregations.rows(request("* SORTBY 1 @n"), many(50), 3).left());
+    assertEquals(10, Aggregations.rows(request("* SORTBY 1 @n"), many(50), 3).count());
   }
 
   @Test
@@ -112,7 +113,7 @@ class AggregationTest {
             "* LOAD 1 kind FILTER exists(@kind) APPLY upper(@kind) AS k LIMIT 0 1 DIALECT 3");
     assertEquals(
         "[3, [kind, [\"road\"], k, ROAD]]",
-        Aggregations.printed(Aggregations.rows(request, SHOP, 2).all(false)));
+        Aggregations.printed(Aggregations.rows(request, SHOP, 2).all(false, memory())));
   }
 
   @Test
@@ -152,11 +153,15 @@ class AggregationTest {
         "%5 +attributes *0 +format +STRING +results *1 %2 +extra_attributes %1 $4 kind _ +values *0"
             + " +total_results :3 +warning *0 ",
         Aggregations.bytes(
-                Aggregations.rows(request("* GROUPBY 1 @kind LIMIT 0 1"), SHOP, 2).all(true))
+                Aggregations.rows(request("* GROUPBY 1 @kind LIMIT 0 1"), SHOP, 2)
+                    .all(true, memory()))
             .replace("\r\n", " "));
     ResultRows rows = Aggregations.rows(request("* SORTBY 1 @n WITHCURSOR COUNT 3"), SHOP, 2);
-    assertEquals("[[4, [n, 1], [n, 2], [n, 4]], 7]", Aggregations.printed(rows.page(3, 7, false)));
-    assertEquals("[[1, [n, 9]], 0]", Aggregations.printed(rows.page(3, 0, false)));
+    AggregateReply first = rows.page(ResultRows.Position.START, 3, 7, false, memory());
+    assertEquals("[[4, [n, 1], [n, 2], [n, 4]], 7]", Aggregations.printed(first));
+    assertEquals(
+        "[[1, [n, 9]], 0]",
+        Aggregations.printed(rows.page(first.position(), 3, 0, false, memory())));
   }
 
   @Test
@@ -218,13 +223,17 @@ class AggregationTest {
     return documents;
   }
 
+  private static MemoryAccount memory() {
+    return new MemoryAccount(new MemoryPool(64 << 20));
+  }
+
   private static AggregateRequest request(String arguments) {
     return Aggregations.request(SCHEMA, arguments);
   }
 
   private static String run(String arguments, List<Document> documents, int groups) {
     return Aggregations.printed(
-        Aggregations.rows(request(arguments), documents, groups).all(false));
+        Aggregations.rows(request(arguments), documents, groups).all(false, memory()));
   }
 
   private static void check(String arguments, String expected) {

@@ -6,6 +6,7 @@ import io.pontoon.common.resp.Args;
 import io.pontoon.common.search.IndexDefinition;
 import io.pontoon.common.search.SearchException;
 import io.pontoon.common.search.Words;
+import io.pontoon.common.search.aggregate.AggregateRequest;
 import io.pontoon.common.search.catalog.PartialInfo;
 import io.pontoon.common.search.catalog.QueryKind;
 import io.pontoon.common.search.catalog.QueryStep;
@@ -48,6 +49,10 @@ final class QueryTasks {
           index.tagValues(TagValues.field(definition, new Words(words).next("FT.TAGVALS")), scope);
       case INFO -> info(group, live, scope);
       case KEYS -> keys(live, new Words(words).nextInt("KEYS", 1, Integer.MAX_VALUE), scope);
+      case AGGREGATE_STATISTICS ->
+          index.statistics(AggregateRequest.parse(words, definition, 1).query(), scope);
+      case AGGREGATE ->
+          new AggregateTask(index, AggregateRequest.parse(words, definition, 1), extra, scope);
       default -> throw new SearchException("ERR a node cannot evaluate a query of kind " + kind);
     };
   }

@@ -92,6 +92,14 @@ final class ClientPort implements SearchPort {
   }
 
   @Override
+  public void afterCommit(Runnable action) {
+    action.run();
+  }
+
+  @Override
+  public void afterAbort(Runnable action) {}
+
+  @Override
   public void later(long nanos, Runnable then) {
     client.loop().later(nanos, then);
   }

@@ -47,7 +47,8 @@ public final class SearchHandlers {
     this.planned = PlannedBatch.driver(coordinator);
     this.commands =
         new SearchCommands(
-            new SearchContext(table, loop, randomness, () -> loop.wallMicros() / 1000));
+            new SearchContext(
+                table, loop, loop.clients().cursors(), randomness, () -> loop.wallMicros() / 1000));
   }
 
   public void register(Handlers handlers) {

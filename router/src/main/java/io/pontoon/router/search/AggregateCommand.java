@@ -1,0 +1,107 @@
+package io.pontoon.router.search;
+
+import io.pontoon.common.resp.RespWriter;
+import io.pontoon.common.search.aggregate.AggregateRequest;
+import io.pontoon.common.search.aggregate.ResultRows;
+import io.pontoon.common.search.aggregate.RouterAggregation;
+import io.pontoon.common.search.catalog.QueryKind;
+import io.pontoon.common.search.result.TextStatistics;
+import io.pontoon.common.search.row.MemoryAccount;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.LongFunction;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** FT.AGGREGATE: gathers the groups' partial results, and finishes them in slices. */
+@NullMarked
+final class AggregateCommand {
+  /** About half a millisecond of work. */
+  private static final long SLICE = 50_000;
+
+  private static final byte[] NO_STATISTICS = {};
+
+  private final SearchCall call;
+  private final KnownIndex index;
+  private final AggregateRequest request;
+  private final List<String> words;
+
+  private AggregateCommand(SearchCall call) {
+    List<String> all = call.words();
+    this.call = call;
+    this.index = call.index(all.getFirst());
+    this.request =
+        AggregateRequest.parse(
+            all.subList(1, all.size()), index.definition(), call.defaultDialect());
+    // Nodes do not know the default dialect.
+    this.words = new ArrayList<>(all.subList(1, all.size()));
+    words.addAll(List.of("DIALECT", String.valueOf(request.query().dialect())));
+  }
+
+  static void run(SearchCall call) {
+    new AggregateCommand(call).start();
+  }
+
+  /** An account that is released when the command ends. */
+  static MemoryAccount account(SearchCall call) {
+    MemoryAccount memory = call.context().cursors.newAccount();
+    call.atEnd(memory::release);
+    return memory;
+  }
+
+  /** Repeats {@code step} with the budget of a slice until it has a result, yielding in between. */
+  static <T> void inSlices(SearchCall call, LongFunction<@Nullable T> step, Consumer<T> then) {
+    T result = step.apply(SLICE);
+    if (result != null) {
+      then.accept(result);
+    } else if (call.isOverdue()) {
+      call.fail(SearchCall.TIMED_OUT);
+    } else {
+      call.later(() -> inSlices(call, step, then));
+    }
+  }
+
+  private void start() {
+    call.timeout(request.query().timeoutMillis());
+    if (!request.query().needsStatistics()) {
+      gather(NO_STATISTICS);
+      return;
+    }
+    call.scatter(
+        index,
+        QueryKind.AGGREGATE_STATISTICS,
+        words,
+        NO_STATISTICS,
+        parts -> {
+          TextStatistics sum = new TextStatistics();
+          parts.forEach(part -> sum.add(TextStatistics.decode(part)));
+          gather(sum.encode());
+        });
+  }
+
+  private void gather(byte[] statistics) {
+    call.scatter(
+        index,
+        QueryKind.AGGREGATE,
+        words,
+        statistics,
+        parts -> {
+          MemoryAccount memory = account(call);
+          RouterAggregation aggregation = new RouterAggregation(request, parts, memory);
+          AggregateCommand.<ResultRows>inSlices(
+              call, aggregation::step, rows -> reply(rows, memory));
+        });
+  }
+
+  private void reply(ResultRows rows, MemoryAccount memory) {
+    AggregateRequest.CursorOptions options = request.cursor();
+    if (options == null) {
+      AggregateCommand.<RespWriter>inSlices(
+          call, rows.all(call.caller().resp3(), memory)::step, call::reply);
+    } else {
+      memory.release();
+      CursorCommand.open(call, index, rows, options);
+    }
+  }
+}

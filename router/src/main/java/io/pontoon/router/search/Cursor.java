@@ -1,0 +1,77 @@
+package io.pontoon.router.search;
+
+import io.pontoon.common.search.aggregate.AggregateRequest;
+import io.pontoon.common.search.aggregate.ResultRows;
+import io.pontoon.common.search.row.MemoryAccount;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * The rows of an aggregation and how far they have been read. The connections of a client's pool
+ * can be on different loops, so any thread may use it.
+ */
+@NullMarked
+final class Cursor {
+  /** The position of a cursor that was read to its end or deleted. */
+  static final ResultRows.Position CLOSED = new ResultRows.Position(Long.MAX_VALUE, 0, 0);
+
+  /** Who may read a cursor: a user, through the index with this qualified name. */
+  record Owner(String user, String index) {}
+
+  final Owner owner;
+  final long indexId;
+  final ResultRows rows;
+  final MemoryAccount memory;
+  private final long idleNanos;
+  private final AtomicReference<ResultRows.Position> position =
+      new AtomicReference<>(ResultRows.Position.START);
+  private volatile long count;
+  private volatile long usedAt;
+
+  Cursor(
+      Owner owner,
+      long indexId,
+      ResultRows rows,
+      AggregateRequest.CursorOptions options,
+      MemoryAccount memory,
+      long now) {
+    this.owner = owner;
+    this.indexId = indexId;
+    this.rows = rows;
+    this.memory = memory;
+    this.idleNanos = options.idleMillis() * 1_000_000;
+    this.count = options.count();
+    this.usedAt = now;
+  }
+
+  ResultRows.Position position() {
+    return position.get();
+  }
+
+  /** The rows for each reply. As in Redis, a COUNT of FT.CURSOR READ also holds for later reads. */
+  long count() {
+    return count;
+  }
+
+  void setCount(long rowsPerReply) {
+    count = rowsPerReply;
+  }
+
+  void touch(long now) {
+    usedAt = now;
+  }
+
+  boolean hasExpired(long now) {
+    return now - usedAt > idleNanos;
+  }
+
+  /** Moves on, unless another command has moved the cursor meanwhile. */
+  boolean move(ResultRows.Position from, ResultRows.Position to) {
+    return position.compareAndSet(from, to);
+  }
+
+  /** Undoes the moves of an aborted transaction, in any order. */
+  void rewind(ResultRows.Position to) {
+    position.updateAndGet(now -> to.row() < now.row() ? to : now);
+  }
+}

@@ -1,0 +1,142 @@
+package io.pontoon.router.search;
+
+import io.pontoon.common.resp.RespWriter;
+import io.pontoon.common.search.SearchException;
+import io.pontoon.common.search.Words;
+import io.pontoon.common.search.aggregate.AggregateReply;
+import io.pontoon.common.search.aggregate.AggregateRequest;
+import io.pontoon.common.search.aggregate.ResultRows;
+import java.util.List;
+import java.util.Locale;
+import org.jspecify.annotations.NullMarked;
+
+/** FT.CURSOR, and the first reply of an aggregation with a cursor. */
+@NullMarked
+final class CursorCommand {
+  private final SearchCall call;
+  private final Cursors cursors;
+  private final long id;
+  private final Cursor cursor;
+
+  private CursorCommand(SearchCall call, long id, Cursor cursor) {
+    this.call = call;
+    this.cursors = call.context().cursors;
+    this.id = id;
+    this.cursor = cursor;
+  }
+
+  static void open(
+      SearchCall call, KnownIndex index, ResultRows rows, AggregateRequest.CursorOptions options) {
+    Cursors cursors = call.context().cursors;
+    Cursor cursor =
+        new Cursor(
+            owner(call, index),
+            index.entry().id(),
+            rows,
+            options,
+            cursors.newAccount(),
+            call.now());
+    long id = cursors.open(cursor, call.context().randomness::nextLong, call.now());
+    // Nobody knows the ID if the first reply fails or its transaction aborts.
+    call.port().afterAbort(() -> cursors.remove(id, cursor));
+    call.atEnd(
+        () -> {
+          if (cursor.position().row() == 0) {
+            cursors.remove(id, cursor);
+          }
+        });
+    new CursorCommand(call, id, cursor).read();
+  }
+
+  static void run(SearchCall call) {
+    Words words = new Words(call.words());
+    String action = words.next().toUpperCase(Locale.ROOT);
+    if (!List.of("READ", "DEL", "GC").contains(action)) {
+      throw new SearchException("Unknown subcommand");
+    }
+    if (words.remaining() < 2) {
+      throw new SearchException("ERR wrong number of arguments for 'ft.cursor' command");
+    }
+    KnownIndex index = call.index(words.next());
+    long id = number(words.next(), "Bad cursor ID");
+    long count = action.equals("READ") && words.accept("COUNT") ? count(words.next("COUNT")) : 0;
+    if (words.hasNext()) {
+      throw new SearchException("Unknown argument `" + SearchException.excerpt(words.next()) + "`");
+    }
+    call.timeout(0);
+    call.whenConfirmed(() -> execute(call, action, owner(call, index), id, count));
+  }
+
+  private static void execute(
+      SearchCall call, String action, Cursor.Owner owner, long id, long count) {
+    Cursors cursors = call.context().cursors;
+    Cursor cursor = cursors.find(id, owner, call.now());
+    if (action.equals("GC")) {
+      RespWriter out = call.writer();
+      out.integer(cursors.sweep(call.now()));
+      call.reply(out);
+    } else if (cursor == null) {
+      throw action.equals("DEL") ? new SearchException("Cursor does not exist") : notFound(id);
+    } else if (action.equals("DEL")) {
+      new CursorCommand(call, id, cursor).move(cursor.position(), Cursor.CLOSED);
+      call.replyOk();
+    } else {
+      cursor.setCount(count > 0 ? count : cursor.count());
+      new CursorCommand(call, id, cursor).read();
+    }
+  }
+
+  /** As in Redis, a full reply leaves the cursor open, even if no row is left. */
+  private void read() {
+    ResultRows.Position from = cursor.position();
+    if (from.equals(Cursor.CLOSED)) {
+      throw notFound(id);
+    }
+    long count = cursor.count();
+    boolean isLast = cursor.rows.count() - from.row() < count;
+    AggregateReply page =
+        cursor.rows.page(
+            from, count, isLast ? 0 : id, call.caller().resp3(), AggregateCommand.account(call));
+    AggregateCommand.<RespWriter>inSlices(
+        call,
+        budget -> {
+          cursor.touch(call.now());
+          return page.step(budget);
+        },
+        out -> {
+          move(from, isLast ? Cursor.CLOSED : page.position());
+          call.reply(out);
+        });
+  }
+
+  /** A transaction can abort and run again; it must then find the cursor where it was. */
+  private void move(ResultRows.Position from, ResultRows.Position to) {
+    if (!cursor.move(from, to)) {
+      throw notFound(id);
+    }
+    call.port().afterAbort(() -> cursor.rewind(from));
+    if (to.equals(Cursor.CLOSED)) {
+      call.port().afterCommit(() -> cursors.remove(id, cursor));
+    }
+  }
+
+  private static Cursor.Owner owner(SearchCall call, KnownIndex index) {
+    return new Cursor.Owner(call.caller().user(), index.entry().qualified(index.entry().name()));
+  }
+
+  private static long count(String word) {
+    return number(word, "Bad value for COUNT: `" + SearchException.excerpt(word) + "`");
+  }
+
+  private static long number(String word, String error) {
+    try {
+      return Long.parseLong(word);
+    } catch (NumberFormatException e) {
+      throw new SearchException(error);
+    }
+  }
+
+  private static SearchException notFound(long id) {
+    return new SearchException("Cursor not found, id: " + id);
+  }
+}

@@ -1,0 +1,100 @@
+package io.pontoon.router.search;
+
+import io.pontoon.common.search.SearchException;
+import io.pontoon.common.search.row.MemoryAccount;
+import io.pontoon.common.search.row.MemoryPool;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** The cursors of all loops of a router, and the heap that they share with running aggregations. */
+@NullMarked
+public final class Cursors {
+  static final int PER_INDEX_MAX = 128;
+
+  private static final long SWEEP_NANOS = 1_000_000_000;
+
+  private final MemoryPool pool;
+  private final Map<Long, Cursor> byId = new ConcurrentHashMap<>();
+  private final Map<Long, Integer> countByIndex = new ConcurrentHashMap<>();
+  private final AtomicLong sweptSecond = new AtomicLong();
+
+  public Cursors(long bytesMax) {
+    this.pool = new MemoryPool(bytesMax);
+  }
+
+  MemoryAccount newAccount() {
+    return new MemoryAccount(pool);
+  }
+
+  /** Registers a cursor and returns its ID, which fits the integers of every client library. */
+  long open(Cursor cursor, LongSupplier random, long now) {
+    if (count(cursor.indexId) >= PER_INDEX_MAX) {
+      sweep(now);
+    }
+    cursor.memory.add(cursor.rows.bytes());
+    if (countByIndex.merge(cursor.indexId, 1, Integer::sum) > PER_INDEX_MAX) {
+      release(cursor);
+      throw new SearchException(
+          "INDEX_CURSOR_LIMIT of "
+              + PER_INDEX_MAX
+              + " has been reached for an index; read cursors to their end or delete them");
+    }
+    long id;
+    do {
+      id = 1L + Math.floorMod(random.getAsLong(), Integer.MAX_VALUE);
+    } while (byId.putIfAbsent(id, cursor) != null);
+    return id;
+  }
+
+  /** The open cursor with this ID, if it is this owner's. */
+  @Nullable Cursor find(long id, Cursor.Owner owner, long now) {
+    Cursor cursor = byId.get(id);
+    boolean isOpen =
+        cursor != null && !cursor.hasExpired(now) && !cursor.position().equals(Cursor.CLOSED);
+    return cursor != null && isOpen && cursor.owner.equals(owner) ? cursor : null;
+  }
+
+  boolean remove(long id, Cursor cursor) {
+    boolean removed = byId.remove(id, cursor);
+    if (removed) {
+      release(cursor);
+    }
+    return removed;
+  }
+
+  int count() {
+    return byId.size();
+  }
+
+  int count(long indexId) {
+    return countByIndex.getOrDefault(indexId, 0);
+  }
+
+  /** Every loop calls this often; one of them sweeps in each second. */
+  void onTimer(long now) {
+    long second = now / SWEEP_NANOS;
+    if (!byId.isEmpty() && sweptSecond.getAndSet(second) != second) {
+      sweep(now);
+    }
+  }
+
+  /** Removes the cursors that were idle for too long, and returns their number. */
+  int sweep(long now) {
+    int removed = 0;
+    for (Map.Entry<Long, Cursor> entry : byId.entrySet()) {
+      if (entry.getValue().hasExpired(now) && remove(entry.getKey(), entry.getValue())) {
+        removed++;
+      }
+    }
+    return removed;
+  }
+
+  private void release(Cursor cursor) {
+    cursor.memory.release();
+    countByIndex.computeIfPresent(cursor.indexId, (_, count) -> count == 1 ? null : count - 1);
+  }
+}

@@ -19,7 +19,7 @@ public final class SimClient {
 
   private static final long STARTED_NANOS = 2_000 * MILLI;
   private static final Pattern ANY_REFUSAL =
-      Pattern.compile("\\b(CLUSTERDOWN|INDETERMINATE|BUSY|OOM|MOVED|ASK) ");
+      Pattern.compile("\\b(CLUSTERDOWN|INDETERMINATE|BUSY|OOM|MOVED|ASK|TRYAGAIN|Timeout) ");
 
   /** Clients that lock all keys in a loop can make others time out without any placement. */
   private static final Pattern PLACEMENT_ERROR =

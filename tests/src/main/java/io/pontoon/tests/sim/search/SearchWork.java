@@ -30,7 +30,15 @@ public final class SearchWork implements Work {
 
   /** The first words of the errors that faults can cause. */
   private static final Set<String> TRANSIENT =
-      Set.of("CLUSTERDOWN", "BUSY", "OOM", "MISCONF", "TRYAGAIN", "EXECABORT", "INDETERMINATE");
+      Set.of(
+          "CLUSTERDOWN",
+          "BUSY",
+          "OOM",
+          "MISCONF",
+          "TRYAGAIN",
+          "EXECABORT",
+          "INDETERMINATE",
+          "Timeout");
 
   private final SimWorld world;
   private final Indexes indexes = new Indexes();

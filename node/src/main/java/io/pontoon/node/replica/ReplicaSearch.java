@@ -109,6 +109,7 @@ public final class ReplicaSearch {
 
   private void measure(Attached search) {
     search.indexes.measure(host.searchUsage(), search.queries.heapBytes());
+    search.indexes.touch();
   }
 
   /** Returns whether the replica has indexes or queries, and so needs a {@link #review}. */
@@ -126,13 +127,13 @@ public final class ReplicaSearch {
     return search.indexes.isEmpty() && search.queries.isEmpty();
   }
 
-  /** After the replica's work in a cycle; returns whether {@link #work} has anything to do. */
+  /** After the replica's work in a cycle; returns whether there is new {@link #work}. */
   public boolean review() {
-    if (attached == null || isIdle(attached)) {
+    if (attached == null || isIdle(attached) || !attached.indexes.needsReview()) {
       return false;
     }
     boolean hasWork = attached.indexes.review(host.searchUsage(), host.overMemory());
-    measure(attached);
+    attached.indexes.measure(host.searchUsage(), attached.queries.heapBytes());
     return hasWork;
   }
 

@@ -56,14 +56,15 @@ final class CatalogChange implements Procedure {
         });
   }
 
-  /** {@code then} runs after a failure too; the next complete query tries again. */
-  static void markBackfilled(SearchContext context, SearchPort port, long id, Runnable then) {
-    List<Runnable> waiting = context.marking.get(id);
+  /** {@code then} learns whether it has succeeded; if not, the next complete query tries again. */
+  static void markBackfilled(
+      SearchContext context, SearchPort port, long id, Consumer<Boolean> then) {
+    List<Consumer<Boolean>> waiting = context.marking.get(id);
     if (waiting != null) {
       waiting.add(then);
       return;
     }
-    List<Runnable> own = new ArrayList<>(List.of(then));
+    List<Consumer<Boolean>> own = new ArrayList<>(List.of(then));
     context.marking.put(id, own);
     run(
         context,
@@ -74,7 +75,7 @@ final class CatalogChange implements Procedure {
         },
         reply -> {
           context.marking.remove(id);
-          own.forEach(Runnable::run);
+          own.forEach(each -> each.accept(!ReplyScan.isError(reply, 0)));
         });
   }
 

@@ -47,13 +47,10 @@ final class InfoCommand {
         new byte[0],
         results -> {
           InfoCommand info = new InfoCommand(results);
-          RespWriter out = call.writer();
-          info.write(index, out);
-          writeCursors(call.context().cursors, index, out);
           if (info.unindexedSlots == 0) {
-            call.markBackfilled(index.entry(), () -> call.reply(out));
+            call.markBackfilled(index.entry(), isMarked -> info.reply(call, index, !isMarked));
           } else {
-            call.reply(out);
+            info.reply(call, index, true);
           }
         });
   }
@@ -72,7 +69,8 @@ final class InfoCommand {
     out.integer(cursors.count(index.entry().id()));
   }
 
-  private void write(KnownIndex index, RespWriter out) {
+  private void reply(SearchCall call, KnownIndex index, boolean isIndexing) {
+    RespWriter out = call.writer();
     out.map(DefinitionInfo.pairs(index.definition()) + IndexFigures.PAIRS + OWN_PAIRS);
     DefinitionInfo.write(index.definition(), out);
     new IndexFigures(
@@ -86,7 +84,7 @@ final class InfoCommand {
             figures.lastErrorKey())
         .write(out);
     out.simple("indexing");
-    out.integer(unindexedSlots == 0 ? 0 : 1);
+    out.integer(isIndexing ? 1 : 0);
     out.simple("percent_indexed");
     out.number(DoubleText.of(1 - (double) unindexedSlots / Slots.COUNT));
     out.simple("pending_vectors");
@@ -94,5 +92,7 @@ final class InfoCommand {
     out.simple("aliases");
     out.array(index.entry().aliases().size());
     index.entry().aliases().forEach(out::bulk);
+    writeCursors(call.context().cursors, index, out);
+    call.reply(out);
   }
 }

@@ -23,31 +23,44 @@ final class QueryCommands {
         SearchRequest.parse(
             words.subList(1, words.size()), index.definition(), call.defaultDialect());
     call.timeout(request.query().timeoutMillis());
-    nextRound(
-        call,
-        index,
-        request.words(),
-        new SearchRounds(request, call.expectsOneResult(), call.bytesMax()));
+    new Search(call, index, request).nextRound();
   }
 
-  private static void nextRound(
-      SearchCall call, KnownIndex index, List<String> words, SearchRounds rounds) {
-    byte[] round = rounds.next();
-    if (round == null) {
-      RespWriter out = call.writer();
-      rounds.reply(out);
-      call.reply(out);
-      return;
+  /** The rounds of one FT.SEARCH. They begin again if rows of the page have changed meanwhile. */
+  private static final class Search {
+    private static final int ATTEMPTS_MAX = 4;
+
+    private final SearchCall call;
+    private final KnownIndex index;
+    private final SearchRequest request;
+    private SearchRounds rounds;
+    private int attempts = 1;
+
+    Search(SearchCall call, KnownIndex index, SearchRequest request) {
+      this.call = call;
+      this.index = index;
+      this.request = request;
+      this.rounds = new SearchRounds(request, call.expectsOneResult(), call.bytesMax());
     }
-    call.scatter(
-        index,
-        QueryKind.SEARCH,
-        words,
-        round,
-        results -> {
-          results.forEach(rounds::accept);
-          nextRound(call, index, words, rounds);
-        });
+
+    void nextRound() {
+      byte[] round = rounds.next();
+      if (round != null) {
+        call.scatter(index, QueryKind.SEARCH, request.words(), round, this::accept);
+      } else if (rounds.isShort() && attempts++ < ATTEMPTS_MAX && call.hasTimeToRepeat()) {
+        rounds = new SearchRounds(request, call.expectsOneResult(), call.bytesMax());
+        nextRound();
+      } else {
+        RespWriter out = call.writer();
+        rounds.reply(out);
+        call.reply(out);
+      }
+    }
+
+    private void accept(List<byte[]> results) {
+      results.forEach(rounds::accept);
+      nextRound();
+    }
   }
 
   static void tagValues(SearchCall call) {

@@ -57,6 +57,9 @@ public final class SearchCall {
 
   private long timeoutNanos;
 
+  /** A group that was unavailable for a while, and so is to blame for a timeout; 0 for none. */
+  private int lateGroup;
+
   /** Whether a part of the command has been executed for good. */
   private boolean hasWritten;
 
@@ -295,8 +298,16 @@ public final class SearchCall {
 
   /** Executes a command whose keys are in one group; an error ends the call. */
   void execute(String command, Args its, Consumer<byte[]> then) {
+    long sent = context.loop.now();
     port.call(
-        context.table.find(command), its, reply -> unlessError(reply, () -> then.accept(reply)));
+        context.table.find(command),
+        its,
+        reply -> {
+          answered(
+              context.loop.clusterClient().table().groupOf(its.bytes(0)),
+              context.loop.now() - sent);
+          unlessError(reply, () -> then.accept(reply));
+        });
   }
 
   private void unlessError(byte[] reply, Runnable then) {
@@ -319,12 +330,17 @@ public final class SearchCall {
         });
   }
 
-  /** Records that an index has had its first backfill: no later answer may be partial. */
-  void markBackfilled(IndexEntry index, Runnable then) {
+  /**
+   * Records that an index has had its first backfill. {@code then} learns whether it is now certain
+   * that no later answer is partial.
+   */
+  void markBackfilled(IndexEntry index, Consumer<Boolean> then) {
+    boolean isOld = context.unixMillis() > index.partialUntil();
     if (index.partialUntil() == 0 || isInTransaction()) {
-      then.run();
+      then.accept(true);
     } else {
-      CatalogChange.markBackfilled(context, port, index.id(), () -> guarded(then));
+      CatalogChange.markBackfilled(
+          context, port, index.id(), isMarked -> guarded(() -> then.accept(isMarked || isOld)));
     }
   }
 
@@ -332,7 +348,7 @@ public final class SearchCall {
     if (kind != QueryKind.CHECK) {
       isConfirmed = true;
       if (kind != QueryKind.INFO && !isPartial) {
-        markBackfilled(index, () -> {});
+        markBackfilled(index, isMarked -> {});
       }
     }
     guarded(then);
@@ -355,13 +371,31 @@ public final class SearchCall {
     }
   }
 
+  /** A group has taken so long for one step. */
+  void answered(int group, long nanos) {
+    if (nanos > context.loop.clusterClient().deadline() / 5) {
+      lateGroup = group;
+    }
+  }
+
+  int lateGroup() {
+    return lateGroup;
+  }
+
   boolean hasTimeout() {
     return timeoutNanos > 0;
   }
 
+  private long timeLimit() {
+    return hasTimeout() ? timeoutNanos : context.loop.clusterClient().deadline();
+  }
+
   boolean isOverdue() {
-    long limit = hasTimeout() ? timeoutNanos : context.loop.clusterClient().deadline();
-    return context.loop.now() - began > limit;
+    return context.loop.now() - began > timeLimit();
+  }
+
+  boolean hasTimeToRepeat() {
+    return context.loop.now() - began < timeLimit() / 3;
   }
 
   boolean isConfirmed() {

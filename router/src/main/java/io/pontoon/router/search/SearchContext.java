@@ -10,6 +10,7 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.NullMarked;
 
@@ -24,7 +25,7 @@ public final class SearchContext {
   final CommandSpec step;
 
   /** Who waits until an index, by its ID, is marked as backfilled. */
-  final Map<Long, List<Runnable>> marking = new TreeMap<>();
+  final Map<Long, List<Consumer<Boolean>>> marking = new TreeMap<>();
 
   private final LongSupplier unixMillis;
 

@@ -4,6 +4,7 @@ import io.pontoon.common.codec.MessageCodec;
 import io.pontoon.common.command.SearchKey;
 import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.resp.Args;
+import io.pontoon.common.search.SearchException;
 import io.pontoon.common.search.catalog.IndexEntry;
 import io.pontoon.common.search.catalog.QueryKind;
 import io.pontoon.common.search.catalog.QueryStep;
@@ -39,6 +40,8 @@ final class SlotQuery {
 
   /** A new index answers with what it has after its backfill was awaited for so long. */
   private static final long PARTIAL_AFTER_NANOS = 1_000_000_000;
+
+  private static final int BODY_BYTES_MAX = 8 << 20;
 
   /** Parts are halved up to this number. */
   private static final int PARTS_MAX = 256;
@@ -95,6 +98,11 @@ final class SlotQuery {
     body.add(index.encode());
     body.add(extra);
     words.forEach(word -> body.add(word.getBytes(StandardCharsets.ISO_8859_1)));
+    if (body.stream().mapToLong(each -> each.length + 5L).sum() > BODY_BYTES_MAX) {
+      throw new SearchException(
+          "ERR the query, its parameters and the keys of its rows exceed 8 MiB; ask for less at"
+              + " once");
+    }
   }
 
   void start() {
@@ -175,6 +183,9 @@ final class SlotQuery {
     if (!call.isOverdue() && now - advancedAt < cluster.deadline()) {
       return null;
     }
+    if (call.lateGroup() != 0) {
+      return Failure.silent(call.lateGroup());
+    }
     if (awaitsBackfill) {
       return Failure.of(
           "TRYAGAIN the index is still being built; FT.INFO shows its progress; not executed");
@@ -202,7 +213,9 @@ final class SlotQuery {
     private final byte[] slots;
     private final long epoch;
     private Runnable replied = () -> {};
+    private long askedAt;
     private int node;
+    private boolean isBegun;
     private boolean needsFence;
     private boolean fenced;
     private byte[] result = NONE;
@@ -217,6 +230,7 @@ final class SlotQuery {
 
     void ask(Runnable whenReplied) {
       replied = whenReplied;
+      askedAt = context.loop.now();
       GroupLink link = cluster.link(group);
       if (link == null) {
         onMoved();
@@ -252,8 +266,10 @@ final class SlotQuery {
               call.port().transaction());
       List<byte[]> words = new ArrayList<>(2 + body.size());
       words.add(MessageCodec.encode(step));
-      words.add(slots);
-      words.addAll(body);
+      if (!isBegun) {
+        words.add(slots);
+        words.addAll(body);
+      }
       return Args.of(words);
     }
 
@@ -263,6 +279,7 @@ final class SlotQuery {
         onError(Failure.ofReply(from, at));
         return;
       }
+      call.answered(group, context.loop.now() - askedAt);
       if (needsFence) {
         needsFence = false;
         fenced = true;
@@ -282,6 +299,7 @@ final class SlotQuery {
       if (reply.outdated()) {
         call.onOutdated(group);
       }
+      isBegun = reply.status() != StepReply.Status.FENCE;
       switch (reply.status()) {
         case RESULT -> takePiece(reply);
         case WORKING -> proceed(true);

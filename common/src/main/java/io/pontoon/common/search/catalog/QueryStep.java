@@ -4,10 +4,11 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * A router's request that a replica work on a query for one slice. It is repeated until the whole
- * result has been returned. It holds all that the query needs, so any replica can start on it.
+ * result has been returned.
  *
- * <p>The arguments of {@code search_step} are this record, the slots as a bit set, the {@link
- * IndexEntry}, bytes that belong to the kind of query, and the query's words.
+ * <p>The first argument of {@code search_step} is this record. The first step also has the slots as
+ * a bit set, the {@link IndexEntry}, bytes that belong to the kind of query, and the query's words,
+ * so any replica can start on it.
  *
  * @param query random; names the work in progress at the replica
  * @param offset how many bytes of the result the router has

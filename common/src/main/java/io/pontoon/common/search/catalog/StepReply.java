@@ -31,7 +31,7 @@ public record StepReply(
     FENCE,
     /** The catalog has changed. */
     STALE,
-    /** The rest of the result is not here. */
+    /** The replica does not have the query, or not the rest of its result. */
     LOST,
     /** A slot has left while its documents were read. */
     SLOT_LEFT

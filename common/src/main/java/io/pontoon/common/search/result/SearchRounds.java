@@ -29,6 +29,7 @@ public final class SearchRounds {
   private boolean oneGroup;
   private @Nullable Kind kind;
   private @Nullable TextStatistics statistics;
+  private boolean lostRows;
   private int answers;
   private long total;
   private long bytes;
@@ -84,6 +85,7 @@ public final class SearchRounds {
       return;
     }
     ByteReader in = new ByteReader(answer, 0, answer.length);
+    int before = rows.size();
     long matches = in.nextLong();
     while (in.hasMore()) {
       Row row = Row.read(in);
@@ -99,8 +101,17 @@ public final class SearchRounds {
     }
     if (kind != Kind.LOAD) {
       total += matches;
+      lostRows |= rows.size() - before < Math.min(matches, request.rowsPerGroup());
       keepBest();
     }
+  }
+
+  /** Whether rows stopped matching before they were loaded, although others could replace them. */
+  public boolean isShort() {
+    return lostRows
+        || (kind == Kind.LOAD
+            && loaded.size() < rows.size()
+            && total > request.offset() + rows.size());
   }
 
   public void reply(RespWriter out) {

@@ -6,11 +6,13 @@ import io.pontoon.common.search.catalog.IndexEntry;
 import io.pontoon.common.search.catalog.SearchCatalog;
 import io.pontoon.node.search.SearchIndex;
 import io.pontoon.node.store.index.KeyObserver;
+import io.pontoon.node.transaction.Transactions;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -40,6 +42,12 @@ public final class GroupIndexes implements KeyObserver {
   private SearchCatalog catalog = SearchCatalog.EMPTY;
   private SearchUsage.Figures figures = SearchUsage.Figures.NONE;
   private int next;
+
+  /** Whether anything has happened since the last {@link #review}, and what the group was then. */
+  private boolean isTouched;
+
+  private int reviewedDatabase;
+  private Transactions.@Nullable Id reviewedOpen;
 
   /** Builds the indexes of the group's present catalog, and follows it until {@link #close}. */
   public GroupIndexes(GroupState group) {
@@ -89,6 +97,7 @@ public final class GroupIndexes implements KeyObserver {
   private LiveIndex add(IndexEntry entry, boolean scans) {
     LiveIndex index = new LiveIndex(group, entry, scans);
     indexes.add(index);
+    isTouched = true;
     group.keyspace().observe(this);
     return index;
   }
@@ -96,6 +105,7 @@ public final class GroupIndexes implements KeyObserver {
   private void drop(LiveIndex index) {
     indexes.remove(index);
     index.retire();
+    isTouched = true;
     closing.add(index.index());
     if (indexes.isEmpty()) {
       group.keyspace().observe(null);
@@ -139,7 +149,7 @@ public final class GroupIndexes implements KeyObserver {
     int database = Database.of(name, offset, length);
     int prefix = Database.prefixLength(name, offset, length);
     for (int i = 0; i < indexes.size(); i++) {
-      indexes.get(i).changed(database, name, offset + prefix, length - prefix);
+      isTouched |= indexes.get(i).changed(database, name, offset + prefix, length - prefix);
     }
   }
 
@@ -151,6 +161,7 @@ public final class GroupIndexes implements KeyObserver {
   /** A slot has become the group's, with keys that were hidden so far. */
   public void arrived(int slot) {
     indexes.forEach(index -> index.arrived(slot));
+    isTouched = true;
   }
 
   /** Whether there is neither an index nor anything left of one. */
@@ -158,17 +169,39 @@ public final class GroupIndexes implements KeyObserver {
     return indexes.isEmpty() && closing.isEmpty() && figures.indexBytes() == 0;
   }
 
+  /** Makes the next {@link #needsReview} true: a query, work or time may have changed something. */
+  public void touch() {
+    isTouched = true;
+  }
+
+  /** Cheap, so that commands on other keys do not pay for the number of indexes. */
+  public boolean needsReview() {
+    return isTouched
+        || reviewedDatabase != group.keyspace().databases().stored(0)
+        || !Objects.equals(reviewedOpen, group.open());
+  }
+
   /** After entries were applied; returns whether {@link #work} has anything to do. */
   public boolean review(SearchUsage usage, boolean overMemory) {
     boolean hasWork = false;
     for (int i = indexes.size() - 1; i >= 0; i--) {
       LiveIndex index = refreshed(indexes.get(i));
-      if (index.heapBytes() > BACKLOG_BYTES_MIN && index.heapBytes() > usage.heapLeft()) {
+      if (isOverBound(index, usage)) {
         index = rebuild(index);
       }
       hasWork |= index.hasWork(overMemory);
     }
+    isTouched = false;
+    reviewedDatabase = group.keyspace().databases().stored(0);
+    reviewedOpen = group.open();
     return hasWork || !closing.isEmpty();
+  }
+
+  /** A rebuild is costly, so a backlog that is not the main cause may exceed the bound a little. */
+  private static boolean isOverBound(LiveIndex index, SearchUsage usage) {
+    long bytes = index.heapBytes();
+    long slack = bytes > usage.heapMax() / 4 ? 0 : usage.heapMax() / 2;
+    return bytes > BACKLOG_BYTES_MIN && usage.heapLeft() + slack < 0;
   }
 
   /** How many changed keys wait in the indexes that could read them now. */

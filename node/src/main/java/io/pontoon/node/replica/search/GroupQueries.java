@@ -17,10 +17,14 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.NullMarked;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The queries in progress at one replica. One whose router has stopped asking is dropped. */
 @NullMarked
 public final class GroupQueries {
+  private static final Logger log = LoggerFactory.getLogger(GroupQueries.class);
+
   private static final long IDLE_NANOS = 5_000_000_000L;
 
   /** An evaluation keeps its index from changing, so it is given up sooner. */
@@ -59,11 +63,11 @@ public final class GroupQueries {
     return bytes;
   }
 
-  /** Executes a {@code search_step}, and writes its reply. */
+  /** Executes a {@code search_step}, and writes its reply. {@code args} are kept. */
   public void step(Args args, StepContext context, RespWriter out) {
     QueryStep step = null;
     try {
-      if (args.count() < QueryStep.WORDS) {
+      if (args.count() != 1 && args.count() < QueryStep.WORDS) {
         throw new IllegalArgumentException("too few arguments");
       }
       step = MessageCodec.decode(QueryStep.class, args.bytes(0));
@@ -73,6 +77,10 @@ public final class GroupQueries {
       out.error(refused.reply());
     } catch (IllegalArgumentException damaged) {
       out.error("ERR a damaged step of a query: " + damaged.getMessage());
+    } catch (RuntimeException broken) {
+      // A query changes no replicated state, and its retry would stop one node after the other.
+      log.error("a query has failed", broken);
+      out.error("ERR the query has failed, see the node's log: " + broken);
     }
     if (step != null) {
       remove(step.query());
@@ -80,40 +88,49 @@ public final class GroupQueries {
   }
 
   private StepReply answer(QueryStep step, Args args, StepContext context) {
-    int at = args.offset(QueryStep.INDEX);
-    IndexEntry entry =
-        IndexEntry.read(new ByteReader(args.array(), at, at + args.length(QueryStep.INDEX)));
+    RunningQuery query = running.get(step.query());
+    if (query == null && (args.count() == 1 || step.offset() != 0)) {
+      return StepReply.of(Status.LOST);
+    }
+    IndexEntry entry = query == null ? entry(args) : query.index().entry();
     if (step.kind() == QueryKind.CHECK) {
       SearchIndex.check(IndexDefinition.parse(entry.words()));
       return new StepReply(Status.RESULT, false, new byte[0], 0, 0, new byte[0]);
     }
     SearchCatalog own = indexes.catalog();
     if (!step.confirmed() && own.revision() > step.revision() && own.byId(entry.id()) == null) {
+      remove(step.query());
       return StepReply.of(Status.STALE);
     }
     LiveIndex index = indexes.use(entry, step.revision(), context.nanos());
-    RunningQuery query = running.get(step.query());
+    index.requireIntact();
+    if (query == null
+        && context.strong()
+        && context.reserved()
+        && !step.fenced()
+        && !step.isInTransaction()) {
+      return StepReply.of(Status.FENCE);
+    }
     if (query == null || (!query.hasResult() && query.index().isRetired())) {
       remove(step.query());
-      if (step.offset() != 0) {
-        return StepReply.of(Status.LOST);
-      }
-      if (context.strong() && context.reserved() && !step.fenced() && !step.isInTransaction()) {
-        return StepReply.of(Status.FENCE);
-      }
       if (running.size() >= QUERIES_MAX
           || context.usage().heapLeft() < -context.usage().heapMax() / 4) {
         throw new SearchException(NO_HEAP);
       }
-      query = new RunningQuery(group, index, context);
+      query = new RunningQuery(group, index, query == null ? args : query.args(), context);
       running.put(step.query(), query);
     }
-    return proceed(query, step, args, context).withOutdated(own.revision() < step.revision());
+    return proceed(query, step, context).withOutdated(own.revision() < step.revision());
   }
 
-  private StepReply proceed(RunningQuery query, QueryStep step, Args args, StepContext context) {
+  private static IndexEntry entry(Args args) {
+    int at = args.offset(QueryStep.INDEX);
+    return IndexEntry.read(new ByteReader(args.array(), at, at + args.length(QueryStep.INDEX)));
+  }
+
+  private StepReply proceed(RunningQuery query, QueryStep step, StepContext context) {
     long before = query.heapBytes();
-    StepReply reply = query.step(step, args, context);
+    StepReply reply = query.step(step, context);
     long grown = query.heapBytes() - before;
     if (query.isDelivered()
         || reply.status() == Status.STALE

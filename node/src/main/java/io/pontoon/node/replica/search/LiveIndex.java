@@ -3,6 +3,7 @@ package io.pontoon.node.replica.search;
 import io.pontoon.common.ring.Database;
 import io.pontoon.common.ring.Slots;
 import io.pontoon.common.search.IndexDefinition;
+import io.pontoon.common.search.SearchException;
 import io.pontoon.common.search.catalog.IndexEntry;
 import io.pontoon.node.search.SearchIndex;
 import io.pontoon.node.store.Keyspace;
@@ -14,6 +15,8 @@ import java.util.BitSet;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * One index at one replica, with the changed keys and unscanned slots that it has yet to read. It
@@ -22,6 +25,8 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 final class LiveIndex {
+  private static final Logger log = LoggerFactory.getLogger(LiveIndex.class);
+
   private static final int SCANNED_AT_ONCE = 64;
 
   /** The backfill goes on only while fewer keys than these wait. */
@@ -63,6 +68,7 @@ final class LiveIndex {
   private int queries;
   private boolean needsMaintenance;
   private boolean isRetired;
+  private @Nullable String failure;
 
   /** Throws a {@link SearchException} for a definition that this build cannot index. */
   LiveIndex(GroupState group, IndexEntry entry, boolean scans) {
@@ -118,12 +124,17 @@ final class LiveIndex {
     return false;
   }
 
-  /** A key of this stored database has changed; its name has no database's prefix. */
-  void changed(int database, byte[] name, int offset, int length) {
-    if (database == storedDatabase && covers(name, offset, length)) {
+  /**
+   * A key of this stored database has changed; its name has no database's prefix. Returns whether
+   * it concerns this index.
+   */
+  boolean changed(int database, byte[] name, int offset, int length) {
+    boolean isOwn = database == storedDatabase && covers(name, offset, length) && failure == null;
+    if (isOwn) {
       int own = keyPrefix.length();
       dirty.mark(new String(name, offset + own, length - own, StandardCharsets.ISO_8859_1));
     }
+    return isOwn;
   }
 
   void arrived(int slot) {
@@ -216,8 +227,11 @@ final class LiveIndex {
   }
 
   boolean hasWork(boolean overMemory) {
-    return !isInUse()
-        && (dirty.size() > 0 || (unscanned.isEmpty() ? needsMaintenance : !isPaused(overMemory)));
+    if (failure != null) {
+      return false;
+    }
+    boolean canRead = dirty.size() > 0 || (!unscanned.isEmpty() && !isPaused(overMemory));
+    return (canRead && !isInUse()) || (needsMaintenance && unscanned.isEmpty());
   }
 
   /**
@@ -227,7 +241,7 @@ final class LiveIndex {
    */
   void catchUp(Slice slice, boolean overMemory, boolean readsHeld) {
     long now = group.useLogTime();
-    while (!isInUse()) {
+    while (!isInUse() && failure == null) {
       boolean scans = !unscanned.isEmpty() && dirty.size() < SCAN_AHEAD && !isPaused(overMemory);
       if ((!scans && dirty.size() == 0) || !slice.take(Slice.KEY)) {
         return;
@@ -240,10 +254,14 @@ final class LiveIndex {
     }
   }
 
-  /** Builds and repairs graphs until the slice ends. */
+  /** Builds and repairs graphs until the slice ends; queries in progress tolerate that. */
   void maintain(Slice slice) {
-    while (needsMaintenance && unscanned.isEmpty() && !isInUse() && slice.take(Slice.STEP)) {
-      needsMaintenance = index.maintain(QueryTasks.budget());
+    while (needsMaintenance && unscanned.isEmpty() && failure == null && slice.take(Slice.STEP)) {
+      try {
+        needsMaintenance = index.maintain(QueryTasks.budget());
+      } catch (RuntimeException broken) {
+        fail(broken);
+      }
     }
   }
 
@@ -270,8 +288,26 @@ final class LiveIndex {
         keyspace.hidden().contains(slot)
             ? Keyspace.ABSENT
             : keyspace.find(name, 0, name.length, now);
-    index.update(bytes(key), slot, keyspace, found, now);
+    try {
+      index.update(bytes(key), slot, keyspace, found, now);
+    } catch (RuntimeException broken) {
+      fail(broken);
+    }
     needsMaintenance = true;
+  }
+
+  /** Every replica would meet the same fault, so it ends only this index and not the node. */
+  private void fail(RuntimeException cause) {
+    log.error("search index '{}' has failed", entry.name(), cause);
+    failure = cause.toString();
+  }
+
+  /** Throws a {@link SearchException} if the index has failed. */
+  void requireIntact() {
+    if (failure != null) {
+      throw new SearchException(
+          "ERR the index has failed, see the node's log; drop it and create it again: " + failure);
+    }
   }
 
   private void scan() {

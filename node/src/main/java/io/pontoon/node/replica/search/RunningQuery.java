@@ -38,6 +38,10 @@ final class RunningQuery {
 
   private final GroupState group;
   private final LiveIndex index;
+
+  /** Those of its first step. */
+  private final Args args;
+
   private final long arrivedMillis;
 
   /** Their clients may have been told that they are committed. */
@@ -55,8 +59,9 @@ final class RunningQuery {
   private long usedAt;
   private boolean isDelivered;
 
-  RunningQuery(GroupState group, LiveIndex index, StepContext context) {
+  RunningQuery(GroupState group, LiveIndex index, Args args, StepContext context) {
     this.group = group;
+    this.args = args;
     this.index = index;
     this.arrivedMillis = context.millis();
     for (Transactions.Part part : group.transactions().parts()) {
@@ -81,6 +86,10 @@ final class RunningQuery {
     return index;
   }
 
+  Args args() {
+    return args;
+  }
+
   long usedAt() {
     return usedAt;
   }
@@ -96,6 +105,7 @@ final class RunningQuery {
 
   long heapBytes() {
     return HEAP_BYTES
+        + args.array().length
         + (task == null ? 0 : task.heapBytes())
         + (result == null ? 0 : result.length);
   }
@@ -110,10 +120,10 @@ final class RunningQuery {
   }
 
   /** Throws a {@link SearchException} for the client. */
-  StepReply step(QueryStep step, Args args, StepContext context) {
+  StepReply step(QueryStep step, StepContext context) {
     usedAt = context.nanos();
     if (result == null && task == null) {
-      BitSet slots = servedSlots(step, args);
+      BitSet slots = servedSlots(step);
       if (slots.isEmpty()) {
         isDelivered = true;
         return new StepReply(Status.RESULT, false, refused, 0, -1, NONE);
@@ -122,7 +132,7 @@ final class RunningQuery {
       if (obstacle != null) {
         return StepReply.of(obstacle);
       }
-      begin(step, args, slots, context);
+      begin(step, slots, context);
     }
     Status unfinished =
         task == null || documents == null ? null : evaluate(task, documents, context);
@@ -131,7 +141,7 @@ final class RunningQuery {
         : piece(result, step.offset());
   }
 
-  private BitSet servedSlots(QueryStep step, Args args) {
+  private BitSet servedSlots(QueryStep step) {
     BitSet slots =
         BitSet.valueOf(
             ByteBuffer.wrap(
@@ -199,6 +209,7 @@ final class RunningQuery {
     }
     do {
       index.catchUp(context.slice(), context.overMemory(), isOwner);
+      index.requireIntact();
       if (!index.hasScanned(slots) && step.kind() != QueryKind.INFO) {
         if (index.isPaused(context.overMemory())) {
           throw new SearchException(
@@ -231,7 +242,7 @@ final class RunningQuery {
     return any;
   }
 
-  private void begin(QueryStep step, Args args, BitSet slots, StepContext context) {
+  private void begin(QueryStep step, BitSet slots, StepContext context) {
     stamp = group.useLogTime();
     documents = new QueryDocuments(group, index, step);
     int bytesMax = (int) Math.min(Integer.MAX_VALUE / 4, context.usage().heapMax() / 2);

@@ -66,6 +66,11 @@ final class Functions {
     String function = name.toLowerCase(Locale.ROOT);
     return switch (function) {
       case "exists" -> exists(counted(name, arguments, 1, 1).getFirst());
+      case "ismissing" -> {
+        // Redis OM Spring uses this name of the query syntax in FILTER.
+        Expression exists = exists(counted(name, arguments, 1, 1).getFirst());
+        yield row -> Value.of(!Values.isTrue(exists.evaluate(row)));
+      }
       case "case" -> choice(counted(name, arguments, 3, 3));
       case "matched_terms" -> matchedTerms(counted(name, arguments, 0, 1), matchedTerms.getAsInt());
       default -> {

@@ -81,6 +81,7 @@ class ExpressionTest {
     check("to_str(@n) == '7' && to_number(@digits) == 12.5", "1");
     check("'it\\'s'", "it's");
     check("case(exists(@missing), @missing, 'none')", "none");
+    check("ismissing(@missing) && !ismissing(@n)", "1");
     check("case(exists(@n), @n, @missing)", "7");
   }
 

@@ -113,7 +113,15 @@ final class Overview {
         "pontoon-overview",
         "Pontoon / Overview",
         "Are users affected, which node is at fault, and which runbook applies?",
-        Stream.of(verdict(), traffic(), redundancy(), capacity(), history(), backups(), archive())
+        Stream.of(
+                verdict(),
+                traffic(),
+                redundancy(),
+                capacity(),
+                history(),
+                backups(),
+                archive(),
+                search())
             .flatMap(List::stream)
             .toList(),
         List.of(
@@ -406,6 +414,35 @@ final class Overview {
                     Unit.SECONDS,
                     "Writes wait briefly while all groups agree on a restorable point.")
                 .with(Q.quantile(0.99, MetricName.ARCHIVE_HOLD, WINDOW, CLUSTER), SITE))
+        .map(panel -> panel.wide(6))
+        .toList();
+  }
+
+  private static List<Panel> search() {
+    String queries = "command=~\"ft.(search|aggregate)\"";
+    return Stream.of(
+            graph(
+                    "Search indexes",
+                    Unit.BYTES,
+                    "Every replica has its own. They count against maxmemory.")
+                .with(max(NODE, Q.gauge(MetricName.SEARCH_INDEX_BYTES)), NODE_NAME),
+            graph(
+                    "Slots left to index",
+                    Unit.COUNT,
+                    "A backfill follows FT.CREATE, a restart or a slot move. Queries wait for it.")
+                .with(max(NODE, Q.gauge(MetricName.SEARCH_UNINDEXED_SLOTS)), NODE_NAME),
+            graph(
+                    "Vectors not yet in a graph",
+                    Unit.COUNT,
+                    "Queries compare each of them, so they are slower until this is near 0.")
+                .with(max(NODE, Q.gauge(MetricName.SEARCH_PENDING_VECTORS)), NODE_NAME),
+            graph(
+                    "p99 search latency",
+                    Unit.SECONDS,
+                    "In the router, with any wait for a backfill.")
+                .with(
+                    Q.quantile(0.99, MetricName.COMMAND, WINDOW, CLUSTER + ", command", queries),
+                    SITE + " {{command}}"))
         .map(panel -> panel.wide(6))
         .toList();
   }

@@ -59,6 +59,8 @@ class QueriesTest {
       client.call("SET", "key:" + i, "value");
       client.call("GET", "key:" + i);
     }
+    client.call("FT.CREATE", "index", "SCHEMA", "text", "TEXT");
+    client.call("FT.SEARCH", "index", "*");
     client.call("SET", "too", "many", "arguments");
     client.call("CONSISTENCY", "ANY", "MAXLAG", "1000");
     for (int i = 0; i < 20; i++) {

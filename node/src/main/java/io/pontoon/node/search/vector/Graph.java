@@ -16,7 +16,7 @@ final class Graph {
   private static final long HASH_SEED = 0x484e5357;
 
   /** A repair reads all links, so it waits until one node in so many is deleted. */
-  private static final int REPAIR_AT_ONE_IN = 16;
+  private static final int REPAIR_AT_ONE_IN = 128;
 
   private final VectorOptions options;
   private final Space space;

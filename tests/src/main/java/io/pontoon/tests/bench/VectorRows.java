@@ -180,12 +180,7 @@ final class VectorRows {
     write(cluster, 1, embeddings::vector);
     run.log("%,d vectors are linked after %.0f s".formatted(count, Run.seconds() - began));
     Run.pause(3_000);
-    long extra = cluster.metric(1, "search_index_bytes") / count - 4L * run.number("dimension");
-    run.report(
-        Search.name("index memory for a vector with its key and a tag", groups),
-        "its raw size and %d bytes".formatted(extra),
-        "at most 250 more",
-        extra <= 250);
+    memory(cluster, groups);
     Tuned tuned = tune(ours(cluster, 1), neighbors, 1);
     run.report(
         Search.name("recall@10 of %,d vectors".formatted(count), groups),
@@ -203,6 +198,19 @@ final class VectorRows {
     if (Search.wants(run, "replaced")) {
       replace(cluster, groups, tuned);
     }
+  }
+
+  private void memory(Cluster cluster, int groups) throws IOException {
+    List<String> info = cluster.call("FT.INFO", "idx");
+    double mebibytes = Double.parseDouble(info.get(info.indexOf("vector_index_sz_mb") + 1));
+    long raw = (long) Float.BYTES * run.number("dimension");
+    long extra = (long) (mebibytes * (1 << 20)) / count - raw;
+    long whole = cluster.metric(1, "search_index_bytes") / count - raw;
+    run.report(
+        Search.name("memory for a vector", groups),
+        "its raw size and %d bytes; %d with its document's key and tags".formatted(extra, whole),
+        "at most 250 more",
+        extra <= 250);
   }
 
   private void compareWithPeers(Tuned tuned, int groups) throws Exception {

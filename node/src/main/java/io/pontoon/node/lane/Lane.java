@@ -32,6 +32,7 @@ import io.pontoon.node.replica.ReplicaMeters;
 import io.pontoon.node.replica.batch.Allowance;
 import io.pontoon.node.replica.machine.Eviction;
 import io.pontoon.node.replica.machine.StateMachine;
+import io.pontoon.node.replica.search.GraphFiles;
 import io.pontoon.node.replica.search.SearchUsage;
 import io.pontoon.node.replica.search.Slice;
 import io.pontoon.node.snapshot.SnapshotId;
@@ -334,6 +335,16 @@ public final class Lane implements ReplicaHost {
   @Override
   public boolean inSearchTurn(Replica replica, int bytes, Consumer<Slice> step) {
     return search.add(replica, bytes, step);
+  }
+
+  @Override
+  public GraphFiles graphFiles(Replica replica) {
+    return new GraphFiles(
+        replica.group(),
+        parts.snapshots().graphs(),
+        parts.disk(),
+        step -> call(() -> search.add(replica, 0, step)),
+        parts.diskSpace()::takesSnapshot);
   }
 
   @Override

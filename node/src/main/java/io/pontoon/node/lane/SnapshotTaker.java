@@ -149,7 +149,8 @@ final class SnapshotTaker {
     byte[] block = task.source.next();
     if (block == null) {
       task.allMade = true;
-      disk.execute(() -> finish(task));
+      List<Long> graphs = task.replica.search().graphKeys();
+      disk.execute(() -> finish(task, graphs));
       return;
     }
     task.ahead += block.length;
@@ -179,7 +180,7 @@ final class SnapshotTaker {
     tell.accept(new LaneMessage.BlockWritten(task.id, block.length, failure));
   }
 
-  private void finish(Task task) {
+  private void finish(Task task, List<Long> graphs) {
     if (task.failed) {
       return; // that has been reported, and the task is given up
     }
@@ -187,6 +188,7 @@ final class SnapshotTaker {
     try (SnapshotWriter writer = task.writer) {
       writer.commit();
       store.deleteBefore(task.id.group(), task.id.index());
+      store.graphs().retain(task.id.group(), graphs);
     } catch (IOException failed) {
       failure = failed;
     }

@@ -278,7 +278,8 @@ final class Proposals {
   private boolean isThrottled() {
     return !hasSlotChange
         && replica.now() - proposedAt < THROTTLE_NANOS
-        && replica.slots().throttlesWrites();
+        && (replica.slots().throttlesWrites()
+            || replica.search().writerDelay().delays(builder.length(), replica.now()));
   }
 
   /** Takes the groups' part of a map's settings. */
@@ -329,6 +330,7 @@ final class Proposals {
       replica.machine().beforeCommands(before, reads);
       readers.add(null);
     }
+    replica.search().writerDelay().proposed(builder.length(), replica.now());
     BatchOrigin[] taken = takeOrigins();
     if (!replica.leads()) {
       clear();

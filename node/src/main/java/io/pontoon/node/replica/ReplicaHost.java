@@ -12,6 +12,7 @@ import io.pontoon.node.raft.Ready;
 import io.pontoon.node.replica.batch.Allowance;
 import io.pontoon.node.replica.machine.Eviction;
 import io.pontoon.node.replica.machine.StateMachine;
+import io.pontoon.node.replica.search.GraphFiles;
 import io.pontoon.node.replica.search.SearchUsage;
 import io.pontoon.node.replica.search.Slice;
 import io.pontoon.node.snapshot.SnapshotId;
@@ -158,6 +159,11 @@ public interface ReplicaHost {
   default boolean inSearchTurn(Replica replica, int bytes, Consumer<Slice> step) {
     step.accept(new Slice(this::monotonicNanos, Slice.NANOS));
     return true;
+  }
+
+  /** Where a replica saves its vector graphs; null if it does not. */
+  default GraphFiles graphFiles(Replica replica) {
+    return null;
   }
 
   /** What search takes on this node. */

@@ -15,7 +15,9 @@ import io.pontoon.node.replica.search.GroupQueries;
 import io.pontoon.node.replica.search.GroupState;
 import io.pontoon.node.replica.search.Slice;
 import io.pontoon.node.replica.search.StepContext;
+import io.pontoon.node.replica.search.WriterDelay;
 import java.util.Arrays;
+import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +35,7 @@ public final class ReplicaSearch {
 
   private final Replica replica;
   private final ReplicaHost host;
+  private final WriterDelay writerDelay = new WriterDelay();
 
   /** Null in the meta group, and after {@link #close}. */
   private @Nullable Attached attached;
@@ -47,7 +50,7 @@ public final class ReplicaSearch {
     close();
     if (machine instanceof KeyspaceStateMachine keys) {
       GroupState state = keys.searchState();
-      GroupIndexes indexes = new GroupIndexes(state);
+      GroupIndexes indexes = new GroupIndexes(state, host.graphFiles(replica));
       keys.indexes(indexes);
       attached = new Attached(keys, indexes, new GroupQueries(state, indexes));
     }
@@ -56,6 +59,7 @@ public final class ReplicaSearch {
   void close() {
     if (attached != null) {
       attached.indexes.close(host.searchUsage());
+      attached.indexes.measure(writerDelay);
       attached = null;
     }
   }
@@ -110,6 +114,7 @@ public final class ReplicaSearch {
   private void measure(Attached search) {
     search.indexes.measure(host.searchUsage(), search.queries.heapBytes());
     search.indexes.touch();
+    search.indexes.measure(writerDelay);
   }
 
   /** Returns whether the replica has indexes or queries, and so needs a {@link #review}. */
@@ -119,6 +124,7 @@ public final class ReplicaSearch {
     }
     attached.queries.expire(replica.now());
     attached.indexes.expire(replica.now());
+    attached.indexes.saveGraphs(replica.now());
     measure(attached);
     return true;
   }
@@ -140,6 +146,15 @@ public final class ReplicaSearch {
   /** The memory of the indexes. */
   public long bytes() {
     return attached == null ? 0 : attached.indexes.bytes();
+  }
+
+  WriterDelay writerDelay() {
+    return writerDelay;
+  }
+
+  /** The keys of the saved graphs that this replica's indexes use. */
+  public List<Long> graphKeys() {
+    return attached == null ? List.of() : attached.indexes.graphKeys();
   }
 
   /** How many changed keys wait to be indexed. */

@@ -5,6 +5,7 @@ import io.pontoon.common.search.SearchException;
 import io.pontoon.common.search.catalog.IndexEntry;
 import io.pontoon.common.search.catalog.SearchCatalog;
 import io.pontoon.node.search.SearchIndex;
+import io.pontoon.node.search.vector.VectorIndex;
 import io.pontoon.node.store.index.KeyObserver;
 import io.pontoon.node.transaction.Transactions;
 import java.util.ArrayDeque;
@@ -33,6 +34,7 @@ public final class GroupIndexes implements KeyObserver {
   private record Unlisted(long revision, long usedAt) {}
 
   private final GroupState group;
+  private final @Nullable GraphFiles files;
   private final List<LiveIndex> indexes = new ArrayList<>(0);
   private final Map<Long, Unlisted> unlisted = new TreeMap<>();
 
@@ -50,7 +52,8 @@ public final class GroupIndexes implements KeyObserver {
   private Transactions.@Nullable Id reviewedOpen;
 
   /** Builds the indexes of the group's present catalog, and follows it until {@link #close}. */
-  public GroupIndexes(GroupState group) {
+  public GroupIndexes(GroupState group, @Nullable GraphFiles files) {
+    this.files = files;
     this.group = group;
     follow(false);
     group.definitions().onChange(this::follow);
@@ -95,7 +98,7 @@ public final class GroupIndexes implements KeyObserver {
   }
 
   private LiveIndex add(IndexEntry entry, boolean scans) {
-    LiveIndex index = new LiveIndex(group, entry, scans);
+    LiveIndex index = new LiveIndex(group, entry, scans, files);
     indexes.add(index);
     isTouched = true;
     group.keyspace().observe(this);
@@ -240,6 +243,31 @@ public final class GroupIndexes implements KeyObserver {
       }
     }
     unlisted.values().removeIf(index -> now - index.usedAt > UNLISTED_NANOS);
+  }
+
+  /** Begins to save the graphs that are due. */
+  public void saveGraphs(long now) {
+    indexes.forEach(index -> index.graphs().tick(now));
+  }
+
+  /** The keys of the saved graphs that are still of use. */
+  public List<Long> graphKeys() {
+    return indexes.stream().flatMap(index -> index.graphs().keys().stream()).toList();
+  }
+
+  /** Counts the pending vectors that waiting would reduce: not those of a backfill or a load. */
+  public void measure(WriterDelay delay) {
+    long pending = 0;
+    int dimension = Integer.MAX_VALUE;
+    for (LiveIndex index : indexes) {
+      for (VectorIndex field : index.index().vectors().values()) {
+        if (field.hasWork() && index.unscannedSlots() == 0) {
+          pending += field.pending();
+          dimension = Math.min(dimension, field.options().dimension());
+        }
+      }
+    }
+    delay.measured(pending, pending == 0 ? 0 : dimension);
   }
 
   /** The memory of the indexes, as of the last {@link #measure}. */

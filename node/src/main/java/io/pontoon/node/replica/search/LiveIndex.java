@@ -37,6 +37,7 @@ final class LiveIndex {
   private final GroupState group;
   private final IndexDefinition definition;
   private final SearchIndex index;
+  private final IndexGraphs graphs;
   private final String keyPrefix;
   private final List<byte[]> prefixes;
   private final DirtyKeys dirty = new DirtyKeys();
@@ -71,11 +72,12 @@ final class LiveIndex {
   private @Nullable String failure;
 
   /** Throws a {@link SearchException} for a definition that this build cannot index. */
-  LiveIndex(GroupState group, IndexEntry entry, boolean scans) {
+  LiveIndex(GroupState group, IndexEntry entry, boolean scans, @Nullable GraphFiles files) {
     this.group = group;
     this.entry = entry;
     this.definition = IndexDefinition.parse(entry.words());
     this.index = new SearchIndex(definition);
+    this.graphs = new IndexGraphs(files, entry, index.vectors(), () -> needsMaintenance = true);
     this.keyPrefix = entry.keyPrefix();
     this.prefixes = definition.prefixes().stream().map(each -> bytes(keyPrefix + each)).toList();
     this.storedDatabase = group.keyspace().databases().stored(0);
@@ -105,6 +107,10 @@ final class LiveIndex {
 
   SearchIndex index() {
     return index;
+  }
+
+  IndexGraphs graphs() {
+    return graphs;
   }
 
   /** The name by which commands know a key. */
@@ -258,6 +264,7 @@ final class LiveIndex {
   void maintain(Slice slice) {
     while (needsMaintenance && unscanned.isEmpty() && failure == null && slice.take(Slice.STEP)) {
       try {
+        graphs.loadOnce();
         needsMaintenance = index.maintain(QueryTasks.budget());
       } catch (RuntimeException broken) {
         fail(broken);

@@ -177,7 +177,9 @@ public final class IndexContents implements AutoCloseable {
   public boolean closeStep() {
     changes++;
     if (!vectors.isEmpty()) {
-      Objects.requireNonNull(vectors.remove(vectors.keySet().iterator().next())).close();
+      if (vectors.values().iterator().next().closeStep()) {
+        vectors.remove(vectors.keySet().iterator().next());
+      }
       return false;
     }
     return memory.closeStep();

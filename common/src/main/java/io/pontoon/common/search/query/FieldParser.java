@@ -64,7 +64,9 @@ final class FieldParser {
       return vectorRange(name);
     }
     Bound first = bound();
-    if (lexer.dialect() > 1 && !first.open && lexer.accept("]")) {
+    // Redis takes a single number only from dialect 2, but LangChain4j deletes with it in dialect
+    // 1.
+    if (!first.open && lexer.accept("]")) {
       return range(name, first, first);
     }
     Bound second = bound();

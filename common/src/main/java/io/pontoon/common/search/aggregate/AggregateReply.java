@@ -2,17 +2,13 @@ package io.pontoon.common.search.aggregate;
 
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.common.search.row.MemoryAccount;
-import io.pontoon.common.search.row.Value;
-import io.pontoon.common.search.row.Values;
-import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /** One reply of FT.AGGREGATE or FT.CURSOR READ, written in slices. */
 @NullMarked
 public final class AggregateReply {
-  private static final int ROW_WORK = 30;
+  private static final int ITEM_WORK = 8;
 
   private final ResultRows.Reader rows;
   private final long total;
@@ -56,12 +52,12 @@ public final class AggregateReply {
   /** Writes a slice. Returns the reply once it is complete, and null until then. */
   public @Nullable RespWriter step(long budget) {
     long spent = 0;
-    for (; left > 0 && spent < budget; left--) {
-      writeRow(rows.next());
+    while (left > 0 && spent < budget) {
+      left -= rows.copyItem(out) ? 1 : 0;
       long bytes = out.length() - counted;
       memory.add(bytes);
       counted += bytes;
-      spent += ROW_WORK + bytes;
+      spent += ITEM_WORK + bytes / 8;
     }
     if (left > 0) {
       return null;
@@ -81,34 +77,5 @@ public final class AggregateReply {
   /** The position after the rows that have been written. */
   public ResultRows.Position position() {
     return rows.position();
-  }
-
-  private void writeRow(Map<String, Value> properties) {
-    if (out.resp3()) {
-      out.map(2);
-      out.simple("extra_attributes");
-    }
-    out.map(properties.size());
-    properties.forEach(
-        (name, value) -> {
-          out.bulk(name);
-          write(value);
-        });
-    if (out.resp3()) {
-      out.simple("values");
-      out.array(0);
-    }
-  }
-
-  private void write(Value value) {
-    switch (value) {
-      case Value.Null _ -> out.nil();
-      case Value.Matches matches -> out.bulk(matches.json());
-      case Value.Array(List<Value> items) -> {
-        out.array(items.size());
-        items.forEach(this::write);
-      }
-      default -> out.bulk(Values.text(value));
-    }
   }
 }

@@ -25,19 +25,12 @@ final class Grouper implements RowCollector {
 
   private static final int LOOKUP_WORK = 50;
   private static final int REDUCER_WORK = 40;
-  private static final int GROUP_BYTES = 128;
+  private static final int GROUP_BYTES = 112;
 
-  private static final class Group {
-    /** The keys as the row of the lowest rank has them; in dialect 3 equal keys can print apart. */
-    private Row keys;
-
-    private final List<Accumulator> states;
-
-    Group(Row keys, List<Accumulator> states) {
-      this.keys = keys;
-      this.states = states;
-    }
-  }
+  /**
+   * The keys are those of the row with the lowest rank; in dialect 3 equal keys can print apart.
+   */
+  private record Group(Row keys, List<Accumulator> states) {}
 
   private final Plan.Group step;
   private final MemoryAccount memory;
@@ -81,6 +74,12 @@ final class Grouper implements RowCollector {
       }
     }
     return row.takeWork();
+  }
+
+  /** Does a fragment of the work for the next row, and returns whether {@link #poll} may follow. */
+  boolean prepareRow() {
+    Map.Entry<Row, Group> first = groups.firstEntry();
+    return first == null || first.getValue().states.stream().allMatch(Accumulator::prepareResult);
   }
 
   @Override
@@ -149,15 +148,17 @@ final class Grouper implements RowCollector {
       memory.add(bytes(group));
       groups.put(keys, group);
     } else if (keys.rank().compareTo(group.keys.rank()) < 0) {
-      memory.add(2 * (keys.bytes() - group.keys.bytes()));
-      group.keys = keys;
+      memory.add(keys.bytes() - group.keys.bytes());
+      group.keys.setRank(keys.rank());
+      for (int i = 0; i < step.keys().size(); i++) {
+        group.keys.set(i, keys.get(i));
+      }
     }
     return group;
   }
 
-  /** The keys count twice, because the tree keeps those with which the group began. */
   private static long bytes(Group group) {
-    long sum = GROUP_BYTES + 2 * group.keys.bytes();
+    long sum = GROUP_BYTES + group.keys.bytes();
     for (Accumulator state : group.states) {
       sum += state.bytes();
     }

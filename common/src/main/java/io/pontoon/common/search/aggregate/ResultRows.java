@@ -2,20 +2,25 @@ package io.pontoon.common.search.aggregate;
 
 import io.pontoon.common.codec.ByteReader;
 import io.pontoon.common.codec.ByteWriter;
+import io.pontoon.common.codec.Varint;
+import io.pontoon.common.resp.RespWriter;
+import io.pontoon.common.search.ByteStrings;
 import io.pontoon.common.search.row.MemoryAccount;
 import io.pontoon.common.search.row.Row;
 import io.pontoon.common.search.row.Value;
-import io.pontoon.common.search.row.ValueCodec;
 import io.pontoon.common.search.row.Values;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
+import java.util.Deque;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The finished rows of an aggregation, encoded compactly. They do not change once they are
- * complete, so any thread can write a reply from any position.
+ * The finished rows of an aggregation, as a compact sequence of items: a row's header, then its
+ * names and values, with each array as a header and its elements. So even one huge row is written
+ * and read in slices. Complete rows do not change, and any thread can read them from any position.
  */
 @NullMarked
 public final class ResultRows {
@@ -25,24 +30,35 @@ public final class ResultRows {
   }
 
   private static final int CHUNK_BYTES = 32 << 10;
-  private static final int FIELD_WORK = 40;
+  private static final int ITEM_WORK = 10;
+  private static final int NUMBER_WORK = 60;
 
-  private final List<String> names;
-  private final List<Integer> columns;
-  private final int allFieldsColumn;
-  private final boolean reorders;
+  /**
+   * An item begins with a number, whose two lowest bits are one of these, and the rest a length.
+   */
+  private static final int NIL = 0;
+
+  private static final int STRING = 1;
+  private static final int ARRAY = 2;
+  private static final int ROW = 3;
+
   private final List<byte[]> chunks = new ArrayList<>();
+  private final boolean reorders;
+  private final int allFieldsColumn;
+  private Map<String, Integer> columns;
+
+  /** The unwritten items of the current row and of the arrays in it, the innermost first. */
+  private final Deque<Iterator<Value>> unwritten = new ArrayDeque<>();
+
   private ByteWriter filling = new ByteWriter(256);
-  private long bytes;
+  private long bytes = 1024;
   private long count;
   private long total;
 
   ResultRows(Plan plan) {
-    this.names = List.copyOf(plan.columns().keySet());
-    this.columns = List.copyOf(plan.columns().values());
+    this.columns = plan.columns();
     this.allFieldsColumn = plan.allFieldsColumn();
     this.reorders = plan.reorders();
-    this.bytes = 1024 + names.stream().mapToLong(name -> 96 + name.length()).sum();
   }
 
   public long count() {
@@ -70,24 +86,73 @@ public final class ResultRows {
     return new AggregateReply(new Reader(from), rows, reported, cursorId, resp3, memory);
   }
 
-  /** Appends a row, and returns the work that this cost. */
-  long add(Row row, MemoryAccount memory) {
-    int before = filling.length();
-    columns.forEach(column -> ValueCodec.write(row.get(column), filling));
-    ValueCodec.write(allFieldsColumn < 0 ? null : row.get(allFieldsColumn), filling);
-    long added = (long) filling.length() - before;
-    memory.add(added);
-    bytes += added;
-    count++;
-    if (filling.length() >= CHUNK_BYTES) {
-      seal();
+  /** Begins to append a row with the properties that have a value. Returns the work. */
+  long beginRow(Row row, MemoryAccount memory) {
+    List<Value> items = new ArrayList<>();
+    columns.forEach(
+        (name, column) -> {
+          Value value = row.get(column);
+          if (value != null) {
+            items.add(Value.of(name));
+            items.add(value);
+          }
+        });
+    List<Value> fields = Values.items(allFieldsColumn < 0 ? null : row.get(allFieldsColumn));
+    for (int i = 0; i < fields.size(); i += 2) {
+      Integer column = columns.get(Values.text(fields.get(i)));
+      if (column == null || row.get(column) == null) {
+        items.addAll(fields.subList(i, i + 2));
+      }
     }
-    return (long) FIELD_WORK * columns.size() + added / 8;
+    count++;
+    unwritten.push(items.iterator());
+    return columns.size() + fields.size() + append(ROW, items.size() / 2, "", memory);
+  }
+
+  boolean isWithinRow() {
+    while (!unwritten.isEmpty() && !unwritten.getFirst().hasNext()) {
+      unwritten.pop();
+    }
+    return !unwritten.isEmpty();
+  }
+
+  /** Appends the next item of the current row. Returns the work. */
+  long appendItem(MemoryAccount memory) {
+    Value value = unwritten.getFirst().next();
+    return switch (value) {
+      case Value.Null _ -> append(NIL, 0, "", memory);
+      case Value.Numeric _ -> NUMBER_WORK + appendString(Values.text(value), memory);
+      case Value.Text(String text) -> appendString(text, memory);
+      case Value.Matches matches -> appendString(matches.json(), memory);
+      case Value.Array(List<Value> items) -> {
+        unwritten.push(items.iterator());
+        yield append(ARRAY, items.size(), "", memory);
+      }
+    };
   }
 
   void complete(long totalRows) {
     total = totalRows;
+    columns = Map.of();
     seal();
+  }
+
+  private long appendString(String text, MemoryAccount memory) {
+    return append(STRING, text.length(), text, memory);
+  }
+
+  private long append(int kind, long length, String content, MemoryAccount memory) {
+    long header = length << 2 | kind;
+    long added = (long) Varint.size(header) + content.length();
+    memory.add(added);
+    bytes += added;
+    filling.putVarint(header);
+    int at = filling.extend(content.length());
+    System.arraycopy(ByteStrings.bytes(content), 0, filling.array(), at, content.length());
+    if (filling.length() >= CHUNK_BYTES) {
+      seal();
+    }
+    return ITEM_WORK + added / 8;
   }
 
   private void seal() {
@@ -95,37 +160,57 @@ public final class ResultRows {
     filling = new ByteWriter(256);
   }
 
+  /** Copies rows into a reply, item by item. */
   final class Reader {
-    private Position position;
+    private long row;
+    private int chunk;
+    private int offset;
+    private long itemsLeft;
 
     private Reader(Position from) {
-      this.position = from;
+      this.row = from.row();
+      this.chunk = from.chunk();
+      this.offset = from.offset();
     }
 
+    /** Valid between rows. */
     Position position() {
-      return position;
+      return new Position(row, chunk, offset);
     }
 
-    /** The next row's properties that have a value. */
-    Map<String, Value> next() {
-      byte[] chunk = chunks.get(position.chunk());
-      ByteReader in = new ByteReader(chunk, position.offset(), chunk.length);
-      Map<String, Value> properties = new LinkedHashMap<>();
-      for (String name : names) {
-        Value value = ValueCodec.read(in);
-        if (value != null) {
-          properties.put(name, value);
+    /** Writes the next item, and returns whether it completes a row. */
+    boolean copyItem(RespWriter out) {
+      byte[] array = chunks.get(chunk);
+      ByteReader in = new ByteReader(array, offset, array.length);
+      long header = in.nextVarint();
+      int length = (int) (header >>> 2);
+      switch ((int) header & 3) {
+        case NIL -> out.nil();
+        case STRING -> out.bulk(array, in.skip(length), length);
+        case ARRAY -> {
+          out.array(length);
+          itemsLeft += length;
+        }
+        default -> {
+          if (out.resp3()) {
+            out.map(2);
+            out.simple("extra_attributes");
+          }
+          out.map(length);
+          itemsLeft = 1 + 2L * length;
         }
       }
-      List<Value> fields = Values.items(ValueCodec.read(in));
-      for (int i = 0; i < fields.size(); i += 2) {
-        properties.putIfAbsent(Values.text(fields.get(i)), fields.get(i + 1));
+      chunk += in.hasMore() ? 0 : 1;
+      offset = in.hasMore() ? in.skip(0) : 0;
+      if (--itemsLeft > 0) {
+        return false;
       }
-      position =
-          in.hasMore()
-              ? new Position(position.row() + 1, position.chunk(), in.skip(0))
-              : new Position(position.row() + 1, position.chunk() + 1, 0);
-      return properties;
+      if (out.resp3()) {
+        out.simple("values");
+        out.array(0);
+      }
+      row++;
+      return true;
     }
   }
 }

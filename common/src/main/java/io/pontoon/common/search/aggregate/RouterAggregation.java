@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 public final class RouterAggregation {
   private static final int RECORD_WORK = 60;
+  private static final int FRAGMENT_WORK = 2500;
   private static final int ROW_WORK = 60;
 
   private final Plan plan;
@@ -49,7 +50,11 @@ public final class RouterAggregation {
   public @Nullable ResultRows step(long budget) {
     long spent = 0;
     while (spent < budget && stage < plan.stages().size()) {
-      spent += stage == 0 ? readRecord() : moveRow();
+      if (stage == 0) {
+        spent += readRecord();
+      } else {
+        spent += result.isWithinRow() ? result.appendItem(memory) : moveRow();
+      }
     }
     if (stage < plan.stages().size()) {
       return null;
@@ -87,6 +92,9 @@ public final class RouterAggregation {
 
   /** Takes one row from the previous barrier through this stage. */
   private long moveRow() {
+    if (source instanceof Grouper grouper && !grouper.prepareRow()) {
+      return FRAGMENT_WORK;
+    }
     Plan.Arrange window =
         plan.stages().get(stage - 1).barrier() instanceof Plan.Arrange arrange ? arrange : null;
     Row row = window != null && position >= window.end() ? null : source.poll();
@@ -106,7 +114,7 @@ public final class RouterAggregation {
       total--;
       return work;
     }
-    return work + (collector == null ? result.add(row, memory) : collector.add(row));
+    return work + (collector == null ? result.beginRow(row, memory) : collector.add(row));
   }
 
   private void endStage() {

@@ -20,6 +20,12 @@ public interface Accumulator {
   /** Adds one fragment that a state of the same reducer has written. */
   void merge(ByteReader in);
 
+  /** Does a fragment of the work for a large result, and returns whether that is ready. */
+  default boolean prepareResult() {
+    return true;
+  }
+
+  /** Valid once {@link #prepareResult} has returned true. */
   Value result();
 
   /** An estimate of the heap that the state occupies. */

@@ -7,6 +7,7 @@ import io.pontoon.common.search.row.Value;
 import io.pontoon.common.search.row.ValueCodec;
 import io.pontoon.common.search.row.Values;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.TreeSet;
 import org.jspecify.annotations.NullMarked;
 
@@ -19,6 +20,7 @@ final class DistinctValues implements Accumulator {
   private final int column;
   private final boolean lists;
   private final TreeSet<Value> values = new TreeSet<>(Values.ORDER);
+  private final List<Value> listed = new ArrayList<>();
   private long bytes = 128;
 
   DistinctValues(int column, boolean lists) {
@@ -54,8 +56,16 @@ final class DistinctValues implements Accumulator {
   }
 
   @Override
+  public boolean prepareResult() {
+    for (int i = 0; lists && i < FRAGMENT && !values.isEmpty(); i++) {
+      listed.add(values.removeFirst());
+    }
+    return !lists || values.isEmpty();
+  }
+
+  @Override
   public Value result() {
-    return lists ? new Value.Array(new ArrayList<>(values)) : Value.of(values.size());
+    return lists ? new Value.Array(listed) : Value.of(values.size());
   }
 
   @Override

@@ -30,6 +30,10 @@ public final class Row {
     return rank;
   }
 
+  public void setRank(String newRank) {
+    rank = newRank;
+  }
+
   public void rankAt(long position) {
     char[] digits = new char[5];
     for (int i = 0; i < digits.length; i++) {

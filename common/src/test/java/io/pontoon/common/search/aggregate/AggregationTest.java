@@ -1,6 +1,7 @@
 package io.pontoon.common.search.aggregate;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -136,6 +137,13 @@ class AggregationTest {
                 + " REDUCE COUNT_DISTINCTISH 1 @n AS close APPLY abs(@close/@d-1)<0.1 AS close",
             documents,
             5));
+  }
+
+  @Test
+  void oneHugeRowIsWrittenInSlices() {
+    ResultRows rows = Aggregations.rows(request("* GROUPBY 0 REDUCE TOLIST 1 @n"), many(9000), 2);
+    assertNull(rows.all(false, memory()).step(Aggregations.SLICE));
+    assertTrue(Aggregations.printed(rows.all(false, memory())).endsWith("8998, 8999]]]"));
   }
 
   @Test

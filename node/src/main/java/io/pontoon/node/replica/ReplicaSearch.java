@@ -143,6 +143,10 @@ public final class ReplicaSearch {
     return hasWork;
   }
 
+  public boolean hasQueries() {
+    return attached != null && !attached.queries.isEmpty();
+  }
+
   /** The memory of the indexes. */
   public long bytes() {
     return attached == null ? 0 : attached.indexes.bytes();

@@ -279,7 +279,7 @@ public final class SearchCall {
 
   /** Ends a command whose reply nobody reads. */
   void abandon() {
-    fail("ERR the client has left; not executed");
+    fail("ERR the query was stopped, because its client has closed the connection");
   }
 
   private void readCatalog() {

@@ -20,8 +20,11 @@ import io.pontoon.router.cluster.reply.ReplySink;
 import io.pontoon.router.scatter.Countdown;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.BitSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -30,8 +33,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Runs one query on every slot exactly once. Each group answers for the slots that it serves and
- * names the others, which are then asked of their new owners. In each round every unfinished part
- * gets one slice of its replica's time, so a query whose client has left simply stops.
+ * names the others, which are then asked of their new owners. In each round every unfinished group
+ * gives it one slice of time, so a query whose client has left simply stops.
  */
 @NullMarked
 final class SlotQuery {
@@ -42,6 +45,8 @@ final class SlotQuery {
   private static final long PARTIAL_AFTER_NANOS = 1_000_000_000;
 
   private static final int BODY_BYTES_MAX = 8 << 20;
+
+  private static final int SPLIT_PARTS = 16;
 
   /** Parts are halved up to this number. */
   private static final int PARTS_MAX = 256;
@@ -60,7 +65,9 @@ final class SlotQuery {
 
   private final Consumer<List<byte[]>> then;
   private final List<byte[]> results = new ArrayList<>();
-  private final List<Part> parts = new ArrayList<>();
+
+  /** Unfinished; a group works on its parts one after the other. */
+  private final ArrayDeque<Part> parts = new ArrayDeque<>();
 
   /** The slots that have neither a result nor a part. */
   private final BitSet missing = new BitSet();
@@ -122,7 +129,7 @@ final class SlotQuery {
   }
 
   private void addParts(Map<Integer, byte[]> slots, RouteTable routes) {
-    slots.forEach((group, its) -> parts.add(new Part(group, its, routes.slotsEpoch())));
+    slots.forEach((group, its) -> parts.add(new Part(group, its, routes.slotsEpoch(), false)));
   }
 
   private void round() {
@@ -142,10 +149,23 @@ final class SlotQuery {
     }
     advanced = false;
     awaitsBackfill = false;
-    List<Part> asked = List.copyOf(parts);
-    parts.clear();
+    List<Part> asked = takeFirstOfEachGroup();
     Runnable replied = new Countdown(asked.size(), this::afterRound);
     asked.forEach(part -> part.ask(replied));
+  }
+
+  private List<Part> takeFirstOfEachGroup() {
+    BitSet groups = new BitSet();
+    List<Part> first = new ArrayList<>();
+    for (Iterator<Part> each = parts.iterator(); each.hasNext(); ) {
+      Part part = each.next();
+      if (!groups.get(part.group)) {
+        groups.set(part.group);
+        first.add(part);
+        each.remove();
+      }
+    }
+    return first;
   }
 
   private void afterRound() {
@@ -212,6 +232,7 @@ final class SlotQuery {
     private final int group;
     private final byte[] slots;
     private final long epoch;
+    private final boolean isSplit;
     private Runnable replied = () -> {};
     private long askedAt;
     private int node;
@@ -222,7 +243,8 @@ final class SlotQuery {
     private int offset;
     private long stamp;
 
-    Part(int group, byte[] slots, long epoch) {
+    Part(int group, byte[] slots, long epoch, boolean isSplit) {
+      this.isSplit = isSplit;
       this.group = group;
       this.slots = slots;
       this.epoch = epoch;
@@ -263,6 +285,7 @@ final class SlotQuery {
               call.isConfirmed(),
               fenced,
               isPartial,
+              isSplit,
               call.port().transaction());
       List<byte[]> words = new ArrayList<>(2 + body.size());
       words.add(MessageCodec.encode(step));
@@ -316,12 +339,13 @@ final class SlotQuery {
         }
         case STALE -> isStale = true;
         case LOST -> missing.or(BitSet.valueOf(slots));
-        case SLOT_LEFT -> halve();
+        case SLOT_LEFT -> split(results.size() + parts.size() < PARTS_MAX ? 2 : 1, isSplit);
+        case SPLIT -> split(SPLIT_PARTS, true);
       }
     }
 
     private void proceed(boolean atOnce) {
-      parts.add(this);
+      parts.addFirst(this);
       advanced |= atOnce;
     }
 
@@ -360,18 +384,14 @@ final class SlotQuery {
       return true;
     }
 
-    /** Smaller parts end sooner, so a long query advances while slots keep leaving. */
-    private void halve() {
-      BitSet first = BitSet.valueOf(slots);
-      BitSet second = new BitSet();
-      if (parts.size() + results.size() < PARTS_MAX) {
-        first.stream().skip(Math.ceilDiv(first.cardinality(), 2)).forEach(second::set);
-        first.andNot(second);
-      }
-      for (BitSet half : List.of(first, second)) {
-        if (!half.isEmpty()) {
-          parts.add(new Part(group, half.toByteArray(), epoch));
-        }
+    /** Smaller parts end sooner: before another slot leaves, and so that the index can change. */
+    private void split(int count, boolean isFinal) {
+      int[] all = BitSet.valueOf(slots).stream().toArray();
+      int size = Math.ceilDiv(all.length, count);
+      for (int from = 0; from < all.length; from += size) {
+        BitSet some = new BitSet();
+        Arrays.stream(all, from, Math.min(all.length, from + size)).forEach(some::set);
+        parts.add(new Part(group, some.toByteArray(), epoch, isFinal));
       }
       advanced = true;
     }

@@ -18,6 +18,8 @@ import org.jspecify.annotations.NullMarked;
  * @param fenced whether the query has taken a place in the group's log, see {@link
  *     StepReply.Status#FENCE}
  * @param partial whether slots need not wait for their backfill
+ * @param split whether its slots are a part of a {@link StepReply.Status#SPLIT}, and are not split
+ *     again
  * @param transaction the number of the transaction that runs the query and holds all keys, or
  *     {@link #NO_TRANSACTION}
  */
@@ -31,6 +33,7 @@ public record QueryStep(
     boolean confirmed,
     boolean fenced,
     boolean partial,
+    boolean split,
     long transaction) {
   public static final long NO_TRANSACTION = -1;
 

@@ -34,7 +34,9 @@ public record StepReply(
     /** The replica does not have the query, or not the rest of its result. */
     LOST,
     /** A slot has left while its documents were read. */
-    SLOT_LEFT
+    SLOT_LEFT,
+    /** A long evaluation was given up for others that wait; the router asks in smaller parts. */
+    SPLIT
   }
 
   private static final byte[] NONE = {};

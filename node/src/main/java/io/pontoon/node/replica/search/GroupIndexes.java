@@ -211,7 +211,7 @@ public final class GroupIndexes implements KeyObserver {
   public int backlog() {
     int keys = 0;
     for (LiveIndex index : indexes) {
-      keys += index.isInUse() ? 0 : index.backlog();
+      keys += index.isInUse() ? 0 : index.excess();
     }
     return keys;
   }

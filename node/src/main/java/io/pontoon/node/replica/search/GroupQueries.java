@@ -134,7 +134,8 @@ public final class GroupQueries {
     long grown = query.heapBytes() - before;
     if (query.isDelivered()
         || reply.status() == Status.STALE
-        || reply.status() == Status.SLOT_LEFT) {
+        || reply.status() == Status.SLOT_LEFT
+        || reply.status() == Status.SPLIT) {
       remove(step.query());
     } else if (grown > 0 && grown > context.usage().heapLeft() && query.heapBytes() > SMALL_BYTES) {
       throw new SearchException(NO_HEAP);

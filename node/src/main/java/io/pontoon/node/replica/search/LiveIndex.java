@@ -33,6 +33,7 @@ final class LiveIndex {
   private static final int SCAN_AHEAD = 1024;
 
   private static final int DUE_AT_ONCE = 256;
+  private static final int AWAITING_KEYS = 20_000;
 
   private final GroupState group;
   private final IndexDefinition definition;
@@ -67,6 +68,7 @@ final class LiveIndex {
   private boolean missedChanges;
 
   private int queries;
+  private boolean isAwaited;
   private boolean needsMaintenance;
   private boolean isRetired;
   private @Nullable String failure;
@@ -216,6 +218,22 @@ final class LiveIndex {
 
   void addQueries(int more) {
     queries += more;
+    isAwaited &= queries > 0;
+  }
+
+  /** A query waits until those in progress have ended. */
+  void await() {
+    isAwaited = true;
+  }
+
+  /** Whether the queries in progress hold up others, or many changed keys. */
+  boolean isAwaited() {
+    return isAwaited || dirty.size() > AWAITING_KEYS;
+  }
+
+  /** The changed keys beyond those that a backfill keeps ready. */
+  int excess() {
+    return Math.max(0, dirty.size() - SCAN_AHEAD - SCANNED_AT_ONCE);
   }
 
   /** Whether it was dropped or replaced; its queries must begin again. */

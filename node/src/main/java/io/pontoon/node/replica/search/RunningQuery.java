@@ -33,6 +33,9 @@ final class RunningQuery {
   /** What a query takes beside its task and its result. */
   private static final int HEAP_BYTES = 4 << 10;
 
+  /** An evaluation may hold up others for so many steps, about a tenth of a second of work. */
+  private static final int UNSPLIT_STEPS = 512;
+
   private static final byte[] SEARCH_KEY = SearchKey.name();
   private static final byte[] NONE = {};
 
@@ -55,6 +58,7 @@ final class RunningQuery {
   private @Nullable QueryTask task;
   private @Nullable QueryDocuments documents;
   private byte @Nullable [] result;
+  private int steps;
   private long stamp;
   private long usedAt;
   private boolean isDelivered;
@@ -135,7 +139,7 @@ final class RunningQuery {
       begin(step, slots, context);
     }
     Status unfinished =
-        task == null || documents == null ? null : evaluate(task, documents, context);
+        task == null || documents == null ? null : evaluate(task, documents, step, context);
     return unfinished != null || result == null
         ? StepReply.of(unfinished == null ? Status.LOST : unfinished)
         : piece(result, step.offset());
@@ -226,13 +230,21 @@ final class RunningQuery {
         position = index.position();
       }
       if (!index.hasRead(position)) {
-        return index.isInUse() ? Status.WAITING : Status.WORKING;
+        return awaitUpdate();
       }
       if (!isOwner && index.awaitsTransaction()) {
         return Status.WAITING;
       }
     } while (awaitsExpired());
     return null;
+  }
+
+  private Status awaitUpdate() {
+    if (!index.isInUse()) {
+      return Status.WORKING;
+    }
+    index.await();
+    return Status.WAITING;
   }
 
   /** Marks the documents that have expired; returns whether there are any. */
@@ -257,9 +269,15 @@ final class RunningQuery {
   }
 
   /** Returns null when the result is complete. */
-  private @Nullable Status evaluate(QueryTask running, QueryDocuments read, StepContext context) {
+  private @Nullable Status evaluate(
+      QueryTask running, QueryDocuments read, QueryStep step, StepContext context) {
+    if (steps > UNSPLIT_STEPS && !step.split() && index.isAwaited()) {
+      endTask();
+      return Status.SPLIT;
+    }
     group.useLogTime();
     while (context.slice().take(Slice.STEP)) {
+      steps++;
       boolean isDone = running.step(QueryTasks.budget());
       Status obstacle = read.obstacle();
       if (obstacle != null) {

@@ -52,7 +52,7 @@ final class ClientPort implements SearchPort {
   /** A write goes on, as it would in Redis. */
   @Override
   public boolean isOver() {
-    return client.isClosed() && !request.spec().isWrite();
+    return (client.isClosed() || client.transport().hasGivenUp()) && !request.spec().isWrite();
   }
 
   @Override

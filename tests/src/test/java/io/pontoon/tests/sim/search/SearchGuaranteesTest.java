@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.pontoon.common.config.NodeConfig;
 import io.pontoon.common.config.PlacementConfig;
 import io.pontoon.node.meta.MapChange;
+import io.pontoon.tests.sim.SimClient;
 import io.pontoon.tests.sim.SimNode;
 import io.pontoon.tests.sim.SimProcess;
 import java.util.ArrayList;
@@ -145,6 +146,53 @@ final class SearchGuaranteesTest extends SearchScenario {
     assertTrue(
         reply(query).equals("[:9, $d:1, $d:2]") || query.get().startsWith("-BUSY"), query.get());
     check("FT.SEARCH idx @n:[1,1000] NOCONTENT SORTBY n LIMIT 0 2", "[:9, $d:1, $d:2]");
+  }
+
+  private static final String LONG_QUERY =
+      "FT.AGGREGATE idx * LOAD 1 @body"
+          + " APPLY upper(@body) AS u".repeat(100)
+          + " GROUPBY 0 REDUCE COUNT 0 AS c REDUCE MAX 1 @n AS m TIMEOUT 60000";
+
+  @Test
+  void aLongQueryIsSplitForAnotherThatNeedsANewWrite() {
+    start(9, 1, config -> config);
+    check(CREATE, "+OK");
+    write(0, 6000);
+    checkCount(6000);
+    Supplier<String> slow = ask(router(1), LONG_QUERY, null);
+    pass(50 * MILLI);
+    check("HSET d:1 tag new; FT.SEARCH idx @tag:{new} NOCONTENT", "[:1, $d:1]");
+    assertNull(slow.get());
+    assertEquals("[:1, [$c, $6000, $m, $5999]]", reply(slow));
+  }
+
+  @Test
+  void theQueryOfAClientThatHasLeftIsFreed() {
+    start(10, 1, config -> config);
+    check(CREATE, "+OK");
+    write(0, 6000);
+    checkCount(6000);
+    SimClient client = client();
+    send(client, router(1), LONG_QUERY);
+    await("a query", this::hasQueries);
+    pass(110 * MILLI); // an earlier end of input counts as a half-close
+    client.hangUp();
+    pass(3 * SECOND);
+    assertTrue(hasQueries(), "nobody drives the query to its end");
+    await("its expiry", () -> !hasQueries());
+  }
+
+  private boolean hasQueries() {
+    return world.watch().replicasOf(1).stream().anyMatch(each -> each.search().hasQueries());
+  }
+
+  @Test
+  void noIndexIsCreatedAtTheMemoryLimit() {
+    start(11);
+    write(0, 2000);
+    check("CONFIG SET maxmemory 1", "+OK");
+    pass(SECOND);
+    checkStart(CREATE, "-OOM");
   }
 
   @Test

@@ -10,8 +10,8 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class Walk {
-  /** One candidate on the upper levels, as in the paper, often ends in the wrong cluster. */
-  private static final int UPPER_EF = 4;
+  /** One candidate on the upper levels, as in the paper, loses recall after many deletions. */
+  private static final int UPPER_EF = 2;
 
   private static final int LINK_WORK = 10;
 

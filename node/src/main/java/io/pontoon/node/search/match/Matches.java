@@ -105,8 +105,8 @@ public final class Matches {
       return nextNearest(knn);
     }
     while (!budget.isSpent()) {
-      budget.spend(1);
       if (rest != 0) {
+        budget.spend(1);
         int bit = Long.numberOfTrailingZeros(rest);
         rest &= rest - 1;
         return Window.first(window, word - 1) + bit;

@@ -1,0 +1,192 @@
+package io.pontoon.node.search;
+
+import static io.pontoon.common.search.ByteStrings.bytes;
+
+import io.pontoon.common.resp.RespWriter;
+import io.pontoon.common.ring.Slots;
+import io.pontoon.common.search.ByteStrings;
+import io.pontoon.common.search.IndexDefinition;
+import io.pontoon.common.search.SearchException;
+import io.pontoon.common.search.query.SearchRequest;
+import io.pontoon.common.search.result.SearchRounds;
+import io.pontoon.node.command.Store;
+import io.pontoon.node.search.task.Budget;
+import io.pontoon.node.search.task.Documents;
+import io.pontoon.node.search.task.QueryTask;
+import io.pontoon.node.search.task.Scope;
+import io.pontoon.node.store.Keyspace;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Groups with one index each, which are searched in rounds as a router does it. */
+final class IndexedGroups implements AutoCloseable {
+  final IndexDefinition definition;
+  final List<Group> groups = new ArrayList<>();
+  long slice = Budget.SLICE;
+  int maxBytes = 16 << 20;
+  boolean resp3;
+  boolean expectsOneGroup;
+
+  /** The most work that one step has done. */
+  long longestStep;
+
+  /** One keyspace, its index and the slots that it answers for. */
+  final class Group implements Documents {
+    final Store store = new Store();
+    final SearchIndex index = new SearchIndex(definition);
+    final BitSet slots = new BitSet();
+    final Map<String, State> states = new HashMap<>();
+
+    @Override
+    public Keyspace keyspace() {
+      return store.keyspace;
+    }
+
+    @Override
+    public long find(byte[] key) {
+      return store.keyspace.find(key, 0, key.length, store.now);
+    }
+
+    @Override
+    public State state(byte[] key) {
+      return states.getOrDefault(ByteStrings.of(key), State.INDEXED);
+    }
+
+    Scope scope() {
+      return new Scope(this, slots, store.now, maxBytes);
+    }
+
+    /** Runs a command whose first argument is a key, and indexes that key. */
+    void write(String... command) {
+      String reply = store.run(command);
+      if (reply.startsWith("-")) {
+        throw new AssertionError(reply);
+      }
+      update(bytes(command[1]));
+    }
+
+    void update(byte[] key) {
+      index.update(key, slotOf(ByteStrings.of(key)), store.keyspace, find(key), store.now);
+    }
+  }
+
+  /** {@code arguments} are those of FT.CREATE behind the name, separated by spaces. */
+  IndexedGroups(int count, String arguments) {
+    definition = IndexDefinition.parse(List.of(("idx " + arguments).split(" ")));
+    for (int i = 0; i < count; i++) {
+      groups.add(new Group());
+    }
+    for (int slot = 0; slot < Slots.COUNT; slot++) {
+      groups.get(slot % count).slots.set(slot);
+    }
+    expectsOneGroup = count == 1;
+  }
+
+  static String blob(float... values) {
+    ByteBuffer buffer = ByteBuffer.allocate(4 * values.length).order(ByteOrder.LITTLE_ENDIAN);
+    buffer.asFloatBuffer().put(values);
+    return ByteStrings.of(buffer.array());
+  }
+
+  Group owner(String key) {
+    return groups.get(slotOf(key) % groups.size());
+  }
+
+  void write(String... command) {
+    owner(command[1]).write(command);
+  }
+
+  /** Lets time pass, and indexes the keys again that have become due. */
+  void advance(long millis) {
+    for (Group group : groups) {
+      group.store.now += millis;
+      group.index.dueKeys(group.keyspace(), group.store.now, Integer.MAX_VALUE).forEach(group::update);
+    }
+  }
+
+  /** The reply as nested lists, or the error. {@code options} are separated by spaces. */
+  String show(String query, String options) {
+    List<String> words = new ArrayList<>(List.of(query));
+    if (!options.isEmpty()) {
+      words.addAll(List.of(options.split(" ")));
+    }
+    try {
+      return search(words).toString();
+    } catch (SearchException e) {
+      return e.reply();
+    }
+  }
+
+  List<?> search(List<String> words) {
+    SearchRequest request = SearchRequest.parse(words, definition, 1);
+    SearchRequest sent = SearchRequest.parse(request.words(), definition, 4);
+    SearchRounds rounds = new SearchRounds(request, expectsOneGroup, maxBytes);
+    for (byte[] round = rounds.next(); round != null; round = rounds.next()) {
+      for (Group group : groups) {
+        rounds.accept(run(group.index.search(sent, round, group.scope())));
+      }
+    }
+    RespWriter out = new RespWriter(64).protocol(resp3);
+    rounds.reply(out);
+    return (List<?>) parse(out);
+  }
+
+  byte[] run(QueryTask task) {
+    boolean done = false;
+    while (!done) {
+      Budget budget = new Budget(slice);
+      done = task.step(budget);
+      longestStep = Math.max(longestStep, slice - budget.left());
+    }
+    return task.result();
+  }
+
+  /** A whole reply, with maps as flat lists and every scalar as a string. */
+  static Object parse(RespWriter reply) {
+    int[] at = {0};
+    Object value = parse(ByteStrings.of(reply.toBytes()), at);
+    if (at[0] != reply.length()) {
+      throw new AssertionError("bytes follow the reply");
+    }
+    return value;
+  }
+
+  @Override
+  public void close() {
+    for (Group group : groups) {
+      group.index.close();
+      group.store.close();
+    }
+  }
+
+  private static Object parse(String text, int[] at) {
+    char kind = text.charAt(at[0]);
+    int end = text.indexOf("\r\n", at[0]);
+    String line = text.substring(at[0] + 1, end);
+    at[0] = end + 2;
+    if (kind == '_' || (kind == '$' && line.equals("-1"))) {
+      return "nil";
+    }
+    if (kind == '$') {
+      at[0] += Integer.parseInt(line) + 2;
+      return text.substring(end + 2, at[0] - 2);
+    }
+    if ("*%~".indexOf(kind) < 0) {
+      return line;
+    }
+    List<Object> items = new ArrayList<>();
+    for (int left = Integer.parseInt(line) * (kind == '%' ? 2 : 1); left > 0; left--) {
+      items.add(parse(text, at));
+    }
+    return items;
+  }
+
+  private static int slotOf(String key) {
+    return Math.floorMod(key.hashCode() * 31 + (key.hashCode() >> 7), Slots.COUNT);
+  }
+}

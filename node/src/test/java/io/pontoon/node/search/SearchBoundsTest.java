@@ -1,0 +1,105 @@
+package io.pontoon.node.search;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.pontoon.common.search.query.SearchRequest;
+import io.pontoon.common.search.result.SearchRounds;
+import io.pontoon.node.search.task.Budget;
+import io.pontoon.node.search.task.Documents.State;
+import io.pontoon.node.search.task.QueryTask;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Broad queries yield, large results are refused, and keys may change under an open query. */
+class SearchBoundsTest {
+  private static final String SCHEMA = "SCHEMA t TEXT tag TAG n NUMERIC g GEO";
+
+  private final IndexedGroups one = new IndexedGroups(1, SCHEMA);
+  private final IndexedGroups.Group group = one.groups.getFirst();
+
+  @AfterEach
+  void close() {
+    one.close();
+  }
+
+  @Test
+  void noStepOfABroadQueryIsMuchLongerThanItsSlice() {
+    for (int i = 0; i < 20_000; i++) {
+      one.write("HSET", "k" + i, "t", "common word" + i, "tag", "t" + i, "n", "" + i, "g", "1,2");
+    }
+    one.write("HSET", "long", "t", "rare text ".repeat(50_000));
+    String tags = IntStream.range(0, 2000).mapToObj(i -> "t" + i).collect(Collectors.joining("|"));
+    for (String query :
+        List.of("*", "common", "\"common word7\"", "*nothing*", "%%%wordx%%%", "-@n:[5 7]",
+            "@g:[0 0 9000 km]", "@tag:{" + tags + "}", "rare")) {
+      for (String options : List.of("LIMIT 0 100000", "SORTBY tag", "WITHSCORES HIGHLIGHT")) {
+        one.longestStep = 0;
+        assertTrue(one.show(query, options).startsWith("["), query);
+        assertTrue(one.longestStep < 4 * Budget.SLICE, query + " " + options + ": " + one.longestStep);
+      }
+    }
+  }
+
+  @Test
+  void patternsAreCutAtTheSameTermsInAnyPlacement() {
+    try (IndexedGroups seven = new IndexedGroups(7, SCHEMA)) {
+      for (int i = 1000; i < 1700; i++) {
+        one.write("HSET", "k" + i, "t", "word" + i);
+        seven.write("HSET", "k" + i, "t", "word" + i);
+      }
+      for (IndexedGroups groups : List.of(one, seven)) {
+        assertEquals("[200, k1199]", groups.show("wo*", "NOCONTENT LIMIT 199 5"));
+      }
+    }
+  }
+
+  @Test
+  void resultsBeyondTheLimitAreRefused() {
+    for (int i = 0; i < 100; i++) {
+      one.write("HSET", "k" + i, "t", "word ".repeat(200));
+    }
+    one.maxBytes = 20_000;
+    assertTrue(one.show("word", "").startsWith("[100, "));
+    for (String options :
+        List.of("LIMIT 0 100", "NOCONTENT SORTBY t LIMIT 0 100", "HIGHLIGHT TAGS " + "x".repeat(200) + " y")) {
+      assertTrue(one.show("word", options).startsWith("The result needs more than"), options);
+    }
+  }
+
+  @Test
+  void rowsThatChangedAreCheckedAgain() {
+    for (String key : List.of("gone", "kept", "other")) {
+      one.write("HSET", key, "t", "word", "n", "1");
+      group.states.put(key, State.CHANGED);
+    }
+    group.store.run("DEL", "gone");
+    group.store.run("HSET", "kept", "n", "2");
+    group.store.run("HSET", "other", "n", "9");
+    assertEquals("[1, kept, [t, word, n, 2]]", one.show("wor* @n:[1 2]", ""));
+  }
+
+  @Test
+  void aQueryWaitsForHeldKeysAndRefusesAChangedIndex() {
+    one.write("HSET", "k", "t", "word");
+    group.states.put("k", State.HELD);
+    QueryTask waiting = open("word");
+    QueryTask overtaken = open("word");
+    assertFalse(waiting.step(new Budget(Budget.SLICE)));
+    assertFalse(overtaken.step(new Budget(Budget.SLICE)));
+    group.states.clear();
+    assertTrue(waiting.step(new Budget(Budget.SLICE)));
+    one.write("DEL", "k");
+    assertThrows(IllegalStateException.class, () -> overtaken.step(new Budget(Budget.SLICE)));
+  }
+
+  private QueryTask open(String query) {
+    SearchRequest request = SearchRequest.parse(List.of(query), one.definition, 1);
+    return group.index.search(request, new SearchRounds(request, true, 1000).next(), group.scope());
+  }
+}

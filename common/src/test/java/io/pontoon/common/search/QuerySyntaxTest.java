@@ -59,7 +59,9 @@ class QuerySyntaxTest {
     assertError("Syntax error: a query is limited to 128 levels", "(".repeat(129) + "x");
     assertError("Expected a TEXT field at offset 0 near n", "@n:x");
     assertError("No such parameter `absent`", "@n>$absent");
-    assertError("Error parsing vector similarity query: query vector blob size (1)", "*=>[KNN 1 @v $three]");
+    assertError(
+        "Error parsing vector similarity query: query vector blob size (1)",
+        "*=>[KNN 1 @v $three]");
     assertError("Property `n` already exists in schema", "*=>[KNN 1 @v $q AS n]");
     assertError("Invalid GeoFilter unit", "@p:[1 2 3 miles]");
     assertError("'ismissing' requires defining field 'g'", "ismissing(@g)");
@@ -71,7 +73,8 @@ class QuerySyntaxTest {
 
   @Test
   void definitionsAreCheckedAndKeepTheirMeaning() {
-    IndexDefinition altered = INDEX.alter(List.of("SCHEMA", "ADD", "x", "AS", "y", "TAG", "SORTABLE"));
+    IndexDefinition altered =
+        INDEX.alter(List.of("SCHEMA", "ADD", "x", "AS", "y", "TAG", "SORTABLE"));
     assertEquals(altered, IndexDefinition.parse(altered.words()));
     assertEquals("x", altered.field("y").identifier());
     assertRefused("Duplicate field in schema - t", "i SCHEMA t TEXT t TAG");

@@ -105,7 +105,10 @@ final class IndexedGroups implements AutoCloseable {
   void advance(long millis) {
     for (Group group : groups) {
       group.store.now += millis;
-      group.index.dueKeys(group.keyspace(), group.store.now, Integer.MAX_VALUE).forEach(group::update);
+      group
+          .index
+          .dueKeys(group.keyspace(), group.store.now, Integer.MAX_VALUE)
+          .forEach(group::update);
     }
   }
 

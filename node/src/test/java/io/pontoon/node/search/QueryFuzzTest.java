@@ -22,8 +22,8 @@ class QueryFuzzTest {
   private static final List<String> OPTIONS =
       List.of(
           ("LIMIT 0 1 2 -1 99999999999 SORTBY n v at tags DESC RETURN AS $.title $..* $[ HIGHLIGHT"
-                  + " SUMMARIZE FIELDS TAGS FRAGS LEN title WITHSCORES EXPLAINSCORE SLOP INORDER"
-                  + " INKEYS INFIELDS FILTER GEOFILTER NOCONTENT WITHSORTKEYS WITHPAYLOADS VERBATIM")
+               + " SUMMARIZE FIELDS TAGS FRAGS LEN title WITHSCORES EXPLAINSCORE SLOP INORDER"
+               + " INKEYS INFIELDS FILTER GEOFILTER NOCONTENT WITHSORTKEYS WITHPAYLOADS VERBATIM")
               .split(" "));
 
   private final SplittableRandom random = new SplittableRandom(Long.getLong("search.seed", 1));
@@ -55,7 +55,9 @@ class QueryFuzzTest {
   @Test
   void damagedDefinitions() {
     List<String> valid =
-        List.of(("i ON JSON PREFIX 1 p FILTER @n>1 STOPWORDS 1 x NOHL " + RandomCorpus.SCHEMA).split(" "));
+        List.of(
+            ("i ON JSON PREFIX 1 p FILTER @n>1 STOPWORDS 1 x NOHL " + RandomCorpus.SCHEMA)
+                .split(" "));
     for (int i = 0; i < INPUTS / 4; i++) {
       List<String> words = new ArrayList<>(valid);
       for (int changes = 1 + random.nextInt(2); changes > 0; changes--) {
@@ -63,7 +65,8 @@ class QueryFuzzTest {
         words.add(random.nextInt(words.size()), pick(random.nextBoolean() ? valid : OPTIONS));
       }
       try {
-        IndexDefinition definition = IndexDefinition.parse(words.subList(0, random.nextInt(words.size() + 1)));
+        IndexDefinition definition =
+            IndexDefinition.parse(words.subList(0, random.nextInt(words.size() + 1)));
         assertEquals(definition.words(), IndexDefinition.parse(definition.words()).words());
         SearchIndex.check(definition);
       } catch (SearchException refused) {
@@ -77,9 +80,12 @@ class QueryFuzzTest {
     try (IndexedGroups groups = new IndexedGroups(1, "ON JSON " + RandomCorpus.SCHEMA)) {
       groups.write("JSON.SET", "k", "$", corpus.document("k").json());
       for (String piece :
-          List.of("(", "-", "~", "@title:", "x|", "xy* ", "\\'", "w", "'\\", "the ", "@n>1 ", "*", "1e", "|")) {
+          List.of(
+              "(", "-", "~", "@title:", "x|", "xy* ", "\\'", "w", "'\\", "the ", "@n>1 ", "*", "1e",
+              "|")) {
         for (String dialect : List.of("1", "2")) {
-          String reply = groups.show(piece.repeat((1 << 20) / piece.length()), "DIALECT " + dialect);
+          String reply =
+              groups.show(piece.repeat((1 << 20) / piece.length()), "DIALECT " + dialect);
           assertTrue(reply.startsWith("[") || reply.startsWith("Syntax error"), piece + reply);
         }
       }
@@ -97,7 +103,8 @@ class QueryFuzzTest {
       int at = random.nextInt(query.length() + 1);
       query.replace(at, at + random.nextInt(3), pick(PIECES));
     }
-    List<String> words = new ArrayList<>(List.of(query.toString(), "DIALECT", "" + random.nextInt(1, 4)));
+    List<String> words =
+        new ArrayList<>(List.of(query.toString(), "DIALECT", "" + random.nextInt(1, 4)));
     words.addAll(List.of("PARAMS", "4", "q", IndexedGroups.blob(0, 1), "w", pick(PIECES)));
     for (int options = random.nextBoolean() ? 0 : random.nextInt(5); options > 0; options--) {
       words.add(pick(OPTIONS));

@@ -18,7 +18,13 @@ final class RandomCorpus {
 
   /** The query vector {@code $q} is the origin. */
   record Document(
-      String key, List<String> title, List<String> body, List<String> tags, List<Integer> numbers, int x, int y) {
+      String key,
+      List<String> title,
+      List<String> body,
+      List<String> tags,
+      List<Integer> numbers,
+      int x,
+      int y) {
     String json() {
       return "{\"title\":\"%s\",\"body\":\"%s\",%s\"n\":%s,\"at\":\"%d,%d\",\"v\":[%d,%d]}"
           .formatted(
@@ -26,7 +32,10 @@ final class RandomCorpus {
               String.join(", ", body),
               tags.isEmpty() ? "" : "\"tags\":[\"" + String.join("\",\"", tags) + "\"],",
               numbers.size() == 1 ? numbers.getFirst() : numbers,
-              x, y, x, y);
+              x,
+              y,
+              x,
+              y);
     }
 
     int distance() {
@@ -114,7 +123,8 @@ final class RandomCorpus {
       case 3 -> new Condition("@n != " + low, d -> !d.numbers.contains(low));
       case 4 -> new Condition("ismissing(@tags)", d -> d.tags.isEmpty());
       // Neighbors on the equator's grid are 111 km away, and diagonal ones 157 km.
-      case 5 -> new Condition("@at:[" + x + " 0 130 km]", d -> Math.abs(d.x - x) + Math.abs(d.y) < 2);
+      case 5 ->
+          new Condition("@at:[" + x + " 0 130 km]", d -> Math.abs(d.x - x) + Math.abs(d.y) < 2);
       case 6 -> new Condition("@v:[VECTOR_RANGE 100.5 $q]", d -> d.distance() <= 100);
       default ->
           new Condition(
@@ -130,7 +140,9 @@ final class RandomCorpus {
           List<String> words = d.words("");
           for (int i = 0; i < words.size(); i++) {
             for (int j = inOrder ? i + 1 : 0; j < words.size(); j++) {
-              if (words.get(i).equals(one) && words.get(j).equals(other) && Math.abs(i - j) <= slop + 1) {
+              if (words.get(i).equals(one)
+                  && words.get(j).equals(other)
+                  && Math.abs(i - j) <= slop + 1) {
                 return true;
               }
             }

@@ -36,12 +36,21 @@ class SearchBoundsTest {
     one.write("HSET", "long", "t", "rare text ".repeat(50_000));
     String tags = IntStream.range(0, 2000).mapToObj(i -> "t" + i).collect(Collectors.joining("|"));
     for (String query :
-        List.of("*", "common", "\"common word7\"", "*nothing*", "%%%wordx%%%", "-@n:[5 7]",
-            "@g:[0 0 9000 km]", "@tag:{" + tags + "}", "rare")) {
+        List.of(
+            "*",
+            "common",
+            "\"common word7\"",
+            "*nothing*",
+            "%%%wordx%%%",
+            "-@n:[5 7]",
+            "@g:[0 0 9000 km]",
+            "@tag:{" + tags + "}",
+            "rare")) {
       for (String options : List.of("LIMIT 0 100000", "SORTBY tag", "WITHSCORES HIGHLIGHT")) {
         one.longestStep = 0;
         assertTrue(one.show(query, options).startsWith("["), query);
-        assertTrue(one.longestStep < 4 * Budget.SLICE, query + " " + options + ": " + one.longestStep);
+        assertTrue(
+            one.longestStep < 4 * Budget.SLICE, query + " " + options + ": " + one.longestStep);
       }
     }
   }
@@ -67,7 +76,10 @@ class SearchBoundsTest {
     one.maxBytes = 20_000;
     assertTrue(one.show("word", "").startsWith("[100, "));
     for (String options :
-        List.of("LIMIT 0 100", "NOCONTENT SORTBY t LIMIT 0 100", "HIGHLIGHT TAGS " + "x".repeat(200) + " y")) {
+        List.of(
+            "LIMIT 0 100",
+            "NOCONTENT SORTBY t LIMIT 0 100",
+            "HIGHLIGHT TAGS " + "x".repeat(200) + " y")) {
       assertTrue(one.show("word", options).startsWith("The result needs more than"), options);
     }
   }

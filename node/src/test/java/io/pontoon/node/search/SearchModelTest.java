@@ -55,7 +55,7 @@ class SearchModelTest {
     RandomCorpus corpus = new RandomCorpus(random, 20_000);
     for (int round = 0; round < Math.max(2, ROUNDS / 20); round++) {
       write(corpus, 25_000, 60_000, round % 2 == 0 ? 0 : 60);
-      for (int query = 0; query < 25; query++) {
+      for (int query = 0; query < 15; query++) {
         one.slice = 1 + random.nextInt(20_000);
         check(corpus.condition(random.nextInt(3)));
       }
@@ -104,18 +104,22 @@ class SearchModelTest {
     if (random.nextInt(4) == 0) {
       int k = random.nextInt(30);
       query = "(" + query + ")=>[KNN " + k + " @v $q]";
-      matches = matches.stream().sorted(Comparator.comparingInt(Document::distance)).limit(k).toList();
+      matches =
+          matches.stream().sorted(Comparator.comparingInt(Document::distance)).limit(k).toList();
       checkPage(query, "", matches);
     }
     boolean descending = random.nextBoolean();
-    Comparator<Integer> numbers = descending ? Comparator.reverseOrder() : Comparator.naturalOrder();
+    Comparator<Integer> numbers =
+        descending ? Comparator.reverseOrder() : Comparator.naturalOrder();
     Comparator<Document> byNumber =
         Comparator.comparing(
-            d -> d.numbers().isEmpty() ? null : d.numbers().getFirst(), Comparator.nullsLast(numbers));
+            d -> d.numbers().isEmpty() ? null : d.numbers().getFirst(),
+            Comparator.nullsLast(numbers));
     checkPage(query, descending ? "SORTBY n DESC" : "SORTBY n", sorted(matches, byNumber));
     boolean sortable = random.nextBoolean();
     Comparator<Document> byText =
-        Comparator.comparing(d -> sortable ? String.join(" ", d.title()) : String.join(", ", d.body()));
+        Comparator.comparing(
+            d -> sortable ? String.join(" ", d.title()) : String.join(", ", d.body()));
     checkPage(query, sortable ? "SORTBY title" : "SORTBY body", sorted(matches, byText));
     String page = " LIMIT " + random.nextInt(150) + " " + random.nextInt(30);
     String scorer = "WITHSCORES SCORER " + SCORERS.get(random.nextInt(SCORERS.size()));

@@ -134,7 +134,8 @@ class SearchRepliesTest {
   void matchesAreHighlightedAndSummarized() {
     create("SCHEMA play TEXT txt TEXT");
     String filler = " one two three four five six seven eight nine ten ";
-    index.write("HSET", "a", "play", "Henry IV", "txt", "Kings" + filler + "of  Henry, lord" + filler);
+    index.write(
+        "HSET", "a", "play", "Henry IV", "txt", "Kings" + filler + "of  Henry, lord" + filler);
     assertEquals(
         "[1, a, [play, <b>Henry</b> IV]]", index.show("henry king", "HIGHLIGHT RETURN 1 play"));
     assertEquals(
@@ -185,8 +186,10 @@ class SearchRepliesTest {
   }
 
   private void assertKeys(String expected, String query, String options) {
-    List<?> reply = index.search(List.of((query + "\0NOCONTENT\0" + options.replace(' ', '\0')).split("\0")));
-    assertEquals(expected, reply.stream().map(Object::toString).sorted().toList().toString(), query);
+    List<?> reply =
+        index.search(List.of((query + "\0NOCONTENT\0" + options.replace(' ', '\0')).split("\0")));
+    assertEquals(
+        expected, reply.stream().map(Object::toString).sorted().toList().toString(), query);
   }
 
   private void assertScore(double expected, String scorer, String key) {

@@ -2,6 +2,7 @@ package io.pontoon.node.search.index;
 
 import io.pontoon.common.ring.Slots;
 import io.pontoon.node.search.table.Bits;
+import io.pontoon.node.search.table.CodeColumn;
 import io.pontoon.node.search.table.Column;
 import io.pontoon.node.search.table.Dictionary;
 import io.pontoon.node.search.table.TableMemory;
@@ -18,7 +19,10 @@ public final class DocumentTable {
   private final Dictionary keys;
   private final Column slots;
   private final Column scores;
-  private final Column heads;
+
+  /** The first bytes of each key behind the shared prefix, which decide most comparisons. */
+  private final CodeColumn heads;
+
   private final Column slotSizes;
   private final BitSet occupied = new BitSet(0);
   private final int sharedPrefix;
@@ -28,7 +32,7 @@ public final class DocumentTable {
     keys = new Dictionary(memory);
     slots = memory.ints();
     scores = memory.ints();
-    heads = memory.longs();
+    heads = new CodeColumn(memory);
     slotSizes = memory.ints();
     String first = prefixes.getFirst();
     int shared = first.length();
@@ -78,7 +82,7 @@ public final class DocumentTable {
 
   /** Clears the bits of documents whose keys are certainly greater than that of {@code last}. */
   public long keysUpTo(int last, int first, long candidates) {
-    return heads.select(first, candidates, 0, heads.get(last));
+    return heads.select(first, candidates, 1, heads.get(last));
   }
 
   /** Whether it is known, without a scan, that all documents are in these slots. */
@@ -91,7 +95,7 @@ public final class DocumentTable {
   int add(byte[] key, int slot) {
     int document = keys.add(key);
     fit();
-    heads.set(document, Dictionary.head(key, sharedPrefix));
+    heads.set(document, Dictionary.head(key, sharedPrefix) | 1);
     slots.setInt(document, slot);
     if (countsSlots) {
       count(slot, 1);
@@ -118,6 +122,7 @@ public final class DocumentTable {
     if (countsSlots) {
       count(slot(document), -1);
     }
+    heads.set(document, 0);
     keys.remove(document);
     fit();
     if (size() == 0) {

@@ -1,7 +1,7 @@
 package io.pontoon.node.search.index;
 
 import io.pontoon.node.search.table.Bits;
-import io.pontoon.node.search.table.Column;
+import io.pontoon.node.search.table.CodeColumn;
 import io.pontoon.node.search.table.OrderedIds;
 import io.pontoon.node.search.table.TableMemory;
 import io.pontoon.node.store.memory.CellArena;
@@ -25,7 +25,7 @@ public final class NumberIndex {
   /**
    * Holds a document's only code, or a cell with a count and codes if it is in {@link #several}.
    */
-  private final Column codes;
+  private final CodeColumn codes;
 
   private final Bits several;
   private long records;
@@ -33,7 +33,7 @@ public final class NumberIndex {
   NumberIndex(TableMemory memory) {
     cells = memory.cells();
     ordered = new OrderedIds(memory);
-    codes = memory.longs();
+    codes = new CodeColumn(memory);
     several = new Bits(memory);
   }
 

@@ -22,8 +22,8 @@ final class Evaluation {
   /** The budget of the current slice. */
   Budget budget = new Budget(0);
 
-  /** How many more documents the narrow ranges may list on the heap. */
-  long listable = 1 << 16;
+  /** The number of window bitmaps that ranges have reserved to list their documents. */
+  long listedWindows;
 
   private final List<long[]> bitmaps = new ArrayList<>();
 

@@ -15,22 +15,17 @@ final class ListMatcher extends Matcher {
     super(evaluation, weight);
   }
 
-  /** Clears the bits of a window's documents that are not in a list. */
-  static void keep(RoaringBitmap list, long[] bits, int window, Evaluation evaluation) {
+  @Override
+  boolean narrow(long[] bits, int window) {
     Arrays.fill(evaluation.scratch, 0);
-    PeekableIntIterator members = list.getIntIterator();
-    members.advanceIfNeeded(Window.first(window, 0));
+    PeekableIntIterator ids = members.getIntIterator();
+    ids.advanceIfNeeded(Window.first(window, 0));
     int count = 0;
-    for (; members.hasNext() && members.peekNext() >>> Window.SHIFT == window; count++) {
-      Window.set(evaluation.scratch, members.next());
+    for (; ids.hasNext() && ids.peekNext() >>> Window.SHIFT == window; count++) {
+      Window.set(evaluation.scratch, ids.next());
     }
     Window.and(bits, evaluation.scratch);
     evaluation.budget.spend(Evaluation.UNITS_OF_PASS + count / 2);
-  }
-
-  @Override
-  boolean narrow(long[] bits, int window) {
-    keep(members, bits, window, evaluation);
     return true;
   }
 

@@ -181,6 +181,7 @@ public final class Matches {
     VectorClause knn = query.knn();
     return 8L * Long.BYTES * bits.length
         + (tree == null ? 0 : (long) BYTES_OF_MATCHER * tree.size())
+        + (evaluation == null ? 0 : evaluation.listedWindows * Long.BYTES * bits.length)
         + (filter == null ? 0 : filter.getLongSizeInBytes())
         + (knn == null
             ? 0
@@ -209,7 +210,7 @@ public final class Matches {
       long candidates = bits[word++];
       if (candidates != 0) {
         rest = pruner.keep(Window.first(window, word - 1), candidates);
-        budget.spend(1 + Long.bitCount(candidates) / 4);
+        budget.spend(rest == 0 ? 1 : 1 + Long.bitCount(candidates) / 4);
       }
     }
   }

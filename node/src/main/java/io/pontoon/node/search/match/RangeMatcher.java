@@ -5,21 +5,24 @@ import io.pontoon.node.search.index.GeoPoints;
 import io.pontoon.node.search.index.NumberIndex;
 import io.pontoon.node.search.table.OrderedIds;
 import io.pontoon.node.search.table.Window;
+import java.util.Arrays;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
-import org.roaringbitmap.RoaringBitmap;
 
 /**
- * Matches a numeric range or a circle. It lists a narrow range once from the field's tree, and
- * otherwise compares the candidates' codes in the field's column.
+ * Matches a numeric range or a circle. It either lists the range once from the field's tree, or
+ * compares the candidates' codes in the field's column, whichever is less work.
  */
 @NullMarked
 final class RangeMatcher extends Matcher {
-  private static final int LISTED_MAX = 4096;
+  /** Bounds the heap of all lists of one query to 8 MiB. */
+  private static final int LISTED_WINDOWS_MAX = 4096;
 
-  /** Listing a document takes as long as comparing about this many. */
-  private static final int LISTING_COST = 32;
+  /** Listing a document takes about as long as comparing this many. */
+  private static final int LISTING_COST = 2;
+
+  private static final int UNITS_OF_LEAF = 150;
 
   private static final int UNITS_OF_DISTANCE = 15;
 
@@ -28,8 +31,12 @@ final class RangeMatcher extends Matcher {
   private final long max;
   private final Operator.@Nullable Circle circle;
   private final LongPredicate accepted = this::accepts;
-  private @Nullable RoaringBitmap listed;
   private long estimate = -1;
+  private long position;
+  private long end;
+
+  /** The range's documents by window, up to {@link #position}; null for a window without any. */
+  private long @Nullable [][] listed;
 
   private RangeMatcher(
       Evaluation evaluation,
@@ -67,20 +74,21 @@ final class RangeMatcher extends Matcher {
     if (isVerifying()) {
       return verify(bits, window, this::contains);
     }
-    int candidates = Window.size(bits);
-    long expected = (long) candidates * Window.count(evaluation.contents.documents().end());
-    if (listed == null
-        && estimate() <= Math.min(LISTED_MAX, evaluation.listable)
-        && estimate() * LISTING_COST < expected) {
-      listed = list();
+    if (listed == null) {
+      listIfCheaper(Window.size(bits), window);
     }
     boolean exact = circle == null;
-    if (listed != null) {
-      ListMatcher.keep(listed, bits, window, evaluation);
-    } else {
+    if (listed == null) {
+      evaluation.budget.spend(2 * Evaluation.UNITS_OF_PASS + Window.size(bits) / 2);
       exact &= select(bits, window);
-      evaluation.budget.spend(2 * Evaluation.UNITS_OF_PASS + candidates / 2);
+    } else if (!continueList(listed)) {
+      return false;
+    } else if (listed[window] == null) {
+      Arrays.fill(bits, 0);
+    } else {
+      Window.and(bits, listed[window]);
     }
+    evaluation.budget.spend(Evaluation.UNITS_OF_PASS);
     return exact || verify(bits, window, this::contains);
   }
 
@@ -94,7 +102,9 @@ final class RangeMatcher extends Matcher {
   long estimate() {
     if (estimate < 0) {
       OrderedIds ordered = numbers.ordered();
-      estimate = ordered.distance(ordered.seek(min, _ -> false), ordered.seek(max, _ -> true));
+      position = ordered.seek(min, _ -> false);
+      end = ordered.seek(max, _ -> true);
+      estimate = ordered.distance(position, end);
     }
     return estimate;
   }
@@ -112,16 +122,36 @@ final class RangeMatcher extends Matcher {
     return several == 0;
   }
 
-  private RoaringBitmap list() {
-    RoaringBitmap documents = new RoaringBitmap();
-    OrderedIds ordered = numbers.ordered();
-    long end = ordered.seek(max, _ -> true);
-    for (long at = ordered.seek(min, _ -> false); at != end; at = ordered.next(at)) {
-      documents.add(ordered.id(at));
+  /** Assumes that the remaining windows have as many candidates as this one. */
+  private void listIfCheaper(int candidates, int window) {
+    int windows = Window.count(evaluation.contents.documents().end());
+    long bitmaps = 1 + Math.min(windows, estimate());
+    if (estimate() * LISTING_COST < (long) candidates * (windows - window)
+        && evaluation.listedWindows + bitmaps <= LISTED_WINDOWS_MAX) {
+      evaluation.listedWindows += bitmaps;
+      listed = new long[windows][];
     }
-    evaluation.listable -= estimate();
-    evaluation.budget.spend(5 * estimate());
-    return documents;
+  }
+
+  /** Returns true when the list is complete. */
+  private boolean continueList(long[][] windows) {
+    while (position != end) {
+      position = numbers.ordered().visitLeaf(position, end, document -> mark(windows, document));
+      evaluation.budget.spend(UNITS_OF_LEAF);
+      if (evaluation.budget.isSpent()) {
+        return position == end;
+      }
+    }
+    return true;
+  }
+
+  private void mark(long[][] windows, int document) {
+    long[] bits = windows[document >>> Window.SHIFT];
+    if (bits == null) {
+      bits = new long[evaluation.scratch.length];
+      windows[document >>> Window.SHIFT] = bits;
+    }
+    Window.set(bits, document);
   }
 
   private boolean contains(int document) {

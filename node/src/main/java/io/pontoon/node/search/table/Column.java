@@ -63,7 +63,7 @@ public final class Column {
    * Of the 64 elements from {@code first} on that {@code candidates} selects, returns the bits of
    * those from {@code min} to {@code max}, compared as unsigned numbers.
    */
-  public long select(int first, long candidates, long min, long max) {
+  long select(int first, long candidates, long min, long max) {
     long base = address + (long) first * Long.BYTES;
     long limit = max - min + Long.MIN_VALUE;
     long shift = Long.MIN_VALUE - min;

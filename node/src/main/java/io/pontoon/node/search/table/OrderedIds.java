@@ -3,6 +3,7 @@ package io.pontoon.node.search.table;
 import io.pontoon.node.store.memory.CellArena;
 import io.pontoon.node.store.memory.NativeMemory;
 import java.util.Arrays;
+import java.util.function.IntConsumer;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.NullMarked;
 
@@ -62,6 +63,17 @@ public final class OrderedIds {
 
   public int id(long position) {
     return NativeMemory.getInt(address(leaf(position), (int) position) + Long.BYTES);
+  }
+
+  /** Visits the IDs from a position to the end of its leaf or to {@code to}; returns the next. */
+  public long visitLeaf(long from, long to, IntConsumer visitor) {
+    int leaf = leaf(from);
+    int end = to != END && leaf(to) == leaf ? (int) to : sizes[leaf];
+    long ids = address(leaf, 0) + Long.BYTES;
+    for (int index = (int) from; index < end; index++) {
+      visitor.accept(NativeMemory.getInt(ids + (long) index * ENTRY));
+    }
+    return next(position(leaf, end - 1));
   }
 
   /** An upper bound on the number of entries from one position to before another. */

@@ -11,6 +11,7 @@ import io.pontoon.node.lane.replicas.LeaderTransfer;
 import io.pontoon.node.replica.Replica;
 import java.util.Arrays;
 import java.util.function.LongUnaryOperator;
+import java.util.stream.IntStream;
 
 /**
  * The lane's periodic work. Replicas that are awake are ticked. Hibernating ones are only checked
@@ -129,6 +130,12 @@ final class LaneTicker {
     if (now - fitnessAt >= FITNESS_NANOS) {
       fitnessAt = now;
       parts.fitness().measureWarmth();
+      parts
+          .fitness()
+          .restoresIndexes(
+              this,
+              IntStream.range(0, replicas.size())
+                  .anyMatch(i -> replicas.at(i).search().isRestoring()));
       CatchUps.Summary behind = catchUps.look(now);
       long stalled = stalledNanos.applyAsLong(now);
       int millis =

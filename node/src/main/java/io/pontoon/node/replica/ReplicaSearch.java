@@ -143,6 +143,11 @@ public final class ReplicaSearch {
     return hasWork;
   }
 
+  /** See {@link GroupIndexes#isRestoring}. */
+  public boolean isRestoring() {
+    return attached != null && !isIdle(attached) && attached.indexes.isRestoring(host.overMemory());
+  }
+
   public boolean hasQueries() {
     return attached != null && !attached.queries.isEmpty();
   }

@@ -182,7 +182,7 @@ public final class ClientSession implements Submitter {
    */
   public boolean readAlone(int group, int preferred, CommandSpec spec, Args args, ReplySink sink) {
     Level level = consistency.level();
-    long atLeast = level == Level.SESSION ? state.sessionIndexes.of(group) : 0;
+    long atLeast = atLeast(group);
     int maxLag = consistency.maxLagMillis();
     FollowerReads reads = clusterClient().reads();
     return reads.alone(
@@ -275,7 +275,7 @@ public final class ClientSession implements Submitter {
       return toLeader(clusterClient().link(group), spec, args, sink, flags, false);
     }
     Level level = consistency.level();
-    long atLeast = level == Level.SESSION ? state.sessionIndexes.of(group) : 0;
+    long atLeast = atLeast(group);
     int maxLag = consistency.maxLagMillis();
     pending.replicaRead = true;
     return clusterClient()
@@ -283,6 +283,12 @@ public final class ClientSession implements Submitter {
             .add(group, mode(level), atLeast, maxLag, spec.id(), flags, args, sink, loop.now())
         ? null
         : busy(group);
+  }
+
+  /** The log index that a replica must have applied. */
+  private long atLeast(int group) {
+    Level level = consistency.level();
+    return level == Level.SESSION ? state.sessionIndexes.of(group) : 0;
   }
 
   private ReadTerms.Mode mode(Level level) {

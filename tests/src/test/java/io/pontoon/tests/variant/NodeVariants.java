@@ -13,8 +13,8 @@ final class NodeVariants {
           Variant.of(
                   "a snapshot whose file could not be created is finished",
                   NODE + "lane/SnapshotTaker.java",
-                  "void finish(Task task) {\n    if (task.failed) {",
-                  "void finish(Task task) {\n    if (task.failed && task.writer != null) {",
+                  "List<Long> graphs) {\n    if (task.failed) {",
+                  "List<Long> graphs) {\n    if (task.failed && task.writer != null) {",
                   10,
                   "NullPointerException")
               .under("snapshot-not-created", 0),

@@ -24,7 +24,7 @@ public record Fitness(int troubles, int syncMinMillis, int syncMaxMillis) {
   /** One of its voters is far behind its leader. */
   static final int BEHIND = 8;
 
-  /** Its JIT compilers are still busy after its start. It serves, but slowly. */
+  /** Its JIT compilers or search indexes are still busy after its start. It serves, but slowly. */
   public static final int COLD = 16;
 
   private static final int REFUSES_WRITES = DISK_FULL | MEMORY_FULL;

@@ -2,6 +2,7 @@ package io.pontoon.node.lane.capacity;
 
 import io.pontoon.common.env.WarmUp;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
@@ -27,6 +28,7 @@ public final class NodeFitness {
   private final LongSupplier nanos;
   private final Map<Object, LaneState> lanes = new ConcurrentHashMap<>();
   private final Map<Integer, Fitness> peers = new ConcurrentHashMap<>();
+  private final Set<Object> restoring = ConcurrentHashMap.newKeySet();
   private final AtomicBoolean memoryFull = new AtomicBoolean();
   private final WarmUp warmUp;
   private volatile boolean isCold;
@@ -55,6 +57,15 @@ public final class NodeFitness {
     lanes.put(lane, new LaneState(behind, stalledMillis));
   }
 
+  /** While a lane rebuilds its search indexes the node counts as cold, so leadership stays away. */
+  public void restoresIndexes(Object lane, boolean restores) {
+    if (restores) {
+      restoring.add(lane);
+    } else {
+      restoring.remove(lane);
+    }
+  }
+
   /** Called by each lane from its first tick on. */
   public synchronized void measureWarmth() {
     isCold = !warmUp.isWarm();
@@ -74,7 +85,7 @@ public final class NodeFitness {
 
   public Fitness own() {
     int troubles = (disk.takesCommands(0, 0) ? 0 : Fitness.DISK_FULL) | memoryTroubles();
-    troubles |= isCold ? Fitness.COLD : 0;
+    troubles |= isCold || !restoring.isEmpty() ? Fitness.COLD : 0;
     int stalled = 0;
     for (LaneState lane : lanes.values()) {
       troubles |= lane.behind ? Fitness.BEHIND : 0;

@@ -41,6 +41,9 @@ public final class GroupIndexes implements KeyObserver {
   /** Dropped indexes, whose memory is freed in slices. */
   private final ArrayDeque<SearchIndex> closing = new ArrayDeque<>(0);
 
+  /** The indexes that the state had when it was loaded, until they have scanned its keys. */
+  private final List<LiveIndex> restored;
+
   private SearchCatalog catalog = SearchCatalog.EMPTY;
   private SearchUsage.Figures figures = SearchUsage.Figures.NONE;
   private int next;
@@ -56,6 +59,7 @@ public final class GroupIndexes implements KeyObserver {
     this.files = files;
     this.group = group;
     follow(false);
+    restored = new ArrayList<>(indexes);
     group.definitions().onChange(this::follow);
   }
 
@@ -165,6 +169,12 @@ public final class GroupIndexes implements KeyObserver {
   public void arrived(int slot) {
     indexes.forEach(index -> index.arrived(slot));
     isTouched = true;
+  }
+
+  /** Whether indexes are still being rebuilt after a start, or after a leader's snapshot. */
+  public boolean isRestoring(boolean overMemory) {
+    restored.removeIf(index -> !index.isScanning(overMemory));
+    return !restored.isEmpty();
   }
 
   /** Whether there is neither an index nor anything left of one. */

@@ -250,6 +250,10 @@ final class LiveIndex {
     return overMemory && entry.partialUntil() != 0 && !unscanned.isEmpty();
   }
 
+  boolean isScanning(boolean overMemory) {
+    return !isRetired && failure == null && !unscanned.isEmpty() && !isPaused(overMemory);
+  }
+
   boolean hasWork(boolean overMemory) {
     if (failure != null) {
       return false;

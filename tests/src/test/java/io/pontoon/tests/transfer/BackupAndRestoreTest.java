@@ -11,8 +11,12 @@ import io.pontoon.ops.backup.BackupSummary;
 import io.pontoon.ops.backup.TargetFit;
 import io.pontoon.ops.client.Access;
 import io.pontoon.ops.client.Endpoint;
+import io.pontoon.ops.client.Reply;
 import io.pontoon.ops.client.RespConnection;
+import io.pontoon.ops.transfer.index.IndexWriter;
+import io.pontoon.ops.transfer.key.Pipeline;
 import io.pontoon.ops.transfer.key.TransferException;
+import io.pontoon.ops.transfer.key.TransferReport;
 import io.pontoon.tests.harness.Await;
 import io.pontoon.tests.harness.Places;
 import io.pontoon.tests.harness.Processes;
@@ -23,6 +27,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -94,6 +99,33 @@ final class BackupAndRestoreTest {
       assertEquals(ENTRIES, client.ask("FT.SEARCH", "people", "jon").parts().getFirst().number());
       assertEquals(
           "*[:1, $one]", client.ask("FT.SEARCH", "keyspace:t:own", "*", "NOCONTENT").toString());
+    }
+  }
+
+  @Test
+  void searchIndexesAreCopiedFromWhatAServerReports(TestCluster cluster) {
+    try (RespConnection client = cluster.connect();
+        Pipeline to = new Pipeline(at(cluster.port()))) {
+      client.ask(
+          "FT.CREATE idx PREFIX 1 p: SCHEMA name TEXT WEIGHT 2 age NUMERIC SORTABLE".split(" "));
+      client.ask("FT.ALIASADD", "people", "idx");
+      Map<String, Reply> source =
+          Map.of("FT._LIST", client.ask("FT._LIST"), "FT.INFO", client.ask("FT.INFO", "idx"));
+      client.ask("FLUSHALL");
+      client.ask("HSET", "p:1", "name", "John", "age", "40");
+
+      TransferReport report = new TransferReport();
+      IndexWriter writer = new IndexWriter(to, report, false, false);
+      writer.copy(command -> source.get(command[0]), new HashSet<>());
+      writer.copy(command -> source.get(command[0]), new HashSet<>());
+      assertTrue(report.isWhole(), report.problems());
+      assertEquals(
+          "*[:1, $p:1]",
+          client.ask("FT.SEARCH", "people", "john @age:[40 40]", "NOCONTENT").toString());
+
+      client.ask("FT.ALTER idx SCHEMA ADD city TAG".split(" "));
+      writer.copy(command -> source.get(command[0]), new HashSet<>());
+      assertFalse(report.isWhole(), "another index has this name");
     }
   }
 

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import redis.clients.jedis.DefaultJedisClientConfig;
@@ -64,7 +65,13 @@ class JedisTest {
 
   private static void searches(RedisClient jedis) {
     assertTrue(jedis.ftList().contains(INDEX));
-    assertEquals(40L, jedis.ftInfo(INDEX).get("num_docs"));
+    Map<String, Object> info =
+        Stream.generate(() -> jedis.ftInfo(INDEX))
+            .limit(100)
+            .filter(each -> each.get("indexing").equals(0L))
+            .findFirst()
+            .orElseThrow();
+    assertEquals(40L, info.get("num_docs"));
     assertEquals(Set.of("s0", "s1", "s2", "s3"), jedis.ftTagVals(INDEX, "shop"));
     assertTrue(jedis.ftExplain(INDEX, new Query("green bike")).contains("INTERSECT"));
     jedis.ftAliasAdd("jedis-alias", INDEX);

@@ -17,6 +17,13 @@ import org.jspecify.annotations.NullMarked;
 final class InfoCommand {
   private static final int OWN_PAIRS = 5;
 
+  /**
+   * A short backfill, as after a slot move or FT.ALTER, is awaited, so that num_docs does not dip.
+   */
+  private static final long BACKFILL_WAIT_NANOS = 250_000_000;
+
+  private static final long PAUSE_NANOS = 10_000_000;
+
   private IndexFigures figures = IndexFigures.NONE;
   private long documents;
   private long unindexedSlots;
@@ -40,6 +47,10 @@ final class InfoCommand {
   static void run(SearchCall call) {
     KnownIndex index =
         call.index(call.catalog(), call.words().getFirst(), SearchCall.UNKNOWN_INDEX);
+    ask(call, index, call.now());
+  }
+
+  private static void ask(SearchCall call, KnownIndex index, long began) {
     call.scatter(
         index,
         QueryKind.INFO,
@@ -49,6 +60,8 @@ final class InfoCommand {
           InfoCommand info = new InfoCommand(results);
           if (info.unindexedSlots == 0) {
             call.markBackfilled(index.entry(), isMarked -> info.reply(call, index, !isMarked));
+          } else if (call.now() - began < BACKFILL_WAIT_NANOS && !call.isOverdue()) {
+            call.later(PAUSE_NANOS, () -> ask(call, index, began));
           } else {
             info.reply(call, index, true);
           }

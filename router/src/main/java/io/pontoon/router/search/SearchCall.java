@@ -233,7 +233,11 @@ public final class SearchCall {
 
   /** Lets the loop do other work, then continues unless the client has left. */
   public void later(Runnable then) {
-    port.later(0, () -> guarded(port.isOver() ? this::abandon : then));
+    later(0, then);
+  }
+
+  void later(long nanos, Runnable then) {
+    port.later(nanos, () -> guarded(port.isOver() ? this::abandon : then));
   }
 
   /** Continues when the catalog is confirmed, for a handler that must not be run again. */

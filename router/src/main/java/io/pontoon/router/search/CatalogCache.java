@@ -18,7 +18,9 @@ import io.pontoon.router.transaction.TransactionLoop;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
@@ -39,8 +41,11 @@ final class CatalogCache {
   private final CommandSpec get;
   private final Map<Long, IndexDefinition> parsed = new TreeMap<>();
 
-  /** When each group that reported an older copy was last sent this one. */
+  /** When each group was last sent this copy by {@link #refresh}. */
   private final Map<Integer, Long> sentAt = new TreeMap<>();
+
+  /** The groups that may have missed a copy. */
+  private final Set<Integer> missed = new TreeSet<>();
 
   private SearchCatalog current = SearchCatalog.EMPTY;
 
@@ -96,7 +101,7 @@ final class CatalogCache {
     sent.run();
   }
 
-  /** A group has reported that its copy is older than this one. */
+  /** A group's copy may be older than this one. */
   void refresh(int group) {
     Long last = sentAt.get(group);
     if (current.revision() > 0 && (last == null || loop.now() - last > RESEND_NANOS)) {
@@ -112,6 +117,8 @@ final class CatalogCache {
       return;
     }
     int[] groups = table.groups();
+    missed.removeIf(group -> Arrays.binarySearch(groups, group) < 0);
+    List.copyOf(missed).forEach(this::refresh);
     int known = newestGroup;
     newestGroup = groups[groups.length - 1];
     if (newestGroup > known && table.map().effectiveVersion() >= define.clusterVersion()) {
@@ -126,9 +133,19 @@ final class CatalogCache {
     }
   }
 
-  /** A failure is harmless: the group's next query brings the definition, and reports the copy. */
+  /** After a failure it is sent again, or the group would keep the memory of a dropped index. */
   private void send(int group, Args copy, Runnable then) {
-    send(group, define, copy, reply -> then.run());
+    missed.remove(group);
+    send(
+        group,
+        define,
+        copy,
+        reply -> {
+          if (ReplyScan.isError(reply, 0)) {
+            missed.add(group);
+          }
+          then.run();
+        });
   }
 
   private void send(int group, CommandSpec spec, Args args, Consumer<byte[]> then) {

@@ -5,8 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.pontoon.common.command.SearchKey;
 import io.pontoon.common.config.NodeConfig;
 import io.pontoon.common.config.PlacementConfig;
+import io.pontoon.common.ring.Slots;
 import io.pontoon.node.meta.MapChange;
 import io.pontoon.tests.sim.SimClient;
 import io.pontoon.tests.sim.SimNode;
@@ -94,6 +96,21 @@ final class SearchGuaranteesTest extends SearchScenario {
     }
     assertEquals("+OK", rule.get());
     assertEquals(expected, answers());
+  }
+
+  @Test
+  void aGroupThatHasMissedADropFreesTheIndexLater() {
+    start(12, config -> config.with(NodeConfig.CLUSTER_REPLICAS, 1));
+    check(CREATE, "+OK");
+    write(0, 20);
+    checkCount(20);
+    int other = 3 - world.watch().map().slots().of(Slots.plain(SearchKey.name()));
+    separate(router(2), leader(other));
+    check("FT.DROPINDEX idx", "+OK");
+    pass(8 * SECOND);
+    assertFalse(indexBytes(other).contains(0L));
+    world.network().heal();
+    await("a freed index", () -> indexBytes(other).equals(List.of(0L)));
   }
 
   @Test

@@ -32,6 +32,9 @@ final class IndexedGroups implements AutoCloseable {
   boolean resp3;
   boolean expectsOneGroup;
 
+  /** Whether the last search would be repeated, because rows changed. */
+  boolean wasShort;
+
   /** The most work that one step has done. */
   long longestStep;
 
@@ -136,6 +139,7 @@ final class IndexedGroups implements AutoCloseable {
     }
     RespWriter out = new RespWriter(64).protocol(resp3);
     rounds.reply(out);
+    wasShort = rounds.isShort();
     return (List<?>) parse(out);
   }
 

@@ -18,7 +18,8 @@ import org.junit.jupiter.api.Test;
 
 /** Broad queries yield, large results are refused, and keys may change under an open query. */
 class SearchBoundsTest {
-  private static final String SCHEMA = "SCHEMA t TEXT tag TAG n NUMERIC g GEO";
+  private static final String SCHEMA =
+      "SCHEMA t TEXT tag TAG n NUMERIC g GEO v VECTOR FLAT 6 TYPE FLOAT32 DIM 1 DISTANCE_METRIC L2";
 
   private final IndexedGroups one = new IndexedGroups(1, SCHEMA);
   private final IndexedGroups.Group group = one.groups.getFirst();
@@ -97,6 +98,34 @@ class SearchBoundsTest {
   }
 
   @Test
+  void spareRowsReplaceThoseThatLeftThePage() {
+    for (int i = 10; i < 50; i++) {
+      one.write("HSET", "k" + i, "n", "" + i);
+    }
+    change("DEL", "k10");
+    change("HSET", "k11", "n", "99");
+    change("HSET", "k13", "n", "1");
+    assertEquals(
+        "[39, k13, [n, 1], k12, [n, 12], k14, [n, 14]]", one.show("*", "SORTBY n LIMIT 0 3"));
+    assertFalse(one.wasShort);
+    for (int i = 14; i < 40; i++) {
+      change("DEL", "k" + i);
+    }
+    one.show("*", "SORTBY n LIMIT 0 3");
+    assertTrue(one.wasShort);
+  }
+
+  @Test
+  void aNeighborThatIsGoneMakesTheRouterRepeatTheQuery() {
+    for (int i = 0; i < 3; i++) {
+      one.write("HSET", "k" + i, "v", IndexedGroups.blob(i));
+    }
+    change("DEL", "k0");
+    one.show("*=>[KNN 2 @v $q]", "DIALECT 2 PARAMS 2 q " + IndexedGroups.blob(0));
+    assertTrue(one.wasShort);
+  }
+
+  @Test
   void aQueryWaitsForHeldKeysAndRefusesAChangedIndex() {
     one.write("HSET", "k", "t", "word");
     group.states.put("k", State.HELD);
@@ -108,6 +137,12 @@ class SearchBoundsTest {
     assertTrue(waiting.step(new Budget(Budget.SLICE)));
     one.write("DEL", "k");
     assertThrows(IllegalStateException.class, () -> overtaken.step(new Budget(Budget.SLICE)));
+  }
+
+  /** Changes a key as if a query were open, so that the index has not read it yet. */
+  private void change(String... command) {
+    group.store.run(command);
+    group.states.put(command[1], State.CHANGED);
   }
 
   private QueryTask open(String query) {

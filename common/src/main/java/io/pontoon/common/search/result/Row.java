@@ -8,7 +8,7 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One document in a group's answer to FT.SEARCH. An answer is the group's total, then its rows.
+ * One document in a group's answer to FT.SEARCH. An answer is a header, then the rows.
  *
  * @param distance from the vector of the KNN clause, or NaN
  * @param number the value that the row is ordered by; NaN if there is none or it is a text
@@ -54,6 +54,27 @@ public record Row(
       return Boolean.compare(one == null, other == null);
     }
     return descending ? other.compareTo(one) : one.compareTo(other);
+  }
+
+  /**
+   * Begins an answer. The header has a fixed length.
+   *
+   * @param lacksRows whether keys have changed so that some of the best rows may be missing
+   */
+  public static void writeHeader(long total, boolean lacksRows, ByteWriter out) {
+    out.putLong(total);
+    out.putByte(lacksRows ? 1 : 0);
+  }
+
+  /** Whether another row has the same sort value and distance. */
+  public boolean sortsLike(Row other) {
+    return compare(number, other.number, false) == 0
+        && compare(distance, other.distance, false) == 0
+        && compare(text, other.text, false) == 0;
+  }
+
+  public Row withContents(@Nullable String loaded) {
+    return new Row(key, score, distance, number, text, loaded);
   }
 
   static Row read(ByteReader in) {

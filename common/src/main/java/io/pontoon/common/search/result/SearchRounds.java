@@ -85,8 +85,8 @@ public final class SearchRounds {
       return;
     }
     ByteReader in = new ByteReader(answer, 0, answer.length);
-    int before = rows.size();
     long matches = in.nextLong();
+    lostRows |= in.nextByte() != 0;
     while (in.hasMore()) {
       Row row = Row.read(in);
       bytes += row.bytes();
@@ -101,17 +101,18 @@ public final class SearchRounds {
     }
     if (kind != Kind.LOAD) {
       total += matches;
-      lostRows |= rows.size() - before < Math.min(matches, request.rowsPerGroup());
+
       keepBest();
     }
   }
 
-  /** Whether rows stopped matching before they were loaded, although others could replace them. */
+  /** Whether rows changed before they were loaded, so that others may belong in their place. */
   public boolean isShort() {
-    return lostRows
-        || (kind == Kind.LOAD
-            && loaded.size() < rows.size()
-            && total > request.offset() + rows.size());
+    if (lostRows || kind != Kind.LOAD) {
+      return lostRows;
+    }
+    boolean hasOthers = request.query().knn() != null || total > rows.size();
+    return hasOthers && !rows.stream().allMatch(this::hasKeptItsPlace);
   }
 
   public void reply(RespWriter out) {
@@ -120,12 +121,18 @@ public final class SearchRounds {
       // A row that has stopped matching between the two rounds is left out.
       Row full = kind == Kind.LOAD ? loaded.get(row.key()) : row;
       if (full != null) {
-        page.add(
-            new Row(
-                row.key(), row.score(), row.distance(), row.number(), row.text(), full.contents()));
+        page.add(full);
       }
     }
+    page.sort(order);
     new SearchReply(request, out).write(total - (rows.size() - page.size()), page);
+  }
+
+  private boolean hasKeptItsPlace(Row row) {
+    Row full = loaded.get(row.key());
+    // With a group's own statistics, any write changes all scores a little.
+    boolean drifts = request.order() == SearchRequest.Order.SCORE && statistics == null;
+    return full != null && (drifts || full.sortsLike(row));
   }
 
   /** Merges the sorted rows so far with those of one more group, and drops the surplus. */

@@ -10,6 +10,7 @@ import io.pontoon.node.search.match.Matches;
 import io.pontoon.node.search.task.Budget;
 import io.pontoon.node.search.task.Documents;
 import io.pontoon.node.search.task.Scope;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -43,8 +44,16 @@ final class KeyAccess {
     return keys.state(key) != Documents.State.INDEXED;
   }
 
-  /** Whether a changed key still meets the query's condition. */
-  boolean stillMatches(int document, byte[] key, Matches matches, Budget budget) {
+  /**
+   * Whether a changed key still meets the query's condition. If so, {@code visitor} is shown an
+   * index with only that key, as document 0, and the query's matches in it.
+   */
+  boolean stillMatches(
+      int document,
+      byte[] key,
+      Matches matches,
+      Budget budget,
+      BiConsumer<IndexContents, Matches> visitor) {
     // An index of this one key gives the answer that the real one will give after its update.
     try (IndexContents single = new IndexContents(query.definition())) {
       int slot = contents.documents().slot(document);
@@ -52,14 +61,18 @@ final class KeyAccess {
       Matches again = new Matches(single, query, matches.statistics(), scope);
       Budget whole = new Budget(Long.MAX_VALUE);
       boolean found = single.documents().size() == 1 && again.prepare(whole) && again.contains(0);
+      if (found) {
+        visitor.accept(single, again);
+      }
+
       budget.spend(UNITS_OF_INDEX + (Long.MAX_VALUE - whole.left()));
       return found;
     }
   }
 
-  /** Opens a key's current value; null if it is gone. */
-  @Nullable StoredDocument open(byte[] key, long maxBytes) {
-    return reader.open(keys.keyspace(), keys.find(key), scope.now(), maxBytes);
+  /** Opens a key's current value; null if it is gone. {@code usedBytes} count against the bound. */
+  @Nullable StoredDocument open(byte[] key, long usedBytes) {
+    return reader.open(keys.keyspace(), keys.find(key), scope.now(), scope.maxBytes() - usedBytes);
   }
 
   /** Charges the reads since the last call. */

@@ -30,7 +30,7 @@ public final class MatchTask implements QueryTask, Match {
   private final MatchSink sink;
   private final Matches matches;
   private final KeyAccess access;
-  private final int maxBytes;
+
   private Budget budget = new Budget(0);
   private int document = Matches.PAUSED;
   private byte @Nullable [] key;
@@ -47,7 +47,6 @@ public final class MatchTask implements QueryTask, Match {
     this.sink = sink;
     matches = new Matches(contents, query, statistics, scope);
     access = new KeyAccess(contents, query, scope);
-    maxBytes = scope.maxBytes();
   }
 
   @Override
@@ -65,7 +64,8 @@ public final class MatchTask implements QueryTask, Match {
         return false;
       }
       changed = sink.loadsValues() && access.hasChanged(keyBytes());
-      boolean wanted = !changed || access.stillMatches(document, keyBytes(), matches, budget);
+      boolean wanted =
+          !changed || access.stillMatches(document, keyBytes(), matches, budget, (_, _) -> {});
       document = !wanted || sink.accept(this) ? Matches.PAUSED : Matches.END;
       if (key != null) {
         access.charge(budget);
@@ -157,7 +157,7 @@ public final class MatchTask implements QueryTask, Match {
   }
 
   private @Nullable StoredDocument stored() {
-    stored = stored == null ? access.open(keyBytes(), maxBytes) : stored;
+    stored = stored == null ? access.open(keyBytes(), 0) : stored;
     return stored;
   }
 }

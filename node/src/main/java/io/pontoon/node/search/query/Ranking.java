@@ -1,21 +1,13 @@
 package io.pontoon.node.search.query;
 
-import io.pontoon.common.search.ByteStrings;
-import io.pontoon.common.search.Field;
-import io.pontoon.common.search.FieldType;
 import io.pontoon.common.search.SearchException;
 import io.pontoon.common.search.query.SearchRequest;
 import io.pontoon.common.search.query.SearchRequest.Order;
-import io.pontoon.node.search.document.StoredDocument;
 import io.pontoon.node.search.index.DocumentTable;
-import io.pontoon.node.search.index.IndexContents;
 import io.pontoon.node.search.index.NumberIndex;
-import io.pontoon.node.search.index.SortTexts;
 import io.pontoon.node.search.match.Matches;
 import io.pontoon.node.search.task.Budget;
-import java.util.Objects;
 import org.jspecify.annotations.NullMarked;
-import org.jspecify.annotations.Nullable;
 
 /** Finds a group's best rows for FT.SEARCH, and sorts them. */
 @NullMarked
@@ -26,36 +18,27 @@ final class Ranking {
   private final SearchRequest request;
   private final DocumentTable table;
   private final Matches matches;
-  private final KeyAccess access;
+  private final SortValues values;
   private final int maxBytes;
   private final TopRows rows;
   private final Matches.Pruner pruner = this::keep;
-  private final @Nullable Field field;
-  private final @Nullable NumberIndex numbers;
-  private final @Nullable SortTexts texts;
-  private final int distance;
 
   /** The match that waits for its key, or what the cursor returned in its place. */
   private int current = Matches.PAUSED;
 
   Ranking(
-      IndexContents contents,
+      DocumentTable table,
       SearchRequest request,
       Matches matches,
-      KeyAccess access,
+      SortValues values,
+      int capacity,
       int maxBytes) {
+    this.table = table;
     this.request = request;
     this.matches = matches;
-    this.access = access;
+    this.values = values;
     this.maxBytes = maxBytes;
-    table = contents.documents();
-    rows = new TopRows(table, request.rowsPerGroup(), request.descending());
-    String sortBy = request.sortBy();
-    field = sortBy == null ? null : contents.definition().field(sortBy);
-    numbers =
-        field != null && field.type() == FieldType.NUMERIC ? contents.field(field).numbers() : null;
-    texts = field == null ? null : contents.field(field).sortTexts();
-    distance = sortBy == null ? 0 : request.query().distanceNames().indexOf(sortBy);
+    rows = new TopRows(table, capacity, request.descending());
   }
 
   /** Returns true when {@link #rows} is complete and sorted. */
@@ -93,6 +76,7 @@ final class Ranking {
     if (request.order() == Order.KEY) {
       return table.keysUpTo(rows.document(0), first, candidates);
     }
+    NumberIndex numbers = values.numbers;
     if (numbers == null || Double.isNaN(rows.number(0))) {
       return candidates;
     }
@@ -104,41 +88,14 @@ final class Ranking {
 
   /** Returns false if the document's key must be read, but is held. */
   private boolean offer(int document, Budget budget) {
-    double number = Double.NaN;
-    String text = null;
-    if (request.order() == Order.SCORE) {
-      number = matches.score(document);
-    } else if (request.order() == Order.DISTANCE) {
-      number = matches.distance(document, distance);
-    } else if (numbers != null) {
-      number = numbers.first(document);
-    } else if (texts != null) {
-      text = texts.get(document);
-    } else if (field != null) {
-      byte[] key = table.key(document);
-      if (access.isHeld(key)) {
-        return false;
-      }
-      Object value = read(key, budget);
-      number = value instanceof Double loaded ? loaded : Double.NaN;
-      text = value instanceof String loaded ? loaded : null;
+    if (values.mustWait(document)) {
+      return false;
     }
-    budget.spend(rows.offer(document, number, text) + (text == null ? 0 : 10 + text.length() / 16));
+    values.read(document, budget);
+    budget.spend(rows.offer(document, values.number, values.text));
     if (rows.bytes() > maxBytes) {
       throw SearchException.tooLarge(maxBytes);
     }
     return true;
-  }
-
-  private @Nullable Object read(byte[] key, Budget budget) {
-    Field sorted = Objects.requireNonNull(field);
-    StoredDocument stored = access.open(key, maxBytes);
-    Object value = stored == null ? null : IndexContents.first(stored, sorted);
-    access.charge(budget);
-    if (sorted.type() == FieldType.NUMERIC || !(value instanceof Double number)) {
-      return value;
-    }
-    // A JSON boolean in a tag field sorts among the texts.
-    return ByteStrings.shortNumber(number);
   }
 }

@@ -4,6 +4,7 @@ import io.pontoon.common.codec.ByteWriter;
 import io.pontoon.common.search.ByteStrings;
 import io.pontoon.common.search.SearchException;
 import io.pontoon.common.search.query.SearchRequest;
+import io.pontoon.common.search.query.VectorClause;
 import io.pontoon.common.search.result.Round;
 import io.pontoon.common.search.result.Row;
 import io.pontoon.node.search.document.StoredDocument;
@@ -24,33 +25,48 @@ import org.jspecify.annotations.Nullable;
 public final class SearchTask implements QueryTask {
   private static final int UNITS_OF_ROW = 30;
 
+  /** So many more rows are ranked, to replace those whose keys change before they are loaded. */
+  private static final int SPARE_ROWS = 16;
+
   private final SearchRequest request;
   private final Round round;
   private final DocumentTable table;
   private final int maxBytes;
+  private final boolean loads;
   private final Matches matches;
   private final KeyAccess access;
+  private final SortValues values;
   private final @Nullable Ranking ranking;
 
-  /** It begins with room for the total, which is known only after the last row. */
+  /** It begins with room for the header, which is known only after the last row. */
   private final ByteWriter out = new ByteWriter(256);
+
+  /** The row that is being written, and its contents while they are being highlighted. */
+  private @Nullable Row row;
 
   private @Nullable RowLoad load;
   private int next;
+
+  /** The ranked rows that no longer match, and those that match with another sort value. */
   private int dropped;
+
+  private int moved;
 
   public SearchTask(IndexContents contents, SearchRequest request, Round round, Scope scope) {
     this.request = request;
     this.round = round;
     table = contents.documents();
     maxBytes = scope.maxBytes();
+    loads = request.loadsContents() && round.kind() != Round.Kind.KEYS;
     matches = new Matches(contents, request.query(), round.statistics(), scope);
     access = new KeyAccess(contents, request.query(), scope);
+    values = new SortValues(contents, request, matches, access);
+    int capacity = request.rowsPerGroup() + (loads && request.rowsPerGroup() > 0 ? SPARE_ROWS : 0);
     ranking =
         round.kind() == Round.Kind.LOAD
             ? null
-            : new Ranking(contents, request, matches, access, maxBytes);
-    out.putLong(0);
+            : new Ranking(table, request, matches, values, capacity, maxBytes);
+    Row.writeHeader(0, false, out);
   }
 
   @Override
@@ -58,15 +74,13 @@ public final class SearchTask implements QueryTask {
     if (!matches.prepare(budget) || (ranking != null && !ranking.step(budget))) {
       return false;
     }
-    int count = ranking == null ? round.keys().size() : ranking.rows().size();
-    for (; next < count; next++) {
-      if (budget.isSpent()) {
+    while (ranking == null
+        ? next < round.keys().size()
+        : next < ranking.rows().size() && lacksRows()) {
+      if (budget.isSpent() || (row == null && !beginRow(budget)) || !finishRow(budget)) {
         return false;
       }
-      int document = ranking == null ? namedDocument() : ranking.rows().document(next);
-      if (document != Dictionary.ABSENT && !writeRow(document, budget)) {
-        return false;
-      }
+      next++;
       budget.spend(UNITS_OF_ROW);
     }
     return true;
@@ -74,9 +88,11 @@ public final class SearchTask implements QueryTask {
 
   @Override
   public byte[] result() {
+    VectorClause knn = request.query().knn();
+    boolean hasUnranked = knn == null ? next < matches.total() : knn.k() == matches.total();
     int length = out.length();
     out.truncate(0);
-    out.putLong(matches.total() - dropped);
+    Row.writeHeader(matches.total() - dropped, ranking != null && lacksRows() && hasUnranked, out);
     out.extend(length - out.length());
     return out.toBytes();
   }
@@ -88,64 +104,81 @@ public final class SearchTask implements QueryTask {
         + (ranking == null ? 0 : ranking.rows().bytes());
   }
 
-  private int namedDocument() {
-    int document = table.find(ByteStrings.bytes(round.keys().get(next)));
-    return document != Dictionary.ABSENT && (load != null || matches.contains(document))
-        ? document
-        : Dictionary.ABSENT;
+  private boolean lacksRows() {
+    return next - dropped - moved < request.rowsPerGroup();
   }
 
-  /** Returns false if the row must be continued in a later slice. */
-  private boolean writeRow(int document, Budget budget) {
+  /** Reads the next row, unless it no longer matches. Returns false if its key is held. */
+  private boolean beginRow(Budget budget) {
+    int document =
+        ranking == null
+            ? table.find(ByteStrings.bytes(round.keys().get(next)))
+            : ranking.rows().document(next);
+    if (ranking == null && (document == Dictionary.ABSENT || !matches.contains(document))) {
+      return true;
+    }
     byte[] key = table.key(document);
-    String contents = null;
-    if (request.loadsContents() && round.kind() != Round.Kind.KEYS) {
-      if (load == null && access.isHeld(key)) {
-        return false;
-      }
-      load = load == null ? read(document, key, budget) : load;
-      if (load == null) {
-        dropped++;
-        return true;
-      }
-      contents = load.finish(budget);
-      if (contents == null) {
-        return false;
-      }
-      load = null;
+    if (loads && access.isHeld(key)) {
+      return false;
+    }
+    Row ranked =
+        ranking == null
+            ? currentRow(values, document, budget)
+            : values.row(document, ranking.rows().number(next), ranking.rows().text(next));
+    if (loads && access.hasChanged(key)) {
+      access.stillMatches(
+          document,
+          key,
+          matches,
+          budget,
+          (single, again) ->
+              read(
+                  currentRow(new SortValues(single, request, again, access), 0, budget),
+                  0,
+                  again,
+                  budget));
+    } else if (loads) {
+      read(ranked, document, matches, budget);
+    } else {
+      row = ranked;
+    }
+    dropped += row == null ? 1 : 0;
+    moved += row == null || row.sortsLike(ranked) ? 0 : 1;
+    return true;
+  }
+
+  private static Row currentRow(SortValues values, int document, Budget budget) {
+    values.read(document, budget);
+    return values.row(document, values.number, values.text);
+  }
+
+  private void read(Row found, int document, Matches source, Budget budget) {
+    StoredDocument stored = access.open(ByteStrings.bytes(found.key()), out.length());
+    if (stored != null) {
+      row = found;
+      load = new RowLoad(request, maxBytes);
+      load.read(document, stored, source, access);
+    }
+    access.charge(budget);
+  }
+
+  /** Writes the row, if there is one. Returns false if it must be continued in a later slice. */
+  private boolean finishRow(Budget budget) {
+    if (row == null) {
+      return true;
+    }
+    String contents = load == null ? null : load.finish(budget);
+    if (load != null && contents == null) {
+      return false;
     }
     int before = out.length();
-    row(document, ByteStrings.of(key), contents).write(out);
+    row.withContents(contents).write(out);
     budget.spend((out.length() - before) / 16);
     if (out.length() > maxBytes) {
       throw SearchException.tooLarge(maxBytes);
     }
+    row = null;
+    load = null;
     return true;
-  }
-
-  /** Returns null if the key has changed and no longer matches. */
-  private @Nullable RowLoad read(int document, byte[] key, Budget budget) {
-    StoredDocument stored =
-        !access.hasChanged(key) || access.stillMatches(document, key, matches, budget)
-            ? access.open(key, maxBytes - out.length())
-            : null;
-    if (stored == null) {
-      return null;
-    }
-    RowLoad started = new RowLoad(request, maxBytes);
-    started.read(document, stored, matches, access);
-    access.charge(budget);
-    return started;
-  }
-
-  private Row row(int document, String key, @Nullable String contents) {
-    if (ranking == null) {
-      return new Row(key, 0, Double.NaN, Double.NaN, null, contents);
-    }
-    TopRows rows = ranking.rows();
-    double score =
-        request.order() == SearchRequest.Order.SCORE ? rows.number(next) : matches.score(document);
-    double distance = request.query().knn() == null ? Double.NaN : matches.distance(document, 0);
-    return new Row(key, score, distance, rows.number(next), rows.text(next), contents);
   }
 }

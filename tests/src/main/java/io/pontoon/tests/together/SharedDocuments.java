@@ -52,6 +52,9 @@ final class SharedDocuments implements SharedTask {
       commands.add(insert(0));
       commands.add(insert(1));
       deed = new Change();
+      if (client.percent(25)) {
+        return vetoed(client, commands);
+      }
     } else {
       int item = items - client.below(3);
       commands.add(new String[] {"BF.EXISTS", filter(item, 0), "item" + item});
@@ -60,6 +63,15 @@ final class SharedDocuments implements SharedTask {
       deed = new Audit();
     }
     return spread.drawsScript(client) ? deed.script(client, commands) : deed.transaction(commands);
+  }
+
+  /** A watched key aborts the transaction, after other groups have prepared their parts. */
+  private List<Request> vetoed(Asker client, List<String[]> commands) {
+    String watched = spread.key("veto" + client.below(8));
+    List<Request> requests = new ArrayList<>(new Change().alone("WATCH", watched));
+    requests.addAll(new Change().alone("INCR", watched));
+    requests.addAll(new Change().transaction(commands));
+    return requests;
   }
 
   private static String[] add(String key, int amount) {
@@ -74,6 +86,11 @@ final class SharedDocuments implements SharedTask {
   }
 
   private final class Change extends Deed {
+    @Override
+    boolean mayBeWatched() {
+      return true;
+    }
+
     @Override
     void done(List<Reply> replies) {
       if (replies.stream().anyMatch(Reply::isError)) {

@@ -69,6 +69,7 @@ class VariantsTest {
   private static final String SCRIPTS = "Scripts";
   private static final String RUNS = "The order of pipelines";
   private static final String ARCHIVE = "The cuts of an archive";
+  private static final String SEARCH = "Search, and documents in transactions";
   private static final String SCENARIOS = "Transactions over several groups, in scenarios";
   private static final String NODES = "The life of a node, in scenarios";
   private static final String READS = "The whole cluster when clients choose how strong reads are";
@@ -89,6 +90,7 @@ class VariantsTest {
           SCRIPTS,
           RUNS,
           ARCHIVE,
+          SEARCH,
           SCENARIOS,
           NODES);
 
@@ -161,6 +163,11 @@ class VariantsTest {
   @TestFactory
   Stream<DynamicTest> ofArchiveCutsAreCaught() {
     return hunts(ARCHIVE, ArchiveVariants.SIMULATION, ArchiveVariants.ALL);
+  }
+
+  @TestFactory
+  Stream<DynamicTest> ofSearchAreCaught() {
+    return hunts(SEARCH, SearchVariants.SIMULATION, SearchVariants.ALL);
   }
 
   @TestFactory
@@ -292,6 +299,7 @@ class VariantsTest {
                 ScriptVariants.ALL,
                 RunVariants.ALL,
                 ArchiveVariants.ALL,
+                SearchVariants.ALL,
                 NodeVariants.ALL)
             .flatMap(List::stream)
             .<Executable>map(variant -> () -> variant.applyTo(Build.read(variant))));

@@ -1,6 +1,7 @@
 package io.pontoon.common.search;
 
 import io.pontoon.common.search.Field.Flag;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
@@ -14,6 +15,8 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class SchemaParser {
   private static final List<String> MATCHERS = List.of("dm:en", "dm:fr", "dm:pt", "dm:es");
+
+  private static final List<String> VALUED_OPTIONS = List.of("WEIGHT", "PHONETIC", "SEPARATOR");
 
   private final Words words;
   private final boolean json;
@@ -59,7 +62,7 @@ final class SchemaParser {
     }
     boolean more = true;
     while (more) {
-      more = option(type);
+      more = !beginsField() && option(type);
     }
     if (flags.contains(Flag.NOINDEX) && flags.contains(Flag.INDEXMISSING)) {
       throw new SearchException(
@@ -84,6 +87,19 @@ final class SchemaParser {
     }
     String reason = words.accept("GEOSHAPE") ? ": GEOSHAPE is not supported; use GEO points" : "";
     throw new SearchException("Invalid field type for field `" + name + "`" + reason);
+  }
+
+  /** Whether the next word names a field, although it may be the keyword of an option. */
+  private boolean beginsField() {
+    if (words.peek(1).equalsIgnoreCase("AS")) {
+      return isType(words.peek(3));
+    }
+    // A flag may precede a field that is named like a type, but no option has a type as its value.
+    return VALUED_OPTIONS.contains(words.peek(0).toUpperCase(Locale.ROOT)) && isType(words.peek(1));
+  }
+
+  private static boolean isType(String word) {
+    return Arrays.stream(FieldType.values()).anyMatch(type -> type.name().equalsIgnoreCase(word));
   }
 
   private boolean option(FieldType type) {

@@ -51,6 +51,11 @@ public final class Words {
     return words.get(at);
   }
 
+  /** The word so many places behind the next one; empty beyond the end. */
+  public String peek(int distance) {
+    return distance < remaining() ? words.get(at + distance) : "";
+  }
+
   public String next() {
     return words.get(at++);
   }

@@ -85,6 +85,16 @@ class QuerySyntaxTest {
   }
 
   @Test
+  void fieldsMayBeNamedLikeOptionsAndTypes() {
+    IndexDefinition index =
+        define("i SCHEMA name TEXT SORTABLE weight NUMERIC SORTABLE text TEXT")
+            .alter(List.of("SCHEMA", "ADD", "nostem", "TAG"));
+    assertEquals(
+        List.of("name", "weight", "text", "nostem"),
+        IndexDefinition.parse(index.words()).fields().stream().map(Field::name).toList());
+  }
+
+  @Test
   void infoKeepsThePositionsThatClientsRead() {
     RespWriter out = new RespWriter(64);
     DefinitionInfo.write(define("i PREFIX 1 p: SCHEMA x AS y TAG SORTABLE"), out);

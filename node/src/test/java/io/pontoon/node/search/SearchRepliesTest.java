@@ -43,6 +43,30 @@ class SearchRepliesTest {
   }
 
   @Test
+  void aRememberedStemEndsWithItsWord() {
+    index = new IndexedGroups(1, "SCHEMA t TEXT");
+    index.write("HSET", "a", "t", "walking talking");
+    index.write("HSET", "a", "t", "talking");
+    index.write("HSET", "b", "t", "jumping talking");
+    index.write("HSET", "c", "t", "jumping");
+    index.write("DEL", "a");
+    assertKeys("[0]", "walked");
+    assertKeys("[1, b]", "talked");
+    assertKeys("[2, b, c]", "jumped");
+  }
+
+  @Test
+  void circlesReachAcrossTheDateLineAndThePole() {
+    create("SCHEMA g GEO");
+    index.write("HSET", "a", "g", "179.9,0");
+    index.write("HSET", "b", "g", "-170,85");
+    assertKeys("[1, a]", "@g:[-179.9 0 23 km]");
+    assertKeys("[0]", "@g:[-179.9 0 22 km]");
+    assertKeys("[1, b]", "@g:[10 85 1120 km]");
+    assertKeys("[2, a, b]", "@g:[0 0 30000 km]");
+  }
+
+  @Test
   void eachDocumentMayHaveItsLanguageAndScore() {
     create("LANGUAGE_FIELD lang SCORE_FIELD rank FILTER @n>1 SCHEMA t TEXT n NUMERIC");
     index.write("HSET", "a", "t", "kindern", "lang", "german", "n", "2", "rank", "0.25");

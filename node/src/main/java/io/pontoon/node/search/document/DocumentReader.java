@@ -75,6 +75,8 @@ public final class DocumentReader {
 
   /** Returns the units of work since the last call. */
   public long takeWork() {
+    // The document has been read, so its last steps must not count against the bound.
+    steps = 0;
     budget.settle();
     long units = work;
     work = 0;

@@ -43,6 +43,17 @@ public final class GeoPoints {
     return Math.toDegrees((meters + 1) / EARTH_METERS);
   }
 
+  /** The most degrees of longitude by which a point in a circle differs from its center. */
+  public static double width(double latitude, double meters) {
+    double degrees = degrees(meters);
+    if (Math.abs(latitude) + degrees >= 90) {
+      return 180;
+    }
+    double sine =
+        StrictMath.sin(Math.toRadians(degrees)) / StrictMath.cos(Math.toRadians(latitude));
+    return Math.toDegrees(StrictMath.asin(Math.min(1, sine)));
+  }
+
   public static double longitude(long code) {
     return center(code, 180);
   }

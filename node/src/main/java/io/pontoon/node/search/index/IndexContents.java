@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 public final class IndexContents implements AutoCloseable {
   private static final int UNITS_OF_DOCUMENT = 60;
-  private static final int UNITS_OF_RECORD = 40;
+  private static final int UNITS_OF_RECORD = 50;
 
   private final IndexDefinition definition;
   private final @Nullable Condition filter;
@@ -36,6 +36,7 @@ public final class IndexContents implements AutoCloseable {
   private final DocumentTable documents;
   private final Deadlines deadlines = new Deadlines(memory);
   private final TextIndex text = new TextIndex(memory);
+  private final Stems stems;
   private final List<FieldIndex> fields;
   private final List<Field> textFields;
   private final Map<String, VectorIndex> vectors = new LinkedHashMap<>();
@@ -55,6 +56,7 @@ public final class IndexContents implements AutoCloseable {
           .filter(Objects::nonNull)
           .forEach(reader::path);
     }
+    stems = new Stems(memory, definition, text.terms(), forms);
     documents = new DocumentTable(memory, definition.prefixes());
     fields = definition.fields().stream().map(field -> new FieldIndex(memory, field)).toList();
     textFields =
@@ -222,9 +224,11 @@ public final class IndexContents implements AutoCloseable {
       records += values.tags.size() + 2L * values.codes.length;
     }
     if (!textFields.isEmpty()) {
-      Occurrences occurrences = new Occurrences(definition, text.terms(), forms, parsed.language());
+      Occurrences occurrences =
+          new Occurrences(definition, text.terms(), forms, stems, parsed.language());
       textFields.forEach(field -> occurrences.add(field, parsed.of(field).read));
       text.set(document, occurrences);
+      stems.fit();
       records += occurrences.count();
     }
     return UNITS_OF_DOCUMENT + fields.size() + records * UNITS_OF_RECORD;

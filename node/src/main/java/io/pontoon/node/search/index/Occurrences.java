@@ -23,6 +23,7 @@ final class Occurrences {
   private final IndexDefinition definition;
   private final Terms terms;
   private final WordForms forms;
+  private final Stems stems;
   private final Language language;
 
   /** Each has a term's ID in its high half, and its index in the other arrays in the low half. */
@@ -35,7 +36,9 @@ final class Occurrences {
   private int position;
   private long length;
 
-  Occurrences(IndexDefinition definition, Terms terms, WordForms forms, Language language) {
+  Occurrences(
+      IndexDefinition definition, Terms terms, WordForms forms, Stems stems, Language language) {
+    this.stems = stems;
     this.definition = definition;
     this.terms = terms;
     this.forms = forms;
@@ -92,29 +95,30 @@ final class Occurrences {
   private void addWord(Field field, String word) {
     position++;
     float weight = (float) field.weight();
-    length += addTerm(field, word, weight);
+    int id = terms.intern(word);
+    length += addTerm(field, id, weight);
     if (word.length() >= STEMMED_MIN && !field.has(Field.Flag.NOSTEM)) {
-      String stem = forms.stem(word, language);
-      if (!stem.equals(word)) {
-        addTerm(field, WordForms.STEM_MARK + stem, weight * STEM_WEIGHT);
+      int stem = stems.intern(id, word, language);
+      if (stem != Stems.NONE) {
+        addTerm(field, stem, weight * STEM_WEIGHT);
       }
     }
     String sound =
         word.length() < SOUNDED_MIN || field.phonetic().isEmpty() ? null : forms.sound(word);
     if (sound != null) {
-      addTerm(field, sound, weight);
+      addTerm(field, terms.intern(sound), weight);
     }
   }
 
   /** Returns what the occurrence adds to the term's frequency, which is an integer as in Redis. */
-  private int addTerm(Field field, String term, float weight) {
+  private int addTerm(Field field, int term, float weight) {
     if (count == keys.length) {
       keys = Arrays.copyOf(keys, 2 * count);
       positions = Arrays.copyOf(positions, 2 * count);
       weights = Arrays.copyOf(weights, 2 * count);
       fields = Arrays.copyOf(fields, 2 * count);
     }
-    keys[count] = ((long) terms.intern(term) << 32) | count;
+    keys[count] = ((long) term << 32) | count;
     positions[count] = position;
     fields[count] = (char) field.number();
     weights[count] = Math.clamp((int) weight, 1, WEIGHT_MAX);

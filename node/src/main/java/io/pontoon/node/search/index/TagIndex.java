@@ -22,8 +22,8 @@ final class TagIndex {
 
   TagIndex(TableMemory memory) {
     cells = memory.cells();
-    terms = new Terms(memory, false);
     lists = memory.longs();
+    terms = new Terms(memory, false, document -> read(lists.get(document)));
   }
 
   /** Splits a field's values at its separator, and normalizes the tags. */

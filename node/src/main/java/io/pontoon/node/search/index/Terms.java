@@ -6,6 +6,7 @@ import io.pontoon.node.search.table.Dictionary;
 import io.pontoon.node.search.table.OrderedIds;
 import io.pontoon.node.search.table.Postings;
 import io.pontoon.node.search.table.TableMemory;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -18,9 +19,11 @@ public final class Terms {
   private final Postings postings;
   private final OrderedIds ordered;
   private final boolean isText;
+  private final IntFunction<int[]> lists;
   private long records;
 
-  Terms(TableMemory memory, boolean isText) {
+  Terms(TableMemory memory, boolean isText, IntFunction<int[]> lists) {
+    this.lists = lists;
     dictionary = new Dictionary(memory);
     postings = new Postings(memory);
     ordered = new OrderedIds(memory);
@@ -47,6 +50,11 @@ public final class Terms {
     return dictionary.find(ByteStrings.bytes(term));
   }
 
+  /** The sorted IDs of a document's terms. */
+  public int[] of(int document) {
+    return lists.apply(document);
+  }
+
   public String text(int term) {
     return ByteStrings.of(dictionary.string(term));
   }
@@ -55,6 +63,11 @@ public final class Terms {
   public long seek(String from) {
     byte[] bytes = ByteStrings.bytes(from);
     return ordered.seek(Dictionary.head(bytes, 0), id -> dictionary.compare(bytes, id) > 0);
+  }
+
+  /** All terms' IDs are below this. */
+  int end() {
+    return dictionary.end();
   }
 
   long records() {

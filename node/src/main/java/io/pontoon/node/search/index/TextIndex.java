@@ -36,8 +36,8 @@ public final class TextIndex {
 
   TextIndex(TableMemory memory) {
     cells = memory.cells();
-    terms = new Terms(memory, true);
     records = memory.longs();
+    terms = new Terms(memory, true, document -> termsOf(records.get(document)));
   }
 
   public Terms terms() {

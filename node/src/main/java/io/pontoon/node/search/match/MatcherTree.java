@@ -101,11 +101,15 @@ final class MatcherTree {
       }
       case Operator.Range range -> {
         NumberIndex numbers = numbers(range.field());
-        yield numbers == null ? nothing() : RangeMatcher.of(evaluation, weight, numbers, range);
+        yield numbers == null
+            ? nothing()
+            : estimated(RangeMatcher.of(evaluation, weight, numbers, range));
       }
       case Operator.Circle circle -> {
         NumberIndex points = numbers(circle.field());
-        yield points == null ? nothing() : RangeMatcher.of(evaluation, weight, points, circle);
+        yield points == null
+            ? nothing()
+            : estimated(RangeMatcher.of(evaluation, weight, points, circle));
       }
       case Operator.Missing missing ->
           new BitsMatcher(
@@ -113,6 +117,16 @@ final class MatcherTree {
       case Operator.Keys keys -> keys(keys.keys().iterator());
       case Operator.VectorRange range -> vectorRange(range.vector(), weight);
     };
+  }
+
+  /** A range's estimate takes two searches of a tree, so it is computed in the slices too. */
+  private Matcher estimated(Matcher range) {
+    preparations.add(
+        () -> {
+          evaluation.budget.spend(60);
+          return range.estimate() >= 0;
+        });
+    return range;
   }
 
   private Matcher nothing() {

@@ -6,10 +6,14 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** Matches a union, a list of tags, or the terms of a pattern. */
 @NullMarked
 final class OrMatcher extends Matcher {
+  /** From this many terms on, reading a document's own terms is quicker than testing each. */
+  private static final int LOOKED_UP_FROM = 16;
+
   private final List<Matcher> children;
   private final int depth;
 
@@ -17,6 +21,10 @@ final class OrMatcher extends Matcher {
   private final boolean scoresOne;
 
   private final List<Matcher> matching = new ArrayList<>();
+
+  /** Each term's ID in the high half and its child's index in the low half, sorted; or empty. */
+  private long @Nullable [] byTerm;
+
   private long estimate = -1;
   private int next = -1;
   private boolean childStarted;
@@ -51,7 +59,7 @@ final class OrMatcher extends Matcher {
   boolean test(int document) {
     matching.clear();
     double sum = 0;
-    for (Matcher child : children) {
+    for (Matcher child : candidates(document)) {
       if (child.evaluate(document)) {
         sum = scoresOne && !matching.isEmpty() ? sum : evaluation.scoring.union(sum, child.score);
         matching.add(child);
@@ -77,6 +85,39 @@ final class OrMatcher extends Matcher {
   @Override
   void visitTerms(Consumer<TermMatcher> visitor) {
     matching.forEach(child -> child.visitTerms(visitor));
+  }
+
+  /** The children that may match a document, in the query's order. */
+  private List<Matcher> candidates(int document) {
+    byTerm = byTerm == null ? indexTerms() : byTerm;
+    if (byTerm.length == 0) {
+      return children;
+    }
+    int[] own = ((TermMatcher) children.getFirst()).terms().of(document);
+    evaluation.budget.spend(10 + 3L * own.length);
+    List<Integer> found = new ArrayList<>();
+    for (long term : own) {
+      int at = Arrays.binarySearch(byTerm, term << 32);
+      for (at = at < 0 ? ~at : at; at < byTerm.length && byTerm[at] >> 32 == term; at++) {
+        found.add((int) byTerm[at]);
+      }
+    }
+    found.sort(null);
+    return found.stream().map(children::get).toList();
+  }
+
+  private long[] indexTerms() {
+    long[] keys = new long[children.size() < LOOKED_UP_FROM ? 0 : children.size()];
+    for (int i = 0; i < keys.length; i++) {
+      if (!(children.get(i) instanceof TermMatcher term)
+          || term.terms() != ((TermMatcher) children.getFirst()).terms()) {
+        return new long[0];
+      }
+      keys[i] = ((long) term.id() << 32) | i;
+    }
+    Arrays.sort(keys);
+    evaluation.budget.spend(5L * keys.length);
+    return keys;
   }
 
   private boolean add(Matcher child, long[] bits, int window, long[] found) {

@@ -30,6 +30,7 @@ final class RangeMatcher extends Matcher {
   private final long min;
   private final long max;
   private final Operator.@Nullable Circle circle;
+  private final double width;
   private final LongPredicate accepted = this::accepts;
   private long estimate = -1;
   private long position;
@@ -50,6 +51,7 @@ final class RangeMatcher extends Matcher {
     this.min = min;
     this.max = max;
     this.circle = circle;
+    width = circle == null ? 0 : GeoPoints.width(circle.latitude(), circle.meters());
   }
 
   static Matcher of(
@@ -165,6 +167,10 @@ final class RangeMatcher extends Matcher {
     }
     if (circle == null) {
       return true;
+    }
+    double apart = Math.abs(GeoPoints.longitude(code) - circle.longitude());
+    if (Math.min(apart, 360 - apart) > width) {
+      return false;
     }
     evaluation.budget.spend(UNITS_OF_DISTANCE);
     return GeoPoints.meters(circle.longitude(), circle.latitude(), code) <= circle.meters();

@@ -102,6 +102,15 @@ final class TermMatcher extends Matcher {
             document, index, (position, field) -> !allows(field) || visitor.visit(position, field));
   }
 
+  Terms terms() {
+    return terms;
+  }
+
+  /** The term's ID, or {@link Dictionary#ABSENT}. */
+  int id() {
+    return id;
+  }
+
   String text() {
     return text;
   }

@@ -24,6 +24,12 @@ public final class DefinitionInfo {
   }
 
   public static void write(IndexDefinition definition, RespWriter out) {
+    writeHead(definition, out);
+    writeStopWords(definition, out);
+  }
+
+  /** Writes the four entries that precede the figures. */
+  public static void writeHead(IndexDefinition definition, RespWriter out) {
     out.simple("index_name");
     value(definition.name(), out);
     out.simple("index_options");
@@ -40,6 +46,10 @@ public final class DefinitionInfo {
     out.simple("attributes");
     out.array(definition.fields().size());
     definition.fields().forEach(field -> attribute(field, out));
+  }
+
+  /** Writes the entry that follows the figures, if the index has its own stop words. */
+  public static void writeStopWords(IndexDefinition definition, RespWriter out) {
     Set<String> stopWords = definition.customStopWords();
     if (stopWords != null) {
       out.simple("stopwords_list");

@@ -15,7 +15,17 @@ import org.jspecify.annotations.NullMarked;
 /** FT.INFO: an index's definition, and its figures summed over the groups. */
 @NullMarked
 final class InfoCommand {
-  private static final int OWN_PAIRS = 5;
+  private static final int OWN_PAIRS = 9;
+
+  private static final List<String> COLLECTOR_FIGURES =
+      List.of(
+          "bytes_collected",
+          "total_ms_run",
+          "total_cycles",
+          "average_cycle_time_ms",
+          "last_run_time_ms",
+          "gc_numeric_trees_missed",
+          "gc_blocks_denied");
 
   /**
    * A short backfill, as after a slot move or FT.ALTER, is awaited, so that num_docs does not dip.
@@ -85,7 +95,7 @@ final class InfoCommand {
   private void reply(SearchCall call, KnownIndex index, boolean isIndexing) {
     RespWriter out = call.writer();
     out.map(DefinitionInfo.pairs(index.definition()) + IndexFigures.PAIRS + OWN_PAIRS);
-    DefinitionInfo.write(index.definition(), out);
+    DefinitionInfo.writeHead(index.definition(), out);
     new IndexFigures(
             documents,
             figures.terms(),
@@ -96,16 +106,35 @@ final class InfoCommand {
             figures.lastError(),
             figures.lastErrorKey())
         .write(out);
+    out.simple("total_indexing_time");
+    out.number("0");
     out.simple("indexing");
     out.integer(isIndexing ? 1 : 0);
     out.simple("percent_indexed");
     out.number(DoubleText.of(1 - (double) unindexedSlots / Slots.COUNT));
+    writeUnmeasured(out);
+    writeCursors(call.context().cursors, index, out);
+    DefinitionInfo.writeStopWords(index.definition(), out);
+    figures.writeErrors(out);
     out.simple("pending_vectors");
     out.integer(pendingVectors);
     out.simple("aliases");
     out.array(index.entry().aliases().size());
     index.entry().aliases().forEach(out::bulk);
-    writeCursors(call.context().cursors, index, out);
     call.reply(out);
+  }
+
+  /** Clients expect these entries, although Pontoon counts no uses and has no index collector. */
+  private static void writeUnmeasured(RespWriter out) {
+    out.simple("number_of_uses");
+    out.integer(0);
+    out.simple("cleaning");
+    out.integer(0);
+    out.simple("gc_stats");
+    out.map(COLLECTOR_FIGURES.size());
+    for (String name : COLLECTOR_FIGURES) {
+      out.simple(name);
+      out.number("0");
+    }
   }
 }

@@ -27,8 +27,8 @@ public record IndexFigures(
     String lastErrorKey) {
   public static final IndexFigures NONE = new IndexFigures(0, 0, 0, 0, 0, 0, "", "");
 
-  /** The number of names and values that {@link #write} adds to a map. */
-  public static final int PAIRS = 10;
+  /** The number of entries that {@link #write} and {@link #writeErrors} add to a map. */
+  public static final int PAIRS = 21;
 
   private static final double MEGABYTE = 1 << 20;
 
@@ -69,6 +69,10 @@ public record IndexFigures(
         failed.lastErrorKey);
   }
 
+  /**
+   * Writes Redis's entries in Redis's order, because some clients read them by position. All memory
+   * other than vectors counts as the inverted index, so the sizes of Redis's other tables are 0.
+   */
   public void write(RespWriter out) {
     count("num_docs", documents, out);
     count("max_doc_id", documents, out);
@@ -76,9 +80,23 @@ public record IndexFigures(
     count("num_records", records, out);
     ratio("inverted_sz_mb", invertedBytes / MEGABYTE, out);
     ratio("vector_index_sz_mb", vectorBytes / MEGABYTE, out);
+    count("total_inverted_index_blocks", 0, out);
+    ratio("offset_vectors_sz_mb", 0, out);
+    ratio("doc_table_size_mb", 0, out);
+    ratio("sortable_values_size_mb", 0, out);
+    ratio("key_table_size_mb", 0, out);
+    ratio("tag_overhead_sz_mb", 0, out);
+    ratio("text_overhead_sz_mb", 0, out);
     ratio("total_index_memory_sz_mb", (invertedBytes + vectorBytes) / MEGABYTE, out);
+    ratio("geoshapes_sz_mb", 0, out);
     ratio("records_per_doc_avg", documents == 0 ? 0 : (double) records / documents, out);
+    ratio("bytes_per_record_avg", records == 0 ? 0 : (double) invertedBytes / records, out);
+    ratio("offsets_per_term_avg", 0, out);
+    ratio("offset_bits_per_record_avg", 0, out);
     count("hash_indexing_failures", failures, out);
+  }
+
+  public void writeErrors(RespWriter out) {
     out.simple("Index Errors");
     out.map(3);
     count("indexing failures", failures, out);

@@ -50,6 +50,24 @@ final class SearchCommandsTest extends SearchScenario {
         "FT.SUGADD a b 1", "-ERR unknown command 'FT.SUGADD': Pontoon's search has no suggestion");
   }
 
+  /** node-redis 4 reads FT.INFO by position, and fails on a reply with fewer than 24 entries. */
+  @Test
+  void infoHasTheEntriesOfRedisInTheirOrder() {
+    start(8);
+    check("FT.CREATE idx STOPWORDS 1 x SCHEMA n NUMERIC", "+OK");
+    String names =
+        "attributes num_docs max_doc_id num_terms num_records inverted_sz_mb vector_index_sz_mb"
+            + " total_inverted_index_blocks offset_vectors_sz_mb doc_table_size_mb"
+            + " sortable_values_size_mb key_table_size_mb tag_overhead_sz_mb text_overhead_sz_mb"
+            + " total_index_memory_sz_mb geoshapes_sz_mb records_per_doc_avg bytes_per_record_avg"
+            + " offsets_per_term_avg offset_bits_per_record_avg hash_indexing_failures"
+            + " total_indexing_time indexing percent_indexed number_of_uses cleaning gc_stats"
+            + " cursor_stats stopwords_list";
+    String value = ", ([^,\\[]+|\\[[^\\]]*\\]+), \\+";
+    String info = call("FT.INFO idx");
+    assertTrue(info.matches(".*" + names.replace(" ", value) + ".*aliases, \\[\\]\\]"), info);
+  }
+
   @Test
   void followsEveryKindOfChangeToAKey() {
     start(2);

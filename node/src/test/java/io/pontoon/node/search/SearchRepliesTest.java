@@ -125,8 +125,7 @@ class SearchRepliesTest {
     assertScore(20.0 / 23, "TFIDF.DOCNORM", "a");
     assertScore(20, "DISMAX", "b");
     assertEquals(
-        "[1, b, [10, [Final DISMAX : 10.00 from words 10.00 and document score 1.00,"
-            + " [space: (10.00 with Weight 1.00)]]]]",
+        "[1, b, [10, DISMAX 10.00 = Weight 1.00 * Frequency 10]]",
         index.show("space", "VERBATIM NOCONTENT WITHSCORES EXPLAINSCORE SCORER DISMAX"));
   }
 

@@ -167,9 +167,8 @@ public final class Matches {
 
   /** The reply to EXPLAINSCORE for a match. */
   public String explanation(int document) {
-    double score = score(document);
-    return ScoreExplanation.of(
-        query.scorer().name(), score, contents.documents().score(document), root());
+    root().evaluate(document);
+    return ScoreExplanation.of(document, root());
   }
 
   /** The statistics in use, after {@link #prepare} has returned true. */

@@ -19,7 +19,7 @@ final class Scoring {
   private static final float K1 = 1.2f;
   private static final float B = 0.75f;
   private static final float LEGACY_B = 0.5f;
-  private static final double TANH_STRETCH = 4;
+  static final int TANH_STRETCH = 4;
 
   private final IndexContents contents;
   private final TextIndex text;
@@ -84,12 +84,25 @@ final class Scoring {
       case BM25STD_TANH -> StrictMath.tanh(own * root.score / TANH_STRETCH);
       case BM25 -> own * root.score / root.spread(document);
       case TFIDF, TFIDF_DOCNORM -> {
-        int norm = scorer == Scorer.TFIDF ? text.maxFrequency(document) : text.length(document);
+        int norm = norm(document);
         yield norm == 0 ? 0 : own * root.score / norm / root.spread(document);
       }
       case DISMAX -> root.score;
       case DOCSCORE -> own;
     };
+  }
+
+  /** What the TFIDF scorers divide by. */
+  int norm(int document) {
+    return scorer == Scorer.TFIDF ? text.maxFrequency(document) : text.length(document);
+  }
+
+  Scorer scorer() {
+    return scorer;
+  }
+
+  double averageLength() {
+    return averageLength;
   }
 
   private boolean isStandard() {

@@ -76,8 +76,7 @@ final class TermMatcher extends Matcher {
         || !(tagField == null ? occursIn(document) : terms.postings().contains(id, document))) {
       return false;
     }
-    int frequency = tagField == null ? evaluation.contents.text().frequency(document, index) : 1;
-    score = evaluation.scoring.term(document, weight, idf, frequency);
+    score = evaluation.scoring.term(document, weight, idf, frequency(document));
     return true;
   }
 
@@ -109,6 +108,11 @@ final class TermMatcher extends Matcher {
   /** The term's ID, or {@link Dictionary#ABSENT}. */
   int id() {
     return id;
+  }
+
+  /** The weighted frequency in the document that has just matched. */
+  int frequency(int document) {
+    return tagField == null ? evaluation.contents.text().frequency(document, index) : 1;
   }
 
   String text() {

@@ -249,6 +249,13 @@ public final class IndexDefinition {
       stopWords = Collections.unmodifiableSet(sorted);
       return true;
     }
+    if (words.accept("INDEXALL")) {
+      // Every index lists all its documents, so this hint is only validated.
+      if (!words.accept("ENABLE") && !words.accept("DISABLE")) {
+        throw new SearchException("Invalid argument for `INDEXALL`, use ENABLE/DISABLE");
+      }
+      return true;
+    }
     if (words.accept("TEMPORARY")) {
       throw new SearchException(
           "TEMPORARY indexes are not supported; remove the index with FT.DROPINDEX");

@@ -26,6 +26,8 @@ class QuerySyntaxTest {
     assertTree("INTERSECT { NOT{ INTERSECT { w x } } NOT{ y } }", "-w x -y", 1);
     assertTree("INTERSECT { NOT{ w } x OPTIONAL{ y } }", "-w x ~y", 2);
     assertTree("@t:UNION { @t:x @t:y }", "@t:x|y", 1);
+    assertTree("TAG:@g { x }", "@g:{x}}}", 1);
+    assertEquals("705\n", Explanation.of(List.of("705"), INDEX, 2));
     assertTree("UNION { @t|u:x y }", "@t|u:x|y", 2);
   }
 
@@ -64,8 +66,13 @@ class QuerySyntaxTest {
         "*=>[KNN 1 @v $three]");
     assertError("Property `n` already exists in schema", "*=>[KNN 1 @v $q AS n]");
     assertError("Invalid GeoFilter unit", "@p:[1 2 3 miles]");
-    assertError("'ismissing' requires defining field 'g'", "ismissing(@g)");
+    assertError("'ismissing' requires defining the field with 'INDEXMISSING'", "ismissing(@g)");
     assertError("Use `INDEXEMPTY`", "@g:{''}");
+    assertError("Syntax error", "(*)", "DIALECT", "1");
+    assertError("Syntax error", "@g:{x}}");
+    assertError("Need an argument for DIALECT", "*", "DIALECT");
+    assertError("DIALECT requires a non negative integer >=1 and <= 4", "*", "DIALECT", "0");
+    assertError("FORMAT EXPAND is not supported", "*", "FORMAT", "EXPAND");
     assertError("Property `x` not loaded nor in schema", "*", "SORTBY", "x");
     assertError("LIMIT exceeds maximum of 1000000", "*", "LIMIT", "1", "1000000");
     assertError("Unknown argument `FOO`", "*", "FOO");
@@ -79,6 +86,8 @@ class QuerySyntaxTest {
     assertEquals("x", altered.field("y").identifier());
     assertRefused("Duplicate field in schema - t", "i SCHEMA t TEXT t TAG");
     assertRefused("Invalid field type for field `t`", "i SCHEMA t GEOSHAPE");
+    assertEquals(define("i SCHEMA t TEXT"), define("i INDEXALL ENABLE SCHEMA t TEXT"));
+    assertRefused("Invalid argument for `INDEXALL`", "i INDEXALL SCHEMA t TEXT");
     assertRefused("Fields arguments are missing", "i SCHEMA");
     assertRefused("Missing mandatory parameter", "i SCHEMA v VECTOR FLAT 2 DIM 2");
     assertRefused("Bad arguments for vector similarity FLAT", "i SCHEMA v VECTOR FLAT 2 DIM 32769");

@@ -95,13 +95,6 @@ final class AggregateParser {
       case "WITHCURSOR" -> withCursor();
       case "ADDSCORES" -> addsScores = true;
       case "WITHCOUNT", "WITHOUTCOUNT" -> {} // The count is always exact.
-      case "FORMAT" -> {
-        String format = words.next("FORMAT");
-        if (!format.equalsIgnoreCase("STRING")) {
-          throw new SearchException(
-              "FORMAT " + SearchException.excerpt(format) + " is not supported");
-        }
-      }
       case "RETURN", "SUMMARIZE", "HIGHLIGHT", "WITHSCORES" ->
           throw new SearchException(
               keyword.toUpperCase(Locale.ROOT) + " is not supported on FT.AGGREGATE");
@@ -185,12 +178,18 @@ final class AggregateParser {
           "Multiple SORTBY steps are not allowed. Sort multiple fields in a single step");
     }
     List<Planner.SortProperty> keys = new ArrayList<>();
-    for (String word : counted("SORTBY")) {
+    Words list = new Words(counted("SORTBY"));
+    long max = 0;
+    while (list.hasNext()) {
+      String word = list.next();
       boolean descending = word.equalsIgnoreCase("DESC");
       if (word.startsWith("@")) {
         keys.add(new Planner.SortProperty(word.substring(1), false));
       } else if (!keys.isEmpty() && (descending || word.equalsIgnoreCase("ASC"))) {
         keys.add(new Planner.SortProperty(keys.removeLast().name(), descending));
+      } else if (word.equalsIgnoreCase("MAX")) {
+        // node-redis counts MAX and its value among the arguments of SORTBY.
+        max = list.nextLong("MAX", 0, Long.MAX_VALUE);
       } else {
         throw new SearchException(
             "MISSING ASC or DESC after sort field (" + SearchException.excerpt(word) + ")");
@@ -199,7 +198,7 @@ final class AggregateParser {
     if (keys.size() > SORT_KEYS_MAX) {
       throw new SearchException("Cannot sort by more than " + SORT_KEYS_MAX + " fields");
     }
-    long max = words.accept("MAX") ? words.nextLong("MAX", 0, Long.MAX_VALUE) : 0;
+    max = words.accept("MAX") ? words.nextLong("MAX", 0, Long.MAX_VALUE) : max;
     if (max > 0) {
       arrangement().count = max;
     }

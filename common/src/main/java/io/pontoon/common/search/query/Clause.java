@@ -79,6 +79,13 @@ public final class Clause {
         });
   }
 
+  /** Whether this clause or one below it asks for a ranking: it is optional or has a weight. */
+  boolean boosts() {
+    return weight != 1
+        || operator == Operator.Logic.OPTIONAL
+        || children.stream().anyMatch(Clause::boosts);
+  }
+
   boolean hasAttributes() {
     return weight != 1 || slop != ANY_SLOP || inOrder != null || phonetic != null;
   }

@@ -54,7 +54,9 @@ final class FieldParser {
         values.add(value);
       }
     } while (lexer.accept("|"));
-    lexer.expect("}");
+    do {
+      lexer.expect("}");
+    } while (lexer.dialect() == 1 && lexer.peek().is("}"));
     return field == null ? nothing() : new Clause(new Operator.Tags(field), values);
   }
 
@@ -107,11 +109,11 @@ final class FieldParser {
   /** Parses the parentheses behind {@code ismissing}. */
   Clause missing() {
     lexer.expect("(");
-    Field field = Objects.requireNonNull(operands.field(lexer.expect(Kind.FIELD)));
+    Token name = lexer.expect(Kind.FIELD);
+    Field field = Objects.requireNonNull(operands.field(name));
     lexer.expect(")");
     if (!field.has(Field.Flag.INDEXMISSING)) {
-      throw new SearchException(
-          "'ismissing' requires defining field '" + field.name() + "' with 'INDEXMISSING'");
+      throw Lexer.error("'ismissing' requires defining the field with 'INDEXMISSING'", name);
     }
     return operands.leaf(new Operator.Missing(field));
   }

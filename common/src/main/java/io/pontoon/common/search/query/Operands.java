@@ -10,6 +10,7 @@ import io.pontoon.common.search.query.Token.Kind;
 import io.pontoon.common.search.text.TermPattern;
 import io.pontoon.common.search.text.Tokenizer;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.NullMarked;
@@ -112,13 +113,16 @@ final class Operands {
     return leaf(new Operator.Term(field, normalize(field, escaped), Origin.QUOTED));
   }
 
-  /** The term for an empty string in any text field. */
-  Clause emptyText() {
-    if (definition.fields().stream()
-        .noneMatch(field -> field.type() == FieldType.TEXT && field.has(Field.Flag.INDEXEMPTY))) {
+  /** Refuses an empty word that is limited to text fields of which none has INDEXEMPTY. */
+  void checkEmptyText(Clause clause) {
+    BitSet fields = clause.fields;
+    if (clause.operator instanceof Operator.Term term
+        && term.text().isEmpty()
+        && term.tagField() == null
+        && fields != null
+        && fields.stream().noneMatch(n -> definition.fields().get(n).has(Field.Flag.INDEXEMPTY))) {
       throw emptyNotIndexed();
     }
-    return word("", Origin.QUOTED);
   }
 
   /** The clause for a wildcard, or for a token with asterisks. */

@@ -1,5 +1,6 @@
 package io.pontoon.common.search.query;
 
+import io.pontoon.common.search.ByteStrings;
 import io.pontoon.common.search.Field;
 import io.pontoon.common.search.IndexDefinition;
 import io.pontoon.common.search.Language;
@@ -49,7 +50,13 @@ public final class QueryOptions {
     } else if (words.accept("PARAMS")) {
       readParams(words.counted("PARAMS"));
     } else if (words.accept("DIALECT")) {
-      dialect = words.nextInt("DIALECT", 1, DIALECT_MAX);
+      dialect = readDialect(words);
+    } else if (words.accept("FORMAT")) {
+      String format = words.next("FORMAT");
+      if (!format.equalsIgnoreCase("STRING")) {
+        throw new SearchException(
+            "FORMAT " + SearchException.excerpt(format) + " is not supported");
+      }
     } else if (words.accept("TIMEOUT")) {
       timeoutMillis = words.nextLong("TIMEOUT", 0, Long.MAX_VALUE);
     } else if (words.accept("SCORER")) {
@@ -96,6 +103,7 @@ public final class QueryOptions {
       root.restrict(fieldNumbers(definition));
     }
     root.visit(this::applyProximity);
+    root.visit(operands::checkEmptyText);
     if (!filters.isEmpty()) {
       root = new Clause(Logic.AND, List.of(root));
       root.children.addAll(filters);
@@ -126,6 +134,18 @@ public final class QueryOptions {
       throw new SearchException("A query is limited to " + filters.size() + " filter options");
     }
     filters.add(new Clause(operator));
+  }
+
+  private static int readDialect(Words words) {
+    if (!words.hasNext()) {
+      throw new SearchException("Need an argument for DIALECT");
+    }
+    double number = ByteStrings.number(words.next());
+    if (!(number >= 1 && number <= DIALECT_MAX && number == Math.rint(number))) {
+      throw new SearchException(
+          "DIALECT requires a non negative integer >=1 and <= " + DIALECT_MAX);
+    }
+    return (int) number;
   }
 
   private static void checkBlob(Clause clause) {

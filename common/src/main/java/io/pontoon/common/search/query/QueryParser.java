@@ -54,14 +54,29 @@ final class QueryParser {
     }
     Clause root = lexer.accept("*") ? new Clause(Logic.ALL) : expression();
     if (!legacy && lexer.accept("=>")) {
-      VectorClause nearest = fields.knn();
-      if (lexer.accept("=>")) {
-        attributes(nearest::set);
-      }
-      knn = nearest;
+      root = root == null ? new Clause(Logic.ALL) : root;
+      knn = nearest(root);
     }
     lexer.expect(Kind.END);
-    return root != null ? root : new Clause(knn == null ? Logic.NOTHING : Logic.ALL);
+    return root == null ? new Clause(Logic.NOTHING) : root;
+  }
+
+  /** Parses a KNN clause. Its weight scales the score of its filter. */
+  private VectorClause nearest(Clause filter) {
+    VectorClause nearest = fields.knn();
+    if (lexer.accept("=>")) {
+      double own = filter.weight;
+      attributes(
+          (name, value) -> {
+            if (name.equalsIgnoreCase("weight")) {
+              apply(filter, name, value);
+              filter.weight *= own;
+            } else {
+              nearest.set(name, value);
+            }
+          });
+    }
+    return nearest;
   }
 
   @Nullable VectorClause knn() {
@@ -148,7 +163,8 @@ final class QueryParser {
   private @Nullable Clause primary() {
     Token token = lexer.peek();
     if (lexer.accept("(")) {
-      Clause inner = !inTextField && lexer.accept("*") ? operands.leaf(Logic.ALL) : expression();
+      boolean takesStar = !legacy && !inTextField;
+      Clause inner = takesStar && lexer.accept("*") ? operands.leaf(Logic.ALL) : expression();
       lexer.expect(")");
       return inner;
     }
@@ -178,7 +194,10 @@ final class QueryParser {
     if (operands.isStopWord(token)) {
       return null;
     }
-    return operands.word(Operands.normalize(null, operands.value(token)), origin);
+    String text = Operands.normalize(null, operands.value(token));
+    // From dialect 2 on, a number has no stem or phonetic code.
+    boolean exact = !legacy && !Double.isNaN(ByteStrings.number(text));
+    return operands.word(text, exact ? Origin.QUOTED : origin);
   }
 
   /** Parses adjacent plain words. A stop word ends them unless two words precede it. */
@@ -206,7 +225,7 @@ final class QueryParser {
 
   private @Nullable Clause phrase(String text) {
     if (text.isEmpty()) {
-      return operands.emptyText();
+      return operands.word(text, Origin.QUOTED);
     }
     List<Clause> words = new ArrayList<>();
     Tokenizer tokenizer = new Tokenizer(text);

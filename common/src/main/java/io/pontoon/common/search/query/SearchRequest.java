@@ -159,11 +159,11 @@ public final class SearchRequest {
     if (sortBy != null) {
       return parsed.definition().field(sortBy) == null ? Order.DISTANCE : Order.FIELD;
     }
-    if (parsed.knn() != null || (!parsed.hasText() && !parsed.distances().isEmpty())) {
+    boolean relevance = parsed.hasText() || parsed.root().boosts();
+    if (parsed.knn() != null || (!relevance && !parsed.distances().isEmpty())) {
       return Order.DISTANCE;
     }
-    boolean ranks =
-        parsed.hasText() || has(Flag.WITHSCORES) || parsed.definition().scoreField() != null;
+    boolean ranks = relevance || has(Flag.WITHSCORES) || parsed.definition().scoreField() != null;
     return ranks ? Order.SCORE : Order.KEY;
   }
 

@@ -50,6 +50,7 @@ class AggregationTest {
         "[4, [x, 1.5, __key, b], [x, 0.5, __key, a], [__key, c], [__key, d]]");
     check("* SORTBY 3 @x @n ASC MAX 3", "[4, [x, 0.5, n, 9], [x, 1.5, n, 4], [n, 1]]");
     check("* SORTBY 1 @n APPLY @n+1 AS n LIMIT 1 1", "[4, [n, 3]]");
+    check("* SORTBY 3 @n MAX 1", "[4, [n, 1]]");
     check(
         "* SORTBY 1 @n MAX 3 GROUPBY 1 @kind REDUCE COUNT 0 AS c",
         "[2, [kind, city, c, 1], [kind, road, c, 2]]");

@@ -18,7 +18,7 @@ final class Occurrences {
   private static final int WEIGHT_MAX = 1 << 20;
 
   /** The positions between the elements of an array, which keep a phrase within one element. */
-  private static final int VALUE_GAP = 100;
+  private static final int VALUE_GAP = 99;
 
   private final IndexDefinition definition;
   private final Terms terms;

@@ -148,7 +148,17 @@ final class Passages {
 
   /** The summary of a text without matches. */
   private String head(long length) {
-    int end = length >= text.length() ? text.length() : skipWord((int) length, 0, -1) + 1;
+    if (length >= text.length()) {
+      return collapseSpaces(text);
+    }
+    int end = skipWord((int) length, 0, -1) + 1;
+    // A text without separators is cut within a word, but never within a UTF-8 character.
+    if (end == 1 && Tokenizer.isWordByte(text.charAt(Math.min(1, text.length() - 1)))) {
+      end = (int) length;
+      while (end > 0 && (text.charAt(end) & 0xc0) == 0x80) {
+        end--;
+      }
+    }
     return collapseSpaces(text.subSequence(0, end));
   }
 

@@ -22,6 +22,7 @@ import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 
 /** Groups with one index each, which are searched in rounds as a router does it. */
 final class IndexedGroups implements AutoCloseable {
@@ -37,6 +38,8 @@ final class IndexedGroups implements AutoCloseable {
 
   /** The most work that one step has done. */
   long longestStep;
+
+  int routerPauses;
 
   /** One keyspace, its index and the slots that it answers for. */
   final class Group implements Documents {
@@ -136,11 +139,19 @@ final class IndexedGroups implements AutoCloseable {
       for (Group group : groups) {
         rounds.accept(run(group.index.search(sent, round, group.scope())));
       }
+      finish(rounds::merge);
     }
     RespWriter out = new RespWriter(64).protocol(resp3);
-    rounds.reply(out);
     wasShort = rounds.isShort();
+    finish(() -> rounds.reply(out));
     return (List<?>) parse(out);
+  }
+
+  /** Repeats a slice of the router's work until it is done. */
+  void finish(BooleanSupplier slice) {
+    while (!slice.getAsBoolean()) {
+      routerPauses++;
+    }
   }
 
   byte[] run(QueryTask task) {

@@ -17,7 +17,8 @@ class QueryFuzzTest {
   private static final List<String> PIECES =
       List.of(
           ("( ) { } [ ] | - ~ * % \" ' \\ : ; => @ $ $q $w @n @tags @title @v @at w' 1e999 -inf (1"
-                  + " ismissing KNN AS $weight $slop VECTOR_RANGE == != < > , . \0 \u00ff the km")
+               + " =>{$weight:1e308} ismissing KNN AS $weight $slop VECTOR_RANGE == != < > , . \0"
+               + " \u00ff the km")
               .split(" "));
   private static final List<String> OPTIONS =
       List.of(

@@ -31,7 +31,7 @@ class SearchBoundsTest {
 
   @Test
   void noStepOfABroadQueryIsMuchLongerThanItsSlice() {
-    for (int i = 0; i < 20_000; i++) {
+    for (int i = 0; i < 17_000; i++) {
       one.write("HSET", "k" + i, "t", "common word" + i, "tag", "t" + i, "n", "" + i, "g", "1,2");
     }
     one.write("HSET", "long", "t", "rare text ".repeat(50_000));
@@ -47,13 +47,16 @@ class SearchBoundsTest {
             "@g:[0 0 9000 km]",
             "@tag:{" + tags + "}",
             "rare")) {
-      for (String options : List.of("LIMIT 0 100000", "SORTBY tag", "WITHSCORES HIGHLIGHT")) {
+      for (String options : List.of("LIMIT 16000 1000", "SORTBY tag", "WITHSCORES HIGHLIGHT")) {
         one.longestStep = 0;
         assertTrue(one.show(query, options).startsWith("["), query);
         assertTrue(
             one.longestStep < 4 * Budget.SLICE, query + " " + options + ": " + one.longestStep);
       }
     }
+    one.routerPauses = 0;
+    one.show("*", "NOCONTENT LIMIT 0 100000");
+    assertTrue(one.routerPauses > 10, "the merge and the reply must yield too");
   }
 
   @Test

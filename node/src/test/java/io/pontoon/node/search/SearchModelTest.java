@@ -42,7 +42,7 @@ class SearchModelTest {
     for (int round = 0; round < ROUNDS; round++) {
       write(corpus, 300, 600, round % 4 == 3 ? 80 : 15);
       for (int query = 0; query < 40; query++) {
-        five.slice = 1 + random.nextInt(300);
+        five.slice = 1L + random.nextInt(300);
         five.expectsOneGroup = random.nextInt(5) == 0;
         check(corpus.condition(random.nextInt(4)));
       }
@@ -56,7 +56,7 @@ class SearchModelTest {
     for (int round = 0; round < Math.max(2, ROUNDS / 20); round++) {
       write(corpus, 25_000, 60_000, round % 2 == 0 ? 0 : 60);
       for (int query = 0; query < 15; query++) {
-        one.slice = 1 + random.nextInt(20_000);
+        one.slice = 1L + random.nextInt(20_000);
         check(corpus.condition(random.nextInt(3)));
       }
     }

@@ -108,7 +108,7 @@ class SearchRepliesTest {
       values.accept(index.run(group.index.tagValues(index.definition.field("t"), group.scope())));
     }
     RespWriter out = new RespWriter(16);
-    values.reply(out);
+    index.finish(() -> values.reply(out));
     assertEquals(List.of("", "a@b.c", "new york"), IndexedGroups.parse(out));
   }
 

@@ -52,14 +52,13 @@ final class AggregateCommand {
 
   /** Repeats {@code step} with the budget of a slice until it has a result, yielding in between. */
   static <T> void inSlices(SearchCall call, LongFunction<@Nullable T> step, Consumer<T> then) {
-    T result = step.apply(SLICE);
-    if (result != null) {
-      then.accept(result);
-    } else if (call.isOverdue()) {
-      call.fail(SearchCall.TIMED_OUT);
-    } else {
-      call.later(() -> inSlices(call, step, then));
-    }
+    List<T> result = new ArrayList<>(1);
+    call.inSlices(
+        () -> {
+          T value = step.apply(SLICE);
+          return value != null && result.add(value);
+        },
+        () -> then.accept(result.getFirst()));
   }
 
   private void start() {

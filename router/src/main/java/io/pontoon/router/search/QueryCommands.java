@@ -52,14 +52,13 @@ final class QueryCommands {
         nextRound();
       } else {
         RespWriter out = call.writer();
-        rounds.reply(out);
-        call.reply(out);
+        call.inSlices(() -> rounds.reply(out), () -> call.reply(out));
       }
     }
 
     private void accept(List<byte[]> results) {
       results.forEach(rounds::accept);
-      nextRound();
+      call.inSlices(rounds::merge, this::nextRound);
     }
   }
 
@@ -76,8 +75,7 @@ final class QueryCommands {
           TagValues values = new TagValues(call.bytesMax());
           results.forEach(values::accept);
           RespWriter out = call.writer();
-          values.reply(out);
-          call.reply(out);
+          call.inSlices(() -> values.reply(out), () -> call.reply(out));
         });
   }
 

@@ -18,6 +18,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.NullMarked;
@@ -234,6 +235,17 @@ public final class SearchCall {
   /** Lets the loop do other work, then continues unless the client has left. */
   public void later(Runnable then) {
     later(0, then);
+  }
+
+  /** Repeats a slice of work until it returns true, yielding in between, and then continues. */
+  void inSlices(BooleanSupplier slice, Runnable then) {
+    if (slice.getAsBoolean()) {
+      then.run();
+    } else if (isOverdue()) {
+      fail(TIMED_OUT);
+    } else {
+      later(() -> inSlices(slice, then));
+    }
   }
 
   void later(long nanos, Runnable then) {

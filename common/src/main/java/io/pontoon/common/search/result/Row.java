@@ -98,7 +98,7 @@ public record Row(
 
   /** About the bytes that the row holds on the heap. */
   int bytes() {
-    return 96
+    return 128
         + key.length()
         + (text == null ? 0 : text.length())
         + (contents == null ? 0 : contents.length());

@@ -5,7 +5,6 @@ import io.pontoon.common.resp.RespWriter;
 import io.pontoon.common.search.ByteStrings;
 import io.pontoon.common.search.query.SearchRequest;
 import io.pontoon.common.search.query.SearchRequest.Flag;
-import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -28,11 +27,10 @@ final class SearchReply {
     this.partsOfRow = (int) extras + (request.has(Flag.NOCONTENT) ? 1 : 2);
   }
 
-  void write(long total, List<Row> rows) {
+  void begin(int rows, long total) {
     if (!out.resp3()) {
-      out.array(1 + rows.size() * partsOfRow);
+      out.array(1 + rows * partsOfRow);
       out.integer(total);
-      rows.forEach(this::row);
       return;
     }
     out.map(5);
@@ -41,17 +39,27 @@ final class SearchReply {
     out.simple("format");
     out.simple("STRING");
     out.simple("results");
-    out.array(rows.size());
-    for (Row row : rows) {
+    out.array(rows);
+  }
+
+  void add(Row row) {
+    if (out.resp3()) {
       out.map(partsOfRow + 1);
-      row(row);
+    }
+    row(row);
+    if (out.resp3()) {
       out.simple("values");
       out.array(0);
     }
-    out.simple("total_results");
-    out.integer(total);
-    out.simple("warning");
-    out.array(0);
+  }
+
+  void end(long total) {
+    if (out.resp3()) {
+      out.simple("total_results");
+      out.integer(total);
+      out.simple("warning");
+      out.array(0);
+    }
   }
 
   private void row(Row row) {

@@ -6,35 +6,56 @@ import io.pontoon.common.search.SearchException;
 import io.pontoon.common.search.query.SearchRequest;
 import io.pontoon.common.search.query.VectorClause;
 import io.pontoon.common.search.result.Round.Kind;
-import java.util.ArrayList;
-import java.util.Comparator;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
+import java.util.TreeSet;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The router's side of one FT.SEARCH. The caller sends each round of {@link #next} to all slots,
- * and passes every answer to {@link #accept}. The rounds are statistics if the query needs them,
- * then the best rows, then their contents if each group would load many rows in vain.
+ * passes every answer to {@link #accept}, and calls {@link #merge} until that returns true. The
+ * rounds are statistics if the query needs them, then the best rows, then their contents if each
+ * group would load many rows in vain.
  */
 @NullMarked
 public final class SearchRounds {
   private static final int EAGER_ROWS_MAX = 100;
 
+  /** A longer page is loaded with its rows, because every group would receive all its keys. */
+  private static final int LOADED_KEYS_MAX = 10_000;
+
+  /** The bytes of rows that one slice handles: about a millisecond of work. */
+  private static final int SLICE_BYTES = 256 << 10;
+
   private final SearchRequest request;
+  private final @Nullable VectorClause knn;
   private final long maxBytes;
-  private final Comparator<Row> order;
+  private final Deque<byte[]> answers = new ArrayDeque<>();
+
+  /** The best rows so far, and at the end the page. With KNN, rows first enter {@link #nearest}. */
+  private final NavigableSet<Row> rows;
+
+  private final NavigableSet<Row> nearest = new TreeSet<>(Row.NEAREST);
+
+  /** The rows whose contents have been requested and have not arrived, by key. */
+  private final Map<String, Row> unloaded = new LinkedHashMap<>();
+
   private boolean oneGroup;
   private @Nullable Kind kind;
   private @Nullable TextStatistics statistics;
+  private @Nullable ByteReader answer;
+  private @Nullable SearchReply reply;
   private boolean lostRows;
-  private int answers;
+  private boolean pageChanged;
+  private int answerCount;
+  private int skipped;
   private long total;
   private long bytes;
-  private List<Row> rows = new ArrayList<>();
-  private final Map<String, Row> loaded = new LinkedHashMap<>();
 
   /**
    * @param oneGroup whether one answer is expected, which saves the round for statistics
@@ -43,114 +64,145 @@ public final class SearchRounds {
     this.request = request;
     this.oneGroup = oneGroup;
     this.maxBytes = maxBytes;
-    this.order = Row.order(request.descending());
+    knn = request.query().knn();
+    rows = new TreeSet<>(Row.order(request.descending()));
   }
 
   /** Ends the current round and returns the next; null when the reply is ready. */
   public byte @Nullable [] next() {
     boolean needsStatistics = request.query().needsStatistics() && statistics == null;
-    if (oneGroup && answers > 1 && needsStatistics) {
+    if (oneGroup && answerCount > 1 && needsStatistics) {
       // Slots have moved to a second group, so each group's own statistics were incomplete.
       oneGroup = false;
+      lostRows = false;
       kind = null;
       total = 0;
-      bytes = 0;
-      rows.clear();
+      skipped = 0;
+      clearRows();
+      unloaded.clear();
     }
-    answers = 0;
+    answerCount = 0;
     if (kind == null && needsStatistics && !oneGroup) {
       statistics = new TextStatistics();
       kind = Kind.STATISTICS;
       return new Round(kind, null, List.of()).encode();
     }
     if (kind == null || kind == Kind.STATISTICS) {
-      boolean little = request.rowsPerGroup() <= EAGER_ROWS_MAX + (oneGroup ? request.count() : 0);
-      kind = little || !request.loadsContents() ? Kind.ROWS : Kind.KEYS;
+      kind = loadsLater() ? Kind.KEYS : Kind.ROWS;
       return new Round(kind, statistics, List.of()).encode();
-    }
-    if (kind != Kind.LOAD) {
-      selectPage();
     }
     if (kind == Kind.KEYS && !rows.isEmpty()) {
       kind = Kind.LOAD;
-      return new Round(kind, statistics, rows.stream().map(Row::key).toList()).encode();
+      rows.forEach(row -> unloaded.put(row.key(), row));
+      clearRows();
+      return new Round(kind, statistics, List.copyOf(unloaded.keySet())).encode();
     }
     return null;
   }
 
-  public void accept(byte[] answer) {
-    answers++;
-    if (kind == Kind.STATISTICS && statistics != null) {
-      statistics.add(TextStatistics.decode(answer));
-      return;
-    }
-    ByteReader in = new ByteReader(answer, 0, answer.length);
-    long matches = in.nextLong();
-    lostRows |= in.nextByte() != 0;
-    while (in.hasMore()) {
-      Row row = Row.read(in);
-      bytes += row.bytes();
-      if (bytes > maxBytes) {
-        throw SearchException.tooLarge(maxBytes);
-      }
-      if (kind == Kind.LOAD) {
-        loaded.put(row.key(), row);
-      } else {
-        rows.add(row);
-      }
-    }
-    if (kind != Kind.LOAD) {
-      total += matches;
+  public void accept(byte[] encoded) {
+    answerCount++;
+    answers.add(encoded);
+  }
 
-      keepBest();
+  /** Merges a slice of the round's answers; returns true when all are merged. */
+  public boolean merge() {
+    long left = SLICE_BYTES;
+    while (left > 0) {
+      if (answer != null && answer.hasMore()) {
+        left -= add(Row.read(answer));
+      } else if (!answers.isEmpty()) {
+        left -= open(answers.removeFirst());
+      } else if (!nearest.isEmpty()) {
+        Row row = nearest.removeFirst();
+        rows.add(row);
+        left -= row.bytes();
+      } else if (skipped < request.offset() && !rows.isEmpty()) {
+        skipped++;
+        left -= drop(rows.removeFirst());
+      } else if (rows.size() > request.count()) {
+        left -= drop(rows.removeLast());
+      } else {
+        answer = null;
+        return true;
+      }
     }
+    return false;
   }
 
   /** Whether rows changed before they were loaded, so that others may belong in their place. */
   public boolean isShort() {
-    if (lostRows || kind != Kind.LOAD) {
-      return lostRows;
-    }
-    boolean hasOthers = request.query().knn() != null || total > rows.size();
-    return hasOthers && !rows.stream().allMatch(this::hasKeptItsPlace);
+    boolean hasOthers = knn != null || total > rows.size() + unloaded.size();
+    return lostRows || (hasOthers && (pageChanged || !unloaded.isEmpty()));
   }
 
-  public void reply(RespWriter out) {
-    List<Row> page = new ArrayList<>();
-    for (Row row : rows) {
-      // A row that has stopped matching between the two rounds is left out.
-      Row full = kind == Kind.LOAD ? loaded.get(row.key()) : row;
-      if (full != null) {
-        page.add(full);
-      }
+  /** Writes a slice of the reply; returns true when it is complete. */
+  public boolean reply(RespWriter out) {
+    if (reply == null) {
+      reply = new SearchReply(request, out);
+      reply.begin(rows.size(), matches());
     }
-    page.sort(order);
-    new SearchReply(request, out).write(total - (rows.size() - page.size()), page);
+    long left = SLICE_BYTES;
+    while (left > 0 && !rows.isEmpty()) {
+      Row row = rows.removeFirst();
+      reply.add(row);
+      left -= row.bytes();
+    }
+    if (rows.isEmpty()) {
+      reply.end(matches());
+    }
+    return rows.isEmpty();
   }
 
-  private boolean hasKeptItsPlace(Row row) {
-    Row full = loaded.get(row.key());
-    // With a group's own statistics, any write changes all scores a little.
-    boolean drifts = request.order() == SearchRequest.Order.SCORE && statistics == null;
-    return full != null && (drifts || full.sortsLike(row));
+  /** A row that has stopped matching between two rounds does not count. */
+  private long matches() {
+    return (knn == null ? total : Math.min(total, knn.k())) - unloaded.size();
   }
 
-  /** Merges the sorted rows so far with those of one more group, and drops the surplus. */
-  private void keepBest() {
-    rows.sort(request.query().knn() == null ? order : Row.NEAREST);
-    while (rows.size() > request.rowsPerGroup()) {
-      bytes -= rows.removeLast().bytes();
-    }
+  private boolean loadsLater() {
+    return request.loadsContents()
+        && request.count() <= LOADED_KEYS_MAX
+        && request.rowsPerGroup() > EAGER_ROWS_MAX + (oneGroup ? request.count() : 0);
   }
 
-  private void selectPage() {
-    VectorClause knn = request.query().knn();
-    if (knn != null) {
-      total = Math.min(total, knn.k());
-      rows.sort(order);
+  /** Begins to read an answer, and returns the work in bytes. */
+  private long open(byte[] encoded) {
+    if (kind == Kind.STATISTICS && statistics != null) {
+      statistics.add(TextStatistics.decode(encoded));
+      return 8L * encoded.length;
     }
-    int from = Math.min(request.offset(), rows.size());
-    rows = new ArrayList<>(rows.subList(from, Math.min(rows.size(), from + request.count())));
-    bytes = rows.stream().mapToLong(Row::bytes).sum();
+    answer = new ByteReader(encoded, 0, encoded.length);
+    long matches = answer.nextLong();
+    total += kind == Kind.LOAD ? 0 : matches;
+    lostRows |= answer.nextByte() != 0;
+    return 0;
+  }
+
+  private long add(Row row) {
+    NavigableSet<Row> best = knn == null || kind == Kind.LOAD ? rows : nearest;
+    if (kind == Kind.LOAD) {
+      Row ranked = unloaded.remove(row.key());
+      // With a group's own statistics, any write changes all scores a little.
+      boolean drifts = request.order() == SearchRequest.Order.SCORE && statistics == null;
+      pageChanged |= ranked == null || !(drifts || ranked.sortsLike(row));
+    }
+    bytes += best.add(row) ? row.bytes() : 0;
+    if (best.size() > request.rowsPerGroup()) {
+      drop(best.removeLast());
+    }
+    if (bytes > maxBytes) {
+      throw SearchException.tooLarge(maxBytes);
+    }
+    return row.bytes();
+  }
+
+  private long drop(Row row) {
+    bytes -= row.bytes();
+    return row.bytes();
+  }
+
+  private void clearRows() {
+    rows.clear();
+    bytes = 0;
   }
 }

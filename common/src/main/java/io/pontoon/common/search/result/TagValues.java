@@ -7,7 +7,9 @@ import io.pontoon.common.search.Field;
 import io.pontoon.common.search.FieldType;
 import io.pontoon.common.search.IndexDefinition;
 import io.pontoon.common.search.SearchException;
-import java.util.Set;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.NavigableSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.NullMarked;
 
@@ -15,10 +17,13 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class TagValues {
   private static final int ENTRY_BYTES = 80;
+  private static final int SLICE_TAGS = 2048;
 
-  private final Set<String> tags = new TreeSet<>();
+  private final Deque<ByteReader> answers = new ArrayDeque<>();
+  private final NavigableSet<String> tags = new TreeSet<>();
   private final long maxBytes;
   private long bytes;
+  private boolean replying;
 
   public TagValues(long maxBytes) {
     this.maxBytes = maxBytes;
@@ -41,18 +46,35 @@ public final class TagValues {
   }
 
   public void accept(byte[] answer) {
-    ByteReader in = new ByteReader(answer, 0, answer.length);
-    while (in.hasMore()) {
-      String tag = ByteStrings.read(in);
-      bytes += tags.add(tag) ? ENTRY_BYTES + tag.length() : 0;
-      if (bytes > maxBytes) {
-        throw tooMany(maxBytes);
-      }
-    }
+    answers.add(new ByteReader(answer, 0, answer.length));
   }
 
-  public void reply(RespWriter out) {
-    out.set(tags.size());
-    tags.forEach(out::bulk);
+  /** Merges a slice of the answers, or writes a slice of the reply; returns true when done. */
+  public boolean reply(RespWriter out) {
+    for (int left = SLICE_TAGS; left > 0; left--) {
+      if (!answers.isEmpty()) {
+        mergeOne(answers.getFirst());
+      } else if (!replying) {
+        replying = true;
+        out.set(tags.size());
+      } else if (tags.isEmpty()) {
+        return true;
+      } else {
+        out.bulk(tags.removeFirst());
+      }
+    }
+    return false;
+  }
+
+  private void mergeOne(ByteReader answer) {
+    if (!answer.hasMore()) {
+      answers.removeFirst();
+      return;
+    }
+    String tag = ByteStrings.read(answer);
+    bytes += tags.add(tag) ? ENTRY_BYTES + tag.length() : 0;
+    if (bytes > maxBytes) {
+      throw tooMany(maxBytes);
+    }
   }
 }

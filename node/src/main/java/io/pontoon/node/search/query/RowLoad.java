@@ -44,23 +44,35 @@ final class RowLoad {
     language = definition.language();
   }
 
-  void read(int document, StoredDocument stored, Matches matches, KeyAccess access) {
+  /** Reads what the index knows of a row. Returns whether {@link #readKey} must follow. */
+  boolean readIndex(int document, Matches matches) {
+    explanation = request.has(Flag.EXPLAINSCORE) ? matches.explanation(document) : null;
+    if (request.has(Flag.NOCONTENT)) {
+      return request.has(Flag.WITHPAYLOADS);
+    }
+    readDistances(document, matches);
+    if (request.highlight() != null || request.summary() != null) {
+      terms = matches.terms(document);
+    }
+    return request.has(Flag.WITHPAYLOADS)
+        || request.returned().isEmpty()
+        || fields.size() < request.returned().size();
+  }
+
+  void readKey(StoredDocument stored, KeyAccess access) {
     String payloadField = definition.payloadField();
     if (request.has(Flag.WITHPAYLOADS) && payloadField != null) {
       stored.load("", payloadField, false, (_, value) -> payload = value);
     }
-    explanation = request.has(Flag.EXPLAINSCORE) ? matches.explanation(document) : null;
     if (request.has(Flag.NOCONTENT)) {
       return;
     }
-    readDistances(document, matches);
     if (request.returned().isEmpty()) {
       readAll(stored, access);
     } else {
       readReturned(stored, access);
     }
     if (request.highlight() != null || request.summary() != null) {
-      terms = matches.terms(document);
       String languageField = definition.languageField();
       Object name = languageField == null ? null : stored.first(languageField);
       Language own = name instanceof String text ? Language.find(text) : null;

@@ -153,13 +153,17 @@ public final class SearchTask implements QueryTask {
   }
 
   private void read(Row found, int document, Matches source, Budget budget) {
-    StoredDocument stored = access.open(ByteStrings.bytes(found.key()), out.length());
-    if (stored != null) {
-      row = found;
-      load = new RowLoad(request, maxBytes);
-      load.read(document, stored, source, access);
+    RowLoad started = new RowLoad(request, maxBytes);
+    if (started.readIndex(document, source)) {
+      StoredDocument stored = access.open(ByteStrings.bytes(found.key()), out.length());
+      if (stored == null) {
+        return;
+      }
+      started.readKey(stored, access);
+      access.charge(budget);
     }
-    access.charge(budget);
+    row = found;
+    load = started;
   }
 
   /** Writes the row, if there is one. Returns false if it must be continued in a later slice. */

@@ -55,6 +55,14 @@ class RedisRepliesTest {
   }
 
   @Test
+  void returnCanNameTheKey() {
+    try (IndexedGroups index = new IndexedGroups(3, "ON JSON SCHEMA $.n AS n NUMERIC")) {
+      index.write("JSON.SET", "a", "$", "{\"n\":1}");
+      assertEquals("[1, a, [n, 1, id, a]]", index.show("*", "RETURN 4 n __key AS id"));
+    }
+  }
+
+  @Test
   void aSummaryKeepsCharactersWhole() {
     try (IndexedGroups index = new IndexedGroups(3, "SCHEMA t TEXT")) {
       index.write("HSET", "a", "t", ByteStrings.encode("é数据库数据库"));

@@ -25,7 +25,10 @@ import org.jspecify.annotations.Nullable;
 /** Loads one row's contents from its key at once, and then highlights them in slices. */
 @NullMarked
 final class RowLoad {
+  private static final String KEY = "__key";
+
   private final SearchRequest request;
+  private final String key;
   private final IndexDefinition definition;
   private final long maxBytes;
   private final Map<String, @Nullable String> fields = new LinkedHashMap<>();
@@ -37,8 +40,9 @@ final class RowLoad {
   private Language language;
   private long markedBytes;
 
-  RowLoad(SearchRequest request, long maxBytes) {
+  RowLoad(SearchRequest request, String key, long maxBytes) {
     this.request = request;
+    this.key = key;
     this.maxBytes = maxBytes;
     definition = request.query().definition();
     language = definition.language();
@@ -149,6 +153,9 @@ final class RowLoad {
     String path = access.path(source);
     if (path != null && !fields.containsKey(name)) {
       stored.load(name, path, access.returnsArrays(), fields::put);
+    }
+    if (source.equals(KEY)) {
+      fields.putIfAbsent(name, key);
     }
   }
 

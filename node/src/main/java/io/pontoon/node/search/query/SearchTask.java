@@ -153,7 +153,7 @@ public final class SearchTask implements QueryTask {
   }
 
   private void read(Row found, int document, Matches source, Budget budget) {
-    RowLoad started = new RowLoad(request, maxBytes);
+    RowLoad started = new RowLoad(request, found.key(), maxBytes);
     if (started.readIndex(document, source)) {
       StoredDocument stored = access.open(ByteStrings.bytes(found.key()), out.length());
       if (stored == null) {

@@ -24,7 +24,7 @@ final class SearchVariants {
           Variant.of(
                   "the keys of a slot that has arrived are not indexed",
                   SEARCH + "GroupIndexes.java",
-                  "indexes.forEach(index -> index.arrived(slot));",
+                  "indexes.values().forEach(index -> index.arrived(slot));",
                   "",
                   20,
                   WRONG_RESULT)

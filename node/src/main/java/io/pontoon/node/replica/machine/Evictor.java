@@ -142,16 +142,18 @@ final class Evictor {
     underWay = LOST_TICKS;
   }
 
-  /** Samples the ranks of the keys that this policy may evict. */
-  KeyRanks ranks(EvictionPolicy by, long now) {
+  /**
+   * Samples the ranks of the keys that this policy may evict; all keys share {@code indexBytes}.
+   */
+  KeyRanks ranks(EvictionPolicy by, long now, long indexBytes) {
     long keys = by.sparesLasting() ? keyspace.expiry().expiring() : keyspace.size();
     if (keys == 0) {
       return KeyRanks.NONE;
     }
     policy = by;
     sample(RANKS, now);
-    KeyRanks ranks =
-        new KeyRanks(keys * averageBytes(), candidates.stream().mapToLong(Candidate::rank));
+    long bytes = keys * (averageBytes() + indexBytes / Math.max(1, keyspace.size()));
+    KeyRanks ranks = new KeyRanks(bytes, candidates.stream().mapToLong(Candidate::rank));
     candidates.clear();
     foundNothing = ranks.size() == 0;
     return ranks;

@@ -340,7 +340,8 @@ public final class KeyspaceStateMachine implements StateMachine {
 
   @Override
   public long transientBytes(long now) {
-    return keyspace.views().heldBytes() + slots.transitBytes(now);
+    long deleted = indexes == null ? 0 : indexes.deletedBytes();
+    return keyspace.views().heldBytes() + slots.transitBytes(now) + deleted;
   }
 
   @Override
@@ -371,12 +372,13 @@ public final class KeyspaceStateMachine implements StateMachine {
 
   @Override
   public void evict(Eviction eviction) {
-    evictor.evict(eviction, usedBytes());
+    // An index shrinks with its keys, so the same fraction of the state alone is evicted.
+    evictor.evict(eviction, state.usedBytes());
   }
 
   @Override
   public KeyRanks ranks(EvictionPolicy policy, long now) {
-    return evictor.ranks(policy, now);
+    return evictor.ranks(policy, now, indexes == null ? 0 : indexes.bytes());
   }
 
   @Override

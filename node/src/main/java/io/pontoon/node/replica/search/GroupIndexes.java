@@ -10,11 +10,14 @@ import io.pontoon.node.store.index.KeyObserver;
 import io.pontoon.node.transaction.Transactions;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -35,7 +38,11 @@ public final class GroupIndexes implements KeyObserver {
 
   private final GroupState group;
   private final @Nullable GraphFiles files;
-  private final List<LiveIndex> indexes = new ArrayList<>(0);
+  private final Map<Long, LiveIndex> indexes = new LinkedHashMap<>();
+
+  /** The indexes that may not be settled. Only these cost time in a cycle, a step or a tick. */
+  private final LinkedHashSet<LiveIndex> active = new LinkedHashSet<>();
+
   private final Map<Long, Unlisted> unlisted = new TreeMap<>();
 
   /** Dropped indexes, whose memory is freed in slices. */
@@ -46,7 +53,14 @@ public final class GroupIndexes implements KeyObserver {
 
   private SearchCatalog catalog = SearchCatalog.EMPTY;
   private SearchUsage.Figures figures = SearchUsage.Figures.NONE;
-  private int next;
+
+  /** The sum of the indexes' own figures. */
+  private SearchUsage.Figures sum = SearchUsage.Figures.NONE;
+
+  private long deletedBytes;
+
+  /** Null after the set of indexes has changed, until a key does. */
+  private @Nullable PrefixTable<LiveIndex> byPrefix;
 
   /** Whether anything has happened since the last {@link #review}, and what the group was then. */
   private boolean isTouched;
@@ -59,7 +73,7 @@ public final class GroupIndexes implements KeyObserver {
     this.files = files;
     this.group = group;
     follow(false);
-    restored = new ArrayList<>(indexes);
+    restored = new ArrayList<>(indexes.values());
     group.definitions().onChange(this::follow);
   }
 
@@ -71,14 +85,15 @@ public final class GroupIndexes implements KeyObserver {
       catalog = SearchCatalog.EMPTY; // queries bring their definitions
     }
     unlisted.values().removeIf(index -> index.revision <= catalog.revision());
-    for (LiveIndex index : List.copyOf(indexes)) {
+    Set<Long> listed = catalog.indexes().stream().map(IndexEntry::id).collect(Collectors.toSet());
+    for (LiveIndex index : List.copyOf(indexes.values())) {
       long id = index.entry().id();
-      if (catalog.byId(id) == null && !unlisted.containsKey(id)) {
+      if (!listed.contains(id) && !unlisted.containsKey(id)) {
         drop(index);
       }
     }
     for (IndexEntry entry : catalog.indexes()) {
-      LiveIndex index = find(entry.id());
+      LiveIndex index = indexes.get(entry.id());
       if (index != null) {
         index.entry(entry);
       } else {
@@ -102,15 +117,26 @@ public final class GroupIndexes implements KeyObserver {
   }
 
   private LiveIndex add(IndexEntry entry, boolean scans) {
-    LiveIndex index = new LiveIndex(group, entry, scans, files);
-    indexes.add(index);
-    isTouched = true;
+    LiveIndex index = new LiveIndex(group, entry, scans, files, this::activate);
+    indexes.put(entry.id(), index);
+    byPrefix = null;
+    activate(index);
     group.keyspace().observe(this);
     return index;
   }
 
+  private void activate(LiveIndex index) {
+    if (!index.isRetired()) {
+      active.add(index);
+      isTouched = true;
+    }
+  }
+
   private void drop(LiveIndex index) {
-    indexes.remove(index);
+    indexes.remove(index.entry().id());
+    active.remove(index);
+    byPrefix = null;
+    sum = sum.replacing(index.figures(), SearchUsage.Figures.NONE);
     index.retire();
     isTouched = true;
     closing.add(index.index());
@@ -124,26 +150,19 @@ public final class GroupIndexes implements KeyObserver {
     return add(index.entry(), true);
   }
 
-  private @Nullable LiveIndex find(long id) {
-    for (LiveIndex index : indexes) {
-      if (index.entry().id() == id) {
-        return index;
-      }
-    }
-    return null;
-  }
-
   SearchCatalog catalog() {
     return catalog;
   }
 
   /** The index for a query, which is begun if this replica lacks it. */
   LiveIndex use(IndexEntry entry, long revision, long now) {
-    LiveIndex index = find(entry.id());
+    LiveIndex index = indexes.get(entry.id());
     if (catalog.byId(entry.id()) == null) {
       unlisted.put(entry.id(), new Unlisted(revision, now));
     }
-    return index == null ? add(entry, true) : refreshed(index);
+    LiveIndex used = index == null ? add(entry, true) : refreshed(index);
+    activate(used);
+    return used;
   }
 
   private LiveIndex refreshed(LiveIndex index) {
@@ -155,19 +174,28 @@ public final class GroupIndexes implements KeyObserver {
   public void changed(byte[] name, int offset, int length) {
     int database = Database.of(name, offset, length);
     int prefix = Database.prefixLength(name, offset, length);
-    for (int i = 0; i < indexes.size(); i++) {
-      isTouched |= indexes.get(i).changed(database, name, offset + prefix, length - prefix);
+    if (byPrefix == null) {
+      byPrefix = new PrefixTable<>(indexes.values(), LiveIndex::prefixes);
+    }
+    PrefixTable.Row<LiveIndex> row = byPrefix.longest(name, offset + prefix, length - prefix);
+    for (; row != null; row = row.shorter()) {
+      for (LiveIndex index : row.owners()) {
+        if (index.changed(database, name, offset + prefix, length - prefix)) {
+          activate(index);
+        }
+      }
     }
   }
 
   @Override
   public void cleared() {
-    List.copyOf(indexes).forEach(this::rebuild);
+    List.copyOf(indexes.values()).forEach(this::rebuild);
   }
 
   /** A slot has become the group's, with keys that were hidden so far. */
   public void arrived(int slot) {
-    indexes.forEach(index -> index.arrived(slot));
+    indexes.values().forEach(index -> index.arrived(slot));
+    active.addAll(indexes.values());
     isTouched = true;
   }
 
@@ -197,8 +225,11 @@ public final class GroupIndexes implements KeyObserver {
   /** After entries were applied; returns whether {@link #work} has anything to do. */
   public boolean review(SearchUsage usage, boolean overMemory) {
     boolean hasWork = false;
-    for (int i = indexes.size() - 1; i >= 0; i--) {
-      LiveIndex index = refreshed(indexes.get(i));
+    if (reviewedDatabase != group.keyspace().databases().stored(0)) {
+      active.addAll(indexes.values());
+    }
+    for (LiveIndex each : List.copyOf(active)) {
+      LiveIndex index = refreshed(each);
       if (isOverBound(index, usage)) {
         index = rebuild(index);
       }
@@ -220,7 +251,7 @@ public final class GroupIndexes implements KeyObserver {
   /** How many changed keys wait in the indexes that could read them now. */
   public int backlog() {
     int keys = 0;
-    for (LiveIndex index : indexes) {
+    for (LiveIndex index : active) {
       keys += index.isInUse() ? 0 : index.excess();
     }
     return keys;
@@ -233,9 +264,10 @@ public final class GroupIndexes implements KeyObserver {
         closing.remove();
       }
     }
-    List<LiveIndex> order = new ArrayList<>(indexes);
-    next = next + 1 < order.size() ? next + 1 : 0;
-    Collections.rotate(order, -next);
+    if (!active.isEmpty()) {
+      active.addLast(active.getFirst());
+    }
+    List<LiveIndex> order = new ArrayList<>(active);
     order.replaceAll(this::refreshed);
     order.forEach(index -> index.catchUp(slice, overMemory, false));
     order.forEach(index -> index.maintain(slice));
@@ -246,7 +278,7 @@ public final class GroupIndexes implements KeyObserver {
     for (Map.Entry<Long, Unlisted> each : List.copyOf(unlisted.entrySet())) {
       long id = each.getKey();
       if (now - each.getValue().usedAt > UNLISTED_NANOS) {
-        LiveIndex index = find(id);
+        LiveIndex index = indexes.get(id);
         if (index != null && catalog.byId(id) == null) {
           drop(index);
         }
@@ -257,19 +289,19 @@ public final class GroupIndexes implements KeyObserver {
 
   /** Begins to save the graphs that are due. */
   public void saveGraphs(long now) {
-    indexes.forEach(index -> index.graphs().tick(now));
+    indexes.values().forEach(index -> index.graphs().tick(now));
   }
 
   /** The keys of the saved graphs that are still of use. */
   public List<Long> graphKeys() {
-    return indexes.stream().flatMap(index -> index.graphs().keys().stream()).toList();
+    return indexes.values().stream().flatMap(index -> index.graphs().keys().stream()).toList();
   }
 
   /** Counts the pending vectors that waiting would reduce: not those of a backfill or a load. */
   public void measure(WriterDelay delay) {
     long pending = 0;
     int dimension = Integer.MAX_VALUE;
-    for (LiveIndex index : indexes) {
+    for (LiveIndex index : active) {
       for (VectorIndex field : index.index().vectors().values()) {
         if (field.hasWork() && index.unscannedSlots() == 0) {
           pending += field.pending();
@@ -285,19 +317,28 @@ public final class GroupIndexes implements KeyObserver {
     return figures.indexBytes();
   }
 
+  /** The part of {@link #bytes} that repairs in progress will free, without any eviction. */
+  public long deletedBytes() {
+    return deletedBytes;
+  }
+
+  /** How many indexes the next cycle looks at. */
+  int activeCount() {
+    return active.size();
+  }
+
   /** Tells the node what the indexes take, and {@code queryBytes} for their queries. */
   public void measure(SearchUsage usage, long queryBytes) {
-    long bytes = 0;
-    long heap = queryBytes;
-    long slots = 0;
-    long vectors = 0;
-    for (LiveIndex index : indexes) {
-      bytes += index.index().bytes();
-      heap += index.heapBytes();
-      slots += index.unscannedSlots();
-      vectors += index.index().pendingVectors();
+    deletedBytes = 0;
+    for (LiveIndex index : active) {
+      sum = sum.replacing(index.figures(), index.measure());
+      for (VectorIndex field : index.index().vectors().values()) {
+        deletedBytes += field.hasWork() ? field.deletedBytes() : 0;
+      }
     }
-    SearchUsage.Figures measured = new SearchUsage.Figures(bytes, heap, slots, vectors);
+    active.removeIf(LiveIndex::isSettled);
+    SearchUsage.Figures measured =
+        sum.replacing(SearchUsage.Figures.NONE, new SearchUsage.Figures(0, queryBytes, 0, 0));
     usage.replace(figures, measured);
     figures = measured;
   }
@@ -305,7 +346,7 @@ public final class GroupIndexes implements KeyObserver {
   /** Frees all indexes at once, and leaves the group's state alone from now on. */
   public void close(SearchUsage usage) {
     group.definitions().onChange(isFresh -> {});
-    List.copyOf(indexes).forEach(this::drop);
+    List.copyOf(indexes.values()).forEach(this::drop);
     closing.forEach(SearchIndex::close);
     closing.clear();
     measure(usage, 0);

@@ -10,9 +10,9 @@ import io.pontoon.node.store.Keyspace;
 import io.pontoon.node.store.index.ValueType;
 import io.pontoon.node.transaction.Transactions;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -72,14 +72,32 @@ final class LiveIndex {
   private boolean needsMaintenance;
   private boolean isRetired;
   private @Nullable String failure;
+  private SearchUsage.Figures figures = SearchUsage.Figures.NONE;
 
-  /** Throws a {@link SearchException} for a definition that this build cannot index. */
-  LiveIndex(GroupState group, IndexEntry entry, boolean scans, @Nullable GraphFiles files) {
+  /**
+   * Throws a {@link SearchException} for a definition that this build cannot index.
+   *
+   * @param wake is called when the end of a graph's transfer has left work to do
+   */
+  LiveIndex(
+      GroupState group,
+      IndexEntry entry,
+      boolean scans,
+      @Nullable GraphFiles files,
+      Consumer<LiveIndex> wake) {
     this.group = group;
     this.entry = entry;
     this.definition = IndexDefinition.parse(entry.words());
     this.index = new SearchIndex(definition);
-    this.graphs = new IndexGraphs(files, entry, index.vectors(), () -> needsMaintenance = true);
+    this.graphs =
+        new IndexGraphs(
+            files,
+            entry,
+            index.vectors(),
+            () -> {
+              needsMaintenance = true;
+              wake.accept(this);
+            });
     this.keyPrefix = entry.keyPrefix();
     this.prefixes = definition.prefixes().stream().map(each -> bytes(keyPrefix + each)).toList();
     this.storedDatabase = group.keyspace().databases().stored(0);
@@ -120,12 +138,14 @@ final class LiveIndex {
     return Database.named(0, bytes(keyPrefix + key));
   }
 
+  List<byte[]> prefixes() {
+    return prefixes;
+  }
+
   /** Whether the index covers the key with this name, which has no database's prefix. */
   boolean covers(byte[] name, int offset, int length) {
     for (int i = 0; i < prefixes.size(); i++) {
-      byte[] prefix = prefixes.get(i);
-      if (length >= prefix.length
-          && Arrays.equals(name, offset, offset + prefix.length, prefix, 0, prefix.length)) {
+      if (PrefixTable.begins(name, offset, length, prefixes.get(i))) {
         return true;
       }
     }
@@ -133,11 +153,11 @@ final class LiveIndex {
   }
 
   /**
-   * A key of this stored database has changed; its name has no database's prefix. Returns whether
-   * it concerns this index.
+   * A key that it {@link #covers} has changed in this stored database; its name has no database's
+   * prefix. Returns whether it concerns this index.
    */
   boolean changed(int database, byte[] name, int offset, int length) {
-    boolean isOwn = database == storedDatabase && covers(name, offset, length) && failure == null;
+    boolean isOwn = database == storedDatabase && failure == null;
     if (isOwn) {
       int own = keyPrefix.length();
       dirty.mark(new String(name, offset + own, length - own, StandardCharsets.ISO_8859_1));
@@ -209,6 +229,24 @@ final class LiveIndex {
 
   long heapBytes() {
     return dirty.heapBytes();
+  }
+
+  /** As of the last {@link #measure}. */
+  SearchUsage.Figures figures() {
+    return figures;
+  }
+
+  SearchUsage.Figures measure() {
+    figures =
+        new SearchUsage.Figures(
+            index.bytes(), heapBytes(), unscannedSlots(), index.pendingVectors());
+    return figures;
+  }
+
+  /** Whether it has nothing to do or to wait for, until a key changes or a query comes. */
+  boolean isSettled() {
+    boolean isCurrent = dirty.size() == 0 && unscanned.isEmpty() && !needsMaintenance;
+    return holder == null && !isInUse() && (isCurrent || failure != null);
   }
 
   /** Whether a query is in progress, so that the index must not change. */
@@ -369,7 +407,9 @@ final class LiveIndex {
       byte[] name = new byte[keyspace.keyLength(found)];
       keyspace.readKey(found, name, 0);
       int prefix = Database.prefixLength(name, 0, name.length);
-      changed(storedDatabase, name, prefix, name.length - prefix);
+      if (covers(name, prefix, name.length - prefix)) {
+        changed(storedDatabase, name, prefix, name.length - prefix);
+      }
     }
   }
 }

@@ -9,6 +9,15 @@ public final class SearchUsage {
   /** The figures of one replica, or their sums. */
   public record Figures(long indexBytes, long heapBytes, long unindexedSlots, long pendingVectors) {
     static final Figures NONE = new Figures(0, 0, 0, 0);
+
+    /** This sum after one of its terms has changed. */
+    Figures replacing(Figures old, Figures next) {
+      return new Figures(
+          indexBytes + next.indexBytes - old.indexBytes,
+          heapBytes + next.heapBytes - old.heapBytes,
+          unindexedSlots + next.unindexedSlots - old.unindexedSlots,
+          pendingVectors + next.pendingVectors - old.pendingVectors);
+    }
   }
 
   private final long heapMax;

@@ -16,6 +16,9 @@ public final class DocumentTable {
   /** From this size on, documents are counted by slot, so that queries need not check each one. */
   private static final int COUNTED_FROM = 4096;
 
+  /** A slot, a score, the head of a key and a deadline. */
+  private static final int ROW_BYTES = 2 * Integer.BYTES + 2 * Long.BYTES;
+
   private final Dictionary keys;
   private final Column slots;
   private final Column scores;
@@ -29,7 +32,7 @@ public final class DocumentTable {
   private boolean countsSlots;
 
   DocumentTable(TableMemory memory, List<String> prefixes) {
-    keys = new Dictionary(memory);
+    keys = new Dictionary(memory, ROW_BYTES);
     slots = memory.ints();
     scores = memory.ints();
     heads = new CodeColumn(memory);

@@ -24,7 +24,7 @@ public final class Terms {
 
   Terms(TableMemory memory, boolean isText, IntFunction<int[]> lists) {
     this.lists = lists;
-    dictionary = new Dictionary(memory);
+    dictionary = new Dictionary(memory, Postings.ROW_BYTES);
     postings = new Postings(memory);
     ordered = new OrderedIds(memory);
     this.isText = isText;

@@ -23,11 +23,19 @@ public final class Dictionary {
   private final Column next;
 
   private final Column buckets;
+  private final int rowBytes;
   private int size;
   private int end;
   private int firstWordWithRoom;
 
-  public Dictionary(TableMemory memory) {
+  /**
+   * The rows of free IDs are not counted, just as free cells are not: new strings reuse them, and
+   * no eviction could free them.
+   *
+   * @param rowBytes what an ID takes at least in the caller's columns
+   */
+  public Dictionary(TableMemory memory, int rowBytes) {
+    this.rowBytes = rowBytes + Long.BYTES + 2 * Integer.BYTES;
     this.memory = memory;
     cells = memory.cells();
     used = new Bits(memory);
@@ -157,11 +165,13 @@ public final class Dictionary {
     }
     firstWordWithRoom = id >>> 6;
     used.set(id, true);
+    memory.count(rowBytes);
     return id;
   }
 
   private void releaseId(int id) {
     used.set(id, false);
+    memory.count(-rowBytes);
     firstWordWithRoom = Math.min(firstWordWithRoom, id >>> 6);
     if (id + 1 == end) {
       int word = id >>> 6;
@@ -173,6 +183,7 @@ public final class Dictionary {
   }
 
   private void resize(int newEnd) {
+    memory.count((long) (end - newEnd) * rowBytes);
     end = newEnd;
     used.fit(end);
     strings.fit(end);

@@ -10,6 +10,9 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public final class Postings {
+  /** A term's handle and size. */
+  public static final int ROW_BYTES = Long.BYTES + Integer.BYTES;
+
   private static final long DIRECTORY = Long.MIN_VALUE;
   private static final int ARRAY_MAX = 512;
 

@@ -169,6 +169,11 @@ public final class VectorIndex implements AutoCloseable {
     return graph == null ? 0 : graph.deletedCount();
   }
 
+  /** The memory of those vectors, which background work will free. */
+  public long deletedBytes() {
+    return (long) deleted() * space.storedBytes();
+  }
+
   /** How many vectors background work has linked so far, which tells how old a saved graph is. */
   public long insertions() {
     return graph == null ? 0 : graph.insertions();

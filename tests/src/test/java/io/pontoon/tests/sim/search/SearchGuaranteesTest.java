@@ -114,6 +114,20 @@ final class SearchGuaranteesTest extends SearchScenario {
   }
 
   @Test
+  void infoCountsAllDocumentsWhileAGroupRebuildsAnAlteredIndex() {
+    start(12, config -> config.with(NodeConfig.CLUSTER_REPLICAS, 1));
+    check(CREATE, "+OK");
+    write(0, 3000);
+    checkCount(3000);
+    int other = 3 - world.watch().map().slots().of(Slots.plain(SearchKey.name()));
+    // The group misses the change, so its backfill begins only with FT.INFO.
+    separate(router(2), leader(other));
+    check("FT.ALTER idx SCHEMA ADD color TAG", "+OK");
+    String info = reply(ask(router(1), "FT.INFO idx", null));
+    assertTrue(info.matches(".*num_docs, .3000,.*indexing, :0,.*"), info);
+  }
+
+  @Test
   void aMissingGroupIsAnError() {
     start(5, config -> config.with(NodeConfig.CLUSTER_REPLICAS, 1));
     check(CREATE, "+OK");

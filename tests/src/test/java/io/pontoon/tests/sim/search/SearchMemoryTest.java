@@ -1,0 +1,64 @@
+package io.pontoon.tests.sim.search;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Indexes count against maxmemory, and the key with their definitions stays hidden and intact. */
+@Tag("integration")
+final class SearchMemoryTest extends SearchScenario {
+  @Test
+  void evictionCountsTheIndexMemoryThatAKeyFrees() {
+    start(1, 1, config -> config);
+    check(CREATE, "+OK");
+    for (int first = 0; first < 1000; first += 100) {
+      call(
+          IntStream.range(first, first + 100)
+              .mapToObj(n -> "HSET d:" + n + " body " + rareWords(n))
+              .collect(Collectors.joining("; ")));
+    }
+    pass(SECOND);
+    // The setting counts all three replicas.
+    long limit = usedBytes() / 3;
+    check("CONFIG SET maxmemory-policy allkeys-lru maxmemory " + 3 * limit, "+OK");
+    pass(4 * SECOND);
+    assertTrue(usedBytes() <= limit && usedBytes() > limit * 0.9, usedBytes() + " of " + limit);
+    assertEquals("[" + call("DBSIZE") + "]", call(COUNT));
+  }
+
+  private static String rareWords(int document) {
+    return IntStream.range(0, 60)
+        .mapToObj(i -> Integer.toString(document * 60 + i, 36))
+        .collect(Collectors.joining(","));
+  }
+
+  private long usedBytes() {
+    return world.watch().replicasOf(1).getFirst().machine().usedBytes();
+  }
+
+  @Test
+  void definitionsAreNoKeyAndOutliveOtherDatabasesAndEviction() {
+    start(2);
+    check(CREATE, "+OK");
+    check("DBSIZE", ":0");
+    check("KEYS *", "[]");
+    check("EXISTS search", ":0");
+    assertEquals(call("GET absent"), call("RANDOMKEY"));
+    check("SET search x; DEL search", ":1");
+    check("SELECT 1; HSET d:1 n 1; FLUSHDB", "+OK");
+    write(0, 20);
+    check("SELECT 1; FLUSHDB", "+OK");
+    checkCount(20);
+    check("SWAPDB 0 1", "+OK");
+    checkCount(0);
+    check("SWAPDB 0 1", "+OK");
+    checkCount(20);
+    check("CONFIG SET maxmemory-policy allkeys-random maxmemory 1", "+OK");
+    await("an empty database", () -> call("DBSIZE").equals(":0"));
+    checkCount(0);
+  }
+}

@@ -63,9 +63,27 @@ public final class SearchIndex implements AutoCloseable {
     return contents.update(key, slot, keyspace, entry, now);
   }
 
-  /** Returns the units of work. */
-  public long remove(byte[] key) {
-    return contents.remove(key);
+  /**
+   * As {@link #update}, but stops when the budget is spent. While {@link #isUpdating}, no query and
+   * no other update may begin; the key itself may change.
+   */
+  public void beginUpdate(
+      byte[] key, int slot, Keyspace keyspace, long entry, long now, Budget budget) {
+    contents.beginUpdate(key, slot, keyspace, entry, now, budget);
+    contents.continueUpdate(budget);
+  }
+
+  public void continueUpdate(Budget budget) {
+    contents.continueUpdate(budget);
+  }
+
+  public boolean isUpdating() {
+    return contents.isUpdating();
+  }
+
+  /** About the heap that the update in progress holds. */
+  public long updateBytes() {
+    return contents.updateBytes();
   }
 
   public boolean contains(byte[] key) {

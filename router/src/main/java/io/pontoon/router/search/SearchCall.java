@@ -2,6 +2,7 @@ package io.pontoon.router.search;
 
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.SearchKey;
+import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.common.ring.PrefixRules;
@@ -12,6 +13,8 @@ import io.pontoon.common.search.catalog.IndexEntry;
 import io.pontoon.common.search.catalog.QueryKind;
 import io.pontoon.common.search.catalog.QueryStep;
 import io.pontoon.common.search.catalog.SearchCatalog;
+import io.pontoon.common.search.query.Query;
+import io.pontoon.router.cluster.group.LargeLimits;
 import io.pontoon.router.cluster.reply.Failure;
 import io.pontoon.router.cluster.reply.ReplyScan;
 import java.nio.charset.StandardCharsets;
@@ -39,6 +42,8 @@ public final class SearchCall {
       "NOPERM User does not have the required permissions to query the index";
 
   private static final long TIMEOUT_MILLIS_MAX = 3_600_000;
+  private static final int UNRESERVED_MAX = 64 << 10;
+  private static final int HEAP_OF_WORD = 100;
   private static final int RESULT_BYTES_MAX = 512 << 20;
 
   private final SearchContext context;
@@ -118,7 +123,30 @@ public final class SearchCall {
 
   private void runHandler() {
     release();
-    guarded(() -> handler.run(this));
+    if (reserveRequest()) {
+      guarded(() -> handler.run(this));
+    }
+  }
+
+  /**
+   * A parsed query is far larger than its text, and stays until the reply. Fails if it lacks room.
+   */
+  private boolean reserveRequest() {
+    long copies = (long) LargeLimits.COPIES * CommandCodec.sizeBound(args);
+    long bytes =
+        copies
+            + (long) HEAP_OF_WORD * args.count()
+            + (args.count() > 1 ? Query.heapBytes(args.length(1)) : 0);
+    if (bytes <= UNRESERVED_MAX) {
+      return true;
+    }
+    LargeLimits large = context.loop.clusterClient().large();
+    if (!large.take(bytes)) {
+      fail(large.refusal(bytes));
+      return false;
+    }
+    atEnd(() -> large.giveBack(bytes));
+    return true;
   }
 
   private void guarded(Runnable work) {

@@ -35,6 +35,12 @@ public record Query(
   /** The most terms that one pattern stands for: the first ones in byte order. */
   public static final int EXPANSIONS_MAX = 200;
 
+  /** An upper estimate of the heap that a query of this length takes once it is parsed. */
+  public static long heapBytes(int length) {
+    // A clause takes about 160 bytes for two of text, and the number of clauses is bounded.
+    return 80L * Math.min(length, 256 << 10);
+  }
+
   public List<String> distanceNames() {
     return distances.stream().map(VectorClause::distanceName).toList();
   }

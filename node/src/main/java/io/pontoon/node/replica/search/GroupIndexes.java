@@ -5,6 +5,7 @@ import io.pontoon.common.search.SearchException;
 import io.pontoon.common.search.catalog.IndexEntry;
 import io.pontoon.common.search.catalog.SearchCatalog;
 import io.pontoon.node.search.SearchIndex;
+import io.pontoon.node.search.task.Budget;
 import io.pontoon.node.search.vector.VectorIndex;
 import io.pontoon.node.store.index.KeyObserver;
 import io.pontoon.node.transaction.Transactions;
@@ -233,6 +234,10 @@ public final class GroupIndexes implements KeyObserver {
       if (isOverBound(index, usage)) {
         index = rebuild(index);
       }
+      if (usage.heapLeft() < 0) {
+        // Half-indexed large documents must not pile up on the heap, so this one is not sliced.
+        index.continueUpdate(new Budget(Long.MAX_VALUE));
+      }
       hasWork |= index.hasWork(overMemory);
     }
     isTouched = false;
@@ -273,8 +278,9 @@ public final class GroupIndexes implements KeyObserver {
     order.forEach(index -> index.maintain(slice));
   }
 
-  /** Drops the indexes that neither the catalog nor a query wants. */
+  /** At each tick. Drops the indexes that neither the catalog nor a query wants. */
   public void expire(long now) {
+    active.forEach(LiveIndex::stopYielding);
     for (Map.Entry<Long, Unlisted> each : List.copyOf(unlisted.entrySet())) {
       long id = each.getKey();
       if (now - each.getValue().usedAt > UNLISTED_NANOS) {

@@ -6,6 +6,7 @@ import io.pontoon.common.search.IndexDefinition;
 import io.pontoon.common.search.SearchException;
 import io.pontoon.common.search.catalog.IndexEntry;
 import io.pontoon.node.search.SearchIndex;
+import io.pontoon.node.search.task.Budget;
 import io.pontoon.node.store.Keyspace;
 import io.pontoon.node.store.index.ValueType;
 import io.pontoon.node.transaction.Transactions;
@@ -69,6 +70,10 @@ final class LiveIndex {
 
   private int queries;
   private boolean isAwaited;
+
+  /** A query waits only for the update in progress, so the next one must not begin before it. */
+  private boolean yields;
+
   private boolean needsMaintenance;
   private boolean isRetired;
   private @Nullable String failure;
@@ -200,8 +205,21 @@ final class LiveIndex {
     return dirty.marked();
   }
 
-  boolean hasRead(long position) {
-    return dirty.isTakenUpTo(Math.max(position, floor));
+  /**
+   * Whether a query that needs the keys up to this position may begin; if it nearly may, it is
+   * next.
+   */
+  boolean admits(long position) {
+    if (!dirty.isTakenUpTo(Math.max(position, floor))) {
+      return false;
+    }
+    yields = index.isUpdating();
+    return !yields;
+  }
+
+  /** At each tick, because the query that was next may never come back. */
+  void stopYielding() {
+    yields = false;
   }
 
   boolean hasScanned(BitSet slots) {
@@ -239,13 +257,21 @@ final class LiveIndex {
   SearchUsage.Figures measure() {
     figures =
         new SearchUsage.Figures(
-            index.bytes(), heapBytes(), unscannedSlots(), index.pendingVectors());
+            index.bytes(),
+            heapBytes() + index.updateBytes(),
+            unscannedSlots(),
+            index.pendingVectors());
     return figures;
   }
 
   /** Whether it has nothing to do or to wait for, until a key changes or a query comes. */
   boolean isSettled() {
-    boolean isCurrent = dirty.size() == 0 && unscanned.isEmpty() && !needsMaintenance;
+    boolean isCurrent =
+        dirty.size() == 0
+            && unscanned.isEmpty()
+            && !needsMaintenance
+            && !index.isUpdating()
+            && !yields;
     return holder == null && !isInUse() && (isCurrent || failure != null);
   }
 
@@ -297,7 +323,9 @@ final class LiveIndex {
       return false;
     }
     boolean canRead = dirty.size() > 0 || (!unscanned.isEmpty() && !isPaused(overMemory));
-    return (canRead && !isInUse()) || (needsMaintenance && unscanned.isEmpty());
+    return index.isUpdating()
+        || (canRead && !isInUse() && !yields)
+        || (needsMaintenance && unscanned.isEmpty());
   }
 
   /**
@@ -308,8 +336,15 @@ final class LiveIndex {
   void catchUp(Slice slice, boolean overMemory, boolean readsHeld) {
     long now = group.useLogTime();
     while (!isInUse() && failure == null) {
+      if (index.isUpdating()) {
+        if (!slice.take(Slice.STEP)) {
+          return;
+        }
+        continueUpdate(QueryTasks.budget());
+        continue;
+      }
       boolean scans = !unscanned.isEmpty() && dirty.size() < SCAN_AHEAD && !isPaused(overMemory);
-      if ((!scans && dirty.size() == 0) || !slice.take(Slice.KEY)) {
+      if (yields || (!scans && dirty.size() == 0) || !slice.take(Slice.KEY)) {
         return;
       }
       if (scans) {
@@ -317,6 +352,18 @@ final class LiveIndex {
       } else {
         read(dirty.take(), now, readsHeld);
       }
+    }
+  }
+
+  /** Continues to index a large document, if it is at one. */
+  void continueUpdate(Budget budget) {
+    try {
+      if (failure == null && index.isUpdating()) {
+        needsMaintenance = true;
+        index.continueUpdate(budget);
+      }
+    } catch (RuntimeException broken) {
+      fail(broken);
     }
   }
 
@@ -356,7 +403,7 @@ final class LiveIndex {
             ? Keyspace.ABSENT
             : keyspace.find(name, 0, name.length, now);
     try {
-      index.update(bytes(key), slot, keyspace, found, now);
+      index.beginUpdate(bytes(key), slot, keyspace, found, now, new Budget(Budget.SLICE));
     } catch (RuntimeException broken) {
       fail(broken);
     }

@@ -9,6 +9,7 @@ import io.pontoon.common.search.catalog.QueryKind;
 import io.pontoon.common.search.catalog.QueryStep;
 import io.pontoon.common.search.catalog.StepReply;
 import io.pontoon.common.search.catalog.StepReply.Status;
+import io.pontoon.common.search.query.Query;
 import io.pontoon.node.search.task.QueryTask;
 import io.pontoon.node.search.task.Scope;
 import io.pontoon.node.store.Keyspace;
@@ -110,8 +111,12 @@ final class RunningQuery {
   long heapBytes() {
     return HEAP_BYTES
         + args.array().length
-        + (task == null ? 0 : task.heapBytes())
+        + (task == null ? 0 : task.heapBytes() + parsedBytes())
         + (result == null ? 0 : result.length);
+  }
+
+  private long parsedBytes() {
+    return args.count() > QueryStep.WORDS ? Query.heapBytes(args.length(QueryStep.WORDS)) : 0;
   }
 
   /** Gives up the evaluation, so that the index can change; the next step begins it again. */
@@ -229,7 +234,7 @@ final class RunningQuery {
         awaitedBackfill = false;
         position = index.position();
       }
-      if (!index.hasRead(position)) {
+      if (!index.admits(position)) {
         return awaitUpdate();
       }
       if (!isOwner && index.awaitsTransaction()) {

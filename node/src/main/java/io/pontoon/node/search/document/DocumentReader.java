@@ -73,6 +73,11 @@ public final class DocumentReader {
     return path;
   }
 
+  /** How much more may be read of the document that was opened last. */
+  public long bytesLeft() {
+    return bytesLeft;
+  }
+
   /** Returns the units of work since the last call. */
   public long takeWork() {
     // The document has been read, so its last steps must not count against the bound.

@@ -10,6 +10,7 @@ import io.pontoon.node.search.vector.Metric;
 import io.pontoon.node.search.vector.VectorIndex;
 import io.pontoon.node.search.vector.VectorOptions;
 import io.pontoon.node.search.vector.VectorType;
+import java.util.Deque;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -76,12 +77,13 @@ public final class FieldIndex {
     }
   }
 
-  void set(int document, ParsedDocument.Values values) {
+  /** Sets a document's values, and puts what remains to be done at the front of {@code todo}. */
+  void set(int document, ParsedDocument.Values values, Deque<Work> todo) {
     if (tags != null) {
-      tags.set(document, values.tags);
+      tags.set(document, values.tags, todo);
     }
     if (numbers != null) {
-      numbers.set(document, values.codes);
+      numbers.set(document, values.codes, todo);
     }
     if (vectors != null) {
       vectors.put(

@@ -12,8 +12,11 @@ import io.pontoon.node.search.document.DocumentReader;
 import io.pontoon.node.search.document.StoredDocument;
 import io.pontoon.node.search.table.Dictionary;
 import io.pontoon.node.search.table.TableMemory;
+import io.pontoon.node.search.task.Budget;
 import io.pontoon.node.search.vector.VectorIndex;
 import io.pontoon.node.store.Keyspace;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,7 +29,9 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 public final class IndexContents implements AutoCloseable {
   private static final int UNITS_OF_DOCUMENT = 60;
-  private static final int UNITS_OF_RECORD = 50;
+
+  /** The heap that the analysis of a text of short words takes for each of its bytes. */
+  private static final int HEAP_OF_BYTE = 16;
 
   private final IndexDefinition definition;
   private final @Nullable Condition filter;
@@ -40,6 +45,11 @@ public final class IndexContents implements AutoCloseable {
   private final List<FieldIndex> fields;
   private final List<Field> textFields;
   private final Map<String, VectorIndex> vectors = new LinkedHashMap<>();
+
+  /** What remains of the update in progress, in order. */
+  private final Deque<Work> todo = new ArrayDeque<>(0);
+
+  private long updateBytes;
   private long changes;
   private long failures;
   private String lastError = "";
@@ -108,13 +118,28 @@ public final class IndexContents implements AutoCloseable {
     return changes;
   }
 
-  /** Makes the index agree with a key's entry, and returns the units of work. */
+  /** Makes the index agree with a key's entry at once, and returns the units of work. */
   public long update(byte[] key, int slot, Keyspace keyspace, long entry, long now) {
+    Budget whole = new Budget(Long.MAX_VALUE);
+    beginUpdate(key, slot, keyspace, entry, now, whole);
+    continueUpdate(whole);
+    return Long.MAX_VALUE - whole.left();
+  }
+
+  /** Copies what the index needs of an entry, so that the rest of the update reads no key. */
+  public void beginUpdate(
+      byte[] key, int slot, Keyspace keyspace, long entry, long now, Budget budget) {
+    if (isUpdating()) {
+      throw new IllegalStateException("the update before is not complete");
+    }
     StoredDocument stored = reader.open(keyspace, entry, now, ParsedDocument.BYTES_MAX);
     ParsedDocument parsed = stored == null ? null : parse(key, stored);
+    budget.spend(UNITS_OF_DOCUMENT + fields.size() + reader.takeWork());
     if (stored == null || parsed == null) {
-      return remove(key) + reader.takeWork();
+      beginRemoval(key);
+      return;
     }
+    updateBytes = HEAP_OF_BYTE * (ParsedDocument.BYTES_MAX - reader.bytesLeft());
     changes++;
     if (documents.size() == 0) {
       memory.seed(keyspace.hash(key, 0, key.length));
@@ -126,22 +151,44 @@ public final class IndexContents implements AutoCloseable {
     }
     documents.update(document, slot, parsed.score());
     deadlines.set(document, stored.lastsUntil());
-    return write(document, parsed) + reader.takeWork();
+    write(document, parsed);
   }
 
-  /** Removes a key if it is indexed, and returns the units of work. */
-  public long remove(byte[] key) {
+  /** Continues the update in progress until it is complete or the budget is spent. */
+  public void continueUpdate(Budget budget) {
+    while (isUpdating() && !budget.isSpent()) {
+      Work work = todo.pop();
+      if (!work.step(budget)) {
+        todo.push(work);
+      }
+    }
+  }
+
+  /** Whether an update is incomplete; no query may read the index then. */
+  public boolean isUpdating() {
+    return !todo.isEmpty();
+  }
+
+  /** About the heap that the update in progress holds. */
+  public long updateBytes() {
+    return isUpdating() ? updateBytes : 0;
+  }
+
+  private void beginRemoval(byte[] key) {
     int document = documents.find(key);
     if (document == Dictionary.ABSENT) {
-      return UNITS_OF_RECORD;
+      return;
     }
     changes++;
-    long before = records();
-    long work = write(document, new ParsedDocument(List.of(), definition.language(), 0));
-    deadlines.set(document, Long.MAX_VALUE);
-    documents.remove(document);
-    fit();
-    return work + (before - records()) * UNITS_OF_RECORD;
+    updateBytes = 0;
+    write(document, new ParsedDocument(List.of(), definition.language(), 0));
+    todo.add(
+        Work.once(
+            () -> {
+              deadlines.set(document, Long.MAX_VALUE);
+              documents.remove(document);
+              fit();
+            }));
   }
 
   /** A field's first value: a Double if the field is numeric, otherwise as the document has it. */
@@ -178,6 +225,7 @@ public final class IndexContents implements AutoCloseable {
   /** Frees a part of the memory; returns true when all is free. */
   public boolean closeStep() {
     changes++;
+    todo.clear();
     if (!vectors.isEmpty()) {
       if (vectors.values().iterator().next().closeStep()) {
         vectors.remove(vectors.keySet().iterator().next());
@@ -216,22 +264,17 @@ public final class IndexContents implements AutoCloseable {
     return name.equals("__key") ? ByteStrings.of(key) : stored.first(name);
   }
 
-  private long write(int document, ParsedDocument parsed) {
-    long records = 0;
+  private void write(int document, ParsedDocument parsed) {
     for (Field field : definition.fields()) {
-      ParsedDocument.Values values = parsed.of(field);
-      field(field).set(document, values);
-      records += values.tags.size() + 2L * values.codes.length;
+      field(field).set(document, parsed.of(field), todo);
     }
     if (!textFields.isEmpty()) {
       Occurrences occurrences =
           new Occurrences(definition, text.terms(), forms, stems, parsed.language());
-      textFields.forEach(field -> occurrences.add(field, parsed.of(field).read));
-      text.set(document, occurrences);
-      stems.fit();
-      records += occurrences.count();
+      textFields.forEach(field -> todo.add(occurrences.add(field, parsed.of(field).read)));
+      todo.add(Work.once(() -> text.set(document, occurrences, todo)));
+      todo.add(Work.once(stems::fit));
     }
-    return UNITS_OF_DOCUMENT + fields.size() + records * UNITS_OF_RECORD;
   }
 
   private void fit() {

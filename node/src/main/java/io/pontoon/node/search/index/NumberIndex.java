@@ -7,6 +7,8 @@ import io.pontoon.node.search.table.TableMemory;
 import io.pontoon.node.store.memory.CellArena;
 import io.pontoon.node.store.memory.NativeMemory;
 import java.util.Arrays;
+import java.util.Deque;
+import java.util.function.IntPredicate;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.NullMarked;
 
@@ -104,17 +106,15 @@ public final class NumberIndex {
     several.fit(end);
   }
 
-  void set(int document, long[] after) {
+  /** Sets a document's codes, and puts the work on their order at the front of {@code todo}. */
+  void set(int document, long[] after, Deque<Work> todo) {
     long[] before = read(document);
     if (Arrays.equals(before, after)) {
       return;
     }
-    for (long code : before) {
-      ordered.remove(code, other -> other < document);
-    }
-    for (long code : after) {
-      ordered.add(code, document, other -> other < document);
-    }
+    IntPredicate precedes = other -> other < document;
+    todo.push(Work.forEach(after.length, i -> ordered.add(after[i], document, precedes)));
+    todo.push(Work.forEach(before.length, i -> ordered.remove(before[i], precedes)));
     records += after.length - before.length;
     if (before.length > 1) {
       cells.free(codes.get(document));

@@ -5,9 +5,11 @@ import io.pontoon.common.search.IndexDefinition;
 import io.pontoon.common.search.Language;
 import io.pontoon.common.search.text.Tokenizer;
 import io.pontoon.common.search.text.WordForms;
+import io.pontoon.node.search.task.Budget;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** Analyzes the texts of one document into the occurrences of its terms, in order of position. */
 @NullMarked
@@ -32,6 +34,7 @@ final class Occurrences {
   private int[] positions = new int[32];
   private int[] weights = new int[32];
   private char[] fields = new char[32];
+  private @Nullable MergeSort sort;
   private int count;
   private int position;
   private long length;
@@ -45,26 +48,42 @@ final class Occurrences {
     this.language = language;
   }
 
-  void add(Field field, List<Object> texts) {
-    for (int i = 0; i < texts.size(); i++) {
-      String text = (String) texts.get(i);
-      position += i > 0 ? VALUE_GAP : 0;
-      if (text.isEmpty() && field.has(Field.Flag.INDEXEMPTY)) {
-        addWord(field, text);
-      }
-      Tokenizer tokenizer = new Tokenizer(text);
-      while (tokenizer.next()) {
-        String word = tokenizer.word();
-        if (!definition.isStopWord(word)) {
-          addWord(field, word);
+  /** The work that analyzes a field's texts. */
+  Work add(Field field, List<Object> texts) {
+    return new Work() {
+      private Tokenizer tokenizer = new Tokenizer("");
+      private int next;
+
+      @Override
+      public boolean step(Budget budget) {
+        for (; !budget.isSpent(); budget.spend(RECORD)) {
+          if (tokenizer.next()) {
+            String word = tokenizer.word();
+            if (!definition.isStopWord(word)) {
+              addWord(field, word);
+            }
+          } else if (next == texts.size()) {
+            return true;
+          } else {
+            position += next > 0 ? VALUE_GAP : 0;
+            String text = (String) texts.get(next++);
+            if (text.isEmpty() && field.has(Field.Flag.INDEXEMPTY)) {
+              addWord(field, text);
+            }
+            tokenizer = new Tokenizer(text);
+          }
         }
+        return false;
       }
-    }
+    };
   }
 
-  /** Orders the occurrences by term, and those of one term by position. */
-  void sort() {
-    Arrays.sort(keys, 0, count);
+  /** Orders the occurrences by term, and those of one term by position; true when it is done. */
+  boolean sort(Budget budget) {
+    sort = sort == null ? new MergeSort(keys, count) : sort;
+    boolean isSorted = sort.step(budget);
+    keys = sort.result();
+    return isSorted;
   }
 
   int count() {

@@ -42,9 +42,12 @@ record ParsedDocument(List<Values> fields, Language language, float score) {
   /** Reads a document; throws a {@link SearchException} if it cannot be indexed. */
   static ParsedDocument of(IndexDefinition definition, StoredDocument stored) {
     List<Values> fields = new ArrayList<>(definition.fields().size());
+    int tags = 0;
     for (Field field : definition.fields()) {
       boolean unused = field.has(Field.Flag.NOINDEX) && !field.has(Field.Flag.SORTABLE);
       fields.add(unused ? Values.NONE : convert(field, stored.values(field)));
+      tags += fields.getLast().tags.size();
+      checkCount(tags);
     }
     Object name = optional(stored, definition.languageField());
     Language language = name instanceof String text ? Language.find(text) : null;

@@ -8,6 +8,7 @@ import io.pontoon.node.store.memory.CellArena;
 import io.pontoon.node.store.memory.NativeMemory;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Deque;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
@@ -55,20 +56,35 @@ final class TagIndex {
     lists.fit(end);
   }
 
-  void set(int document, List<String> tags) {
-    int[] after = new int[tags.size()];
-    Arrays.setAll(after, i -> terms.intern(tags.get(i)));
-    if (after.length > 1) {
-      after = Arrays.stream(after).sorted().distinct().toArray();
+  /** Puts the work that sets a document's tags at the front of {@code todo}. */
+  void set(int document, List<String> tags, Deque<Work> todo) {
+    long[] ids = new long[tags.size()];
+    MergeSort sort = new MergeSort(ids, ids.length);
+    todo.push(Work.once(() -> todo.push(replace(document, distinct(sort.result())))));
+    todo.push(sort);
+    todo.push(Work.forEach(ids.length, i -> ids[i] = terms.intern(tags.get(i))));
+  }
+
+  private static int[] distinct(long[] sorted) {
+    int[] ids = new int[sorted.length];
+    int count = 0;
+    for (long id : sorted) {
+      if (count == 0 || ids[count - 1] != id) {
+        ids[count++] = (int) id;
+      }
     }
+    return count == ids.length ? ids : Arrays.copyOf(ids, count);
+  }
+
+  private Work replace(int document, int[] after) {
     int[] before = read(lists.get(document));
     if (!Arrays.equals(before, after)) {
-      terms.replace(document, before, after);
       if (before.length > 1) {
         cells.free(lists.get(document));
       }
       lists.set(document, write(after));
     }
+    return terms.replace(document, before, after);
   }
 
   private int[] read(long list) {

@@ -6,6 +6,7 @@ import io.pontoon.node.search.table.Dictionary;
 import io.pontoon.node.search.table.OrderedIds;
 import io.pontoon.node.search.table.Postings;
 import io.pontoon.node.search.table.TableMemory;
+import io.pontoon.node.search.task.Budget;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.NullMarked;
 
@@ -92,20 +93,33 @@ public final class Terms {
    * Moves a document from one sorted set of terms to another. The terms in both stay untouched, so
    * an overwrite costs in proportion to what it changes.
    */
-  void replace(int document, int[] before, int[] after) {
-    int b = 0;
-    int a = 0;
-    while (b < before.length || a < after.length) {
-      if (a == after.length || (b < before.length && before[b] < after[a])) {
-        remove(before[b++], document);
-      } else if (b == before.length || after[a] < before[b]) {
-        postings.add(after[a++], document);
-      } else {
-        a++;
-        b++;
+  Work replace(int document, int[] before, int[] after) {
+    return new Work() {
+      private int b;
+      private int a;
+
+      @Override
+      public boolean step(Budget budget) {
+        while (b < before.length || a < after.length) {
+          if (budget.isSpent()) {
+            return false;
+          }
+          if (a == after.length || (b < before.length && before[b] < after[a])) {
+            remove(before[b++], document);
+            budget.spend(RECORD);
+          } else if (b == before.length || after[a] < before[b]) {
+            postings.add(after[a++], document);
+            budget.spend(RECORD / 4);
+          } else {
+            a++;
+            b++;
+            budget.spend(1);
+          }
+        }
+        records += after.length - before.length;
+        return true;
       }
-    }
-    records += after.length - before.length;
+    };
   }
 
   private void remove(int term, int document) {

@@ -3,9 +3,11 @@ package io.pontoon.node.search.index;
 import io.pontoon.common.codec.ByteWriter;
 import io.pontoon.node.search.table.Column;
 import io.pontoon.node.search.table.TableMemory;
+import io.pontoon.node.search.task.Budget;
 import io.pontoon.node.store.memory.CellArena;
 import io.pontoon.node.store.memory.NativeMemory;
 import java.util.Arrays;
+import java.util.Deque;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -110,36 +112,60 @@ public final class TextIndex {
     records.fit(end);
   }
 
-  void set(int document, Occurrences occurrences) {
-    occurrences.sort();
-    long cell = occurrences.count() == 0 ? 0 : write(occurrences);
+  /** Puts the work that stores a document's occurrences at the front of {@code todo}. */
+  void set(int document, Occurrences occurrences, Deque<Work> todo) {
+    Encoding encoding = new Encoding(occurrences);
+    todo.push(Work.once(() -> todo.push(replace(document, encoding))));
+    todo.push(encoding);
+    todo.push(occurrences::sort);
+  }
+
+  private Work replace(int document, Encoding encoding) {
+    long cell = encoding.count == 0 ? 0 : write(encoding);
     int[] before = termsOf(records.get(document));
-    totalLength += occurrences.length() - length(document);
+    totalLength += encoding.occurrences.length() - length(document);
     if (before.length > 0) {
       cells.free(records.get(document));
     }
     records.set(document, cell);
-    terms.replace(document, before, termsOf(cell));
+    return terms.replace(document, before, termsOf(cell));
   }
 
-  private long write(Occurrences occurrences) {
-    int[] entries = new int[3 * occurrences.count()];
-    ByteWriter varints = new ByteWriter(2 * occurrences.count() + 16);
-    int count = 0;
-    int at = 0;
-    while (at < occurrences.count()) {
-      int term = occurrences.term(at);
-      long frequency = 0;
-      for (int last = 0; at < occurrences.count() && occurrences.term(at) == term; at++) {
-        varints.putVarint(occurrences.position(at) - last);
-        varints.putVarint(occurrences.field(at));
-        last = occurrences.position(at);
-        frequency += occurrences.weight(at);
-      }
-      entries[3 * count] = term;
-      entries[3 * count + 1] = (int) Math.min(frequency, Integer.MAX_VALUE);
-      entries[3 * count++ + 2] = varints.length();
+  /** Encodes sorted occurrences. An entry has a term, its frequency and the end of its varints. */
+  private static final class Encoding implements Work {
+    final Occurrences occurrences;
+    final ByteWriter varints = new ByteWriter(256);
+    int[] entries = new int[3 * 32];
+    int count;
+    private int at;
+
+    Encoding(Occurrences occurrences) {
+      this.occurrences = occurrences;
     }
+
+    @Override
+    public boolean step(Budget budget) {
+      for (; at < occurrences.count() && !budget.isSpent(); at++) {
+        boolean isFirst = at == 0 || occurrences.term(at) != occurrences.term(at - 1);
+        if (isFirst) {
+          entries = 3 * count < entries.length ? entries : Arrays.copyOf(entries, 6 * count);
+          entries[3 * count++] = occurrences.term(at);
+        }
+        varints.putVarint(occurrences.position(at) - (isFirst ? 0 : occurrences.position(at - 1)));
+        varints.putVarint(occurrences.field(at));
+        long frequency = (long) entries[3 * count - 2] + occurrences.weight(at);
+        entries[3 * count - 2] = (int) Math.min(frequency, Integer.MAX_VALUE);
+        entries[3 * count - 1] = varints.length();
+        budget.spend(4);
+      }
+      return at == occurrences.count();
+    }
+  }
+
+  private long write(Encoding encoding) {
+    int count = encoding.count;
+    int[] entries = encoding.entries;
+    ByteWriter varints = encoding.varints;
     long cell = cells.allocate(HEADER + 12L * count + varints.length());
     long record = cells.address(cell);
     NativeMemory.putInt(record, count);
@@ -150,7 +176,7 @@ public final class TextIndex {
       NativeMemory.putInt(detail(record, i) + 4, entries[3 * i + 2]);
       maxFrequency = Math.max(maxFrequency, entries[3 * i + 1]);
     }
-    NativeMemory.putInt(record + LENGTH, occurrences.length());
+    NativeMemory.putInt(record + LENGTH, encoding.occurrences.length());
     NativeMemory.putInt(record + MAX_FREQUENCY, maxFrequency);
     NativeMemory.copyIn(varints.array(), 0, detail(record, count), varints.length());
     return cell;

@@ -185,7 +185,12 @@ final class Nodes {
 
   long bytes() {
     long tables = rows.bytes() + firstOfDocument.bytes() + nodeAtPlace.bytes();
-    return (long) places * vectorBytes + tables + placeOfNode.bytes();
+    return (long) places * vectorBytes + usedPart(tables + placeOfNode.bytes());
+  }
+
+  /** The bytes of a table by node without the rows of freed nodes, which new ones will reuse. */
+  long usedPart(long tableBytes) {
+    return places == nodeLimit ? tableBytes : (long) ((double) tableBytes * places / nodeLimit);
   }
 
   /** Frees one chunk with its vectors, on the way to {@link #clear}; false if there is none. */

@@ -171,7 +171,7 @@ public final class VectorIndex implements AutoCloseable {
 
   /** The memory of those vectors, which background work will free. */
   public long deletedBytes() {
-    return (long) deleted() * space.storedBytes();
+    return deleted() == 0 ? 0 : bytes() / (size() + deleted()) * deleted();
   }
 
   /** How many vectors background work has linked so far, which tells how old a saved graph is. */
@@ -179,9 +179,9 @@ public final class VectorIndex implements AutoCloseable {
     return graph == null ? 0 : graph.insertions();
   }
 
-  /** The memory outside the heap. */
+  /** The memory in use outside the heap. */
   public long bytes() {
-    return nodes.bytes() + (graph == null ? 0 : graph.links().bytes());
+    return nodes.bytes() + (graph == null ? 0 : nodes.usedPart(graph.links().bytes()));
   }
 
   /** Removes all vectors and frees the memory. */

@@ -12,6 +12,7 @@ import io.pontoon.node.migration.SlotOwnership;
 import io.pontoon.node.transaction.Transactions;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -116,15 +117,78 @@ final class GroupIndexesTest {
     assertFalse(indexes.isRestoring(false), "a slot move is no restart");
   }
 
+  private static String words(int from, int count, String separator) {
+    return IntStream.range(from, from + count)
+        .mapToObj(i -> "w" + i * 7919 % 20_011)
+        .collect(Collectors.joining(separator));
+  }
+
+  @Test
+  void aLargeDocumentIsIndexedAndRemovedInSlices() {
+    start(List.of("SCHEMA t TEXT NOSTEM", "SCHEMA tag TAG", "ON JSON SCHEMA $[*] AS n NUMERIC"));
+    settle();
+    List<List<String>> writes =
+        List.of(
+            List.of("HSET", "k", "t", words(0, 50_000, " ")),
+            List.of("HSET", "k", "tag", words(0, 50_000, ",")),
+            List.of("JSON.SET", "k", "$", IntStream.range(0, 20_011).boxed().toList().toString()));
+    for (int i = 0; i < writes.size(); i++) {
+      store.run(writes.get(i).toArray(String[]::new));
+      assertTrue(settle() > 3);
+      assertEquals(20_011, index(i).index().figures().records());
+      store.run("DEL", "k");
+      assertTrue(settle() > 3);
+      assertEquals(0, index(i).index().figures().records());
+    }
+  }
+
+  @Test
+  void aQueryComesBetweenTwoLargeDocuments() {
+    start(List.of("SCHEMA t TEXT"));
+    settle();
+    store.run("HSET", "first", "t", words(0, 20_000, " "));
+    long position = index(0).position();
+    store.run("HSET", "second", "t", words(0, 20_000, " "));
+    turn();
+    assertFalse(index(0).admits(position));
+    settle();
+    assertTrue(index(0).admits(position));
+    assertEquals(1, index(0).index().size());
+    settle();
+    assertEquals(2, index(0).index().size());
+  }
+
+  @Test
+  void aLargeDocumentIsFinishedAtOnceWhenTheHeapIsShort() {
+    usage = new SearchUsage(100_000);
+    start(List.of("SCHEMA t TEXT"));
+    settle();
+    store.run("HSET", "k", "t", words(0, 50_000, " "));
+    turn();
+    assertTrue(usage.heapLeft() < 0);
+    turn();
+    assertEquals(0, usage.total().heapBytes());
+  }
+
+  @Test
+  void theBoundOnTagsHoldsForAllFieldsTogether() {
+    start(List.of("SCHEMA a TAG b TAG"));
+    store.run("HSET", "k", "a", "x,".repeat(100_000), "b", "x,".repeat(100_000));
+    settle();
+    assertEquals(1, index(0).index().figures().failures());
+  }
+
   @Test
   void deletedVectorsAreReportedUntilTheirRepair() {
     start(List.of("SCHEMA v VECTOR HNSW 6 TYPE FLOAT32 DIM 1 DISTANCE_METRIC L2"));
     IntStream.range(1000, 1600).forEach(i -> store.run("HSET", "k" + i, "v", "" + i));
     settle();
+    long full = index(0).index().figures().vectorBytes();
     IntStream.range(1000, 1500).forEach(i -> store.run("DEL", "k" + i));
     turn();
     assertTrue(indexes.deletedBytes() > 0);
     settle();
     assertEquals(0, indexes.deletedBytes());
+    assertTrue(index(0).index().figures().vectorBytes() < full / 5);
   }
 }

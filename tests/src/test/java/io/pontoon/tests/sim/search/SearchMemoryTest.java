@@ -3,8 +3,12 @@ package io.pontoon.tests.sim.search;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.pontoon.common.search.query.Query;
+import java.util.List;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -38,6 +42,22 @@ final class SearchMemoryTest extends SearchScenario {
 
   private long usedBytes() {
     return world.watch().replicasOf(1).getFirst().machine().usedBytes();
+  }
+
+  @Test
+  void longQueriesInProgressCannotFillTheRoutersHeap() {
+    start(3, 1, config -> config);
+    check(CREATE, "+OK");
+    checkCount(0);
+    String query = "FT.SEARCH idx @tag:{" + "x".repeat(200_000) + "}";
+    long many = Runtime.getRuntime().maxMemory() * 2 / 3 / Query.heapBytes(query.length());
+    delay(leader(1), router(2), SECOND);
+    List<Supplier<String>> replies =
+        Stream.generate(() -> ask(router(2), query, null)).limit(many).toList();
+    assertTrue(
+        replies.stream().map(this::reply).toList().stream()
+            .anyMatch(reply -> reply.contains("fill the router's heap")));
+    check(query, "[:0]");
   }
 
   @Test

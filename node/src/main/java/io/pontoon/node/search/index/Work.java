@@ -1,0 +1,35 @@
+package io.pontoon.node.search.index;
+
+import io.pontoon.node.search.task.Budget;
+import java.util.function.IntConsumer;
+import org.jspecify.annotations.NullMarked;
+
+/** A part of a document's update that can be continued in a later slice. */
+@NullMarked
+@FunctionalInterface
+interface Work {
+  /** The units for adding or removing one term, tag or number. */
+  int RECORD = 50;
+
+  /** Returns true when it is complete; otherwise the budget is spent. */
+  boolean step(Budget budget);
+
+  /** Calls an action with each number below {@code count}, at the cost of a record. */
+  static Work forEach(int count, IntConsumer action) {
+    int[] next = {0};
+    return budget -> {
+      for (; next[0] < count && !budget.isSpent(); budget.spend(RECORD)) {
+        action.accept(next[0]++);
+      }
+      return next[0] == count;
+    };
+  }
+
+  /** An action that is too short to be divided. */
+  static Work once(Runnable action) {
+    return _ -> {
+      action.run();
+      return true;
+    };
+  }
+}

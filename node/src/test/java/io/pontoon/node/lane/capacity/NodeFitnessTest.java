@@ -1,0 +1,33 @@
+package io.pontoon.node.lane.capacity;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.pontoon.common.config.choice.EvictionPolicy;
+import io.pontoon.common.env.Clock;
+import io.pontoon.common.env.WarmUp;
+import org.junit.jupiter.api.Test;
+
+/** What a node tells the others about its fitness to lead. */
+final class NodeFitnessTest {
+  @Test
+  void aNodeIsColdUntilEachLaneHasRestoredItsIndexes() {
+    Clock clock = Clock.system();
+    MemoryLimit memory = new MemoryLimit(1, 0, EvictionPolicy.NOEVICTION, 5);
+    NodeFitness fitness =
+        new NodeFitness(
+            new DiskSpace(1 << 30, 1 << 20),
+            new SyncTimes(clock),
+            memory,
+            0,
+            () -> 0,
+            new WarmUp(clock, 0));
+    fitness.measureWarmth();
+    fitness.restoresIndexes("first lane", true);
+    fitness.restoresIndexes("second lane", true);
+    fitness.restoresIndexes("first lane", false);
+    assertTrue(fitness.own().has(Fitness.COLD));
+    fitness.restoresIndexes("second lane", false);
+    assertFalse(fitness.own().has(Fitness.COLD));
+  }
+}

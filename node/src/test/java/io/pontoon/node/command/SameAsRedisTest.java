@@ -175,7 +175,9 @@ class SameAsRedisTest {
    * Commands that this Redis does not have, or that do something else there, say so by their age.
    */
   private static boolean isOurs(CommandSpec row) {
-    return row.since().matches(NEWER) || ModuleType.ofCommandGroup(row.group()).isPresent();
+    return row.since().matches(NEWER)
+        || ModuleType.ofCommandGroup(row.group()).isPresent()
+        || row.group().equals("search");
   }
 
   /** name, arity, flags, first, last, step, ACL categories, tips, key specifications. */

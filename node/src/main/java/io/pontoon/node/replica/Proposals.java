@@ -57,6 +57,9 @@ final class Proposals {
   private long proposedAt;
   private boolean hasSlotChange;
 
+  /** When the first slot change of the next entry was added. */
+  private long slotChangeAt;
+
   private final Outages outages = new Outages();
 
   /** When what must come before commands was last proposed, ms of the log's time. */
@@ -235,6 +238,7 @@ final class Proposals {
   /** Adds an encoded {@code SlotChange}. */
   void addSlot(byte[] change) {
     builder.addSlot(change);
+    slotChangeAt = hasSlotChange ? slotChangeAt : replica.now();
     hasSlotChange = true;
     remember(null, builder.sections() - 1);
   }
@@ -269,9 +273,17 @@ final class Proposals {
         && !awaitsRoom();
   }
 
-  /** A refused batch would lose its reservation, and later commands of its run would pass it. */
+  /**
+   * A refused batch would lose its reservation, and later commands of its run would pass it. A
+   * refused piece of a slot is not proposed again for seconds, during which that slot may be
+   * frozen.
+   */
   private boolean awaitsRoom() {
-    return !raft.hasRoom() && replica.runs().hasGathered();
+    return !raft.hasRoom()
+        && (replica.runs().hasGathered()
+            || (hasSlotChange
+                && replica.leads()
+                && replica.now() - slotChangeAt < SlotMigrations.PROPOSED_NANOS));
   }
 
   /** An entry with a slot change never waits, because another migration may depend on it. */

@@ -37,7 +37,7 @@ public final class SlotMigrations implements KeyChangeListener {
   private static final long ALL_KEYS_PAUSE_NANOS = 500_000_000;
 
   /** A resent piece is not proposed again this soon; under load the copies would fill the log. */
-  private static final long PROPOSED_NANOS = 3_000_000_000L;
+  static final long PROPOSED_NANOS = 3_000_000_000L;
 
   private static final int HOPS_MAX = 3;
   private static final long NEVER = Long.MIN_VALUE;

@@ -18,13 +18,13 @@ final class Search {
   static final Workload WORKLOAD =
       new Workload(
           "search",
-          "rows=tags,vectors,restart,replaced groups=1,6 nodes=1 scale=1 dimension=768"
+          "rows=tags,vectors,restart,replaced groups=1,6 nodes=1 lanes=1 scale=1 dimension=768"
               + " construction=200 rounds=3 seconds=3 redis= postgres= before=",
           """
           FT.SEARCH beside Redis's vector sets and PostgreSQL, with its targets, in 25 min
           Use ops/bench/search.sh, which installs the peers; --redis and --postgres name their
           directories, and a peer without one is left out. Each of --groups gets a cluster of
-          --nodes with one lane each, and a router. The --rows are:
+          --nodes with --lanes each, and a router. The --rows are:
             tags      a backfill of a million hashes; then a tag and a range, sorted, top 10
             vectors   100,000 clustered vectors in graphs with M 16; each server gets the least
                       ef with a recall@10 of 0.95, and 8 connections; filters; memory
@@ -75,8 +75,8 @@ final class Search {
 
   static Cluster cluster(Run run, int groups) throws Exception {
     String options =
-        "--nodes %s --shards %d --set lanes=1 --set router.deadline=60s"
-            .formatted(run.text("nodes"), groups);
+        "--nodes %s --shards %d --set lanes=%s --set router.deadline=60s"
+            .formatted(run.text("nodes"), groups, run.text("lanes"));
     return new Cluster(run, "", options.split(" ", -1));
   }
 
@@ -195,13 +195,13 @@ final class Search {
       double began = Run.seconds();
       create(cluster, "tag TAG price NUMERIC SORTABLE");
       Run.require("the backfill", 100, () -> reports(cluster, "indexing", 0));
-      double rate = count / (Run.seconds() - began);
+      double rate = count / (Run.seconds() - began) / Math.min(groups, cluster.run.number("lanes"));
       double busy = reads.take().millis(0.99);
       if (!reports(cluster, "num_docs", count)) {
         throw new IOException("documents are missing: " + cluster.call("FT.INFO", "idx"));
       }
       cluster.run.report(
-          name("backfill on one lane", groups),
+          name("backfill for each lane", groups),
           "%,.0f documents a second".formatted(rate),
           "at least 50,000",
           rate >= 50_000);

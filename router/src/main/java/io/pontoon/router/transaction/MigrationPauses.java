@@ -45,10 +45,12 @@ final class MigrationPauses {
   }
 
   /**
-   * Renews the pause until an attempt is over, since it may wait for locks for longer than that.
+   * Renews the pause until an attempt is over, since it may wait for locks for longer than that. An
+   * attempt that begins just before its deadline gets as much time as any other.
    */
   void renew(Aborts aborts, long deadline, BooleanSupplier isOver) {
-    if (aborts.needsPause && loop.now() < deadline && !isOver.getAsBoolean()) {
+    long end = deadline + loop.clusterClient().deadline();
+    if (aborts.needsPause && loop.now() < end && !isOver.getAsBoolean()) {
       ask();
       loop.later(PATIENCE_NANOS, () -> renew(aborts, deadline, isOver));
     }

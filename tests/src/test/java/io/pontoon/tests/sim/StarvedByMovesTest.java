@@ -11,6 +11,8 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Slot moves do not keep a transaction from its keys until its deadline. */
 @Tag("integration")
@@ -55,16 +57,21 @@ final class StarvedByMovesTest extends Scenario {
     await("the move", () -> groupOf(key) == 2);
   }
 
-  /** The last attempt waits for a slow group for longer than one request pauses the leaders. */
-  @Test
-  void movesStayPausedUntilTheTransactionEnds() {
+  /**
+   * The last attempt waits for a slow group for longer than one request pauses the leaders. If it
+   * begins late, it goes on past the deadline.
+   */
+  @ParameterizedTest
+  @ValueSource(longs = {0, 3_400})
+  void movesStayPausedUntilTheTransactionEnds(long lateMillis) {
     start(1, config -> config.with(NodeConfig.CLUSTER_REPLICAS, 1));
     List<String> keys = Stream.generate(() -> key(1)).limit(80).toList();
     ask(router(1), "DEL " + key(1) + "; DEL " + key(2), ":0");
     judge();
-    delay(router(1), leader(1), 300 * MILLI);
+    delay(router(1), leader(1), (300 + lateMillis) * MILLI);
     Supplier<String> reply =
         ask(router(1), "MSET " + String.join(" v ", keys) + " v " + key(2) + " v", "+OK");
+    pass(lateMillis * MILLI);
     delay(leader(2), router(1), 4_500 * MILLI);
     for (int i = 0; i < 9; i++) {
       move(keys.get(i));

@@ -25,7 +25,8 @@ final class Search {
           Use ops/bench/search.sh, which installs the peers; --redis and --postgres name their
           directories, and a peer without one is left out. Each of --groups gets a cluster of
           --nodes with --lanes each, and a router. The --rows are:
-            tags      a backfill of a million hashes; then a tag and a range, sorted, top 10
+            tags      two backfills of a million hashes; GET beside queries of all of them;
+                      then a tag and a range, sorted, top 10
             vectors   100,000 clustered vectors in graphs with M 16; each server gets the least
                       ef with a recall@10 of 0.95, and 8 connections; filters; memory
             restart   the time until a killed node has its graphs again; needs vectors
@@ -152,8 +153,11 @@ final class Search {
                   "" + price(i),
                   "note",
                   "item " + i));
-      backfill(cluster, groups, count);
+      backfill(cluster, "the first", groups, count);
+      cluster.call("FT.DROPINDEX", "idx");
+      backfill(cluster, "a second", groups, count);
       double seconds = run.decimal("seconds");
+      broadQueries(cluster, groups, run.number("rounds") * seconds);
       query(cluster, CONNECTIONS, 4 * seconds);
       Sample single = query(cluster, 1, run.number("rounds") * seconds);
       run.report(
@@ -186,7 +190,8 @@ final class Search {
         .formatted(TAGS - 1, PRICES - RANGE, RANGE, matches);
   }
 
-  private static void backfill(Cluster cluster, int groups, int count) throws Exception {
+  private static void backfill(Cluster cluster, String which, int groups, int count)
+      throws Exception {
     Load.Source get = request -> request.add("GET", "absent" + request.number());
     Load.to(cluster.port).measure(3, get);
     try (Load reads = Load.to(cluster.port).rate(200, 0).start(get)) {
@@ -201,7 +206,7 @@ final class Search {
         throw new IOException("documents are missing: " + cluster.call("FT.INFO", "idx"));
       }
       cluster.run.report(
-          name("backfill for each lane", groups),
+          name(which + " backfill, for each lane", groups),
           "%,.0f documents a second".formatted(rate),
           "at least 50,000",
           rate >= 50_000);
@@ -210,6 +215,31 @@ final class Search {
           "%.1f and %.1f ms".formatted(idle, busy),
           "up by less than 5 ms",
           busy < idle + 5);
+    }
+  }
+
+  /** Two connections sort or group all documents without a pause, while a third one reads. */
+  private static void broadQueries(Cluster cluster, int groups, double seconds) throws Exception {
+    List<String> queries =
+        List.of(
+            "FT.SEARCH idx * SORTBY price LIMIT 0 1000",
+            "FT.AGGREGATE idx * GROUPBY 1 @tag REDUCE AVG 1 @price AS mean");
+    Load.Source broad =
+        request -> request.add(queries.get((int) (request.number() % 2)).split(" ", -1));
+    Load.Source get = request -> request.add("GET", "absent" + request.number());
+    Load.to(cluster.port).connections(2).measure(seconds, broad);
+    try (Load reads = Load.to(cluster.port).rate(200, 0).start(get)) {
+      Sample load = Load.to(cluster.port).connections(2).measure(seconds, broad);
+      Sample delayed = reads.take();
+      if (load.errors() > 0) {
+        throw new IOException("a query has failed" + load.firstError());
+      }
+      cluster.run.report(
+          name("GET during queries of all documents", groups),
+          "p50 %.1f ms, p99 %.1f ms; a query takes %.0f ms"
+              .formatted(delayed.millis(0.5), delayed.millis(0.99), load.millis(0.5)),
+          "p99 below 5 ms",
+          delayed.millis(0.99) < 5);
     }
   }
 

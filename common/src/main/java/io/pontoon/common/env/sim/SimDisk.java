@@ -362,7 +362,8 @@ public final class SimDisk implements Disk {
         throw new IOException("Input/output error");
       }
       if (world.capacity != Long.MAX_VALUE) {
-        long room = world.capacity - used(world) + Math.max(0, file.size - position);
+        // A write behind a hole can take the disk over its capacity; overwriting needs no space.
+        long room = Math.max(0, world.capacity - used(world)) + Math.max(0, file.size - position);
         if (data.length > room) {
           file.write(position, Arrays.copyOf(data, (int) Math.max(0, room)));
           throw new NoSpaceException("/sim/" + path);

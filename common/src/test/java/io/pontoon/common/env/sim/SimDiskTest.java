@@ -84,4 +84,14 @@ class SimDiskTest {
     disk.flip("f", 0, 7);
     assertTrue(disk.contents("f")[0] < 0);
   }
+
+  @Test
+  void bytesThatExistCanBeOverwrittenOnADiskThatIsOverFull() throws IOException {
+    DiskFile file = disk.open("g");
+    file.write(ByteBuffer.wrap(new byte[8]), 0);
+    disk.limit(2);
+    file.write(ByteBuffer.wrap(new byte[] {7}), 3);
+    assertEquals(7, disk.contents("g")[3]);
+    assertThrows(IOException.class, () -> file.write(ByteBuffer.wrap(new byte[1]), 8));
+  }
 }

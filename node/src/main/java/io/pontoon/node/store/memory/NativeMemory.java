@@ -8,12 +8,11 @@ import java.lang.foreign.ValueLayout;
 import java.lang.invoke.MethodHandle;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.Objects;
 
 /**
- * Memory outside the heap by absolute address. One segment over the whole address space, constant
- * to the compiler, costs neither a bounds nor a liveness check for each access; what that takes
- * away {@link CellArena#holds} gives back in assertions, which all tests run with. The measurements
- * are in {@code ops/docs/storage.md}.
+ * Memory outside the heap by absolute address. An access costs neither a bounds nor a liveness
+ * check; {@link CellArena#holds} makes up for that in assertions, which all tests run with.
  *
  * <p>Memory comes from the C library, not from {@link java.lang.foreign.ReplyArena}: that one
  * clears what it hands out and counts it against the heap's own limit for direct memory.
@@ -26,12 +25,20 @@ public final class NativeMemory {
       ValueLayout.JAVA_LONG_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
   private static final ValueLayout.OfInt INT =
       ValueLayout.JAVA_INT_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
-  private static final ValueLayout.OfShort SHORT =
-      ValueLayout.JAVA_SHORT_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
-  private static final ValueLayout.OfByte BYTE = ValueLayout.JAVA_BYTE;
 
-  @SuppressWarnings("restricted")
-  private static final MemorySegment ALL = MemorySegment.NULL.reinterpret(Long.MAX_VALUE);
+  private static final MemorySegment ALL = MemoryAccess.ALL;
+
+  private static final MemoryAccess ACCESS = MemoryAccess.fastest();
+  private static final MethodHandle GET_LONG = ACCESS.getter(ValueLayout.JAVA_LONG);
+  private static final MethodHandle GET_INT = ACCESS.getter(ValueLayout.JAVA_INT);
+  private static final MethodHandle GET_SHORT = ACCESS.getter(ValueLayout.JAVA_SHORT);
+  private static final MethodHandle GET_BYTE = ACCESS.getter(ValueLayout.JAVA_BYTE);
+  private static final MethodHandle PUT_LONG = ACCESS.setter(ValueLayout.JAVA_LONG);
+  private static final MethodHandle PUT_INT = ACCESS.setter(ValueLayout.JAVA_INT);
+  private static final MethodHandle PUT_SHORT = ACCESS.setter(ValueLayout.JAVA_SHORT);
+  private static final MethodHandle PUT_BYTE = ACCESS.setter(ValueLayout.JAVA_BYTE);
+  private static final MethodHandle COPY = ACCESS.copier();
+  private static final long ARRAY_BASE = ACCESS.arrayBase();
 
   private static final MethodHandle ALIGNED =
       bind("aligned_alloc", FunctionDescriptor.of(LONG, LONG, LONG));
@@ -61,43 +68,77 @@ public final class NativeMemory {
   private NativeMemory() {}
 
   public static long getLong(long address) {
-    return ALL.get(LONG, address);
+    try {
+      return (long) GET_LONG.invokeExact(address);
+    } catch (Throwable e) {
+      throw broken(e);
+    }
   }
 
   public static int getInt(long address) {
-    return ALL.get(INT, address);
+    try {
+      return (int) GET_INT.invokeExact(address);
+    } catch (Throwable e) {
+      throw broken(e);
+    }
   }
 
   public static int getShort(long address) {
-    return ALL.get(SHORT, address) & 0xffff;
+    try {
+      return (short) GET_SHORT.invokeExact(address) & 0xffff;
+    } catch (Throwable e) {
+      throw broken(e);
+    }
   }
 
   public static int getByte(long address) {
-    return ALL.get(BYTE, address) & 0xff;
+    try {
+      return (byte) GET_BYTE.invokeExact(address) & 0xff;
+    } catch (Throwable e) {
+      throw broken(e);
+    }
   }
 
   public static void putLong(long address, long value) {
-    ALL.set(LONG, address, value);
+    try {
+      PUT_LONG.invokeExact(address, value);
+    } catch (Throwable e) {
+      throw broken(e);
+    }
   }
 
   public static void putInt(long address, int value) {
-    ALL.set(INT, address, value);
+    try {
+      PUT_INT.invokeExact(address, value);
+    } catch (Throwable e) {
+      throw broken(e);
+    }
   }
 
   public static void putShort(long address, int value) {
-    ALL.set(SHORT, address, (short) value);
+    try {
+      PUT_SHORT.invokeExact(address, (short) value);
+    } catch (Throwable e) {
+      throw broken(e);
+    }
   }
 
   public static void putByte(long address, int value) {
-    ALL.set(BYTE, address, (byte) value);
+    try {
+      PUT_BYTE.invokeExact(address, (byte) value);
+    } catch (Throwable e) {
+      throw broken(e);
+    }
   }
 
   public static void copyIn(byte[] from, int offset, long to, int count) {
-    MemorySegment.copy(from, offset, ALL, BYTE, to, count);
+    Objects.checkFromIndexSize(offset, count, from.length);
+    copy(from, ARRAY_BASE + offset, null, to, count);
   }
 
   public static void copyOut(long from, byte[] to, int offset, int count) {
-    MemorySegment.copy(ALL, BYTE, from, to, offset, count);
+    Objects.checkFromIndexSize(offset, count, to.length);
+    copy(null, from, to, ARRAY_BASE + offset, count);
   }
 
   static ByteBuffer view(long at, int count) {
@@ -105,7 +146,15 @@ public final class NativeMemory {
   }
 
   public static void copy(long from, long to, long count) {
-    MemorySegment.copy(ALL, from, ALL, to, count);
+    copy(null, from, null, to, count);
+  }
+
+  private static void copy(Object from, long at, Object to, long toAt, long count) {
+    try {
+      COPY.invokeExact(from, at, to, toAt, count);
+    } catch (Throwable e) {
+      throw broken(e);
+    }
   }
 
   public static boolean same(long one, long other, int count) {

@@ -380,7 +380,12 @@ public final class Lane implements ReplicaHost {
   }
 
   @Override
-  public boolean isWarmingUp() {
+  public boolean isWarmingUp(Replica replica) {
+    return parts.fitness().isColderThan(replica.leaderNode());
+  }
+
+  @Override
+  public boolean isCold() {
     return parts.fitness().isCold();
   }
 

@@ -16,7 +16,10 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class ReplicaEffects {
-  /** Followers run the scripts of one entry in so many, which keeps them warm for a failover. */
+  /**
+   * Followers run the scripts of one entry in so many, which keeps them warm for a failover. They
+   * begin when the leader is warm, so that a new cluster's processes do not all compile at once.
+   */
   private static final int EXECUTED_EVERY = 16;
 
   /** A follower that lags further gets no effects, because it could not keep them. */
@@ -45,7 +48,7 @@ final class ReplicaEffects {
         && effects.index() > replica.appliedIndex()
         && !received.containsKey(effects.index())
         && bytes + cost(effects) <= KEPT_BYTES_MAX
-        && !host.isWarmingUp()
+        && !host.isWarmingUp(replica)
         && host.admitsBatch(replica, cost(effects))) {
       ScriptEffects.check(effects.bytes());
       received.put(effects.index(), effects);
@@ -72,7 +75,7 @@ final class ReplicaEffects {
     }
     if (replica.leads()
         && replica.info().replicas().size() > 1
-        && entry.index() % EXECUTED_EVERY != 0
+        && (entry.index() % EXECUTED_EVERY != 0 || host.isCold())
         && replica.clusterVersion() >= ClusterVersion.SCRIPT_EFFECTS) {
       machine.effects().record();
     }

@@ -33,8 +33,13 @@ public interface ReplicaHost {
     // Without effects, followers run the scripts.
   }
 
-  /** Whether this process is still cold, and should execute scripts to compile their code. */
-  default boolean isWarmingUp() {
+  /** Whether this follower should execute all scripts, so that their code gets compiled. */
+  default boolean isWarmingUp(Replica replica) {
+    return false;
+  }
+
+  /** Whether this process has just started, and its JIT compilers are still busy. */
+  default boolean isCold() {
     return false;
   }
 

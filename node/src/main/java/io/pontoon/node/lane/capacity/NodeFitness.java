@@ -71,6 +71,14 @@ public final class NodeFitness {
     isCold = !warmUp.isWarm();
   }
 
+  /**
+   * Whether this node is cold and that one is not. A follower warms up only beside a warm leader,
+   * because its slow execution would otherwise delay commits when the leader is slowest.
+   */
+  public boolean isColderThan(int node) {
+    return isCold && !of(node).has(Fitness.COLD);
+  }
+
   public boolean isCold() {
     return isCold;
   }

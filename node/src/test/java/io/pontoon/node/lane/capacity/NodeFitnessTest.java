@@ -11,17 +11,27 @@ import org.junit.jupiter.api.Test;
 /** What a node tells the others about its fitness to lead. */
 final class NodeFitnessTest {
   @Test
+  void aColdNodeIsNotColderThanAColdPeer() {
+    Clock clock = Clock.system();
+    NodeFitness fitness = fitness(clock, new WarmUp(clock, 600_000));
+    fitness.told(2, new Fitness(Fitness.COLD, 0, 0));
+    fitness.told(3, Fitness.FIT);
+    assertFalse(fitness.isColderThan(3));
+    fitness.measureWarmth();
+    assertFalse(fitness.isColderThan(2));
+    assertTrue(fitness.isColderThan(3));
+  }
+
+  private static NodeFitness fitness(Clock clock, WarmUp warmUp) {
+    MemoryLimit memory = new MemoryLimit(1, 0, EvictionPolicy.NOEVICTION, 5);
+    return new NodeFitness(
+        new DiskSpace(1 << 30, 1 << 20), new SyncTimes(clock), memory, 0, () -> 0, warmUp);
+  }
+
+  @Test
   void aNodeIsColdUntilEachLaneHasRestoredItsIndexes() {
     Clock clock = Clock.system();
-    MemoryLimit memory = new MemoryLimit(1, 0, EvictionPolicy.NOEVICTION, 5);
-    NodeFitness fitness =
-        new NodeFitness(
-            new DiskSpace(1 << 30, 1 << 20),
-            new SyncTimes(clock),
-            memory,
-            0,
-            () -> 0,
-            new WarmUp(clock, 0));
+    NodeFitness fitness = fitness(clock, new WarmUp(clock, 0));
     fitness.measureWarmth();
     fitness.restoresIndexes("first lane", true);
     fitness.restoresIndexes("second lane", true);

@@ -16,6 +16,12 @@ interface Kernels {
 
   void floats(long a, long b, int bytes, boolean squares, float[] partialSums);
 
+  /** The products of two arrays of {@link SplitFloats}, in the order of {@link #floats}. */
+  void splitProducts(long a, long b, int halfBytes, float[] partialSums);
+
+  /** The squared differences of such arrays, from the upper halves of their elements only. */
+  void coarseSquares(long a, long b, int halfBytes, float[] partialSums);
+
   void doubles(long a, long b, int bytes, boolean squares, double[] partialSums);
 
   /** The sum is exact for up to 32,768 elements. */

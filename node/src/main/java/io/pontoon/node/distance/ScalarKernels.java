@@ -15,6 +15,7 @@ final class ScalarKernels implements Kernels {
 
   private final float[] floats = new float[2 * PIECE / Float.BYTES];
   private final double[] doubles = new double[2 * PIECE / Double.BYTES];
+  private final int[] words = new int[4 * PIECE / Integer.BYTES];
   private final byte[] octets = new byte[2 * PIECE];
 
   @Override
@@ -31,6 +32,50 @@ final class ScalarKernels implements Kernels {
         partialSums[i & (BLOCK / Float.BYTES - 1)] += squares ? (x - y) * (x - y) : x * y;
       }
     }
+  }
+
+  @Override
+  public void splitProducts(long a, long b, int halfBytes, float[] partialSums) {
+    Arrays.fill(partialSums, 0);
+    for (int left = 0; left <= Short.SIZE; left += Short.SIZE) {
+      for (int at = 0; at < halfBytes; at += PIECE) {
+        int count = Math.min(PIECE, halfBytes - at) / Integer.BYTES;
+        readWords(a + at, b + at, 0, count);
+        readWords(a + halfBytes + at, b + halfBytes + at, 2 * count, count);
+        for (int i = 0; i < count; i++) {
+          float x = join(words[i], words[2 * count + i], left);
+          float y = join(words[count + i], words[3 * count + i], left);
+          partialSums[i & (BLOCK / Float.BYTES - 1)] += x * y;
+        }
+      }
+    }
+  }
+
+  private static float join(int upper, int lower, int left) {
+    return Float.intBitsToFloat(
+        ((upper << left) & SplitFloats.UPPER)
+            | ((lower >>> (Short.SIZE - left)) & SplitFloats.LOWER));
+  }
+
+  @Override
+  public void coarseSquares(long a, long b, int halfBytes, float[] partialSums) {
+    Arrays.fill(partialSums, 0);
+    for (int at = 0; at < halfBytes; at += PIECE) {
+      int count = Math.min(PIECE, halfBytes - at) / Integer.BYTES;
+      readWords(a + at, b + at, 0, count);
+      for (int i = 0; i < count; i++) {
+        int x = words[i];
+        int y = words[count + i];
+        float above = join(x, 0, 0) - join(y, 0, 0);
+        float below = join(x, 0, Short.SIZE) - join(y, 0, Short.SIZE);
+        partialSums[i & (BLOCK / Float.BYTES - 1)] += above * above + below * below;
+      }
+    }
+  }
+
+  private void readWords(long a, long b, int to, int count) {
+    MemorySegment.copy(Sums.ALL, ValueLayout.JAVA_INT_UNALIGNED, a, words, to, count);
+    MemorySegment.copy(Sums.ALL, ValueLayout.JAVA_INT_UNALIGNED, b, words, to + count, count);
   }
 
   @Override

@@ -55,6 +55,55 @@ final class SimdKernels implements Kernels {
   }
 
   @Override
+  public void splitProducts(long a, long b, int halfBytes, float[] partialSums) {
+    MemorySegment firstUpper = Sums.ALL.asSlice(a, halfBytes);
+    MemorySegment firstLower = Sums.ALL.asSlice(a + halfBytes, halfBytes);
+    MemorySegment secondUpper = Sums.ALL.asSlice(b, halfBytes);
+    MemorySegment secondLower = Sums.ALL.asSlice(b + halfBytes, halfBytes);
+    IntVector upper = IntVector.broadcast(INTS, SplitFloats.UPPER);
+    IntVector lower = IntVector.broadcast(INTS, SplitFloats.LOWER);
+    for (int part = 0; part < BLOCK; part += WIDTH) {
+      FloatVector sum = FloatVector.zero(FLOATS);
+      for (int left = 0; left <= Short.SIZE; left += Short.SIZE) {
+        int right = Short.SIZE - left;
+        for (long at = part; at < halfBytes; at += BLOCK) {
+          IntVector x = IntVector.fromMemorySegment(INTS, firstUpper, at, ORDER);
+          IntVector u = IntVector.fromMemorySegment(INTS, firstLower, at, ORDER);
+          IntVector y = IntVector.fromMemorySegment(INTS, secondUpper, at, ORDER);
+          IntVector v = IntVector.fromMemorySegment(INTS, secondLower, at, ORDER);
+          x = x.lanewise(VectorOperators.LSHL, left).and(upper);
+          u = u.lanewise(VectorOperators.LSHR, right).and(lower);
+          y = y.lanewise(VectorOperators.LSHL, left).and(upper);
+          v = v.lanewise(VectorOperators.LSHR, right).and(lower);
+          sum = sum.add(x.or(u).reinterpretAsFloats().mul(y.or(v).reinterpretAsFloats()));
+        }
+      }
+      sum.intoArray(partialSums, part / Float.BYTES);
+    }
+  }
+
+  @Override
+  public void coarseSquares(long a, long b, int halfBytes, float[] partialSums) {
+    MemorySegment first = Sums.ALL.asSlice(a, halfBytes);
+    MemorySegment second = Sums.ALL.asSlice(b, halfBytes);
+    IntVector upper = IntVector.broadcast(INTS, SplitFloats.UPPER);
+    for (int part = 0; part < BLOCK; part += WIDTH) {
+      FloatVector sum = FloatVector.zero(FLOATS);
+      for (long at = part; at < halfBytes; at += BLOCK) {
+        IntVector x = IntVector.fromMemorySegment(INTS, first, at, ORDER);
+        IntVector y = IntVector.fromMemorySegment(INTS, second, at, ORDER);
+        FloatVector above =
+            x.and(upper).reinterpretAsFloats().sub(y.and(upper).reinterpretAsFloats());
+        x = x.lanewise(VectorOperators.LSHL, Short.SIZE);
+        y = y.lanewise(VectorOperators.LSHL, Short.SIZE);
+        FloatVector below = x.reinterpretAsFloats().sub(y.reinterpretAsFloats());
+        sum = sum.add(above.mul(above).add(below.mul(below)));
+      }
+      sum.intoArray(partialSums, part / Float.BYTES);
+    }
+  }
+
+  @Override
   public void doubles(long a, long b, int bytes, boolean squares, double[] partialSums) {
     MemorySegment first = Sums.ALL.asSlice(a, bytes);
     MemorySegment second = Sums.ALL.asSlice(b, bytes);

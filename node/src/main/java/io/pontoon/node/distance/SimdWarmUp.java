@@ -24,6 +24,7 @@ final class SimdWarmUp {
   private static final Logger LOG = LoggerFactory.getLogger(SimdWarmUp.class);
   private static final String MODULE = "jdk.incubator.vector";
   private static final int BYTES = 16 * Kernels.BLOCK;
+  private static final int KERNELS = 5;
   private static final int CALLS = 512;
   private static final int ROUNDS = 600;
   private static final long PAUSE_NANOS = 10_000_000;
@@ -76,9 +77,9 @@ final class SimdWarmUp {
   private static boolean becomesFaster(Kernels simd) {
     Kernels scalar = new ScalarKernels();
     try (Arena arena = Arena.ofConfined()) {
-      long zeros = arena.allocate(BYTES).address();
+      long zeros = arena.allocate(2 * BYTES).address();
       int kind = 0;
-      for (int round = 0; round < ROUNDS && kind < 3; round++) {
+      for (int round = 0; round < ROUNDS && kind < KERNELS; round++) {
         if (2 * nanos(simd, kind, zeros) < nanos(scalar, kind, zeros)) {
           kind++;
         } else {
@@ -86,7 +87,7 @@ final class SimdWarmUp {
           LockSupport.parkNanos(PAUSE_NANOS * (1 + round / 20));
         }
       }
-      return kind == 3;
+      return kind == KERNELS;
     }
   }
 
@@ -101,6 +102,8 @@ final class SimdWarmUp {
       switch (kind) {
         case 0 -> kernels.floats(zeros, zeros, bytes, squares, floats);
         case 1 -> kernels.doubles(zeros, zeros, bytes, squares, doubles);
+        case 2 -> kernels.splitProducts(zeros, zeros, bytes, floats);
+        case 3 -> kernels.coarseSquares(zeros, zeros, bytes, floats);
         default -> kernels.bytes(zeros, zeros, bytes, squares, call % 4 < 2);
       }
     }

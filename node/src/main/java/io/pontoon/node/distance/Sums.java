@@ -30,16 +30,33 @@ public final class Sums {
     int whole = bytes & -Kernels.BLOCK;
     float sum = 0;
     if (whole > 0) {
-      float[] s = floatSums;
-      kernels(whole).floats(a, b, whole, squares, s);
-      for (int i = 0; i < 4; i++) {
-        sum += (s[i] + s[i + 8]) + (s[i + 4] + s[i + 12]);
-      }
+      kernels(whole).floats(a, b, whole, squares, floatSums);
+      sum = total(floatSums);
     }
     for (int at = whole; at < bytes; at += Float.BYTES) {
       float x = ALL.get(ValueLayout.JAVA_FLOAT_UNALIGNED, a + at);
       float y = ALL.get(ValueLayout.JAVA_FLOAT_UNALIGNED, b + at);
       sum += squares ? (x - y) * (x - y) : x * y;
+    }
+    return sum;
+  }
+
+  /** The dot product of two arrays of {@link SplitFloats}, with the bits of {@link #floats}. */
+  public float splitProducts(long a, long b, int count) {
+    kernels(count * Float.BYTES).splitProducts(a, b, count * Short.BYTES, floatSums);
+    return total(floatSums);
+  }
+
+  /** Their squared distance if each element is cut to eight significant bits. */
+  public float coarseSquares(long a, long b, int count) {
+    kernels(count * Float.BYTES).coarseSquares(a, b, count * Short.BYTES, floatSums);
+    return total(floatSums);
+  }
+
+  private static float total(float[] s) {
+    float sum = 0;
+    for (int i = 0; i < 4; i++) {
+      sum += (s[i] + s[i + 8]) + (s[i + 4] + s[i + 12]);
     }
     return sum;
   }

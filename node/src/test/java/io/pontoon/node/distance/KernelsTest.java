@@ -4,7 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
+import java.nio.ByteOrder;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
@@ -35,6 +37,36 @@ class KernelsTest {
                 simd.bytes(floats, doubles + 1, bytes, squares, signed));
           }
         }
+      }
+    }
+  }
+
+  @Test
+  void splitFloatsKeepTheExactProductAndApproximateTheDistance()
+      throws ReflectiveOperationException {
+    Kernels simd = SimdWarmUp.load();
+    Random random = new Random(2);
+    try (Arena arena = Arena.ofConfined()) {
+      for (int count : new int[] {32, 288, 768}) {
+        int bytes = count * Float.BYTES;
+        MemorySegment both = arena.allocateFrom(ValueLayout.JAVA_FLOAT, floats(random, 2 * count));
+        long a = both.address();
+        float product = new Sums().floats(a, a + bytes, count, false);
+        float squares = new Sums().floats(a, a + bytes, count, true);
+        for (int at : new int[] {0, bytes}) {
+          SplitFloats.split(
+              both.asSlice(at, bytes).asByteBuffer().order(ByteOrder.nativeOrder()).asIntBuffer());
+        }
+
+        assertEquals(product, new Sums().splitProducts(a, a + bytes, count));
+        assertEquals(squares, new Sums().coarseSquares(a, a + bytes, count), squares / 50);
+        float[][] f = new float[2][16];
+        new ScalarKernels().splitProducts(a, a + bytes, bytes / 2, f[0]);
+        simd.splitProducts(a, a + bytes, bytes / 2, f[1]);
+        assertArrayEquals(f[0], f[1]);
+        new ScalarKernels().coarseSquares(a, a + bytes, bytes / 2, f[0]);
+        simd.coarseSquares(a, a + bytes, bytes / 2, f[1]);
+        assertArrayEquals(f[0], f[1]);
       }
     }
   }

@@ -113,7 +113,8 @@ public final class NearestSearch extends VectorSearch {
 
   @Override
   boolean wants(float distance) {
-    return size < k || Float.compare(distance, (float) distances[0]) <= 0;
+    return size < k
+        || Float.compare(distance - space.graphError(distance), (float) distances[0]) <= 0;
   }
 
   @Override

@@ -34,7 +34,8 @@ public final class RangeSearch extends VectorSearch {
 
   @Override
   void enterLowestLevel(Walk walk) {
-    walk.reportWithin((float) (radius + Math.abs(radius) * epsilon), this::offerNode);
+    float reach = (float) (radius + Math.abs(radius) * epsilon);
+    walk.reportWithin(reach + space.graphError(reach), this::offerNode);
     walk.descend(EF, node -> true);
   }
 

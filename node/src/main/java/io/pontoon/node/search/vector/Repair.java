@@ -26,6 +26,7 @@ final class Repair {
   private final int[] kept;
   private final int[] behind;
   private final int[] lost;
+  private final int[] spare;
   private int next;
   private boolean swept;
 
@@ -37,6 +38,7 @@ final class Repair {
     links = graph.links();
     kept = new int[links.capacity(0)];
     behind = new int[kept.length];
+    spare = new int[kept.length];
     lost = new int[kept.length + MAX_DETOURS];
   }
 
@@ -124,9 +126,13 @@ final class Repair {
     }
   }
 
-  /** Adds up to as many diverse links as were lost, each with its reverse link if there is room. */
+  /**
+   * Adds as many links as were lost: diverse ones first, then the nearest of the others. Without
+   * those, lists would thin out with every repair, and recall with them.
+   */
   private void replace(int node, int level, int keptCount, int lostCount) {
     int count = keptCount;
+    int redundant = 0;
     int tries = 4 + 4 * lostCount;
     while (candidates.size() > 0 && count < keptCount + lostCount && tries-- > 0) {
       long candidate = candidates.pop();
@@ -135,7 +141,25 @@ final class Repair {
         links.append(node, level, other);
         graph.linker().linkIfRoom(other, level, node);
         kept[count++] = other;
+      } else if (redundant < spare.length) {
+        spare[redundant++] = other;
       }
     }
+    for (int i = 0; i < redundant && count < keptCount + lostCount; i++) {
+      if (!isCopyOfKept(spare[i], count)) {
+        links.append(node, level, spare[i]);
+        kept[count++] = spare[i];
+      }
+    }
+  }
+
+  /** Copies of one vector must not fill a list, as in {@link Linker#isRedundant}. */
+  private boolean isCopyOfKept(int candidate, int count) {
+    for (int i = 0; i < count; i++) {
+      if (links.hash(kept[i]) == links.hash(candidate)) {
+        return true;
+      }
+    }
+    return false;
   }
 }

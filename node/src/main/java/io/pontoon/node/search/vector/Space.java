@@ -1,5 +1,6 @@
 package io.pontoon.node.search.vector;
 
+import io.pontoon.node.distance.SplitFloats;
 import io.pontoon.node.distance.Sums;
 import io.pontoon.node.store.memory.NativeMemory;
 import java.nio.ByteBuffer;
@@ -17,11 +18,26 @@ final class Space {
   private static final int CACHE_LINE = 64;
   private static final int PREFETCHED_BYTES = 8192;
 
+  /** Shorter vectors take too few cache lines to gain from {@link SplitFloats}. */
+  private static final int SPLIT_DIMENSION_MIN = 128;
+
+  /** Below this distance the upper halves are too coarse to order neighbors. */
+  private static final float COARSE_FROM = 0.02f;
+
+  /**
+   * Dropping the lower halves increases the length of two vectors' difference by less than this.
+   */
+  private static final float COARSE_ERROR = 0.012f;
+
   private final VectorType type;
   private final Metric metric;
   private final int dimension;
   private final int blobBytes;
   private final int distanceWork;
+
+  /** Whether vectors are {@link SplitFloats}; only those of length one bound the error of that. */
+  private final boolean isSplit;
+
   private final Sums sums = new Sums();
   private final short[] halves;
   private final float[] widened;
@@ -42,6 +58,12 @@ final class Space {
     dimension = options.dimension();
     blobBytes = options.blobBytes();
     distanceWork = 60 + Math.max(blobBytes, dimension * Float.BYTES) / 10;
+    isSplit =
+        options.hnsw()
+            && type == VectorType.FLOAT32
+            && metric == Metric.COSINE
+            && dimension >= SPLIT_DIMENSION_MIN
+            && SplitFloats.fits(dimension);
     halves = new short[isHalf() ? PIECE : 0];
     widened = new float[halves.length];
   }
@@ -65,6 +87,9 @@ final class Space {
     ByteBuffer elements = ByteBuffer.wrap(prepared).order(ByteOrder.LITTLE_ENDIAN);
     if (type == VectorType.FLOAT32) {
       normalizeFloats(elements);
+      if (isSplit) {
+        SplitFloats.split(elements.asIntBuffer());
+      }
       return prepared;
     }
     double squares = 0;
@@ -113,7 +138,8 @@ final class Space {
    */
   void prefetch(long[] vectors, int count) {
     int sum = 0;
-    for (int at = 0; at < Math.min(blobBytes, PREFETCHED_BYTES); at += CACHE_LINE) {
+    int bytes = Math.min(isSplit ? blobBytes / 2 : blobBytes, PREFETCHED_BYTES);
+    for (int at = 0; at < bytes; at += CACHE_LINE) {
       for (int i = 0; i < count; i++) {
         sum += NativeMemory.getByte(vectors[i] + at);
       }
@@ -123,6 +149,9 @@ final class Space {
 
   double distanceTo(long vector) {
     work += distanceWork;
+    if (isSplit) {
+      return 1 - sums.splitProducts(origin, vector, dimension);
+    }
     boolean squares = metric == Metric.L2;
     if (type == VectorType.FLOAT64) {
       double sum = sums.doubles(origin, vector, dimension, squares);
@@ -135,8 +164,22 @@ final class Space {
     return squares ? sum : 1 - sum;
   }
 
+  /** The most by which {@link #graphDistanceTo} exceeds a distance of this size. */
+  float graphError(float distance) {
+    return isSplit && distance >= COARSE_FROM / 2
+        ? COARSE_ERROR * (float) Math.sqrt(2 * Math.min(distance, 2))
+        : 0;
+  }
+
   /** The distance as the graph orders it: a float that is never NaN. */
   float graphDistanceTo(long vector) {
+    if (isSplit) {
+      work += distanceWork * 2 / 3;
+      float coarse = sums.coarseSquares(origin, vector, dimension) / 2;
+      if (coarse >= COARSE_FROM) {
+        return coarse;
+      }
+    }
     float distance = (float) distanceTo(vector);
     return Float.isNaN(distance) ? Float.POSITIVE_INFINITY : distance;
   }

@@ -5,10 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.roaringbitmap.RoaringBitmap;
 
 class GraphSearchTest {
@@ -51,6 +55,73 @@ class GraphSearchTest {
     assertTrue(index.bytes() < bytes);
     fixture.assertRecall(index, null);
     IndexFixture.assertConsistent(index);
+  }
+
+  @Test
+  void aRepairReplacesTheLinksThatItRemoves() {
+    build();
+    long before = linksOfOddDocuments();
+    for (int document = 0; document < SIZE; document += 4) {
+      fixture.remove(document);
+    }
+    IndexFixture.settle(index);
+    assertEquals(0, index.deleted());
+    assertTrue(linksOfOddDocuments() >= before, linksOfOddDocuments() + " after " + before);
+  }
+
+  private long linksOfOddDocuments() {
+    long count = 0;
+    for (int document = 1; document < SIZE; document += 2) {
+      count += index.graph().links().count(index.nodes().first(document), 0);
+    }
+    return count;
+  }
+
+  /** The tighter clusters are finer than the upper halves of the floats, which walks compare. */
+  @ParameterizedTest
+  @ValueSource(doubles = {0.5, 0.15, 0.005})
+  void longCosineVectorsKeepTheirRecallAndTheirExactDistances(double spread) {
+    Random random = fixture.random;
+    double[][] centers = new double[10][];
+    Arrays.setAll(centers, i -> random.doubles(128, -1, 1).toArray());
+    Supplier<byte[]> vectors =
+        () -> {
+          double[] values = centers[random.nextInt(centers.length)].clone();
+          double[] offsets = random.doubles(8, -spread, spread).toArray();
+          Arrays.setAll(values, i -> values[i] + offsets[i % offsets.length]);
+          return VectorType.FLOAT32.encode(values);
+        };
+    try (VectorIndex graph = cosineIndex(true);
+        VectorIndex flat = cosineIndex(false)) {
+      for (int document = 0; document < 1200; document++) {
+        List<byte[]> vector = List.of(vectors.get());
+        graph.put(document, vector);
+        flat.put(document, vector);
+      }
+      IndexFixture.settle(graph);
+      int hits = 0;
+      for (int i = 0; i < 20; i++) {
+        byte[] query = vectors.get();
+        NearestSearch walk = graph.nearest(query, 10, 0, Candidates.ALL, Integer::compare);
+        NearestSearch scan = flat.nearest(query, 10, 0, Candidates.ALL, Integer::compare);
+        assertTrue(IndexFixture.run(walk) < IndexFixture.run(scan));
+        for (int rank = 0; rank < 10; rank++) {
+          assertEquals(scan.distanceOf(walk.document(rank)), walk.distance(rank));
+          hits += walk.distance(rank) <= scan.distance(9) ? 1 : 0;
+        }
+        RangeSearch range = graph.within(query, scan.distance(9), 1e-9, Candidates.ALL);
+        IndexFixture.run(range);
+        IndexFixture.results(walk).stream()
+            .filter(document -> scan.distanceOf(document) <= scan.distance(9))
+            .forEach(document -> assertTrue(range.documents().contains(document)));
+      }
+      assertTrue(hits >= 190, hits + " of 200 neighbors were found");
+    }
+  }
+
+  private static VectorIndex cosineIndex(boolean hnsw) {
+    return new VectorIndex(
+        new VectorOptions(VectorType.FLOAT32, 128, Metric.COSINE, hnsw, 6, 24, 24, 0.01));
   }
 
   @Test

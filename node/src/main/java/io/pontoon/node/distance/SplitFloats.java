@@ -1,0 +1,33 @@
+package io.pontoon.node.distance;
+
+import java.nio.IntBuffer;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * A layout of floats whose first half approximates them all, so that a search can read half of the
+ * memory. It has the upper 16 bits of each float, and the second half has the lower 16 bits. Word
+ * {@code i} of each half has element {@code i} above element {@code i + count / 2}.
+ */
+@NullMarked
+public final class SplitFloats {
+  static final int UPPER = 0xffff0000;
+  static final int LOWER = 0x0000ffff;
+
+  private SplitFloats() {}
+
+  /** Whether the kernels take so many floats in this layout. */
+  public static boolean fits(int count) {
+    return count * Float.BYTES % (2 * Kernels.BLOCK) == 0;
+  }
+
+  /** Converts all floats of a buffer in place. */
+  public static void split(IntBuffer floats) {
+    int half = floats.limit() / 2;
+    for (int i = 0; i < half; i++) {
+      int first = floats.get(i);
+      int second = floats.get(half + i);
+      floats.put(i, (first & UPPER) | (second >>> Short.SIZE));
+      floats.put(half + i, (first << Short.SIZE) | (second & LOWER));
+    }
+  }
+}

@@ -20,11 +20,15 @@ public abstract class Attempt<T extends QueuedTransaction<T>> implements Prepare
   protected final T first;
   protected final PrepareRound round;
 
+  /** Monotonic nanoseconds. */
+  protected final long began;
+
   @SuppressWarnings("this-escape") // The round calls its owner only after a part has been sent.
   protected Attempt(Endings endings, TransactionBatch<T> batch) {
     this.context = endings.context();
     this.batch = batch;
     this.first = batch.first();
+    this.began = context.loop.now();
     this.round = new PrepareRound(endings, this);
     context.migrationPauses.renew(batch.aborts, first.deadline, round::isOver);
   }
@@ -77,7 +81,9 @@ public abstract class Attempt<T extends QueuedTransaction<T>> implements Prepare
   /** Retries with the next cluster map. */
   protected final void moved(int group) {
     context.loop.clusterClient().mapIsStale();
-    context.migrationPauses.aborted(batch.aborts, first.deadline);
+    long lost = isOver() ? 0 : context.loop.now() - began;
+    long refund = context.migrationPauses.aborted(batch.aborts, first.deadline, lost);
+    batch.members().forEach(each -> each.deadline += refund);
     retry(
         PrepareRound.PAUSE_NANOS, late("CLUSTERDOWN The cluster is down: a slot has left", group));
   }

@@ -21,6 +21,7 @@ final class MigrationPauses {
   static final class Aborts {
     private long firstEpoch = -1;
     private boolean needsPause;
+    private long refundedNanos;
   }
 
   private final TransactionLoop loop;
@@ -31,17 +32,28 @@ final class MigrationPauses {
     this.loop = loop;
   }
 
-  /** A move has aborted an attempt. One slot that cannot arrive is no reason to stop the others. */
-  void aborted(Aborts aborts, long deadline) {
+  /**
+   * A move has aborted an attempt. One slot that cannot arrive is no reason to stop the others,
+   * unless it has cost a long attempt.
+   *
+   * @return the time of a long attempt, which should not count against the deadline; at most one
+   *     more deadline in all, because a slot may never arrive
+   */
+  long aborted(Aborts aborts, long deadline, long attemptNanos) {
     ClusterClient cluster = loop.clusterClient();
     long now = loop.now();
     long epoch = cluster.table().slotsEpoch();
     aborts.firstEpoch = aborts.firstEpoch < 0 ? epoch : aborts.firstEpoch;
     aborts.needsPause |=
         epoch != aborts.firstEpoch && now - (deadline - cluster.deadline()) >= PATIENCE_NANOS;
+    boolean wasLong = attemptNanos >= PATIENCE_NANOS;
+    aborts.needsPause |= wasLong;
     if (aborts.needsPause) {
       ask();
     }
+    long refund = wasLong ? Math.min(attemptNanos, cluster.deadline() - aborts.refundedNanos) : 0;
+    aborts.refundedNanos += refund;
+    return refund;
   }
 
   /**

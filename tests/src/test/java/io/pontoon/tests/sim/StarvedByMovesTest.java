@@ -37,6 +37,24 @@ final class StarvedByMovesTest extends Scenario {
     judge();
   }
 
+  /** The script's two trials outlast its deadline, and the second finds that its key has left. */
+  @Test
+  void aLongAttemptThatAMoveAbortsDoesNotCountAgainstTheDeadline() {
+    start(1, config -> config.with(NodeConfig.CLUSTER_REPLICAS, 1));
+    String last = key(1);
+    String script =
+        "EVAL return(redis.call('INCR',KEYS[1])+redis.call('INCR',KEYS[2])) 2 %s %s"
+            .formatted(key(2), last);
+    ask(router(1), script, ":2");
+    judge();
+    delay(router(1), leader(2), 3_000 * MILLI);
+    ask(router(1), script, ":4");
+    pass(2_500 * MILLI);
+    delay(router(1), leader(1), 3_000 * MILLI);
+    move(last);
+    judge();
+  }
+
   /** The lock of all keys stays in the source for as long as the other group is delayed. */
   @Test
   void aSlotThatWaitsForALockOfAllKeysIsNotClosedAfterwards() {

@@ -82,10 +82,9 @@ final class PlannedAttempt extends Attempt<PlannedTransaction> {
   /** The last reply to a part that was not empty, as only that of a slice is. */
   private byte[] sliceReply;
 
-  /** Monotonic nanoseconds, as the next two. */
-  private final long began;
-
+  /** Monotonic nanoseconds, as the next one. */
   private long lockedAt;
+
   private long progressedAt;
   private boolean isTimed;
 
@@ -96,7 +95,7 @@ final class PlannedAttempt extends Attempt<PlannedTransaction> {
     super(coordinator.endings(), batch);
     this.history = history;
     this.routes = context.routes();
-    this.began = context.loop.now();
+
     this.plan =
         new Plan(
             history.ownWrites(),

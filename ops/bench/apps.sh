@@ -3,7 +3,8 @@
 #   ops/bench/apps.sh [OPTION]… [WORKLOAD]…     all workloads unless some are named
 #     --list              print the workloads
 #     --shards N          a fixed number of groups; the cluster has three nodes and a router
-#     --beside N          also measure such a cluster with N groups
+#     --beside N          also measure such a cluster with N groups; may be repeated
+#     --before DIR        also measure the default cluster of the built checkout in DIR
 #     --set NAME=VALUE    a setting of the cluster
 #     --dir DIR           use the cluster that runs in DIR instead; it must be empty, because each measurement ends with FLUSHALL
 #     --others            also measure one Pontoon node with a router, and a redis-server with two durable replicas
@@ -18,8 +19,8 @@ set -euo pipefail
 unset CDPATH
 
 apps=$(cd "$(dirname "$0")/../../tests/apps" && pwd -P)
-beside="" dir="" list="" others="" rolling=""
-shards=() settings=() arguments=()
+before="" dir="" list="" others="" rolling=""
+beside=() shards=() settings=() arguments=()
 while [ $# -gt 0 ]; do
   case "$1" in
     --list) list=yes; shift ;;
@@ -27,11 +28,12 @@ while [ $# -gt 0 ]; do
     --rolling-restart) rolling=yes; shift ;;
     --split) arguments+=("$1"); shift ;;
     --shards) shards=(--shards "$2"); shift 2 ;;
-    --beside) beside=$2; shift 2 ;;
+    --beside) beside+=("$2"); shift 2 ;;
+    --before) before=$2; shift 2 ;;
     --set) settings+=(--set "$2"); shift 2 ;;
     --dir) dir=$2; shift 2 ;;
     --seconds | --rounds | --warm-up | --commands) arguments+=("$1" "$2"); shift 2 ;;
-    -h | --help) sed -n '2,16s/^# \{0,1\}//p' "$0"; exit 0 ;;
+    -h | --help) sed -n '2,17s/^# \{0,1\}//p' "$0"; exit 0 ;;
     -*) echo "unknown option $1; see --help" >&2; exit 2 ;;
     *) arguments+=("$1"); shift ;;
   esac
@@ -58,11 +60,17 @@ else
 fi
 [ -z "$rolling" ] || arguments+=(--rolling-restart "${pontoon:?}")
 port=${pontoon_port:?}
-if [ -n "$beside" ]; then
-  "$pontoon" cluster start --dir "$work/beside" --port 0 --nodes 3 --shards "$beside" ${settings[@]+"${settings[@]}"} >&2
-  use_cluster "$work/beside"
-  arguments+=(--beside "$work/beside" --beside-port "$pontoon_port")
-fi
+
+# start_beside NAME LAUNCHER OPTION…
+start_beside() {
+  "$2" cluster start --dir "$work/$1" --port 0 --nodes 3 "${@:3}" ${settings[@]+"${settings[@]}"} >&2
+  use_cluster "$work/$1"
+  arguments+=(--beside "$work/$1" --beside-port "$pontoon_port")
+}
+for groups in ${beside[@]+"${beside[@]}"}; do
+  start_beside "$groups-groups" "$pontoon" --shards "$groups"
+done
+[ -z "$before" ] || start_beside before "$before/ops/pontoon"
 if [ -n "$others" ]; then
   "$pontoon" cluster start --dir "$work/single" --port 0 --nodes 1 --shards 1 >&2
   use_cluster "$work/single"

@@ -1,5 +1,6 @@
 // The driver of ops/bench/apps.sh, which starts the servers and documents the options. Results go to stdout, progress to stderr.
 import { execFile } from "node:child_process";
+import { basename } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { parseArgs, promisify } from "node:util";
 import { Cluster, RedisServer } from "./servers.mjs";
@@ -17,12 +18,13 @@ const APPLICATIONS = ["bullmq", "bull", "bee-queue", "multi-brpop", "redlock", "
 
 const text = (fallback) => ({ type: "string", default: fallback });
 const flag = { type: "boolean" };
+const list = { type: "string", multiple: true, default: [] };
 const { values: options, positionals } = parseArgs({
   allowPositionals: true,
   options: {
     ...{ list: flag, check: flag, cold: flag, split: flag },
     ...{ "rolling-restart": text(), single: text(), "single-port": text(), "replicated-port": text(), "replicated-pids": text() },
-    ...{ beside: text(), "beside-port": text() },
+    ...{ beside: list, "beside-port": list },
     ...{ work: text(), cluster: text(), port: text(), "redis-port": text(), "redis-pid": text() },
     ...{ seconds: text("3"), rounds: text("1"), "warm-up": text("120"), commands: text("1000000") },
   },
@@ -47,7 +49,8 @@ for (const signal of ["SIGINT", "SIGTERM"]) process.on(signal, () => process.exi
 
 const pontoon = new Cluster(Number(options.port), options.cluster);
 const redis = new RedisServer(Number(options["redis-port"]), Number(options["redis-pid"]));
-const wide = options.beside && new Cluster(Number(options["beside-port"]), options.beside);
+const besides = options.beside.map((dir, index) => new Cluster(Number(options["beside-port"][index]), dir));
+const besideNames = options.beside.map((dir) => basename(dir));
 const single = options.single && new Cluster(Number(options["single-port"]), options.single);
 const replicated = options["replicated-port"] && new RedisServer(Number(options["replicated-port"]), ...options["replicated-pids"].split(" ").map(Number));
 if (/^db\d+:/m.test(await pontoon.control.info("keyspace"))) quit(`the cluster holds keys; empty it: redis-cli -p ${pontoon.port} FLUSHALL`);
@@ -102,7 +105,7 @@ async function compare(name) {
     const theirs = ours && (await run(name, redis));
     if (!theirs) return undefined;
     const others = [];
-    for (const server of [wide, single, replicated].filter(Boolean)) {
+    for (const server of [...besides, single, replicated].filter(Boolean)) {
       const its = await settled(server);
       others.push(its?.rate / theirs.rate);
       if (its?.errors.length) notes.push(`${name}: ${its.errors.length} errors on port ${server.port}; the first: ${its.errors[0]}`);
@@ -180,7 +183,10 @@ function printComparisons(results) {
   if (results["brpop-1"] && results["brpop-5"]) console.log(`Rate on five lists against one: ${quotient("brpop-5", "brpop-1")}.`);
   if (APPLICATIONS.every((name) => results[name])) {
     const mean = (column) => APPLICATIONS.reduce((product, name) => product * median(results[name].ratios[column], Number), 1) ** (1 / APPLICATIONS.length);
-    console.log(`Applications: ${mean(0).toFixed(2)}${wide ? `, and ${mean(1).toFixed(2)} for the cluster beside` : ""}.`);
+    console.log(`Applications: ${mean(0).toFixed(2)}.`);
+    besideNames.forEach((name, index) => {
+      console.log(`Applications, ${name}: ${mean(index + 1).toFixed(2)}, or ${(mean(index + 1) / mean(0)).toFixed(2)} of that.`);
+    });
   }
   const beside = results["pipe-beside"];
   if (beside && results.pipe) console.log(`Duration of the load beside the light client against alone: ${quotient("pipe", "pipe-beside")}.`);
@@ -198,12 +204,12 @@ if (options.cold && coldSeconds > 0) {
   if (names.has(first)) cold = await run(first, pontoon, { seconds: coldSeconds, settle: async () => {} });
 }
 await warmUp(pontoon, warmUpSeconds);
-if (wide) await warmUp(wide, warmUpSeconds);
+for (const cluster of besides) await warmUp(cluster, warmUpSeconds);
 if (single) await warmUp(single, warmUpSeconds / 3);
 
 const header = ["workload", "Pontoon ops/s", "redis ops/s", "ratio", "entries/op", "Raft messages/op", "syncs/op"];
 header.push("Pontoon µs/op", "of which router", "redis µs/op", "JIT share", "busiest process µs/op", "Pontoon p99 ms", "redis p99 ms");
-if (wide) header.push("ratio of the cluster beside");
+header.push(...besideNames.map((name) => `ratio of ${name}`));
 if (single) header.push("ratio of one node", "ratio of replicated redis");
 printRow(header);
 printRow(header.map(() => "---"));

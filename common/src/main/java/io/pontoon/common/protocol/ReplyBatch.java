@@ -73,6 +73,13 @@ public final class ReplyBatch {
   /** The hint of an OK reply in which changes are marked; see {@link ClientBatch#MARK_CHANGES}. */
   public static final int CHANGES_MARKED = 1;
 
+  /**
+   * In place of {@link #CHANGES_MARKED} if, in addition, the leader's state was current throughout
+   * its lane's cycle. A frame holds the reads of one cycle, so all its replies with this hint show
+   * the same moment.
+   */
+  public static final int MARKED_AND_CURRENT = 3;
+
   private int group;
   private long requestId;
   private Status status;

@@ -149,6 +149,9 @@ public final class ClusterVersion {
   /** From here on a cluster starts with one group, and the controller packs leaders. */
   public static final int GROUPS_ON_DEMAND = 8;
 
+  /** From here on a lane tells routers which of its reads show the same moment. */
+  public static final int READ_MOMENTS = 8;
+
   /** From here on leaders hold their logs for the cuts of an archive, and retain entries for it. */
   public static final int ARCHIVE = 8;
 

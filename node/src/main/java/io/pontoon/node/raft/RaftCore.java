@@ -528,6 +528,10 @@ public final class RaftCore {
     return log.cost(log.commit() + 1, log.last());
   }
 
+  public long commitIndex() {
+    return log.commit();
+  }
+
   /** An index at which this replica and its leader have committed different entries; 0: none. */
   public long conflictIndex() {
     return followerRole.conflictIndex();

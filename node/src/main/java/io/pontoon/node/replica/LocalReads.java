@@ -6,6 +6,7 @@ import io.pontoon.common.protocol.ReadTerms;
 import io.pontoon.common.protocol.ReplyBatch;
 import io.pontoon.common.protocol.ReplyBatch.Status;
 import io.pontoon.common.resp.RespWriter;
+import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.node.raft.Input;
 import io.pontoon.node.raft.RaftCore;
 import io.pontoon.node.raft.Ready;
@@ -98,6 +99,13 @@ final class LocalReads implements BatchOrigin.Position {
   public boolean leads() {
     // A client that is refused because this replica no longer leads must not be told that it does.
     return raft.leads();
+  }
+
+  @Override
+  public boolean isCurrent() {
+    return raft.isLeased(replica.now())
+        && raft.commitIndex() == replica.appliedIndex()
+        && replica.clusterVersion() >= ClusterVersion.READ_MOMENTS;
   }
 
   @Override

@@ -302,7 +302,7 @@ public final class Replica {
   public Keyspace countableKeys(long slotsEpoch) {
     renewLease();
     return raft.isLeased(now)
-            && raft.status().commit() == appliedIndex
+            && raft.commitIndex() == appliedIndex
             && machine instanceof KeyspaceStateMachine keys
             && keys.isCountable(slotsEpoch)
         ? keys.keyspace()

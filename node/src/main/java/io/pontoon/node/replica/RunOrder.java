@@ -9,12 +9,15 @@ import io.pontoon.common.protocol.ReplyBatch.Status;
 import io.pontoon.common.protocol.ReserveRequest;
 import io.pontoon.common.ring.Slots;
 import io.pontoon.node.migration.SlotOwnership;
+import io.pontoon.node.raft.Entry;
 import io.pontoon.node.raft.RaftCore;
 import io.pontoon.node.replica.batch.BatchOrigin;
 import io.pontoon.node.replica.batch.BatchReply;
 import io.pontoon.node.replica.batch.EncodedCommands;
+import io.pontoon.node.replica.batch.LogPayload;
 import io.pontoon.node.replica.machine.KeyspaceStateMachine;
 import io.pontoon.node.replica.machine.RunState;
+import io.pontoon.node.replica.machine.UnappliedWrites;
 import io.pontoon.node.run.Reservations;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -38,6 +41,7 @@ public final class RunOrder {
   private final ArrayDeque<Parked> parked = new ArrayDeque<>();
   private final ArrayDeque<Deferred> deferred = new ArrayDeque<>();
   private final ByteWriter refused = new ByteWriter(0);
+  private final UnappliedWrites.Log log = new OwnLog();
   private long parkedBytes;
   private int transfers;
 
@@ -46,6 +50,18 @@ public final class RunOrder {
       ClientBatch batch, EncodedCommands commands, BatchReply.Sink sink, long serial) {}
 
   private record Deferred(long serial, Runnable action) {}
+
+  private final class OwnLog implements UnappliedWrites.Log {
+    @Override
+    public @Nullable Entry entry(long index) {
+      return raft.entry(index);
+    }
+
+    @Override
+    public LogPayload.Builder gathered() {
+      return proposals.builder();
+    }
+  }
 
   RunOrder(
       Replica replica, ReplicaConfig config, ReplicaHost host, RaftCore raft, Proposals proposals) {
@@ -124,6 +140,7 @@ public final class RunOrder {
     }
     SlotOwnership slots = machine.slots().table();
     boolean freezing = replica.rules().isFreezing();
+    machine.runs().unapplied().changed(log);
     refused.clear();
     machine
         .runs()
@@ -177,6 +194,7 @@ public final class RunOrder {
       proposals.add(batch, body, sink);
       return;
     }
+    machine.runs().unapplied().changed(log);
     Reservations reservations = machine.runs().reservations();
     boolean behind = isParked(batch.session());
     if (!behind && (!reservations.hasOpen() || isAwaited(reservations, batch))) {
@@ -309,6 +327,7 @@ public final class RunOrder {
         waiting.add(batch.session());
       } else {
         all.remove();
+        runs.unapplied().changed(log);
         parkedBytes -= batch.length() + ClientBatch.HEADER;
         ByteBuf body = Unpooled.wrappedBuffer(each.commands().bytes());
         propose(runs.reservations(), batch, body, each.sink());

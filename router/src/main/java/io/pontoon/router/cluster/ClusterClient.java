@@ -60,6 +60,7 @@ public final class ClusterClient implements NodeSender {
   private final ReplyArena replyArena = new ReplyArena();
   private final LargeTransfers transfers;
   private long timedAt;
+  private long replyFrames;
   private final ControlClient admin;
 
   private final NodeFinder finder;
@@ -386,6 +387,11 @@ public final class ClusterClient implements NodeSender {
     return replyArena;
   }
 
+  /** The replies that follow are those of another frame. */
+  void onReplyFrame() {
+    replyFrames++;
+  }
+
   void onReply(int node, ReplyBatch batch, byte[] bytes, int offset, int length) {
     wake.run();
     if (batch.requestId() == ReplyBatch.NOTICES) {
@@ -395,7 +401,7 @@ public final class ClusterClient implements NodeSender {
     }
     long now = clock.monotonicNanos();
     replySource.begin(node, batch);
-    GroupReply reply = GroupReply.of(batch, bytes, offset, length);
+    GroupReply reply = GroupReply.of(batch, bytes, offset, length, replyFrames);
     GroupLink link =
         GroupLink.isOfReservedRuns(batch.requestId())
             ? groups.findReserved(batch.group())

@@ -285,6 +285,7 @@ final class NodeLink implements PeerHandler {
   }
 
   private void onReplies(ByteBuf body) {
+    clusterClient.onReplyFrame();
     while (answer.next(body)) {
       int length = answer.length();
       byte[] array = clusterClient.replyArena().take(length);

@@ -7,12 +7,13 @@ import io.pontoon.router.scatter.FanOut;
 import io.pontoon.router.scatter.MarkedParts;
 import java.util.Arrays;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Pipelined reads, sent to all their leaders at once and checked afterwards. A read whose keys have
  * not changed since before the run was sent takes effect at that moment, ahead of all later reads.
- * Behind one whose keys have changed, only reads of the same batch are known to be as new. The run
- * ends there, and the rest is read again.
+ * Behind one whose keys have changed, only reads of the same batch, or of the same cycle of one
+ * lane, are known to be as new. The run ends there, and the rest is read again.
  */
 @NullMarked
 final class ReadRun {
@@ -31,14 +32,25 @@ final class ReadRun {
 
   private int valid;
 
-  /** The group of a delivered read whose keys had changed; 0 while there is none. */
+  /** Whether a delivered read had changed keys. */
+  private boolean isBehindChange;
+
+  /** The group of all reads since then; 0 if they had several. */
   private int changedGroup;
+
+  /** The moment that all these reads show; 0 if they have none in common. */
+  private long changedMoment;
+
+  /** The latest moment of any of them. */
+  private long latestMoment;
 
   private enum State {
     AWAITED,
     UNCHANGED,
     /** Read together with the other reads of its batch. */
     CHANGED,
+    /** An error shows nothing, so it says nothing about the reads behind it. */
+    FAILED,
     /** Sent again by itself, after a lock, a reservation or a slot move. */
     LATE
   }
@@ -59,8 +71,8 @@ final class ReadRun {
     for (Read read : reads) {
       Request request = read.step.request;
       if (read.step.group == Step.SEVERAL) {
-        MarkedParts parts = new MarkedParts(request.session(), request.session()::read);
-        fanOut.split(request.spec(), request.args(), parts, read);
+        read.parts = new MarkedParts(request.session(), request.session()::read);
+        fanOut.split(request.spec(), request.args(), read.parts, read);
         continue;
       }
       String refused =
@@ -110,24 +122,46 @@ final class ReadRun {
       return;
     }
     Step step = read.step;
-    if (step.group == Step.SEVERAL && read.state != State.UNCHANGED) {
+    if (step.group == Step.SEVERAL && read.state == State.LATE) {
       step.goesAlone = true; // its parts may be of different moments
       valid = delivered;
       return;
     }
-    if (read.state == State.CHANGED) {
-      changedGroup = step.group;
+    if (!isInOrder(read)) {
+      valid = delivered;
+      return;
     }
     delivered++;
-    if (read.state == State.LATE
-        || (changedGroup != 0
-            && delivered < valid
-            && reads[delivered].step.group != changedGroup)) {
+    if (read.state == State.LATE) {
       valid = delivered;
     }
     step.done = true;
     pipeline.failing(step);
     step.request.reply().onReply(from, offset, length);
+  }
+
+  /** Whether the read is as new as those before it. If so, later reads are compared with it. */
+  private boolean isInOrder(Read read) {
+    int group = Math.max(0, read.step.group);
+    if (read.state == State.FAILED || (!isBehindChange && read.state != State.CHANGED)) {
+      return true;
+    }
+    if (!isBehindChange) {
+      isBehindChange = true;
+      changedGroup = group;
+      changedMoment = read.moment;
+    } else if (group == 0 || group != changedGroup) {
+      if (read.moment == 0 || read.moment != changedMoment) {
+        return false;
+      }
+      changedGroup = 0;
+    } else if (read.moment != 0 && read.moment < latestMoment) {
+      return false; // Its batch has overtaken an earlier one.
+    } else if (read.moment != changedMoment) {
+      changedMoment = 0;
+    }
+    latestMoment = Math.max(latestMoment, read.moment);
+    return true;
   }
 
   private static final byte[] NONE = {};
@@ -137,6 +171,10 @@ final class ReadRun {
     final int place;
     State state = State.AWAITED;
     byte[] reply = NONE;
+    long moment;
+
+    /** Null unless its keys are in several groups. */
+    @Nullable MarkedParts parts;
 
     Read(Step step, int place) {
       this.step = step;
@@ -144,27 +182,33 @@ final class ReadRun {
     }
 
     @Override
-    public void onUnchanged(byte[] from, int offset, int length) {
+    public void onUnchanged(byte[] from, int offset, int length, long moment) {
+      this.moment = moment;
       arrived(this, State.UNCHANGED, from, offset, length);
     }
 
     @Override
-    public void onChanged(byte[] from, int offset, int length) {
+    public void onChanged(byte[] from, int offset, int length, long moment) {
+      this.moment = moment;
       arrived(this, State.CHANGED, from, offset, length);
     }
 
     @Override
     public void onReply(byte[] from, int offset, int length) {
-      boolean unchanged = step.group == Step.SEVERAL; // else MarkedParts would have failed it
-      arrived(this, unchanged ? State.UNCHANGED : State.LATE, from, offset, length);
+      if (parts == null) {
+        arrived(this, State.LATE, from, offset, length);
+      } else if (parts.isChanged()) {
+        onChanged(from, offset, length, parts.moment());
+      } else {
+        onUnchanged(from, offset, length, parts.moment());
+      }
     }
 
-    /** An error shows nothing, so it says nothing about the reads behind it. */
     @Override
     public void onError(Failure failure) {
       byte[] error = failure.reply();
       boolean again = step.group == Step.SEVERAL && MarkedParts.mustRepeat(failure);
-      arrived(this, again ? State.LATE : State.UNCHANGED, error, 0, error.length);
+      arrived(this, again ? State.LATE : State.FAILED, error, 0, error.length);
     }
   }
 }

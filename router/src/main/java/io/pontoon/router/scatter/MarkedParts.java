@@ -14,15 +14,38 @@ import org.jspecify.annotations.Nullable;
  * part names the highest log index of its group that the router knows. If no key has changed after
  * that index, all values existed together when the parts were sent. All parts must be submitted in
  * one call of the loop, so that none names an index that was learned later.
+ *
+ * <p>Changed keys do not matter if one lane has served all parts in the same cycle.
  */
 @NullMarked
-public record MarkedParts(Submitter session, Sender sender) implements Submitter {
+public final class MarkedParts implements Submitter {
   private static final Failure CHANGED = Failure.of("TRYAGAIN a key changed during the read");
+
+  private final Submitter session;
+  private final Sender sender;
+  private boolean hasReply;
+  private boolean isChanged;
+  private long moment;
 
   /** Sends a read whose changed keys the group marks; returns as {@link Submitter#submit} does. */
   @FunctionalInterface
   public interface Sender {
     @Nullable String send(int group, CommandSpec spec, Args args, ReplySink sink);
+  }
+
+  public MarkedParts(Submitter session, Sender sender) {
+    this.session = session;
+    this.sender = sender;
+  }
+
+  /** Whether a key may have changed since the parts were sent. */
+  public boolean isChanged() {
+    return isChanged;
+  }
+
+  /** The moment that all replies so far show; 0 if they have none in common. */
+  public long moment() {
+    return moment;
   }
 
   /** Whether the read has failed only because keys have changed or moved. */
@@ -39,13 +62,25 @@ public record MarkedParts(Submitter session, Sender sender) implements Submitter
         args,
         new ReplySink() {
           @Override
-          public void onUnchanged(byte[] from, int offset, int length) {
-            sink.onReply(from, offset, length);
+          public void onUnchanged(byte[] from, int offset, int length, long shown) {
+            moment = !hasReply || shown == moment ? shown : 0;
+            hasReply = true;
+            if (isChanged && moment == 0) {
+              sink.onError(CHANGED);
+            } else {
+              sink.onReply(from, offset, length);
+            }
+          }
+
+          @Override
+          public void onChanged(byte[] from, int offset, int length, long shown) {
+            isChanged = true;
+            onUnchanged(from, offset, length, shown);
           }
 
           @Override
           public void onReply(byte[] from, int offset, int length) {
-            sink.onError(CHANGED);
+            onChanged(from, offset, length, 0);
           }
 
           @Override

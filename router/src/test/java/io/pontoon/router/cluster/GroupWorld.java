@@ -351,7 +351,8 @@ public final class GroupWorld implements NodeSender {
               answer.count,
               answer.replies,
               0,
-              answer.replies.length);
+              answer.replies.length,
+              0);
       link.onReply(answer.node, reply, now);
     }
   }

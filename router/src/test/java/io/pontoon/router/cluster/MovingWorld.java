@@ -383,7 +383,7 @@ final class MovingWorld implements NodeSender {
       byte[] replies = answer.replies;
       GroupReply reply =
           new GroupReply(
-              answer.requestId, Status.OK, node, 0, 0, answer.count, replies, 0, replies.length);
+              answer.requestId, Status.OK, node, 0, 0, answer.count, replies, 0, replies.length, 0);
       group.link.onReply(node, reply, now);
     }
   }

@@ -205,7 +205,7 @@ public final class ReadWorld implements NodeSender {
     ReplyBatch answer = new ReplyBatch();
     answer.next(frame);
     replySource.begin(request.node, answer);
-    GroupReply reply = GroupReply.of(answer, bytes, 0, length);
+    GroupReply reply = GroupReply.of(answer, bytes, 0, length, 1);
     reads.onReply(request.node, answer.group(), answer.load(), reply, now);
     replySource.end();
   }

@@ -160,7 +160,7 @@ class ScatterGatherTest {
     all.send(marked, 1, spec, new Args(), 0);
     all.send(marked, 2, spec, new Args(), 0);
     all.gather(replies -> client.onReply(OK, 0, OK.length), client::onError);
-    parts.get(0).onChanged(OK, 0, OK.length);
+    parts.get(0).onChanged(OK, 0, OK.length, 0);
     parts.get(1).onError(Failure.of(DOWN));
     assertEquals(List.of(DOWN), said);
   }

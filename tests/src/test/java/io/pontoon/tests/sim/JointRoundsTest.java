@@ -156,6 +156,46 @@ final class JointRoundsTest extends Scenario {
     check("MGET " + first + " " + second, "[$1, $1]");
   }
 
+  /** Another router changes the keys after the reads were sent, which would fail a validation. */
+  @ParameterizedTest
+  @ValueSource(strings = {"MGET %s %s", "GET %s; GET %s", "MGET %1$s %2$s; MGET %2$s %1$s"})
+  void readsOfOneLaneAreNotRepeatedAfterAChange(String line) {
+    startPacked();
+    awaitAll(pipeline(line.formatted(first, second)));
+    delay(router(1), home, 200 * MILLI);
+    List<Supplier<String>> replies = pipeline(line.formatted(first, second));
+    pass(10 * MILLI);
+    ask(router(2), "MSET " + first + " 1 " + second + " 1", "+OK");
+    pass(290 * MILLI);
+    String expected = line.startsWith("GET") ? "$1" : "[$1, $1]";
+    replies.forEach(reply -> assertEquals(expected, reply.get()));
+  }
+
+  /**
+   * The first group's entries wait for its only Append, so the run's write to the second is applied
+   * before the MSET that the run follows.
+   */
+  @Test
+  void aReadThatSeesARunSeesTheWritesThatTheRunFollows() {
+    startPacked();
+    String other = key(1);
+    check("MGET " + other + " " + second, "[$null, $0]");
+    List<SimNode> followers = world.nodes().stream().filter(node -> node != home).toList();
+    followers.forEach(node -> delay(node, home, 100 * MILLI));
+    ask(router(1), "SET " + key(1) + " v", "+OK");
+    pass(10 * MILLI);
+    ask(router(2), "MSET " + other + " 1 " + first + " 1", "+OK");
+    pass(10 * MILLI);
+    List<Supplier<String>> replies = pipeline("INCR " + first + "; INCR " + second);
+    pass(70 * MILLI);
+    followers.forEach(node -> delay(home, node, 100 * MILLI));
+    pass(30 * MILLI);
+    check("GET " + second, "$1");
+    assertNull(replies.getFirst().get());
+    check("GET " + other, "$1");
+    assertEquals(List.of(":2", ":1"), awaitAll(replies));
+  }
+
   private long lastIndexOfFollowers(int group) {
     return world.watch().replicasOf(group).stream()
         .filter(replica -> !replica.leads())

@@ -33,6 +33,8 @@ public final class TransactionScenarios extends Scenario {
           Map.entry("late-refusal", TransactionScenarios::lateRefusal),
           Map.entry("write-behind-shared-lock", TransactionScenarios::writeBehindSharedLock),
           Map.entry("weak-read-meets-lock", TransactionScenarios::weakReadMeetsLock),
+          Map.entry("write-between-parts", TransactionScenarios::writeBetweenParts),
+          Map.entry("write-between-reads", TransactionScenarios::writeBetweenReads),
           Map.entry("router-dies-between-grants", TransactionScenarios::routerDiesBetweenGrants),
           Map.entry("unheard-grant", TransactionScenarios::unheardGrant),
           Map.entry("late-question", TransactionScenarios::lateQuestion),
@@ -113,6 +115,26 @@ public final class TransactionScenarios extends Scenario {
     await("the deadline", () -> reply.get() != null);
     assertTrue(reply.get().startsWith("-INDETERMINATE "), reply);
     return reply.get().split(" ")[1];
+  }
+
+  private void writeBetweenParts() {
+    readAroundWrite("MGET <b> <a>", "[$new, $new]");
+  }
+
+  private void writeBetweenReads() {
+    readAroundWrite("GET <b>; GET <a>", "$new");
+  }
+
+  /** The first group is read before another router's MSET, and the second after it. */
+  private void readAroundWrite(String reads, String expected) {
+    expect("MSET <a> old <b> old", "+OK");
+    send(1, "GET <a>; GET <b>", "$old");
+    judge();
+    pass(SECOND / 10);
+    delay(router(1), leader(2), SECOND / 2);
+    send(1, reads, expected);
+    pass(SECOND / 10);
+    send(2, "MSET <a> new <b> new", "+OK");
   }
 
   /** The second group refuses long after the first has granted. */

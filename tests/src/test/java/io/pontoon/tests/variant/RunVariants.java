@@ -49,8 +49,8 @@ final class RunVariants {
           Variant.of(
                   "a read ignores reservations",
                   NODE + "replica/machine/RunState.java",
-                  "return !reservations.isEmpty() && reservations.hides(",
-                  "return false && reservations.hides(",
+                  "if (reservations.isEmpty()) {",
+                  "if (reservations != null) {",
                   60,
                   ORDER)
               .under("none", 3),
@@ -65,8 +65,8 @@ final class RunVariants {
           Variant.of(
                   "a pipelined read is not repeated behind a changed key",
                   PIPELINE + "ReadRun.java",
-                  "    delivered++;\n",
-                  "    delivered++;\n    read.state = State.UNCHANGED;\n    changedGroup = 0;\n",
+                  "    if (!isInOrder(read)) {\n",
+                  "    read.state = State.UNCHANGED;\n    if (!isInOrder(read)) {\n",
                   30,
                   ORDER)
               .under("none", 3),

@@ -153,6 +153,22 @@ final class TransactionVariants {
                   "GET .* was: <.null>")
               .under("write-behind-shared-lock", 0),
           Variant.of(
+                  "reads of different lanes count as one moment",
+                  ROUTER + "cluster/ClusterClient.java",
+                  "replyFrames++;",
+                  "replyFrames = 1;",
+                  10,
+                  HALF)
+              .under("write-between-parts", 0),
+          Variant.of(
+                  "pipelined reads of different cycles count as one moment",
+                  ROUTER + "pipeline/ReadRun.java",
+                  "read.moment == 0 || read.moment != changedMoment",
+                  "read.moment == 0",
+                  10,
+                  "GET .* was: <.old>")
+              .under("write-between-reads", 0),
+          Variant.of(
                   "a read at ANY waits for a lock",
                   NODE + "replica/LocalReads.java",
                   "kind != ReadKind.LOCAL || set.isBound()",

@@ -29,6 +29,11 @@ public record BatchOrigin(
     int lagMillis();
 
     boolean leads();
+
+    /** Whether this replica holds the lease and has applied all that is committed. */
+    default boolean isCurrent() {
+      return false;
+    }
   }
 
   /** The same batch, with another sink for its reply. */
@@ -47,7 +52,13 @@ public record BatchOrigin(
 
   /** Sends the replies to plain reads. */
   public void replyToReads(Replies replies) {
-    int hint = since >= 0 ? ReplyBatch.CHANGES_MARKED : 0;
+    int hint = 0;
+    if (since >= 0) {
+      hint =
+          strong && position.isCurrent()
+              ? ReplyBatch.MARKED_AND_CURRENT
+              : ReplyBatch.CHANGES_MARKED;
+    }
     reply(Status.OK, hint, replies.count(), replies.array(), replies.length());
   }
 

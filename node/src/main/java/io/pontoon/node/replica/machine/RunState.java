@@ -29,6 +29,7 @@ public final class RunState {
   private final RecentChanges changes;
   private final Reservations reservations = new Reservations();
   private final Footprint footprint;
+  private final UnappliedWrites unapplied;
   private final LogPayload.Reader reader = new LogPayload.Reader();
   private final Args args = new Args();
   private final CRC32C crc = new CRC32C();
@@ -40,6 +41,7 @@ public final class RunState {
     this.transactions = transactions;
     this.changes = transactions.recentChanges();
     this.footprint = new Footprint(table);
+    this.unapplied = new UnappliedWrites(table);
   }
 
   public Reservations reservations() {
@@ -48,7 +50,15 @@ public final class RunState {
 
   /** Whether a read at the leader must take a place in the log, behind a reserved write. */
   boolean hides(CommandSpec spec, int flags, Args read, long applied) {
-    return !reservations.isEmpty() && reservations.hides(footprint.of(spec, flags, read), applied);
+    if (reservations.isEmpty()) {
+      return false;
+    }
+    Footprint keys = footprint.of(spec, flags, read);
+    return reservations.hides(keys, applied) || unapplied.conflicts(keys, applied);
+  }
+
+  public UnappliedWrites unapplied() {
+    return unapplied;
   }
 
   /** Whether a read of any key at the leader must take a place in the log. */

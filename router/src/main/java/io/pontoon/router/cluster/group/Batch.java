@@ -330,13 +330,13 @@ public final class Batch {
   }
 
   /** Passes on the fetched reply to a read whose changes are marked. */
-  private record Marked(ReplySink sink, boolean changed) implements ReplySink {
+  private record Marked(ReplySink sink, boolean changed, long moment) implements ReplySink {
     @Override
     public void onReply(byte[] from, int offset, int length) {
       if (changed) {
-        sink.onChanged(from, offset, length);
+        sink.onChanged(from, offset, length, moment);
       } else {
-        sink.onUnchanged(from, offset, length);
+        sink.onUnchanged(from, offset, length, moment);
       }
     }
 
@@ -420,7 +420,10 @@ public final class Batch {
     int offset = reply.offset();
     int end = offset + reply.length();
     Copier copier = null;
-    boolean marked = since >= 0 && reply.leaderHint() == ReplyBatch.CHANGES_MARKED;
+    boolean marked =
+        since >= 0
+            && (reply.leaderHint() == ReplyBatch.CHANGES_MARKED
+                || reply.leaderHint() == ReplyBatch.MARKED_AND_CURRENT);
     for (int i = 0; i < reply.count(); i++) {
       int size = Varint.readLength(replies, offset, end);
       int at = offset + Varint.size(size);
@@ -430,18 +433,18 @@ public final class Batch {
       }
       int mark = marked && size > 0 && replies[at] == RunReply.CHANGED ? 1 : 0;
       if (LongReply.is(replies, at + mark, size - mark)) {
-        ReplySink sink = marked ? new Marked(sinks[i], mark > 0) : sinks[i];
+        ReplySink sink = marked ? new Marked(sinks[i], mark > 0, reply.moment()) : sinks[i];
         notDone.isLong(LongReply.read(replies, at + mark), sink);
         continue;
       }
       if (mark > 0) {
-        sinks[i].onChanged(replies, at + 1, size - 1);
+        sinks[i].onChanged(replies, at + 1, size - 1, reply.moment());
         continue;
       }
       boolean moved = Moved.is(replies, at, size);
       if (!moved && !LockWait.is(replies, at, size) && !LockWait.isOrder(replies, at, size)) {
         if (marked) {
-          sinks[i].onUnchanged(replies, at, size);
+          sinks[i].onUnchanged(replies, at, size, reply.moment());
         } else {
           sinks[i].onReply(replies, at, size);
         }

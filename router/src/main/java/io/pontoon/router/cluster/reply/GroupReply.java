@@ -13,6 +13,8 @@ import io.pontoon.common.protocol.ReplyBatch.Status;
  * @param count of commands that have a reply, the first ones of the batch
  * @param bytes for each of them a length and the reply, from {@code offset} on; valid until the
  *     loop's tick ends
+ * @param moment a number that the loop's replies share exactly if they show the same moment; 0 if
+ *     that is not known. Replies that arrive later have higher numbers
  */
 public record GroupReply(
     long requestId,
@@ -23,8 +25,10 @@ public record GroupReply(
     int count,
     byte[] bytes,
     int offset,
-    int length) {
-  public static GroupReply of(ReplyBatch batch, byte[] bytes, int offset, int length) {
+    int length,
+    long moment) {
+  /** {@code frame}: a positive number that only the replies of one frame share. */
+  public static GroupReply of(ReplyBatch batch, byte[] bytes, int offset, int length, long frame) {
     return new GroupReply(
         batch.requestId(),
         batch.status(),
@@ -34,6 +38,7 @@ public record GroupReply(
         batch.count(),
         bytes,
         offset,
-        length);
+        length,
+        batch.leaderHint() == ReplyBatch.MARKED_AND_CURRENT ? frame : 0);
   }
 }

@@ -27,13 +27,15 @@ public interface ReplySink {
   /**
    * Called instead of {@link #onReply} for a read whose keys have not changed since before it was
    * sent; see {@link GroupLink#markChanges}.
+   *
+   * @param moment see {@link GroupReply#moment}
    */
-  default void onUnchanged(byte[] from, int offset, int length) {
+  default void onUnchanged(byte[] from, int offset, int length, long moment) {
     onReply(from, offset, length);
   }
 
   /** The same for one whose keys may have; it was read together with the rest of its batch. */
-  default void onChanged(byte[] from, int offset, int length) {
+  default void onChanged(byte[] from, int offset, int length, long moment) {
     onReply(from, offset, length);
   }
 

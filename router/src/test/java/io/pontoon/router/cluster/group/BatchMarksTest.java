@@ -32,7 +32,7 @@ class BatchMarksTest implements Batch.NotDone {
         }
 
         @Override
-        public void onUnchanged(byte[] from, int offset, int length) {
+        public void onUnchanged(byte[] from, int offset, int length, long moment) {
           heard.add("unchanged");
         }
 
@@ -58,7 +58,7 @@ class BatchMarksTest implements Batch.NotDone {
     System.arraycopy(reply, 0, bytes, 1, reply.length);
     batch.deliver(
         new GroupReply(
-            1, Status.OK, ReplyBatch.CHANGES_MARKED, since, 0, 1, bytes, 0, bytes.length),
+            1, Status.OK, ReplyBatch.CHANGES_MARKED, since, 0, 1, bytes, 0, bytes.length, 0),
         this);
   }
 

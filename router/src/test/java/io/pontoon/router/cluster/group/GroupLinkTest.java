@@ -540,7 +540,8 @@ class GroupLinkTest {
     world.link.mapChanged(new int[] {1, 2, 3}, 2);
     byte[] reply = {1, LockWait.ORDER[0]};
     long request = world.requests.poll().requestId();
-    world.link.onReply(1, new GroupReply(request, Status.OK, 1, 1, 0, 1, reply, 0, 2), world.now);
+    world.link.onReply(
+        1, new GroupReply(request, Status.OK, 1, 1, 0, 1, reply, 0, 2, 0), world.now);
     world.flush();
     assertEquals(1, world.requests.poll().seq());
     assertEquals(1, world.sentEpoch);

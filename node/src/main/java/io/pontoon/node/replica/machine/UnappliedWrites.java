@@ -1,0 +1,99 @@
+package io.pontoon.node.replica.machine;
+
+import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.command.CommandTable;
+import io.pontoon.common.command.KeyHashes;
+import io.pontoon.common.command.wire.CommandCodec;
+import io.pontoon.common.resp.Args;
+import io.pontoon.node.raft.Entry;
+import io.pontoon.node.replica.batch.EncodedCommands;
+import io.pontoon.node.replica.batch.LogPayload;
+import io.pontoon.node.run.Footprint;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The keys that a leader's unapplied commands write. A reserved run follows these commands, so a
+ * client that has seen the run in another group must see them too. The keys are collected only when
+ * a read meets a reservation. Owned by the group's lane.
+ */
+@NullMarked
+public final class UnappliedWrites {
+  /** The leader's commands, in the order in which they will be applied. */
+  public interface Log {
+    /** Null behind the last entry. */
+    @Nullable Entry entry(long index);
+
+    /** The commands for the next entry. */
+    LogPayload.Builder gathered();
+  }
+
+  private final CommandTable table;
+  private final Footprint footprint;
+  private final LogPayload.Reader reader = new LogPayload.Reader();
+  private final Args args = new Args();
+  private @Nullable Log log;
+  private @Nullable KeyHashes keys;
+  private long collectedAfter;
+  private boolean writesAnyKey;
+
+  UnappliedWrites(CommandTable table) {
+    this.table = table;
+    this.footprint = new Footprint(table);
+  }
+
+  /** Commands may have been added to this log. */
+  public void changed(Log changed) {
+    log = changed;
+    keys = null;
+  }
+
+  /** Whether a command behind the applied index writes a key of the read. */
+  boolean conflicts(Footprint read, long applied) {
+    if (log == null) {
+      return false;
+    }
+    if (keys == null || collectedAfter != applied) {
+      keys = collect(log, applied);
+      collectedAfter = applied;
+    }
+    return writesAnyKey || read.conflicts(keys);
+  }
+
+  private KeyHashes collect(Log from, long applied) {
+    KeyHashes found = new KeyHashes(0);
+    writesAnyKey = false;
+    long index = applied + 1;
+    for (Entry entry = from.entry(index); entry != null; entry = from.entry(++index)) {
+      if (entry.kind() == Entry.Kind.COMMANDS) {
+        reader.reset(entry.payload());
+        addSections(found);
+      }
+    }
+    reader.reset(from.gathered());
+    addSections(found);
+    return found;
+  }
+
+  private void addSections(KeyHashes found) {
+    while (reader.next()) {
+      if (reader.kind() == LogPayload.BATCH) {
+        add(reader.commands(), found);
+      }
+    }
+    reader.forget();
+    args.forget();
+  }
+
+  private void add(EncodedCommands commands, KeyHashes found) {
+    int at = commands.from();
+    for (int i = 0; i < commands.count(); i++) {
+      CommandSpec spec = table.byId(CommandCodec.id(commands.bytes(), at));
+      at = CommandCodec.readArgs(commands.bytes(), at, commands.to(), args);
+      if (spec.isWrite()) {
+        footprint.of(spec, 0, args).addTo(found);
+        writesAnyKey |= footprint.isAnyKey();
+      }
+    }
+  }
+}

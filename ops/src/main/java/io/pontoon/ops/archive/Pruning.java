@@ -68,8 +68,11 @@ public final class Pruning {
     }
   }
 
+  /** The log's order decides, because times stand still after a clock was set back. */
   private static boolean isBefore(BaseName one, BaseName other) {
-    return one.sequence() <= other.sequence() && one.time() < other.time();
+    return one.sequence() == other.sequence()
+        ? one.time() < other.time()
+        : one.sequence() < other.sequence();
   }
 
   /** An archiver takes one base at a time, so these will never be finished. */

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pontoon.common.env.sim.SimDisk;
 import io.pontoon.ops.archive.Base;
+import io.pontoon.ops.archive.BaseName;
 import io.pontoon.ops.archive.Catalog;
 import io.pontoon.ops.archive.Flush;
 import io.pontoon.ops.archive.LogName;
@@ -183,6 +184,19 @@ final class ArchiveObjectsTest {
     assertEquals(1, archive.catalog().bases().size());
     assertEquals(List.of(), SteppedArchive.problems(archive.catalog()));
     assertEquals(all("3"), archive.stringsAt(Restore.LATEST));
+  }
+
+  @Test
+  void pruningDeletesAnEarlierBaseWithTheSameTime() throws IOException {
+    write("1");
+    archive.base();
+    List<Base> bases = archive.catalog().bases();
+    BaseName first = bases.getFirst().name();
+    BaseName same = new BaseName(first.sequence(), bases.getLast().name().time(), first.run());
+    Files.move(archive.file(first), archive.file(same));
+    Pruning.run(archive.catalog().timeline(), Long.MAX_VALUE, _ -> {});
+    assertFalse(Files.exists(archive.file(same.manifest())), "a base has outlived its log");
+    assertEquals(List.of(), SteppedArchive.problems(archive.catalog()));
   }
 
   @Test

@@ -4,6 +4,7 @@ import io.pontoon.common.codec.Patchable;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.List;
 
 /**
@@ -147,6 +148,21 @@ public final class SlotOwners implements Patchable {
     int[] groups = new int[SLOTS];
     for (int slot = 0; slot < SLOTS; slot++) {
       groups[slot] = of(slot);
+    }
+    return groups;
+  }
+
+  /** The IDs of the groups that own a slot. */
+  public BitSet groups() {
+    BitSet groups = new BitSet();
+    int last = -1;
+    for (char[] piece : pieces) {
+      for (char owner : piece) {
+        if (owner != last) {
+          groups.set(owner);
+          last = owner;
+        }
+      }
     }
     return groups;
   }

@@ -24,6 +24,7 @@ import java.util.ArrayDeque;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -41,7 +42,8 @@ public final class RunOrder {
   private final ArrayDeque<Parked> parked = new ArrayDeque<>();
   private final ArrayDeque<Deferred> deferred = new ArrayDeque<>();
   private final ByteWriter refused = new ByteWriter(0);
-  private final UnappliedWrites.Log log = new OwnLog();
+  private final UnappliedWrites.Log log = this::forEachBatch;
+  private final LogPayload.Reader reader = new LogPayload.Reader();
   private long parkedBytes;
   private int transfers;
 
@@ -50,18 +52,6 @@ public final class RunOrder {
       ClientBatch batch, EncodedCommands commands, BatchReply.Sink sink, long serial) {}
 
   private record Deferred(long serial, Runnable action) {}
-
-  private final class OwnLog implements UnappliedWrites.Log {
-    @Override
-    public @Nullable Entry entry(long index) {
-      return raft.entry(index);
-    }
-
-    @Override
-    public LogPayload.Builder gathered() {
-      return proposals.builder();
-    }
-  }
 
   RunOrder(
       Replica replica, ReplicaConfig config, ReplicaHost host, RaftCore raft, Proposals proposals) {
@@ -168,18 +158,39 @@ public final class RunOrder {
         && !isParked(request.session());
   }
 
-  /** The keys that may be locked when the next batch is applied; null when that may be any. */
+  /**
+   * The keys that may be locked when the next batch is applied, and those of parked batches; null
+   * when that may be any.
+   */
   private @Nullable KeyHashes lockedKeys(KeyspaceStateMachine machine) {
     RunState runs = machine.runs();
     runs.beginLocks();
-    for (long index = replica.appliedIndex() + 1; index <= raft.lastIndex(); index++) {
-      runs.addLocks(raft.entry(index));
-    }
-    runs.addLocks(proposals.builder());
+    forEachBatch(replica.appliedIndex(), runs::addLocks);
     for (Parked each : parked) {
-      runs.addLocks(each.commands());
+      runs.addParked(each.commands());
     }
     return runs.locks();
+  }
+
+  private void forEachBatch(long after, Consumer<EncodedCommands> action) {
+    for (long index = after + 1; index <= raft.lastIndex(); index++) {
+      Entry entry = raft.entry(index);
+      if (entry != null && entry.kind() == Entry.Kind.COMMANDS) {
+        reader.reset(entry.payload());
+        readBatches(action);
+      }
+    }
+    reader.reset(proposals.builder());
+    readBatches(action);
+  }
+
+  private void readBatches(Consumer<EncodedCommands> action) {
+    while (reader.next()) {
+      if (reader.kind() == LogPayload.BATCH) {
+        action.accept(reader.commands());
+      }
+    }
+    reader.forget();
   }
 
   /**

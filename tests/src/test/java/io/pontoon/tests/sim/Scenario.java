@@ -36,6 +36,8 @@ public abstract class Scenario {
   public SimWorld world;
   public SimRandom chance;
   public UnaryOperator<RouterConfig> routerSettings = config -> config;
+  int routerCount = 2;
+
   private final List<Asked> asked = new ArrayList<>();
   private int names;
   private Work workload;
@@ -50,7 +52,9 @@ public abstract class Scenario {
 
   public final void start(long seed, int shards, UnaryOperator<NodeConfig> settings) {
     Plan plan =
-        Plan.draw(seed, new Settings(3, 2, 1, shards + 1, SECOND, EnumSet.noneOf(FaultKind.class)));
+        Plan.draw(
+            seed,
+            new Settings(3, routerCount, 1, shards + 1, SECOND, EnumSet.noneOf(FaultKind.class)));
     RouterConfig patient =
         routerSettings.apply(plan.routerConfig().with(RouterConfig.DEADLINE, 5_000));
     plan = plan.inAHurry(plan.latency(), plan.thinkNanos(), plan.lookers(), patient);

@@ -5,9 +5,7 @@ import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.KeyHashes;
 import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.resp.Args;
-import io.pontoon.node.raft.Entry;
 import io.pontoon.node.replica.batch.EncodedCommands;
-import io.pontoon.node.replica.batch.LogPayload;
 import io.pontoon.node.run.Footprint;
 import io.pontoon.node.run.RecentChanges;
 import io.pontoon.node.run.Reservations;
@@ -30,7 +28,7 @@ public final class RunState {
   private final Reservations reservations = new Reservations();
   private final Footprint footprint;
   private final UnappliedWrites unapplied;
-  private final LogPayload.Reader reader = new LogPayload.Reader();
+
   private final Args args = new Args();
   private final CRC32C crc = new CRC32C();
   private KeyHashes locked = new KeyHashes(0);
@@ -94,20 +92,10 @@ public final class RunState {
         });
   }
 
-  /** Adds the keys that an entry, not yet applied, may lock or wait for. */
-  public void addLocks(@Nullable Entry entry) {
-    if (entry != null && entry.kind() == Entry.Kind.COMMANDS) {
-      reader.reset(entry.payload());
-      addLocksOfSections();
-    }
-  }
-
-  public void addLocks(LogPayload.Builder gathered) {
-    reader.reset(gathered);
-    addLocksOfSections();
-  }
-
-  /** A command that waits for one key queues at all its keys. */
+  /**
+   * Adds the keys that unapplied commands may lock or wait for. A command that waits for one key
+   * queues at all its keys.
+   */
   public void addLocks(EncodedCommands commands) {
     int at = commands.from();
     for (int i = 0; i < commands.count(); i++) {
@@ -124,13 +112,18 @@ public final class RunState {
     args.forget();
   }
 
-  private void addLocksOfSections() {
-    while (reader.next()) {
-      if (reader.kind() == LogPayload.BATCH) {
-        addLocks(reader.commands());
-      }
-    }
-    reader.forget();
+  /**
+   * Adds all keys of a batch that waits for another reservation. It may enter the log before a new
+   * run, and reads would not wait for it.
+   */
+  public void addParked(EncodedCommands commands) {
+    allLocked |=
+        any(
+            commands,
+            each -> {
+              each.addTo(locked);
+              return each.isAnyKey();
+            });
   }
 
   /** The keys collected since {@link #beginLocks}; null when any key may be locked. */

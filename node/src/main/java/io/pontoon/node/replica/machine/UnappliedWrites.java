@@ -5,10 +5,9 @@ import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.KeyHashes;
 import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.resp.Args;
-import io.pontoon.node.raft.Entry;
 import io.pontoon.node.replica.batch.EncodedCommands;
-import io.pontoon.node.replica.batch.LogPayload;
 import io.pontoon.node.run.Footprint;
+import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -19,18 +18,16 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 public final class UnappliedWrites {
-  /** The leader's commands, in the order in which they will be applied. */
+  /** The leader's batches, in the order in which they will be applied. */
+  @FunctionalInterface
   public interface Log {
-    /** Null behind the last entry. */
-    @Nullable Entry entry(long index);
-
-    /** The commands for the next entry. */
-    LogPayload.Builder gathered();
+    /** Visits the batches in the entries after an index, then those for the next entry. */
+    void forEachBatch(long after, Consumer<EncodedCommands> action);
   }
 
   private final CommandTable table;
   private final Footprint footprint;
-  private final LogPayload.Reader reader = new LogPayload.Reader();
+
   private final Args args = new Args();
   private @Nullable Log log;
   private @Nullable KeyHashes keys;
@@ -63,26 +60,9 @@ public final class UnappliedWrites {
   private KeyHashes collect(Log from, long applied) {
     KeyHashes found = new KeyHashes(0);
     writesAnyKey = false;
-    long index = applied + 1;
-    for (Entry entry = from.entry(index); entry != null; entry = from.entry(++index)) {
-      if (entry.kind() == Entry.Kind.COMMANDS) {
-        reader.reset(entry.payload());
-        addSections(found);
-      }
-    }
-    reader.reset(from.gathered());
-    addSections(found);
-    return found;
-  }
-
-  private void addSections(KeyHashes found) {
-    while (reader.next()) {
-      if (reader.kind() == LogPayload.BATCH) {
-        add(reader.commands(), found);
-      }
-    }
-    reader.forget();
+    from.forEachBatch(applied, commands -> add(commands, found));
     args.forget();
+    return found;
   }
 
   private void add(EncodedCommands commands, KeyHashes found) {

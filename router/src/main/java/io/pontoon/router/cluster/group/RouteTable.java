@@ -5,7 +5,6 @@ import io.pontoon.common.message.EventClass;
 import io.pontoon.common.ring.PrefixRules;
 import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.common.topology.GroupInfo;
-import io.pontoon.common.topology.SlotOwners;
 import java.util.Arrays;
 import java.util.BitSet;
 
@@ -41,10 +40,7 @@ public final class RouteTable {
     if (map.groups().stream().noneMatch(GroupInfo::isLeaving)) {
       return groups;
     }
-    BitSet used = new BitSet();
-    for (int slot = 0; slot < SlotOwners.SLOTS; slot++) {
-      used.set(map.slots().of(slot));
-    }
+    BitSet used = map.slots().groups();
     map.moves().forEach(move -> used.set(move.to()));
     return Arrays.stream(groups).filter(id -> used.get(id) || !map.group(id).isLeaving()).toArray();
   }

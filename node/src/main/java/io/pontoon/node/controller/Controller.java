@@ -259,6 +259,7 @@ public final class Controller {
     List<MapChange> plan = decided.changes();
     status.planned(decided, now);
     timers.overloaded(decided.overloaded());
+    moveWindow.overloaded(!decided.overloaded().isEmpty());
     sizings.add(decided.sizing(), now / MILLI);
     ready.clear(); // each slot goes where it should by itself: it is in this plan too
     for (MapChange change : plan) {

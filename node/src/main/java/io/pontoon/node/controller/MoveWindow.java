@@ -23,6 +23,10 @@ final class MoveWindow {
   /** Fewer slots would not share their messages and syncs. */
   private static final int SIZE_MIN = 64;
 
+  /** An overload lasts until the slots have moved, and fewer waves have fewer pauses. */
+  private static final int OVERLOAD_FACTOR = 2;
+
+  private boolean isOverloaded;
   private long periodStart;
   private int arrivals;
   private long waveNanos;
@@ -31,6 +35,11 @@ final class MoveWindow {
 
   void arrived() {
     arrivals++;
+  }
+
+  /** Sets whether a node or a lane is overloaded. */
+  void overloaded(boolean now) {
+    isOverloaded = now;
   }
 
   /** A wave has ended. The pauses between waves say nothing about the rate of moves. */
@@ -50,7 +59,8 @@ final class MoveWindow {
       periodStart = now;
       arrivals = 0;
     }
-    int least = Math.max(SIZE_MIN, PER_NODE_MIN * activeNodes);
+    int least =
+        Math.max(SIZE_MIN, PER_NODE_MIN * activeNodes) * (isOverloaded ? OVERLOAD_FACTOR : 1);
     size = Math.max(least, hasClients ? measured : IDLE_FACTOR * measured);
   }
 

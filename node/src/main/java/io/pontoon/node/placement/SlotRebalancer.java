@@ -25,7 +25,7 @@ final class SlotRebalancer {
 
   private static final int WEIGHT_MAX = 4;
 
-  /** A group fills its limit in this many turns. */
+  /** A group fills its limit, or the cluster's if that is lower, in this many turns. */
   private static final int TURNS = 3;
 
   private final PlanBuilder planBuilder;
@@ -108,7 +108,7 @@ final class SlotRebalancer {
       ends[owner(slots[i])] = i + 1;
     }
     int groupMax = planBuilder.placementLimits.slotMovesPerGroup();
-    int run = Math.max(1, groupMax / TURNS);
+    int run = Math.max(1, Math.min(groupMax, planBuilder.placementLimits.slotMoves()) / TURNS);
     for (int level = 0; level < groupMax; level += run) {
       for (int g = 0; g < ends.length; g++) {
         int most = Math.min(groupMax, level + run);

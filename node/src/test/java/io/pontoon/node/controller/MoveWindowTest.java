@@ -39,4 +39,13 @@ class MoveWindowTest {
     window.waveTook(250_000_000);
     assertEquals(200, afterOneSecond(400, 0, true));
   }
+
+  @Test
+  void hasALargerMinimumDuringAnOverload() {
+    window.overloaded(true);
+    assertEquals(128, afterOneSecond(80, 0, true));
+    assertEquals(200, afterOneSecond(1_600, 0, true));
+    window.overloaded(false);
+    assertEquals(64, afterOneSecond(80, 0, true));
+  }
 }

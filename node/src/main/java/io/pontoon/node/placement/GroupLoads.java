@@ -1,11 +1,13 @@
 package io.pontoon.node.placement;
 
+import io.pontoon.common.topology.ClientPorts;
 import io.pontoon.common.topology.GroupInfo;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 
@@ -105,15 +107,34 @@ final class GroupLoads {
     return totalWork;
   }
 
-  /** The work a second at which the busiest lane would have no time left. */
-  long capacity() {
-    double busiest =
-        IntStream.range(0, work.length)
-            .filter(g -> work[g] > 0 && layout.holders[g].length > 0)
-            .mapToDouble(this::laneBusy)
-            .max()
-            .orElse(0);
-    return busiest == 0 ? 0 : Math.round(totalWork() / busiest);
+  /**
+   * The work a second of these groups at which the busiest of their lanes would have no time left.
+   */
+  long capacity(Set<Integer> ids) {
+    int[] groups =
+        ids.stream()
+            .mapToInt(layout::group)
+            .filter(g -> g >= 0 && work[g] > 0 && layout.holders[g].length > 0)
+            .toArray();
+    double busiest = IntStream.of(groups).mapToDouble(this::laneBusy).max().orElse(0);
+    return busiest == 0
+        ? 0
+        : Math.round(IntStream.of(groups).mapToLong(this::work).sum() / busiest);
+  }
+
+  /** The share of its time that the lane of a group's leader spends on all its leaders. */
+  double leadersBusy(int g) {
+    int node = layout.holders[g][0];
+    return laneBusy[node][plan.shares.lane(g, node)];
+  }
+
+  /** Whether a group with this ID would get a saturated lane on each node of group {@code g}. */
+  boolean isSaturatedEverywhere(int id, int g) {
+    return IntStream.of(layout.holders[g])
+        .allMatch(
+            node ->
+                wholeTime(node, ClientPorts.lane(id, plan.shares.lanes(node)))
+                    >= thresholds.laneBusy());
   }
 
   /** How busy the lane of a group's leader is; 0 if it leads too little to act on. */

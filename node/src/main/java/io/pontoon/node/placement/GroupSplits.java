@@ -3,10 +3,15 @@ package io.pontoon.node.placement;
 import io.pontoon.common.topology.GroupInfo;
 import io.pontoon.node.meta.MapChange;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /** Gives parts of a group that is too large, or too busy for its lane, to new groups. */
@@ -21,8 +26,14 @@ final class GroupSplits {
   /** The most parts of one split. Each round moves slots for half a minute, so it is generous. */
   private static final int PARTS_MAX = 12;
 
-  /** A split has helped if the work that the cluster can serve has risen to this multiple. */
+  /** A lane whose leaders take less than this part of the threshold is busy with followers. */
+  private static final double LEADERS_MIN = 0.15;
+
+  /** A split has helped if the work that its groups can serve has risen to this multiple. */
   private static final double HELPED = 1.1;
+
+  private static final String NO_ROOM =
+      "the nodes can hold no more replicas; raise memory.buffers-max or add nodes";
 
   private final PlanBuilder plan;
   private final ClusterLayout layout;
@@ -30,10 +41,13 @@ final class GroupSplits {
   private final GroupCount count;
   private final List<MapChange.AddGroup> added = new ArrayList<>();
   private final List<Integer> split = new ArrayList<>();
+
+  /** By group: why the nodes have no room for a part of it. */
+  private final Map<Integer, String> refusals = new TreeMap<>();
+
   private String reason = "";
   private final int freeLanes;
-  private final long capacity;
-  private long splitAt;
+  private Sizing.Split unproven;
 
   GroupSplits(PlanBuilder plan, GroupLoads loads, GroupCount count) {
     this.plan = plan;
@@ -41,27 +55,17 @@ final class GroupSplits {
     this.loads = loads;
     this.count = count;
     freeLanes = loads.freeLanes();
-    capacity = loads.capacity();
+    Sizing.Split past = plan.load.past().split();
+    boolean hasHelped =
+        plan.load.restMillis() > 0 && loads.capacity(past.groups()) >= HELPED * past.capacity();
+    unproven = hasHelped ? Sizing.Split.NONE : past;
   }
 
   void add() {
     RingEdit ring = new RingEdit(layout.map.ring().wanted());
     NewGroups places = new NewGroups(plan);
     boolean isPacked = layout.map.settings().hasPackedLeaders();
-    List<Integer> busy =
-        busyGroups()
-            .filter(g -> obstacle(g).isEmpty() && plan.hasLasted(g, LoadBalancer.SLOTS_AFTER))
-            .boxed()
-            .toList();
-    int free = freeLanes;
-    for (int i = 0; i < busy.size() && free > 0; i++) {
-      int g = busy.get(i);
-      boolean isExhausted =
-          loads.laneBusy(g) > EXHAUSTED * plan.placementLimits.thresholds().laneBusy();
-      int more = isExhausted ? Math.min(PARTS_MAX - 1, Math.ceilDiv(free, busy.size() - i)) : 1;
-      free -= split(g, divide(loads.ranges(g), more + 1), false, ring, places, loads.saturation(g));
-    }
-    splitAt = added.isEmpty() ? 0 : capacity;
+    relieveLanes(ring, places);
     for (int g : splittable().toArray()) {
       long size = plan.space.size(g);
       if (size > count.bytesMax() && !split.contains(layout.groupId(g))) {
@@ -90,19 +94,77 @@ final class GroupSplits {
     }
   }
 
-  /** See {@link Sizing#splitAt}. */
-  long splitAt() {
-    return splitAt;
+  private void relieveLanes(RingEdit ring, NewGroups places) {
+    List<List<Integer>> lanes =
+        busyLanes().stream()
+            .map(
+                groups ->
+                    groups.stream()
+                        .filter(
+                            g ->
+                                obstacle(g).isEmpty()
+                                    && plan.hasLasted(g, LoadBalancer.SLOTS_AFTER))
+                        .toList())
+            .filter(groups -> !groups.isEmpty())
+            .toList();
+    int free = freeLanes;
+    for (int i = 0; i < lanes.size() && free > 0; i++) {
+      int g = lanes.get(i).getFirst();
+      if (2 * loads.busy(g) < loads.leadersBusy(g)) {
+        moveHalf(lanes.get(i), ring, places);
+        continue;
+      }
+      boolean isExhausted =
+          loads.laneBusy(g) > EXHAUSTED * plan.placementLimits.thresholds().laneBusy();
+      int more = isExhausted ? Math.min(PARTS_MAX - 1, Math.ceilDiv(free, lanes.size() - i)) : 1;
+      free -= split(g, divide(loads.ranges(g), more + 1), false, ring, places, loads.saturation(g));
+    }
+    if (!added.isEmpty()) {
+      Set<Integer> groups = new TreeSet<>(unproven.groups());
+      groups.addAll(split);
+      added.forEach(group -> groups.add(group.group()));
+      unproven = new Sizing.Split(groups, loads.capacity(groups));
+    }
   }
 
-  /** Why a busy group stays whole, after a semicolon; empty if there is no such group. */
+  /**
+   * Moves half of the load of a lane that has many groups. A group cannot change its lane, so each
+   * gives all but its heaviest range to a new one, and the small remainders merge later.
+   */
+  private void moveHalf(List<Integer> groups, RingEdit ring, NewGroups places) {
+    double left = loads.leadersBusy(groups.getFirst()) / 2;
+    for (int g : groups) {
+      List<SlotRange> part = heaviestFirst(loads.ranges(g)).stream().skip(1).toList();
+      double time = share(part) * loads.busy(g);
+      if (time / 2 < left && time > 0) {
+        left -= time * split(g, List.of(part), false, ring, places, loads.saturation(g));
+      }
+    }
+  }
+
+  /** See {@link Sizing#split}. */
+  Sizing.Split unproven() {
+    return unproven;
+  }
+
+  /** Why a busy or large group stays whole, after a semicolon; empty if there is no such group. */
   String explain() {
-    return busyGroups()
-        .filter(g -> PlacementOptions.hasAutoShards(layout.map) && !obstacle(g).isEmpty())
-        .mapToObj(
-            g -> "; group " + layout.groupId(g) + " is busy but not split, because " + obstacle(g))
-        .findFirst()
-        .orElse("");
+    if (!PlacementOptions.hasAutoShards(layout.map)) {
+      return "";
+    }
+    Stream<String> busy =
+        busyLanes().stream()
+            .filter(groups -> groups.stream().noneMatch(g -> obstacle(g).isEmpty()))
+            .map(groups -> notSplit(groups.getFirst(), "busy", obstacle(groups.getFirst())));
+    Stream<String> large =
+        splittable()
+            .filter(g -> plan.space.size(g) > count.bytesMax() && !sizeObstacle(g).isEmpty())
+            .mapToObj(g -> notSplit(g, "large", sizeObstacle(g)));
+    return Stream.concat(busy, large).findFirst().orElse("");
+  }
+
+  private String notSplit(int g, String state, String why) {
+    return "; group " + layout.groupId(g) + " is " + state + " but not split, because " + why;
   }
 
   private IntStream splittable() {
@@ -111,21 +173,33 @@ final class GroupSplits {
         .filter(g -> !layout.groups.get(g).isLeaving() && layout.decides[g]);
   }
 
-  /** The busiest group of each saturated lane. */
-  private IntStream busyGroups() {
-    TreeMap<Long, Integer> byLane = new TreeMap<>();
+  /** The groups that each saturated lane leads, the busiest first. */
+  private Collection<List<Integer>> busyLanes() {
+    TreeMap<Long, List<Integer>> byLane = new TreeMap<>();
     for (int g : splittable().filter(loads::isSaturated).toArray()) {
       int node = layout.holders[g][0];
-      byLane.merge(
-          (long) node << 32 | plan.shares.lane(g, node),
-          g,
-          (a, b) -> loads.work(b) > loads.work(a) ? b : a);
+      byLane
+          .computeIfAbsent((long) node << 32 | plan.shares.lane(g, node), _ -> new ArrayList<>())
+          .add(g);
     }
-    return byLane.values().stream().mapToInt(Integer::intValue);
+    byLane.values().forEach(groups -> groups.sort(Comparator.comparingLong(g -> -loads.work(g))));
+    return byLane.values();
+  }
+
+  private String sizeObstacle(int g) {
+    List<SlotRange> ranges = SlotRange.of(plan.space.sizeQuantiles(g));
+    if (!ranges.isEmpty() && divide(ranges, 2).isEmpty()) {
+      return "its data is in one slot";
+    }
+    return count.room() == 0 ? NO_ROOM : refusals.getOrDefault(g, "");
   }
 
   private String obstacle(int g) {
-    if (capacity < HELPED * plan.load.past().splitAt()) {
+    if (loads.leadersBusy(g) < LEADERS_MIN * plan.placementLimits.thresholds().laneBusy()) {
+      return "its lane's time goes to the followers of other groups";
+    } else if (count.room() == 0) {
+      return NO_ROOM;
+    } else if (unproven.groups().contains(layout.groupId(g))) {
       return "the last split did not raise the rate of commands";
     } else if (freeLanes == 0) {
       return "no other lane has time for it; add nodes or processors";
@@ -140,14 +214,13 @@ final class GroupSplits {
    * the heaviest range. Parts consist of adjacent ranges where possible.
    */
   private static List<List<SlotRange>> divide(List<SlotRange> ranges, int parts) {
-    List<SlotRange> sorted = new ArrayList<>(ranges);
-    sorted.sort(Comparator.comparingDouble(SlotRange::share).reversed());
+
     List<List<SlotRange>> all = new ArrayList<>();
     // Work without a slot stays with the group.
     double share = 1 - share(ranges);
     double left = 1;
     List<SlotRange> part = new ArrayList<>();
-    for (SlotRange range : sorted) {
+    for (SlotRange range : heaviestFirst(ranges)) {
       if (share > 0.001 && share + range.share() / 2 > left / (parts - all.size())) {
         all.add(part);
         part = new ArrayList<>();
@@ -160,6 +233,10 @@ final class GroupSplits {
     all.add(part);
     List<List<SlotRange>> leaving = all.subList(1, all.size());
     return leaving.stream().mapToDouble(GroupSplits::share).sum() < SHARE_MIN ? List.of() : leaving;
+  }
+
+  private static List<SlotRange> heaviestFirst(List<SlotRange> ranges) {
+    return ranges.stream().sorted(Comparator.comparingDouble(SlotRange::share).reversed()).toList();
   }
 
   private static double share(List<SlotRange> ranges) {
@@ -185,6 +262,7 @@ final class GroupSplits {
       places.takeFrom(g, (long) (share(part) * plan.space.size(g)), id);
       List<Integer> nodes = places.next(count.copies());
       if (nodes.isEmpty()) {
+        refusals.put(g, places.refusal());
         break;
       }
 
@@ -201,9 +279,16 @@ final class GroupSplits {
   /** A group's ID decides its lane. IDs are not reused, so only their lower half is skipped. */
   private int nextId(int g, boolean keepsLane) {
     int next = added.isEmpty() ? layout.map.nextGroup() : added.getLast().group() + 1;
-    if (!keepsLane || next > GroupInfo.ID_MAX / 2) {
+    int lanes = plan.shares.lanes(layout.holders[g][0]);
+    if (next > GroupInfo.ID_MAX / 2) {
       return next;
+    } else if (keepsLane) {
+      return next + Math.floorMod(layout.groupId(g) - next, lanes);
     }
-    return next + Math.floorMod(layout.groupId(g) - next, plan.shares.lanes(layout.holders[g][0]));
+    // Followers execute writes too, so a lane can be saturated on every node.
+    return IntStream.range(next, next + lanes)
+        .filter(id -> !loads.isSaturatedEverywhere(id, g))
+        .findFirst()
+        .orElse(next);
   }
 }

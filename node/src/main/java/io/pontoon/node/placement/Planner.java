@@ -85,7 +85,7 @@ public final class Planner {
         new Sizing(
             isComplete && packing.isQuiet(),
             surplus,
-            splits.splitAt(),
+            splits.unproven(),
             count.explain(surplus) + splits.explain(),
             packing.explain());
     return planBuilder.build(overloaded, hotSlots, sizing);

@@ -1,5 +1,6 @@
 package io.pontoon.node.placement;
 
+import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -8,13 +9,12 @@ import org.jspecify.annotations.NullMarked;
  *
  * @param isQuiet whether the load would fit one node with room to spare
  * @param surplus how many groups could be merged now; {@link #UNKNOWN} while a report is missing
- * @param splitAt if the plan splits a busy group, the work a second that the cluster could serve
- *     before; else 0
+ * @param split the splits of busy groups that have not helped yet, including those of this plan
  * @param groups why the cluster has its number of groups
  * @param leaders why its leaders are packed or spread
  */
 @NullMarked
-public record Sizing(boolean isQuiet, int surplus, long splitAt, String groups, String leaders) {
+public record Sizing(boolean isQuiet, int surplus, Split split, String groups, String leaders) {
   public static final int UNKNOWN = -1;
 
   /**
@@ -22,9 +22,19 @@ public record Sizing(boolean isQuiet, int surplus, long splitAt, String groups, 
    *
    * @param quietMillis for how long every plan was {@link Sizing#isQuiet}
    * @param surplus the smallest surplus within the merge delay; 0 until that delay has passed
-   * @param splitAt of the latest split of a busy group, if that was recent; else 0
+   * @param split that of the latest plan, while it is recent
    */
-  public record Past(long quietMillis, int surplus, long splitAt) {
-    public static final Past NONE = new Past(0, 0, 0);
+  public record Past(long quietMillis, int surplus, Split split) {
+    public static final Past NONE = new Past(0, 0, Split.NONE);
+  }
+
+  /**
+   * Busy groups that were split.
+   *
+   * @param groups their IDs, and those of their parts
+   * @param capacity the work a second that they could serve before
+   */
+  public record Split(Set<Integer> groups, long capacity) {
+    public static final Split NONE = new Split(Set.of(), 0);
   }
 }

@@ -18,7 +18,7 @@ public final class SizingHistory {
 
   private boolean isQuiet;
   private long quietSince;
-  private long splitAt;
+  private Sizing.Split split = Sizing.Split.NONE;
   private long splitMillis;
 
   public SizingHistory(long mergeAfterMillis) {
@@ -28,8 +28,8 @@ public final class SizingHistory {
   public void add(Sizing sizing, long now) {
     quietSince = isQuiet ? quietSince : now;
     isQuiet = sizing.isQuiet();
-    if (sizing.splitAt() > 0) {
-      splitAt = sizing.splitAt();
+    if (!sizing.split().equals(split)) {
+      split = sizing.split();
       splitMillis = now;
     }
     if (sizing.surplus() == Sizing.UNKNOWN) {
@@ -50,17 +50,17 @@ public final class SizingHistory {
     return new Sizing.Past(
         isQuiet ? now - quietSince : 0,
         minima.isEmpty() ? 0 : minima.getFirst().groups,
-        now - splitMillis < SPLIT_MILLIS ? splitAt : 0);
+        now - splitMillis < SPLIT_MILLIS ? split : Sizing.Split.NONE);
   }
 
   /** Other nodes have other lanes, so a split may help now. */
   public void nodesChanged() {
-    splitAt = 0;
+    split = Sizing.Split.NONE;
   }
 
   public void clear() {
     minima.clear();
     isQuiet = false;
-    splitAt = 0;
+    split = Sizing.Split.NONE;
   }
 }

@@ -1,6 +1,7 @@
 package io.pontoon.node.placement;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pontoon.common.command.option.ClusterSettings;
@@ -9,6 +10,7 @@ import io.pontoon.common.membership.Member;
 import io.pontoon.common.net.PeerChannel;
 import io.pontoon.common.protocol.AdminRequest;
 import io.pontoon.common.topology.ClusterMap;
+import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.common.topology.GroupInfo;
 import io.pontoon.common.topology.SlotMove;
 import io.pontoon.common.topology.SlotOwners;
@@ -22,6 +24,8 @@ import java.util.function.LongUnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * The real controller, at the default settings, on a model of three nodes with eight lanes. Work is
@@ -34,7 +38,7 @@ final class GroupsOnDemandTest {
   private static final long HOUR = 3_600;
   private static final int STRIDE = 64;
 
-  private final ModelCluster cluster = ModelCluster.of("a a a", 3, "1 2 3", "2 3 1");
+  private ModelCluster cluster = ModelCluster.of("a a a", 3, "1 2 3", "2 3 1");
   private final List<MapChange> changes = new ArrayList<>();
   private final Controller controller;
   private long millis;
@@ -44,6 +48,7 @@ final class GroupsOnDemandTest {
 
   private long capacity = Long.MAX_VALUE;
   private long bytes;
+  private long memory = 64 * GB;
   private boolean writes;
   private int hotSlot = -1;
   private long served;
@@ -147,7 +152,7 @@ final class GroupsOnDemandTest {
                 : new LoadReport.Group(group, size));
       }
       controller.onReport(
-          node, new LoadReport(bytes, 64 * GB, false, 0, 0, false, held, LANES, 1_000, laneMillis));
+          node, new LoadReport(bytes, memory, false, 0, 0, false, held, LANES, 1_000, laneMillis));
     }
   }
 
@@ -207,7 +212,7 @@ final class GroupsOnDemandTest {
 
   @Test
   void aLoadOfEightLanesIsBalancedWithinAMinuteAndStaysSoForTwoDays() {
-    run(60, _ -> 8 * LANE);
+    run(46, _ -> 8 * LANE);
 
     assertAtRest();
     assertEquals(8 * LANE, served, this::status);
@@ -232,6 +237,7 @@ final class GroupsOnDemandTest {
                 change -> change instanceof MapChange.Reshape || change instanceof MapChange.Move)
             .toList(),
         this::status);
+
     assertTrue(changes.size() <= 4 * groups().size(), this::status);
   }
 
@@ -252,6 +258,25 @@ final class GroupsOnDemandTest {
     run(2 * HOUR, _ -> LANE / 100);
     assertEquals(1, groups().size(), this::status);
     assertAtRest();
+  }
+
+  @Test
+  void aClusterOfTheLastReleaseKeepsItsGroupsUntilTheMergeDelayAfterItsUpgrade() {
+    cluster =
+        ModelCluster.of("a a a", 3, "1 2 3", "2 3 1", "3 1 2", "1 2 3", "2 3 1", "3 1 2", "1 2 3");
+    cluster.rebalance(true);
+    cluster.configure(PlacementOptions.AUTO_SHARDS, "yes");
+    cluster.map = cluster.map.founded(ClusterVersion.GROUPS_ON_DEMAND - 1);
+    run(40 * HOUR, _ -> LANE / 100);
+    assertEquals(6, groups().size());
+    assertStatus("leaders_reason:spread, because the upgrade is not finished");
+
+    cluster.map = cluster.map.upgraded(ClusterVersion.GROUPS_ON_DEMAND);
+    run(35 * HOUR, _ -> LANE / 100);
+    assertEquals(6, groups().size());
+    assertStatus("leaders_reason:packed");
+    run(2 * HOUR, _ -> LANE / 100);
+    assertEquals(1, groups().size(), this::status);
   }
 
   @Test
@@ -301,5 +326,30 @@ final class GroupsOnDemandTest {
 
     assertTrue(
         groups().stream().map(group -> group.id() % LANES).distinct().count() > 1, this::status);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {56, 160})
+  void manyGroupsOfOneLaneLeaveItWhenWritesFillIt(int gigabytes) {
+    bytes = gigabytes * GB;
+    memory = 4 * bytes;
+    writes = true;
+    run(600, _ -> LANE / 10);
+    assertTrue(groups().size() >= 20, this::status);
+    assertEquals(1, leadingLanes(), this::status);
+
+    run(300, _ -> LANE * 85 / 100);
+    assertFalse(status().contains("is busy but not split"), this::status);
+
+    run(300, _ -> 3 * LANE);
+    assertEquals(3.0 * LANE, (double) served, 0.01 * LANE, this::status);
+  }
+
+  @Test
+  void aLargeSlotIsNamedAsTheReasonForALargeGroup() {
+    hotSlot = 77;
+    bytes = 9 * GB;
+    run(60, _ -> LANE / 10);
+    assertStatus("is large but not split, because its data is in one slot");
   }
 }

@@ -8,6 +8,7 @@ import io.pontoon.common.protocol.AdminReply;
 import io.pontoon.common.protocol.AdminReply.Status;
 import io.pontoon.common.protocol.AdminRequest;
 import io.pontoon.common.protocol.SlotUsage;
+import io.pontoon.common.protocol.archive.ArchiveStatus;
 import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.common.topology.GroupInfo;
@@ -73,6 +74,11 @@ public final class Controller {
 
     /** Tells somebody the newest map. */
     void tell(PeerChannel to);
+
+    /** What this node knows about the continuous backup. */
+    default ArchiveStatus archive() {
+      return ArchiveStatus.OFF;
+    }
   }
 
   private record Waiting(
@@ -446,7 +452,8 @@ public final class Controller {
       @Override
       public long emptyMillis(int group) {
         Long since = emptySince.get(group);
-        return since == null ? 0 : (now - since) / MILLI;
+        long millis = since == null ? 0 : (now - since) / MILLI;
+        return millis > 0 && around.archive().needsLogOfGroupEmptyFor(millis) ? 0 : millis;
       }
     };
   }

@@ -13,6 +13,7 @@ import io.pontoon.common.net.PeerNetwork;
 import io.pontoon.common.net.PeerTarget;
 import io.pontoon.common.protocol.Frame;
 import io.pontoon.common.protocol.Hello;
+import io.pontoon.common.protocol.archive.ArchiveStatus;
 import io.pontoon.common.topology.Bootstrap;
 import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.common.topology.GroupInfo;
@@ -298,6 +299,11 @@ public final class NodeCore {
           @Override
           public void tell(PeerChannel to) {
             nodeIdentity.tellMap(to);
+          }
+
+          @Override
+          public ArchiveStatus archive() {
+            return lanes.archive();
           }
         };
     Controller controller =

@@ -16,10 +16,16 @@ public record Base(BaseName name, Manifest manifest) {
         manifest.parts().stream().map(part -> new LogMark(part.group(), part.index())).toList());
   }
 
-  /** Whether the cut can be replayed from here. A group that is not in the base was added later. */
+  /**
+   * Whether the cut can be replayed from here. IDs only grow, so a group that the base lacks was
+   * added later if its ID is the highest, and had been removed otherwise.
+   */
   public boolean precedes(Cut later) {
     SortedMap<Integer, Long> indexes = cut().indexes();
     return later.marks().stream()
-        .allMatch(mark -> mark.index() >= indexes.getOrDefault(mark.group(), 0L));
+        .allMatch(
+            mark ->
+                indexes.tailMap(mark.group()).isEmpty()
+                    || mark.index() >= indexes.getOrDefault(mark.group(), Long.MAX_VALUE));
   }
 }

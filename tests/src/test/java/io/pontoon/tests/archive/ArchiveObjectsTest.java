@@ -101,6 +101,28 @@ final class ArchiveObjectsTest {
     assertFails("before the first restorable point", () -> archive.stringsAt(1));
   }
 
+  /** A cluster-aware client sends FLUSHALL to each master, which flushes only its own groups. */
+  @Test
+  void aFlushAtTheNodePortsCanBeUndone(TestCluster cluster) throws IOException {
+    write("1");
+    for (String node : List.of("node1", "node2", "node3")) {
+      for (int port : cluster.clientPorts(node)) {
+        try (RespConnection master = RespConnection.open(port)) {
+          master.ask("FLUSHALL");
+        }
+      }
+    }
+    archive.cut();
+    Catalog catalog = archive.catalog();
+    List<Flush> flushes = new ArrayList<>();
+    catalog.flushes(catalog.ranges().getLast(), flushes::add, _ -> {});
+
+    assertTrue(flushes.size() > 1, flushes::toString);
+    for (Flush flush : flushes) {
+      assertEquals(all("1"), before(flush));
+    }
+  }
+
   private Map<String, String> before(Flush flush) throws IOException {
     return SteppedArchive.strings(
         SteppedArchive.restore(archive.catalog()).beforeFlush(flush.id()).orElseThrow());

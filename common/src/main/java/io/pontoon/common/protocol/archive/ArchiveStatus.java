@@ -17,6 +17,22 @@ public record ArchiveStatus(
   @WhenAbsent
   public static final ArchiveStatus OFF = new ArchiveStatus(false, ArchiveReport.NONE, 0, 0, 0);
 
+  /** An archiver that lags or is silent for longer is behind, or has stopped. */
+  private static final long CURRENT_MILLIS = 10_000;
+
+  private static final long GROUP_KEPT_MILLIS = 3_600_000;
+
+  /**
+   * Whether a running archiver may hold points that need the log of a group which has had no slots
+   * for so long. Removing the group would lose them.
+   */
+  public boolean needsLogOfGroupEmptyFor(long millis) {
+    return enabled
+        && silentMillis < CURRENT_MILLIS
+        && lagMillis > Math.min(millis, CURRENT_MILLIS)
+        && millis < GROUP_KEPT_MILLIS;
+  }
+
   /** The age of the newest base, or {@link ArchiveReport#NEVER}. */
   public long baseAgeMillis() {
     return last.baseAge() == ArchiveReport.NEVER

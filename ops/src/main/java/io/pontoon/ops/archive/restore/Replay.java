@@ -65,23 +65,30 @@ public final class Replay implements AutoCloseable {
 
   /** Decides where each slot comes from, and how open transactions end. */
   public RecoveryPlan plan() throws IOException {
-    if (plan != null) {
-      return plan;
-    }
-    List<SurvivingGroup> groups = new ArrayList<>();
-    for (LogMark mark : cut.marks()) {
-      close();
-      kept = load(mark, "replaying");
-      groups.add(SurvivingGroup.of(mark.group(), 0, kept, _ -> true));
-    }
-    RecoveryPlan made = new RecoveryPlan(map, groups);
-    if (cut.consistent() && !made.lostSlots().isEmpty()) {
+    RecoveryPlan made = replayed();
+    if (cut.consistent() && !hasAllSlots()) {
       throw ArchiveException.refused(
           "no group has %d of the slots at %s, so that point is incomplete; choose another with --at"
               .formatted(made.lostSlots().cardinality(), Times.shown(cut.time())));
     }
-    plan = made;
     return made;
+  }
+
+  boolean hasAllSlots() throws IOException {
+    return replayed().lostSlots().isEmpty();
+  }
+
+  private RecoveryPlan replayed() throws IOException {
+    if (plan == null) {
+      List<SurvivingGroup> groups = new ArrayList<>();
+      for (LogMark mark : cut.marks()) {
+        close();
+        kept = load(mark, "replaying");
+        groups.add(SurvivingGroup.of(mark.group(), 0, kept, _ -> true));
+      }
+      plan = new RecoveryPlan(map, groups);
+    }
+    return plan;
   }
 
   /** Writes the keys, with their deadlines later by {@code shiftMillis}; returns how many. */

@@ -180,15 +180,7 @@ public final class Restore {
           flush -> found.addAll(flush.id().equals(id) ? List.of(flush) : List.of()),
           damage::add);
       if (!found.isEmpty()) {
-        Flush flush = found.getFirst();
-        Base base = range.baseFor(flush).orElseThrow();
-        Spool spool = new Spool(timeline, base, scratch, progress);
-        download(
-            spool,
-            range.logsFrom(base),
-            header -> header.flushes().stream().noneMatch(each -> each.id().equals(id)));
-        notes.add("the point is just before " + flush.command());
-        return Optional.of(new Replay(spool, flush.cut(), flush, progress));
+        return Optional.of(before(found.getFirst(), range));
       }
     }
     for (int i = 1; i < catalog.ranges().size(); i++) {
@@ -203,6 +195,37 @@ public final class Restore {
       throw damage.getFirst();
     }
     return Optional.empty();
+  }
+
+  private Replay before(Flush flush, Range range) throws IOException {
+    Base base = range.baseFor(flush).orElseThrow();
+    Spool spool = new Spool(timeline, base, scratch, progress);
+    Choice earlier = new Choice(base, LATEST);
+    download(
+        spool,
+        range.logsFrom(base),
+        header -> {
+          header.cuts().stream().filter(cut -> isBefore(cut, flush)).forEach(earlier::offer);
+          return header.flushes().stream().noneMatch(each -> each.id().equals(flush.id()));
+        });
+    Replay exact = new Replay(spool, flush.cut(), flush, progress);
+    if (flush.cut().indexes().keySet().containsAll(earlier.cut.indexes().keySet())
+        || exact.hasAllSlots()) {
+      notes.add("the point is just before " + flush.command());
+      return exact;
+    }
+    exact.close();
+    notes.add(
+        "%s was sent to a node's port and covered only some groups, so the point is the last one before it, %s"
+            .formatted(flush.command(), Times.shown(earlier.cut.time())));
+    return new Replay(spool, earlier.cut, null, progress);
+  }
+
+  /** A cut that lacks a group of the flush may be from after that group's removal. */
+  private static boolean isBefore(Cut cut, Flush flush) {
+    SortedMap<Integer, Long> indexes = cut.indexes();
+    return flush.cut().marks().stream()
+        .allMatch(mark -> indexes.getOrDefault(mark.group(), Long.MAX_VALUE) <= mark.index());
   }
 
   /** The state at the instant of {@code next}, replayed from an earlier base of its range. */

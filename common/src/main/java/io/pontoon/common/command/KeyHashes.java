@@ -44,6 +44,14 @@ public final class KeyHashes {
     }
   }
 
+  public void addAll(KeyHashes others) {
+    for (int access : others.table) {
+      if (access != 0) {
+        add(access);
+      }
+    }
+  }
+
   /** Whether the set has the same key, and at least one of the two accesses is a write. */
   public boolean conflicts(int access) {
     int found = table[find(access)];

@@ -172,6 +172,9 @@ public final class BlockedCommands {
      */
     private final boolean revised;
 
+    /** Whether its keys are counted in {@link BlockedCommands#linked}. */
+    private boolean isLinking;
+
     private final WaitKind kind;
     private final boolean waitsForFirstKeyOnly;
     private final ByteBuffer consumerGroup;
@@ -266,6 +269,7 @@ public final class BlockedCommands {
   /** Those that wait, in the order in which they came. */
   private final LinkedHashMap<ByteBuffer, WaitQueue> waiting = new LinkedHashMap<>();
 
+  private final LinkedKeys linked = new LinkedKeys();
   private int bytes;
   private long allowed = Long.MAX_VALUE;
   private long arrivals;
@@ -293,6 +297,10 @@ public final class BlockedCommands {
 
   public boolean isEmpty() {
     return loops.isEmpty();
+  }
+
+  public LinkedKeys linked() {
+    return linked;
   }
 
   /** Bytes on the heap, about. */
@@ -386,6 +394,10 @@ public final class BlockedCommands {
       for (ByteBuffer key : command.keys) {
         waiting.computeIfAbsent(key, WaitQueue::new).add(command);
       }
+      command.isLinking = command.keys.size() > 1;
+      if (command.isLinking) {
+        linked.count(command.keys, 1);
+      }
     }
   }
 
@@ -475,6 +487,10 @@ public final class BlockedCommands {
   }
 
   private void stopWaiting(Command command) {
+    if (command.isLinking) {
+      command.isLinking = false;
+      linked.count(command.keys, -1);
+    }
     for (ByteBuffer key : command.keys) {
       WaitQueue of = waiting.get(key);
       if (of != null) {

@@ -3,7 +3,6 @@ package io.pontoon.node.replica;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.pontoon.common.codec.ByteWriter;
-import io.pontoon.common.command.KeyHashes;
 import io.pontoon.common.protocol.ClientBatch;
 import io.pontoon.common.protocol.ReplyBatch.Status;
 import io.pontoon.common.protocol.ReserveRequest;
@@ -34,6 +33,8 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 public final class RunOrder {
+  private static final long OPEN_MILLIS = Reservations.OPEN_NANOS / 1_000_000;
+
   private final Replica replica;
   private final ReplicaConfig config;
   private final ReplicaHost host;
@@ -121,26 +122,18 @@ public final class RunOrder {
 
   /** After OK, {@link #refused} has the keys that were left out. */
   private Status grant(KeyspaceStateMachine machine, ReserveRequest request, long epoch) {
-    KeyHashes locked = mayReserve(request) ? lockedKeys(machine) : null;
-    if (locked == null || machine.runs().reservations().awaitsRetry(request.session())) {
+    Reservations.Keys keys = mayReserve(request) ? keys(machine, epoch) : null;
+    if (keys == null || machine.runs().reservations().awaitsRetry(request.session())) {
       return Status.BUSY;
     }
-    if (request.sessionIsOpen() && !machine.hasSession(request.session())) {
+    if (request.sessionIsOpen()
+        && !machine.keepsSession(request.session(), replica.stampNow(), OPEN_MILLIS)) {
       return Status.NO_SESSION;
     }
-    SlotOwnership slots = machine.slots().table();
-    boolean freezing = replica.rules().isFreezing();
+
     machine.runs().unapplied().changed(log);
     refused.clear();
-    machine
-        .runs()
-        .reservations()
-        .reserve(
-            request,
-            locked,
-            slot -> !freezing && !slots.redirects(slot, epoch) && !replica.slots().isLeaving(slot),
-            replica.now(),
-            this::refuse);
+    machine.runs().reservations().reserve(request, keys, replica.now(), this::refuse);
     return Status.OK;
   }
 
@@ -158,18 +151,20 @@ public final class RunOrder {
         && !isParked(request.session());
   }
 
-  /**
-   * The keys that may be locked when the next batch is applied, and those of parked batches; null
-   * when that may be any.
-   */
-  private @Nullable KeyHashes lockedKeys(KeyspaceStateMachine machine) {
+  /** The state of the keys when the next batch is applied; null when any may be locked. */
+  private Reservations.@Nullable Keys keys(KeyspaceStateMachine machine, long epoch) {
     RunState runs = machine.runs();
     runs.beginLocks();
     forEachBatch(replica.appliedIndex(), runs::addLocks);
     for (Parked each : parked) {
       runs.addParked(each.commands());
     }
-    return runs.locks();
+    SlotOwnership slots = machine.slots().table();
+    boolean freezing = replica.rules().isFreezing();
+    long until = replica.stampNow() + OPEN_MILLIS;
+    return runs.keys(
+        slot -> !freezing && !slots.redirects(slot, epoch) && !replica.slots().isLeaving(slot),
+        slot -> machine.keyspace().expiry().nextExpiryHint(slot) < until);
   }
 
   private void forEachBatch(long after, Consumer<EncodedCommands> action) {

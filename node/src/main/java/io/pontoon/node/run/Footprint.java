@@ -10,12 +10,20 @@ import io.pontoon.common.command.Trait;
 import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.resp.Args;
 import java.util.Arrays;
+import java.util.function.IntPredicate;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.NullMarked;
 
 /** The keys that one command may access. Reused for each command; owned by the group's lane. */
 @NullMarked
 public final class Footprint {
+  /**
+   * The hash of a key that stands for all keys which blocked commands link. Any command on one of
+   * them accesses it too.
+   */
+  static final int LINKED = 4;
+
+  private final IntPredicate isLinked;
   private final CompoundCommand compound;
   private final CommandSpec runUpload;
   private final KeyCursor cursor = new KeyCursor();
@@ -24,8 +32,11 @@ public final class Footprint {
   private int count;
   private boolean anyKey;
   private boolean locks;
+  private boolean links;
 
-  public Footprint(CommandTable table) {
+  /** {@code isLinked}: whether a blocked command names the key of an access and others. */
+  public Footprint(CommandTable table, IntPredicate isLinked) {
+    this.isLinked = isLinked;
     compound = new CompoundCommand(table);
     runUpload = table.internal("run_upload");
   }
@@ -38,18 +49,32 @@ public final class Footprint {
     anyKey =
         spec.id() == runUpload.id()
             || ((flags & CommandCodec.ROUGHLY) == 0 && reachesAnyKey(spec, args));
+    boolean hasLinked = false;
     for (cursor.reset(spec, args); cursor.next(); ) {
-      if (count == accesses.length) {
-        accesses = Arrays.copyOf(accesses, count * 2);
-      }
       int key = cursor.index();
-      accesses[count++] =
+      int access =
           KeyHashes.access(crc, args.array(), args.offset(key), args.length(key), spec.isWrite());
+      hasLinked |= isLinked.test(access);
+      add(access);
+    }
+    links = count > 1 && spec.id() == compound.block().id();
+    if (hasLinked || links) {
+      add(LINKED | (spec.isWrite() ? KeyHashes.WRITE : 0));
     }
     return this;
   }
 
+  private void add(int access) {
+    if (count == accesses.length) {
+      accesses = Arrays.copyOf(accesses, count * 2);
+    }
+    accesses[count++] = access;
+  }
+
   private boolean reachesAnyKey(CommandSpec spec, Args args) {
+    if (compound.hasPatterns(spec, args)) {
+      return true;
+    }
     if (!spec.isInternal()) {
       return !spec.hasKeys();
     }
@@ -74,6 +99,11 @@ public final class Footprint {
   /** Whether it may access keys that it does not name. */
   public boolean isAnyKey() {
     return anyKey;
+  }
+
+  /** Whether it may block on several keys, and so link them. */
+  public boolean links() {
+    return links;
   }
 
   /** Whether it prepares a transaction, and so leaves its keys locked. */

@@ -51,23 +51,59 @@ public final class Reservations {
   }
 
   /**
+   * What a leader knows of its keys when it reserves some.
+   *
+   * @param isLinked by access: whether a blocked command names the key and others
+   * @param linking the keys of unapplied commands that may block on several
+   * @param isAvailable by slot: whether it stays in this group
+   * @param mayExpire by slot: whether one of its keys may expire before a reservation ends
+   */
+  public record Keys(
+      KeyHashes locked,
+      IntPredicate isLinked,
+      KeyHashes linking,
+      IntPredicate isAvailable,
+      IntPredicate mayExpire) {}
+
+  /**
    * Replaces the session's open reservation. Keys that another session has reserved, that are
    * locked, or whose slot is not available are left out and passed to {@code refused}.
    */
-  public void reserve(
-      ReserveRequest request, KeyHashes locked, IntPredicate slots, long now, IntConsumer refused) {
+  public void reserve(ReserveRequest request, Keys keys, long now, IntConsumer refused) {
     cancel(request.session());
     Reservation added = new Reservation(request, ++serials, now);
+    boolean hasLinked = false;
     for (int i = 0; i < request.keys(); i++) {
+      int slot = request.slot(i);
       int access = request.access(i);
-      if (locked.conflicts(access) || isTaken(access) || !slots.test(request.slot(i))) {
-        refused.accept(access);
-      } else {
-        added.keys.add(access);
+      // A later reader must not find a key that has expired for the run, so it waits as for a
+      // write.
+      if ((access & KeyHashes.WRITE) == 0 && keys.mayExpire().test(slot)) {
+        access |= KeyHashes.WRITE;
       }
+      boolean isLinked = keys.isLinked().test(access) || keys.linking().conflicts(access);
+      int link = Footprint.LINKED | (access & KeyHashes.WRITE);
+      if (!isFree(access, keys)
+          || (isLinked && !isFree(link, keys))
+          || !keys.isAvailable().test(slot)) {
+        refused.accept(access);
+        continue;
+      }
+      added.keys.add(access);
+      if (isLinked) {
+        added.keys.add(link);
+        hasLinked = true;
+      }
+    }
+    if (hasLinked) {
+      added.keys.addAll(keys.linking());
     }
     all.add(added);
     open++;
+  }
+
+  private boolean isFree(int access, Keys keys) {
+    return !keys.locked().conflicts(access) && !isTaken(access);
   }
 
   private boolean isTaken(int access) {

@@ -163,4 +163,9 @@ public final class KeyExpiry {
   public long nextExpiryHint() {
     return keyspace.index().expiry().earliest();
   }
+
+  /** As {@link #nextExpiryHint()}, for one slot. */
+  public long nextExpiryHint(int slot) {
+    return keyspace.index().expiry().earliest(slot);
+  }
 }

@@ -195,6 +195,10 @@ final class GroupRouting implements Routing {
     return keyGroups.of(request.spec(), request.args(), routes);
   }
 
+  boolean hasPatterns(Request request) {
+    return compound.hasPatterns(request.spec(), request.args());
+  }
+
   /** Whether each group can execute its part of a command or MULTI block without the others. */
   boolean needsNoValues(Request request) {
     Args args = request.args();

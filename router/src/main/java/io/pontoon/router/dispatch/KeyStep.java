@@ -47,6 +47,11 @@ final class KeyStep extends Step {
   }
 
   @Override
+  protected boolean isCertain() {
+    return !routing.hasPatterns(request); // Their keys cannot be reserved.
+  }
+
+  @Override
   protected boolean isRead() {
     Level level = request.session().consistency().level();
     return !request.spec().isWrite()

@@ -94,7 +94,10 @@ public abstract class Step implements ReplySink {
     return CommandCodec.sizeBound(request.args());
   }
 
-  /** Whether its group executes it whenever its keys are there and not locked. */
+  /**
+   * Whether it names all its keys, and its group executes it whenever they are there and not
+   * locked.
+   */
   protected boolean isCertain() {
     return true;
   }

@@ -161,4 +161,9 @@ public final class ExecRouting {
     byte[] to = new byte[CommandCodec.sizeBound(args)];
     return Arrays.copyOf(to, CommandCodec.write(to, 0, spec.id(), flags, args));
   }
+
+  /** See {@link CompoundCommand#hasPatterns}. */
+  public boolean hasPatterns(CommandSpec spec, Args exec) {
+    return compound.hasPatterns(spec, exec);
+  }
 }

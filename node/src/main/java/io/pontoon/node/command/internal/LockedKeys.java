@@ -1,11 +1,9 @@
 package io.pontoon.node.command.internal;
 
-import io.pontoon.common.command.Across;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.CompoundCommand;
 import io.pontoon.common.command.KeyCursor;
-import io.pontoon.common.command.SortSyntax;
 import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.command.wire.LockWait;
 import io.pontoon.common.command.wire.PartHeader;
@@ -130,21 +128,7 @@ public final class LockedKeys {
 
   /** The patterns of SORT lead to keys that it does not name, which may have uncommitted values. */
   private boolean maySeeOpenTransaction(Execution x, CommandSpec spec) {
-    return x.transactions.open() != null && hasPatterns(spec, x.args);
-  }
-
-  private boolean hasPatterns(CommandSpec spec, Args args) {
-    if (!compound.is(spec)) {
-      return SortSyntax.hasPatterns(spec, args);
-    }
-    for (int i = compound.firstCommand(args); i < args.count(); i++) {
-      CommandSpec held = compound.command(args, i);
-      if ((held.across() == Across.PATTERNS || compound.is(held))
-          && hasPatterns(held, CompoundCommand.held(args, i))) {
-        return true;
-      }
-    }
-    return false;
+    return x.transactions.open() != null && compound.hasPatterns(spec, x.args);
   }
 
   /** Whether {@link #waits} would return true; changes nothing. */

@@ -170,7 +170,19 @@ public final class Sessions {
     return seq <= session.lastSeq + 1 ? Status.OK : Status.GAP;
   }
 
-  public boolean contains(long id) {
+  /**
+   * Whether a session exists, and {@link #expire} keeps it for so many ms, or half the expiry time
+   * if that is less. It leaves the order of use unchanged, because that is replicated.
+   */
+  public boolean keeps(long id, long stamp, long millis) {
+    long until = stamp + Math.min(millis, expiryMillis / 2);
+    for (Map.Entry<Long, Session> oldest : sessions.entrySet()) {
+      if (oldest.getValue().usedAt + expiryMillis > until) {
+        break;
+      } else if (oldest.getKey() == id) {
+        return false;
+      }
+    }
     return sessions.containsKey(id);
   }
 

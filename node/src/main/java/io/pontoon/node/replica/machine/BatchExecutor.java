@@ -202,7 +202,7 @@ final class BatchExecutor {
     this.compound = new CompoundCommand(table);
     this.lockedKeys = new LockedKeys(table);
     this.large = new LargeCommand(table, state.uploads);
-    this.runs = new RunState(table, transactions);
+    this.runs = new RunState(table, transactions, blocked.linked());
     this.events = new EventBuffer(state.mailboxes, slots.table()::movesEpoch);
     this.notices = new NoticeSender(events);
     this.lateReplies = new LateReplies(blocked);

@@ -277,8 +277,9 @@ public final class KeyspaceStateMachine implements StateMachine {
     return executor.runs;
   }
 
-  public boolean hasSession(long id) {
-    return state.sessions.contains(id);
+  /** Whether a session exists, and will not expire within so many ms of this log time. */
+  public boolean keepsSession(long id, long now, long millis) {
+    return state.sessions.keeps(id, now, millis);
   }
 
   /** Transactions over several groups, as far as they concern this one. */

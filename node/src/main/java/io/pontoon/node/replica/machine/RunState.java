@@ -5,12 +5,14 @@ import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.KeyHashes;
 import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.resp.Args;
+import io.pontoon.node.blocked.LinkedKeys;
 import io.pontoon.node.replica.batch.EncodedCommands;
 import io.pontoon.node.run.Footprint;
 import io.pontoon.node.run.RecentChanges;
 import io.pontoon.node.run.Reservations;
 import io.pontoon.node.transaction.LockTable;
 import io.pontoon.node.transaction.Transactions;
+import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.NullMarked;
@@ -25,6 +27,7 @@ public final class RunState {
   private final CommandTable table;
   private final Transactions transactions;
   private final RecentChanges changes;
+  private final LinkedKeys linked;
   private final Reservations reservations = new Reservations();
   private final Footprint footprint;
   private final UnappliedWrites unapplied;
@@ -34,12 +37,16 @@ public final class RunState {
   private KeyHashes locked = new KeyHashes(0);
   private boolean allLocked;
 
-  RunState(CommandTable table, Transactions transactions) {
+  /** The keys of unapplied commands that may block on several. */
+  private KeyHashes linking = new KeyHashes(0);
+
+  RunState(CommandTable table, Transactions transactions, LinkedKeys linked) {
+    this.linked = linked;
     this.table = table;
     this.transactions = transactions;
     this.changes = transactions.recentChanges();
-    this.footprint = new Footprint(table);
-    this.unapplied = new UnappliedWrites(table);
+    this.footprint = new Footprint(table, linked::contains);
+    this.unapplied = new UnappliedWrites(table, new Footprint(table, linked::contains));
   }
 
   public Reservations reservations() {
@@ -80,6 +87,9 @@ public final class RunState {
     if (!locked.isEmpty()) {
       locked = new KeyHashes(0);
     }
+    if (!linking.isEmpty()) {
+      linking = new KeyHashes(0);
+    }
     LockTable lockTable = transactions.locks();
     allLocked = lockTable.isEverythingTaken() || transactions.open() != null;
     if (allLocked) {
@@ -103,6 +113,9 @@ public final class RunState {
       at = CommandCodec.readArgs(commands.bytes(), at, commands.to(), args);
       if (spec.isInternal() || !locked.isEmpty()) {
         Footprint command = footprint.of(spec, 0, args);
+        if (command.links()) {
+          command.addTo(linking);
+        }
         if (command.locks() || command.conflicts(locked)) {
           command.addTo(locked);
           allLocked |= command.isAnyKey() && spec.isWrite() && (command.locks() || !spec.hasKeys());
@@ -126,9 +139,14 @@ public final class RunState {
             });
   }
 
-  /** The keys collected since {@link #beginLocks}; null when any key may be locked. */
-  public @Nullable KeyHashes locks() {
-    return allLocked ? null : locked;
+  /**
+   * Returns what was collected since {@link #beginLocks}, with these conditions for slots; null
+   * when any key may be locked.
+   */
+  public Reservations.@Nullable Keys keys(IntPredicate isAvailable, IntPredicate mayExpire) {
+    return allLocked
+        ? null
+        : new Reservations.Keys(locked, linked::contains, linking, isAvailable, mayExpire);
   }
 
   private boolean any(EncodedCommands commands, Predicate<Footprint> test) {

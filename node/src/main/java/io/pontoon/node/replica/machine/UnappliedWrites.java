@@ -34,9 +34,9 @@ public final class UnappliedWrites {
   private long collectedAfter;
   private boolean writesAnyKey;
 
-  UnappliedWrites(CommandTable table) {
+  UnappliedWrites(CommandTable table, Footprint footprint) {
     this.table = table;
-    this.footprint = new Footprint(table);
+    this.footprint = footprint;
   }
 
   /** Commands may have been added to this log. */

@@ -19,6 +19,11 @@ public final class ExpiryIndex {
     return least == null ? Long.MAX_VALUE : least.get(1);
   }
 
+  /** No entry of the slot expires before this. */
+  public long earliest(int slot) {
+    return least == null ? Long.MAX_VALUE : least.get(Slots.COUNT + slot);
+  }
+
   /** The heap for each slot that has keys, about. */
   long slotBytes() {
     return least == null ? 0 : 2L * Long.BYTES;

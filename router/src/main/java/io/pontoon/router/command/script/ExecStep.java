@@ -89,6 +89,7 @@ final class ExecStep extends ScriptStep {
   protected boolean isCertain() {
     return invocations != null
         && invocations.isEmpty()
+        && !scripts.execRouting().hasPatterns(request.spec(), request.args())
         && routedBy != null
         && routed().group() != routedBy.groupOf(ChannelKind.SLOT);
   }

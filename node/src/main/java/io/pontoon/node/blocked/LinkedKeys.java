@@ -1,0 +1,32 @@
+package io.pontoon.node.blocked;
+
+import io.pontoon.common.command.KeyHashes;
+import java.nio.ByteBuffer;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * The keys of blocked commands that name several, by their hashes. A write to one of them can wake
+ * a command that uses the others. Owned by the group's lane.
+ */
+@NullMarked
+public final class LinkedKeys {
+  private final Map<Integer, Integer> counts = new LinkedHashMap<>();
+  private final CRC32C crc = new CRC32C();
+
+  /** Counts a command's keys up for a {@code sign} of 1, and down for -1. */
+  void count(List<ByteBuffer> keys, int sign) {
+    for (ByteBuffer key : keys) {
+      int access = KeyHashes.access(crc, key.array(), key.arrayOffset(), key.limit(), true);
+      counts.merge(access, sign, (a, b) -> a + b == 0 ? null : a + b);
+    }
+  }
+
+  /** Whether the key of an access, as {@link KeyHashes} defines it, is one of them. */
+  public boolean contains(int access) {
+    return !counts.isEmpty() && counts.containsKey(access | KeyHashes.WRITE);
+  }
+}

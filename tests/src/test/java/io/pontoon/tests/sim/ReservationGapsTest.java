@@ -1,0 +1,137 @@
+package io.pontoon.tests.sim;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.pontoon.common.config.NodeConfig;
+import io.pontoon.node.meta.MapChange;
+import java.util.List;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A reserved run is visible in group 2 while its batch for group 1 is still on the way. */
+@Tag("integration")
+final class ReservationGapsTest extends Scenario {
+  private SimNode home;
+  private String tag;
+  private String later;
+
+  private void startApart(int sessionMillis) {
+    start(1, 2, config -> config.with(NodeConfig.SESSION_EXPIRY, sessionMillis));
+    home = leader(1);
+    SimNode away = world.nodes().stream().filter(node -> node != home).findFirst().orElseThrow();
+    world.nemesis().request(new MapChange.ManualLead(2, away.id()));
+    await("separate leaders", () -> world.watch().leaderOf(2) == away);
+    tag = "{" + key(1) + "}";
+    later = key(2);
+    for (SimRouter router : world.routers()) {
+      ask(router, "SET " + key(1) + " v; SET " + key(2) + " v", "+OK");
+    }
+    judge();
+  }
+
+  /** Each # stands for the hash tag of a slot in group 1. */
+  private String tagged(String line) {
+    return line.replace("#", tag);
+  }
+
+  /** Returns when the run's last write is visible. Its other commands arrive after 425 ms. */
+  private List<Supplier<String>> sendDelayed(String line) {
+    delay(home, router(1), 50 * MILLI);
+    List<Supplier<String>> replies = send(client(), router(1), tagged(line) + "; INCR " + later);
+    pass(25 * MILLI);
+    delay(router(1), home, 400 * MILLI);
+    await("the later write", () -> call("GET " + later).equals("$1"));
+    return replies;
+  }
+
+  private List<String> awaitAll(List<Supplier<String>> replies) {
+    await("all replies", () -> replies.getLast().get() != null);
+    return replies.stream().map(Supplier::get).toList();
+  }
+
+  @Test
+  void aWokenMoveDoesNotPassTheReservationOfItsDestination() {
+    startApart(3_600_000);
+    ask(router(2), tagged("BLMOVE #from #to LEFT RIGHT 0"), "$second");
+    pass(100 * MILLI);
+    List<Supplier<String>> replies = sendDelayed("RPUSH #to first");
+
+    check(tagged("RPUSH #from second"), ":1");
+
+    assertEquals(List.of(":1", ":1"), awaitAll(replies));
+    check(tagged("LRANGE #to 0 -1"), "[$first, $second]");
+    judge();
+  }
+
+  @Test
+  void aReadThatSeesARunSeesTheMoveThatItHasWoken() {
+    startApart(3_600_000);
+    ask(router(2), tagged("BLMOVE #from #to LEFT RIGHT 0"), "$job");
+    pass(100 * MILLI);
+    List<Supplier<String>> replies = sendDelayed("RPUSH #from job; LLEN #from");
+
+    String moved = call(tagged("LLEN #to"));
+
+    assertEquals(List.of(":1", ":0", ":1"), awaitAll(replies));
+    assertEquals(":1", moved);
+    judge();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"SORT_RO", "SORT"})
+  void aPatternDoesNotPassAReservation(String sort) {
+    startApart(3_600_000);
+    check(tagged("RPUSH #ids 1; SET #job:1 old"), "+OK");
+    List<Supplier<String>> replies = sendDelayed("SET #job:1 new");
+
+    check(tagged(sort + " #ids GET #job:*"), "[$new]");
+
+    assertEquals(List.of("+OK", ":1"), awaitAll(replies));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"%s", "MULTI; %s; EXEC"})
+  void aPatternInARunDoesNotSeeALaterWrite(String form) {
+    startApart(3_600_000);
+    check(tagged("RPUSH #ids 1; SET #job:1 old"), "+OK");
+    List<Supplier<String>> replies =
+        sendDelayed("INCR #count; " + form.formatted("SORT #ids GET #job:*"));
+
+    check(tagged("SET #job:1 new"), "+OK");
+
+    assertTrue(awaitAll(replies).toString().contains("[$old]"));
+  }
+
+  @Test
+  void aKeyThatARunHasSeenExpiredIsNotSeenBehindTheRun() {
+    startApart(3_600_000);
+    check(tagged("SET #lease v PX 300"), "+OK");
+    List<Supplier<String>> replies = sendDelayed("INCR #count; GET #lease");
+
+    String after = call(tagged("GET #lease"));
+
+    String before = awaitAll(replies).get(1);
+    assertFalse(before.equals("$null") && after.equals("$v"), "an expired key has returned");
+  }
+
+  /** The session is known when the keys are reserved, and another entry expires it. */
+  @Test
+  void aRunKeepsItsOrderIfItsSessionExpiresBehindTheReservation() {
+    startApart(1_000);
+    long used = world.time();
+    pass(750 * MILLI);
+    List<Supplier<String>> replies = sendDelayed("INCR #count");
+    world.until(Math.max(world.time(), used + 1_050 * MILLI));
+    check(tagged("SET #other v"), "+OK");
+
+    String seen = call(tagged("GET #count"));
+
+    assertEquals(List.of(":1", ":1"), awaitAll(replies));
+    assertEquals("$1", seen);
+  }
+}

@@ -239,9 +239,13 @@ final class Segments {
     writer.put(Record.CHECKPOINT_END, (byte) 0, 0, 0, 0, WalBatch.NOTHING);
   }
 
-  /** Size of a segment that takes a record of so many bytes. */
+  /**
+   * Size of a segment that takes a record of so many bytes. It has at least as much room as its
+   * checkpoint takes, or many groups would make each record begin a new one.
+   */
   private long bytesFor(int record) {
-    return Segment.Header.BYTES + checkpointBytes() + Record.HEADER + record;
+    long checkpoint = checkpointBytes();
+    return Segment.Header.BYTES + checkpoint + Record.HEADER + Math.max(record, checkpoint);
   }
 
   private long checkpointBytes() {

@@ -51,6 +51,19 @@ class WalTest {
   }
 
   @Test
+  void aSegmentHasRoomForRecordsBehindACheckpointThatExceedsItsSize() throws IOException {
+    WalRig rig = rig();
+    for (int group = 0; group < 100; group++) {
+      rig.write(rig.entry(group, 1, 1, 10));
+    }
+    int before = rig.wal.status().segments();
+    for (int group = 0; group < 100; group++) {
+      rig.write(new HardState(group, 2, 1));
+    }
+    assertTrue(rig.wal.status().segments() <= before + 2, () -> rig.wal.status().toString());
+  }
+
+  @Test
   void batchesAreToldInOrderAndCanBeUsedAgain() throws IOException {
     WalRig rig = rig();
     List<WalBatch> told = new ArrayList<>();

@@ -3,7 +3,6 @@ package io.pontoon.node.placement;
 import io.pontoon.common.topology.GroupInfo;
 import io.pontoon.node.meta.MapChange;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -57,7 +56,7 @@ final class GroupSplits {
     freeLanes = loads.freeLanes();
     Sizing.Split past = plan.load.past().split();
     boolean hasHelped =
-        plan.load.restMillis() > 0 && loads.capacity(past.groups()) >= HELPED * past.capacity();
+        plan.isMeasured() && loads.capacity(past.groups()) >= HELPED * past.capacity();
     unproven = hasHelped ? Sizing.Split.NONE : past;
   }
 
@@ -110,8 +109,9 @@ final class GroupSplits {
     int free = freeLanes;
     for (int i = 0; i < lanes.size() && free > 0; i++) {
       int g = lanes.get(i).getFirst();
-      if (2 * loads.busy(g) < loads.leadersBusy(g)) {
+      if (!isMainLoad(g)) {
         moveHalf(lanes.get(i), ring, places);
+        free--;
         continue;
       }
       boolean isExhausted =
@@ -173,8 +173,11 @@ final class GroupSplits {
         .filter(g -> !layout.groups.get(g).isLeaving() && layout.decides[g]);
   }
 
-  /** The groups that each saturated lane leads, the busiest first. */
-  private Collection<List<Integer>> busyLanes() {
+  /**
+   * The groups that each saturated lane leads, the busiest first; only that one if it has half of
+   * the load.
+   */
+  private List<List<Integer>> busyLanes() {
     TreeMap<Long, List<Integer>> byLane = new TreeMap<>();
     for (int g : splittable().filter(loads::isSaturated).toArray()) {
       int node = layout.holders[g][0];
@@ -183,7 +186,13 @@ final class GroupSplits {
           .add(g);
     }
     byLane.values().forEach(groups -> groups.sort(Comparator.comparingLong(g -> -loads.work(g))));
-    return byLane.values();
+    return byLane.values().stream()
+        .map(groups -> isMainLoad(groups.getFirst()) ? groups.subList(0, 1) : groups)
+        .toList();
+  }
+
+  private boolean isMainLoad(int g) {
+    return 2 * loads.busy(g) >= loads.leadersBusy(g);
   }
 
   private String sizeObstacle(int g) {

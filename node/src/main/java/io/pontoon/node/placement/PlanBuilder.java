@@ -243,4 +243,10 @@ final class PlanBuilder {
         + id(node)
         + (clusterLayout.map.nodes().get(node).isActive() ? state : " is leaving");
   }
+
+  /** Sizes and loads are measured over some seconds, so they lag behind slots that have moved. */
+  boolean isMeasured() {
+    return load.restMillis()
+        >= LoadBalancer.SLOTS_AFTER * placementLimits.thresholds().afterMillis();
+  }
 }

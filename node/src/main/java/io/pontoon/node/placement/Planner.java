@@ -94,10 +94,7 @@ public final class Planner {
   /** Takes the first step that finds something to do. No step undoes an earlier one. */
   private static void refine(PlanBuilder plan, GroupLoads loads, GroupSplits splits) {
     ClusterMap map = plan.clusterLayout.map;
-    // Sizes and loads are measured over some seconds, so they lag behind slots that have moved.
-    boolean isMeasured =
-        plan.load.restMillis()
-            >= LoadBalancer.SLOTS_AFTER * plan.placementLimits.thresholds().afterMillis();
+    boolean isMeasured = plan.isMeasured();
     boolean isAutomatic = map.ring().manualLeaders().isEmpty();
     boolean mayMoveLeaders = isAutomatic && !map.settings().hasPackedLeaders();
     boolean mayExchange = isAutomatic && map.groups().stream().noneMatch(GroupInfo::isLeaving);

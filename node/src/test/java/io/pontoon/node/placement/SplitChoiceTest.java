@@ -95,6 +95,21 @@ final class SplitChoiceTest {
     assertEquals(List.of(), added(plan), plan.decisions()::toString);
   }
 
+  /** Node 1 leads groups 1 and 7 on one lane. No other group is light enough for an exchange. */
+  @Test
+  void aQuietGroupIsNotSplitForAHotSlotOnItsLane() {
+    String[] orders = {"3 1 2", "1 2 3", "2 3 1"};
+    start("a a a", 2, IntStream.range(0, 13).mapToObj(id -> orders[id % 3]).toArray(String[]::new));
+    load(1, 80, 1);
+    IntStream.rangeClosed(2, 12).forEach(group -> load(group, 4, 100));
+
+    for (int round = 0; round < 5; round++) {
+      Plan plan = decide();
+      assertEquals(List.of(), added(plan), plan.decisions()::toString);
+      apply(plan);
+    }
+  }
+
   /** The model's load, with the time that each lane spends on leaders and followers. */
   private final class Writes implements Load {
     @Override

@@ -17,8 +17,8 @@ public record Base(BaseName name, Manifest manifest) {
   }
 
   /**
-   * Whether the cut can be replayed from here. IDs only grow, so a group that the base lacks was
-   * added later if its ID is the highest, and had been removed otherwise.
+   * Whether the cut can be replayed from here. IDs only grow, so a group that the base lacks had
+   * been removed if the base has a higher one.
    */
   public boolean precedes(Cut later) {
     SortedMap<Integer, Long> indexes = cut().indexes();

@@ -1,5 +1,6 @@
 package io.pontoon.ops.archive;
 
+import io.pontoon.common.protocol.archive.Cut;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -25,9 +26,19 @@ public record Range(List<LogName> logs, List<Base> bases) {
     return logs.subList((int) (base.name().sequence() - logs.getFirst().sequence()), logs.size());
   }
 
-  /** The newest base from which the point before this flush can be replayed. */
+  /**
+   * The newest base from which the point before this flush can be replayed. If a base lacks one of
+   * the flush's groups, only its time tells whether that group had been removed.
+   */
   public Optional<Base> baseFor(Flush flush) {
-    return bases.reversed().stream().filter(base -> base.precedes(flush.cut())).findFirst();
+    Cut cut = flush.cut();
+    return bases.reversed().stream()
+        .filter(base -> base.precedes(cut))
+        .filter(
+            base ->
+                base.name().time() <= cut.time()
+                    || base.cut().indexes().keySet().containsAll(cut.indexes().keySet()))
+        .findFirst();
   }
 
   /** The log objects that are absent between this range and the next; empty if there are none. */

@@ -45,4 +45,21 @@ final class BaseForFlushTest {
     Range range = range(base(1, 1, 10));
     assertEquals(1, range.baseFor(flush(2, 20)).orElseThrow().name().sequence());
   }
+
+  /** Group 2 is flushed at a node's port at 5 s, and merged into group 1 before the base at 9 s. */
+  @Test
+  void aLaterBaseIsNotChosenIfTheRemovedGroupHadTheHighestId() {
+    List<Manifest.Part> both =
+        List.of(
+            new Manifest.Part(1, 10, 1, 0, 0, 0, 0, List.of()),
+            new Manifest.Part(2, 10, 1, 0, 0, 0, 0, List.of()));
+    Base first =
+        new Base(
+            new BaseName(1, 1_000, RUN),
+            new Manifest("c", "", new byte[0], 0, new byte[0], ReplaySettings.NONE, both));
+
+    Range range = range(first, base(9, 1, 500));
+
+    assertEquals(1, range.baseFor(flush(2, 20)).orElseThrow().name().sequence());
+  }
 }

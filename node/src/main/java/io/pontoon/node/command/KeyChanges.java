@@ -1,5 +1,6 @@
 package io.pontoon.node.command;
 
+import io.pontoon.common.command.KeyCursor;
 import io.pontoon.common.message.EventClass;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.ring.Database;
@@ -10,7 +11,7 @@ import io.pontoon.node.transaction.LockRequest;
 import io.pontoon.node.transaction.Transactions;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
-import java.util.function.Predicate;
+import java.util.function.BiPredicate;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -97,6 +98,17 @@ public final class KeyChanges {
     }
   }
 
+  /**
+   * Fails the snapshot reads of all keys of the current command. Changes to consumer groups need
+   * this, because they are no modifications in Redis's sense.
+   */
+  public void mayChangeKeys() {
+    KeyCursor keys = new KeyCursor();
+    for (keys.reset(x.spec(), args); !trial && keys.next(); ) {
+      transactions.keyChanged(args.array(), args.offset(keys.index()), args.length(keys.index()));
+    }
+  }
+
   /** The key has not changed, but commands that are blocked on it may be able to proceed. */
   public void signalReady(int key) {
     if (!trial) {
@@ -120,28 +132,30 @@ public final class KeyChanges {
 
   /** All keys are about to be removed, or with {@code onlyOwn} those of the selected database. */
   public void removingAll(boolean onlyOwn) {
-    changingAll(key -> isRemoved(key, onlyOwn));
+    changingAll((key, time) -> isRemoved(key, onlyOwn, time));
   }
 
   /** Two databases are about to exchange their keys. */
   public void swapping(int one, int other) {
-    changingAll(key -> isSwapped(key, one, other));
+    changingAll((key, time) -> isSwapped(key, one, other, time));
   }
 
-  private void changingAll(Predicate<ByteBuffer> isAffected) {
+  private void changingAll(BiPredicate<ByteBuffer, Long> isAffected) {
     if (trial) {
       return;
     }
     x.events.invalidateAll();
     allChanged = true;
     transactions.allKeysChanged();
+    // A watched key that has expired will not be swept, which would have failed its watches.
+    long watchedAt = transactions.isStrict() ? Long.MIN_VALUE : x.now;
     for (ByteBuffer key : watches.all()) {
-      if (isAffected.test(key)) {
+      if (isAffected.test(key, watchedAt)) {
         watches.changed(key.array(), 0, key.limit());
       }
     }
     for (ByteBuffer key : blocked.awaited()) {
-      if (isAffected.test(key)) {
+      if (isAffected.test(key, x.now)) {
         blocked.changed(key.array(), 0, key.limit());
       }
     }
@@ -262,18 +276,18 @@ public final class KeyChanges {
   }
 
   /** Whether there is anything under this name, or will be. */
-  private boolean isSwapped(ByteBuffer key, int one, int other) {
+  private boolean isSwapped(ByteBuffer key, int one, int other, long time) {
     byte[] name = key.array();
     int database = Database.of(name, 0, name.length);
     byte[] counterpart = Database.renamed(database == one ? other : one, name, 0, name.length);
     return (database == one || database == other)
-        && (keyspace.find(name, 0, name.length, x.now) != Keyspace.ABSENT
+        && (keyspace.find(name, 0, name.length, time) != Keyspace.ABSENT
             || keyspace.find(counterpart, 0, counterpart.length, x.now) != Keyspace.ABSENT);
   }
 
-  private boolean isRemoved(ByteBuffer key, boolean onlyOwn) {
+  private boolean isRemoved(ByteBuffer key, boolean onlyOwn, long time) {
     return (!onlyOwn || Database.of(key.array(), 0, key.limit()) == x.database())
-        && keyspace.find(key.array(), 0, key.limit(), x.now) != Keyspace.ABSENT;
+        && keyspace.find(key.array(), 0, key.limit(), time) != Keyspace.ABSENT;
   }
 
   public void put(int key, int value, long expireAt) {

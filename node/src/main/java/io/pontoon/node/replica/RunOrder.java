@@ -164,7 +164,8 @@ public final class RunOrder {
     long until = replica.stampNow() + OPEN_MILLIS;
     return runs.keys(
         slot -> !freezing && !slots.redirects(slot, epoch) && !replica.slots().isLeaving(slot),
-        slot -> machine.keyspace().expiry().nextExpiryHint(slot) < until);
+        slot -> machine.keyspace().expiry().nextExpiryHint(slot) < until,
+        replica.appliedIndex());
   }
 
   private void forEachBatch(long after, Consumer<EncodedCommands> action) {

@@ -21,7 +21,7 @@ public final class Footprint {
    * The hash of a key that stands for all keys which blocked commands link. Any command on one of
    * them accesses it too.
    */
-  static final int LINKED = 4;
+  public static final int LINKED = 4;
 
   private final IntPredicate isLinked;
   private final CompoundCommand compound;

@@ -57,13 +57,16 @@ public final class Reservations {
    * @param linking the keys of unapplied commands that may block on several
    * @param isAvailable by slot: whether it stays in this group
    * @param mayExpire by slot: whether one of its keys may expire before a reservation ends
+   * @param isPending by access: whether an unapplied command writes the key, perhaps with a
+   *     deadline
    */
   public record Keys(
       KeyHashes locked,
       IntPredicate isLinked,
       KeyHashes linking,
       IntPredicate isAvailable,
-      IntPredicate mayExpire) {}
+      IntPredicate mayExpire,
+      IntPredicate isPending) {}
 
   /**
    * Replaces the session's open reservation. Keys that another session has reserved, that are
@@ -78,7 +81,8 @@ public final class Reservations {
       int access = request.access(i);
       // A later reader must not find a key that has expired for the run, so it waits as for a
       // write.
-      if ((access & KeyHashes.WRITE) == 0 && keys.mayExpire().test(slot)) {
+      if ((access & KeyHashes.WRITE) == 0
+          && (keys.mayExpire().test(slot) || keys.isPending().test(access))) {
         access |= KeyHashes.WRITE;
       }
       boolean isLinked = keys.isLinked().test(access) || keys.linking().conflicts(access);

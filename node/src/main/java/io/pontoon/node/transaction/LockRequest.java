@@ -24,6 +24,10 @@ public final class LockRequest {
   private final Map<ByteBuffer, Boolean> keys = LinkedHashMap.newLinkedHashMap(2);
 
   private boolean everything;
+
+  /** Not part of the replicated state, so one that was read from a snapshot may have any. */
+  private boolean mayHaveOtherDatabases;
+
   private int bytes = 64;
 
   /** Needs all keys of the group, to change them. */
@@ -42,6 +46,7 @@ public final class LockRequest {
   /** Adds a key; one that is named again is changed if it is so in one place. */
   public void add(byte[] key, int offset, int length, boolean changes) {
     ByteBuffer name = name(key, offset, length);
+    mayHaveOtherDatabases |= name.remaining() < length;
     Boolean before = keys.get(name);
     if (before == null) {
       byte[] own = new byte[name.remaining()];
@@ -77,6 +82,7 @@ public final class LockRequest {
   /** Adds the keys of another that are not here yet, and returns just these. */
   LockRequest addAll(LockRequest other) {
     LockRequest added = new LockRequest();
+    added.mayHaveOtherDatabases = other.mayHaveOtherDatabases;
     other.keys.forEach(
         (name, changes) -> {
           if (!keys.containsKey(name)) {
@@ -89,6 +95,11 @@ public final class LockRequest {
 
   Map<ByteBuffer, Boolean> keys() {
     return keys;
+  }
+
+  /** False if all its keys were named in database 0. */
+  boolean mayHaveOtherDatabases() {
+    return mayHaveOtherDatabases;
   }
 
   /** The names of the keys, each the whole of its array. */
@@ -126,6 +137,7 @@ public final class LockRequest {
   static LockRequest read(byte[] encoded, ByteReader from) {
     LockRequest request = new LockRequest();
     request.everything = from.nextByte() != 0;
+    request.mayHaveOtherDatabases = true;
     for (int left = from.nextLength(); left > 0; left--) {
       boolean changes = from.nextByte() != 0;
       int length = from.nextLength();

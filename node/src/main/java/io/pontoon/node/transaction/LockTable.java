@@ -73,6 +73,7 @@ public final class LockTable {
   private long now;
 
   private boolean everythingHeld;
+  private boolean mayHaveOtherDatabases;
   private long orders;
 
   /** Of what waits, on the heap, about. */
@@ -118,6 +119,19 @@ public final class LockTable {
   /** Visits the keys that are locked or awaited. */
   public void forEachKey(Consumer<ByteBuffer> visitor) {
     locks.keySet().forEach(visitor);
+  }
+
+  /**
+   * False if all keys of {@link #forEachKey} were named in database 0. It may differ between
+   * replicas.
+   */
+  public boolean mayHaveOtherDatabases() {
+    return mayHaveOtherDatabases;
+  }
+
+  private void noteDatabases(LockRequest added) {
+    mayHaveOtherDatabases =
+        (mayHaveOtherDatabases && !locks.isEmpty()) || added.mayHaveOtherDatabases();
   }
 
   boolean isEverythingHeld() {
@@ -179,6 +193,7 @@ public final class LockTable {
   }
 
   private void hold(long number, LockRequest request) {
+    noteDatabases(request);
     holders.add(number);
     everythingHeld |= request.isEverything();
     for (Map.Entry<ByteBuffer, Boolean> key : request.keys().entrySet()) {
@@ -285,6 +300,7 @@ public final class LockTable {
 
   private void await(Waiter waiter) {
     LockRequest request = waiter.request();
+    noteDatabases(request);
     waiters.put(waiter.id(), waiter);
     bytes += request.bytes();
     if (request.isEverything()) {

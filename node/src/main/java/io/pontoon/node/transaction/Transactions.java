@@ -147,6 +147,7 @@ public final class Transactions {
   private static final int COMMIT_ASKED = 3;
 
   private final RecentChanges recentChanges = new RecentChanges();
+  private boolean isStrict;
   private final RecentExpiries recentExpiries = new RecentExpiries();
   private LockTable locks = new LockTable();
   private final LinkedHashMap<Id, Part> parts = new LinkedHashMap<>();
@@ -722,5 +723,14 @@ public final class Transactions {
         from.nextVarint(),
         (int) from.nextVarint(),
         from.nextVarint());
+  }
+
+  /** Whether the current entry has the rules of {@code ClusterVersion.STRICT_LOCKS}. */
+  public boolean isStrict() {
+    return isStrict;
+  }
+
+  public void strict(boolean ofEntry) {
+    isStrict = ofEntry;
   }
 }

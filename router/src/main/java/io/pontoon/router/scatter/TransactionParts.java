@@ -158,7 +158,8 @@ public final class TransactionParts {
     if (count == 0) { // its arguments do not tell any: whichever group answers the error
       of.add(parts.isEmpty() ? part(table.groupOf(0)) : parts.firstEntry().getValue());
     }
-    if (spec.across() == Across.PATTERNS && SortSyntax.leavesSlot(args)) {
+    if (SortSyntax.hasPatterns(spec, args)
+        || (spec.across() == Across.PATTERNS && SortSyntax.leavesSlot(args))) {
       carriesData = true;
     } else if (of.size() == 1) {
       fits &= of.getFirst().commands.addOwn(spec, 0, args);

@@ -134,4 +134,62 @@ final class ReservationGapsTest extends Scenario {
     assertEquals(List.of(":1", ":1"), awaitAll(replies));
     assertEquals("$1", seen);
   }
+
+  /** The transaction locks the source before the grant, and its other part is late. */
+  @Test
+  void aMoveThatACommitWakesDoesNotPassAReservation() {
+    routerCount = 3;
+    startApart(3_600_000);
+    ask(router(2), tagged("BLMOVE #from #to LEFT RIGHT 0"), "$second");
+    pass(100 * MILLI);
+    delay(router(3), leader(2), 250 * MILLI);
+    List<Supplier<String>> transaction =
+        send(client(), router(3), tagged("MULTI; RPUSH #from second; INCR " + later + "; EXEC"));
+    pass(50 * MILLI);
+
+    List<Supplier<String>> replies = sendDelayed("RPUSH #to first");
+
+    boolean followsRun = awaitAll(transaction).getLast().equals("[:1, :2]");
+    awaitAll(replies);
+    check(tagged("LRANGE #to 0 -1"), followsRun ? "[$first, $second]" : "[$second, $first]");
+    judge();
+  }
+
+  /** The SET is in the leader's log but not applied when the keys are reserved. */
+  @Test
+  void aKeyWhoseExpiryIsNotAppliedAtTheGrantIsNotSeenBehindTheRun() {
+    startApart(3_600_000);
+    world.nodes().stream()
+        .filter(node -> node != home)
+        .forEach(node -> delay(node, home, 60 * MILLI));
+    ask(router(2), tagged("SET #lease v PX 300"), "+OK");
+    pass(10 * MILLI);
+    List<Supplier<String>> replies = sendDelayed("INCR #count; GET #lease");
+    judge();
+
+    String after = call(tagged("GET #lease"));
+
+    String before = awaitAll(replies).get(1);
+    assertFalse(before.equals("$null") && after.equals("$v"), "an expired key has returned");
+  }
+
+  /** The transaction has locked the key, and sees the run in the other group. */
+  @ParameterizedTest
+  @ValueSource(ints = {0, 3})
+  void aLockedKeyIsNotReservedInAnyDatabase(int database) {
+    startApart(3_600_000);
+    SimClient one = client();
+    SimClient other = client();
+    awaitAll(send(one, router(1), "SELECT " + database));
+    awaitAll(send(other, router(2), "SELECT " + database));
+    String both = tagged("INCR #count; INCR " + later);
+    delay(router(2), leader(2), 250 * MILLI);
+    List<Supplier<String>> transaction = send(other, router(2), "MULTI; " + both + "; EXEC");
+    pass(80 * MILLI);
+
+    List<String> run = awaitAll(send(one, router(1), both));
+
+    assertEquals(run.getFirst(), run.getLast());
+    assertTrue(List.of("[:1, :1]", "[:2, :2]").contains(awaitAll(transaction).getLast()));
+  }
 }

@@ -17,6 +17,7 @@ import io.pontoon.node.transaction.LockRequest;
 import io.pontoon.node.transaction.LockTable;
 import io.pontoon.node.transaction.Transactions;
 import java.util.List;
+import java.util.function.IntConsumer;
 
 /**
  * Has commands wait for keys that transactions over several groups hold: each gets its turn in the
@@ -78,7 +79,8 @@ public final class LockedKeys {
    * @param now the time that it would see
    */
   public boolean waits(Execution x, CommandSpec spec, int flags, long session, long id, long now) {
-    if (!mustWait(x, spec, now)) {
+    // A plain read changes nothing, so it needs no cluster version.
+    if (!mustWait(x, spec, now, session == 0 || x.transactions.isStrict())) {
       return false;
     }
     boolean ofPart = compound.isPart(spec);
@@ -93,14 +95,14 @@ public final class LockedKeys {
       x.reply.raw(Refusal.LOCKED.reply());
     } else if (spec == compound.block()) {
       long loop = java.nio.ByteBuffer.wrap(x.args.array()).getLong(x.args.offset(0) + Long.BYTES);
-      await(x, spec, flags, loop, id);
+      await(x, spec, flags, loop, id, now);
     } else {
-      await(x, spec, flags, session, id);
+      await(x, spec, flags, session, id, now);
     }
     return true;
   }
 
-  private void await(Execution x, CommandSpec spec, int flags, long loop, long id) {
+  private void await(Execution x, CommandSpec spec, int flags, long loop, long id, long now) {
     byte[] encoded = x.large().encode(spec, flags, x.args, id);
     x.blocked.hear(loop);
     boolean revised =
@@ -112,13 +114,62 @@ public final class LockedKeys {
     if (!spec.hasKeys() && !spec.isWrite()) {
       x.transactions.locks().awaitHolders(id);
     } else {
-      LockRequest keys = of(spec, x.args);
-      if (maySeeOpenTransaction(x, spec)) {
-        keys.addJournal();
-      }
-      x.transactions.await(id, keys, compound.isPart(spec) ? partId(x.args) : null);
+      x.transactions.await(
+          id, awaited(x, spec, now), compound.isPart(spec) ? partId(x.args) : null);
     }
     x.reply.raw(LockWait.reply(id));
+  }
+
+  private LockRequest awaited(Execution x, CommandSpec spec, long now) {
+    boolean isStrict = x.transactions.isStrict();
+    if (isStrict && reachesUnnamedKeys(x, spec)) {
+      return LockRequest.ofEverything();
+    }
+    LockRequest keys = of(spec, x.args);
+    if (maySeeOpenTransaction(x, spec)) {
+      keys.addJournal();
+    }
+    if (isStrict) {
+      // It waits as a writer does, because one of several readers may release the key early.
+      forEachDueKey(
+          x,
+          spec,
+          now,
+          key -> keys.add(x.args.array(), x.args.offset(key), x.args.length(key), true));
+    }
+    return keys;
+  }
+
+  /** A router fetches the values for the patterns of a transaction over several groups. */
+  private boolean reachesUnnamedKeys(Execution x, CommandSpec spec) {
+    return !compound.isPart(spec)
+        && !spec.equals(compound.trial())
+        && compound.hasPatterns(spec, x.args);
+  }
+
+  /**
+   * Visits the arguments that name a held key which has expired, or has an expired field. Its
+   * holder may have seen it before. Returns whether there was any.
+   */
+  private static boolean forEachDueKey(
+      Execution x, CommandSpec spec, long now, IntConsumer visitor) {
+    Args args = x.args;
+    long time = x.keyspace.expiry().expiryTime(now);
+    boolean found = false;
+    KeyCursor keys = new KeyCursor();
+    for (keys.reset(spec, args); keys.next(); ) {
+      int key = keys.index();
+      if (x.transactions.locks().isHeld(args.array(), args.offset(key), args.length(key))) {
+        long entry =
+            x.keyspace.find(args.array(), args.offset(key), args.length(key), Long.MIN_VALUE);
+        long due = entry == Keyspace.ABSENT ? Keyspace.NO_EXPIRY : x.keyspace.expiry().dueAt(entry);
+        if (due != Keyspace.NO_EXPIRY && due < time) {
+          visitor.accept(key);
+          found = true;
+        }
+      }
+    }
+    return found;
   }
 
   private static Transactions.Id partId(Args args) {
@@ -133,6 +184,10 @@ public final class LockedKeys {
 
   /** Whether {@link #waits} would return true; changes nothing. */
   public boolean mustWait(Execution x, CommandSpec spec, long now) {
+    return mustWait(x, spec, now, x.transactions.isStrict());
+  }
+
+  private boolean mustWait(Execution x, CommandSpec spec, long now, boolean isStrict) {
     LockTable locks = x.transactions.locks();
     locks.at(now);
     Args args = x.args;
@@ -153,7 +208,12 @@ public final class LockedKeys {
         return false;
       }
       LockRequest keys = of(spec, args);
-      return locks.mustWait(keys) || x.transactions.isLeaving(keys, now);
+      return locks.mustWait(keys)
+          || x.transactions.isLeaving(keys, now)
+          || (isStrict && forEachDueKey(x, spec, now, _ -> {}));
+    }
+    if (isStrict && reachesUnnamedKeys(x, spec)) {
+      return locks.mustWait(LockRequest.ofEverything());
     }
     KeyCursor keys = new KeyCursor();
     for (keys.reset(spec, args); keys.next(); ) {
@@ -166,7 +226,7 @@ public final class LockedKeys {
         return true;
       }
     }
-    return false;
+    return isStrict && forEachDueKey(x, spec, now, _ -> {});
   }
 
   /**

@@ -115,6 +115,16 @@ public final class Commands implements CommandRunner {
     OutcomeCommands.bind(binder, table);
     blocking = BlockingCommands.bind(binder, table, this);
     byId = binder.complete();
+    for (int id = 0; id < byId.length; id++) {
+      CommandFunction function = byId[id];
+      if (function != null && table.byId(id).isWrite() && table.byId(id).group().equals("stream")) {
+        byId[id] =
+            x -> {
+              x.changes.mayChangeKeys();
+              function.run(x);
+            };
+      }
+    }
   }
 
   /**

@@ -64,6 +64,7 @@ final class KeyspaceState {
     settings.moduleTypes(stableWaits); // one mark of the entry stands for cluster version 8
     watches.stable(stableWaits);
     blocked.stable(stableWaits);
+    transactions.strict(stableWaits);
     if (stableWaits) {
       transactions.locks().resetIfIdle();
     }

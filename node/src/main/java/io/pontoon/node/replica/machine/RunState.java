@@ -5,6 +5,7 @@ import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.KeyHashes;
 import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.resp.Args;
+import io.pontoon.common.ring.Database;
 import io.pontoon.node.blocked.LinkedKeys;
 import io.pontoon.node.replica.batch.EncodedCommands;
 import io.pontoon.node.run.Footprint;
@@ -95,11 +96,26 @@ public final class RunState {
     if (allLocked) {
       return;
     }
+    int databases = lockTable.mayHaveOtherDatabases() ? Database.COUNT : 0;
     lockTable.forEachKey(
         key -> {
           int from = key.arrayOffset() + key.position();
-          locked.add(KeyHashes.access(crc, key.array(), from, key.remaining(), true));
+          addLocked(key.array(), from, key.remaining());
+          // A lock's name lacks the database, which the hash of a reserved key includes.
+          for (int database = 0; database < databases; database++) {
+            byte[] name = Database.renamed(database, key.array(), from, key.remaining());
+            addLocked(name, 0, name.length);
+          }
         });
+  }
+
+  /** The commit that releases a linked key may wake a command on the others. */
+  private void addLocked(byte[] name, int offset, int length) {
+    int access = KeyHashes.access(crc, name, offset, length, true);
+    locked.add(access);
+    if (linked.contains(access)) {
+      locked.add(Footprint.LINKED | KeyHashes.WRITE);
+    }
   }
 
   /**
@@ -143,10 +159,17 @@ public final class RunState {
    * Returns what was collected since {@link #beginLocks}, with these conditions for slots; null
    * when any key may be locked.
    */
-  public Reservations.@Nullable Keys keys(IntPredicate isAvailable, IntPredicate mayExpire) {
+  public Reservations.@Nullable Keys keys(
+      IntPredicate isAvailable, IntPredicate mayExpire, long applied) {
     return allLocked
         ? null
-        : new Reservations.Keys(locked, linked::contains, linking, isAvailable, mayExpire);
+        : new Reservations.Keys(
+            locked,
+            linked::contains,
+            linking,
+            isAvailable,
+            mayExpire,
+            access -> unapplied.writes(access, applied));
   }
 
   private boolean any(EncodedCommands commands, Predicate<Footprint> test) {

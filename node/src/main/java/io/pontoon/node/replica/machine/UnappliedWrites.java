@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The keys that a leader's unapplied commands write. A reserved run follows these commands, so a
  * client that has seen the run in another group must see them too. The keys are collected only when
- * a read meets a reservation. Owned by the group's lane.
+ * a read meets a reservation, or is part of one. Owned by the group's lane.
  */
 @NullMarked
 public final class UnappliedWrites {
@@ -47,14 +47,20 @@ public final class UnappliedWrites {
 
   /** Whether a command behind the applied index writes a key of the read. */
   boolean conflicts(Footprint read, long applied) {
-    if (log == null) {
-      return false;
-    }
+    return log != null && (read.conflicts(keys(log, applied)) || writesAnyKey);
+  }
+
+  /** The same for one access, as {@link KeyHashes} defines it. */
+  boolean writes(int access, long applied) {
+    return log != null && (keys(log, applied).conflicts(access) || writesAnyKey);
+  }
+
+  private KeyHashes keys(Log from, long applied) {
     if (keys == null || collectedAfter != applied) {
-      keys = collect(log, applied);
+      keys = collect(from, applied);
       collectedAfter = applied;
     }
-    return writesAnyKey || read.conflicts(keys);
+    return keys;
   }
 
   private KeyHashes collect(Log from, long applied) {

@@ -1,0 +1,164 @@
+package io.pontoon.tests.sim;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.pontoon.common.config.NodeConfig;
+import java.util.List;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Reads and changes that could pass locks, watches or change marks. In commands, {@code #} is the
+ * hash tag of a slot in group 1, and {@code @} that of a slot in group 2.
+ */
+@Tag("integration")
+final class TransactionGapsTest extends Scenario {
+  /** How a nil array is shown. */
+  private static final String NIL = "[]";
+
+  private String first;
+  private String second;
+
+  /** Each group has a node of its own, so that it can be delayed alone. */
+  @BeforeEach
+  void start() {
+    start(1, config -> config.with(NodeConfig.CLUSTER_REPLICAS, 1));
+    first = "{" + key(1) + "}";
+    second = "{" + key(2) + "}";
+    for (SimRouter router : world.routers()) {
+      ask(router, tagged("SET #warm v; SET @warm v"), "+OK");
+    }
+    judge();
+  }
+
+  private String tagged(String line) {
+    return line.replace("#", first).replace("@", second);
+  }
+
+  private void expect(String line, String expected) {
+    check(tagged(line), expected);
+  }
+
+  private String awaited(Supplier<String> reply) {
+    await("a reply", () -> reply.get() != null);
+    return reply.get();
+  }
+
+  /** Returns when group 1 has prepared the transaction. Group 2 gets its part after 1.5 s. */
+  private Supplier<String> holdUp(String line) {
+    delay(router(1), leader(2), 1_500 * MILLI);
+    Supplier<String> reply = ask(router(1), tagged(line), null);
+    pass(200 * MILLI);
+    return reply;
+  }
+
+  /** The client has its reply, and the commit is still on its way to group 1. */
+  @ParameterizedTest
+  @ValueSource(strings = {"SORT_RO", "SORT"})
+  void aPatternSeesAnAcknowledgedTransaction(String sort) {
+    expect("RPUSH #ids 1; SET #job:1 old", "+OK");
+    delay(leader(2), router(1), 300 * MILLI);
+    ask(router(1), tagged("MSET #job:1 new @other new"), "+OK");
+    pass(200 * MILLI);
+    delay(router(1), leader(1), 1_500 * MILLI);
+    judge();
+
+    expect(sort + " #ids GET #job:*", "[$new]");
+  }
+
+  @Test
+  void aPatternReadsTheSameAtThePrepareAndAtTheCommit() {
+    expect("RPUSH #ids 1; SET #job:1 old", "+OK");
+    Supplier<String> exec =
+        holdUp("MULTI; SORT #ids GET #job:* STORE #out; LINDEX #out 0; SET @other v; EXEC");
+
+    expect("SET #job:1 new", "+OK");
+
+    String reply = awaited(exec);
+    assertEquals("[:1, " + call(tagged("LINDEX #out 0")) + ", +OK]", reply);
+  }
+
+  /** Group 1 is read before a transaction, and group 2 after it. */
+  @Test
+  void aValidatedReadNoticesAnAcknowledgedEntry() {
+    expect("XGROUP CREATE @jobs g $ MKSTREAM; XADD @jobs 1-1 f v", "$1-1");
+    call(tagged("XREADGROUP GROUP g c STREAMS @jobs >"));
+    String read = tagged("MULTI; GET #result; XPENDING @jobs g; EXEC");
+    String before = call(read);
+    for (int i = 0; i < 2; i++) { // the groups record changes, and the router learns their indexes
+      ask(router(1), read, before);
+      judge();
+    }
+    pass(100 * MILLI);
+    delay(router(1), leader(2), SECOND / 2);
+    Supplier<String> reply = ask(router(1), read, null);
+    pass(100 * MILLI);
+    assertNull(reply.get());
+
+    expect("MULTI; SET #result done; XACK @jobs g 1-1; EXEC", "[+OK, :1]");
+
+    String seen = awaited(reply);
+    assertTrue(List.of(before, call(read)).contains(seen), seen);
+  }
+
+  @Test
+  void aWatchedKeyExpiresWhileAnotherTransactionReadsIt() {
+    expect("SET #lease v PX 600", "+OK");
+    SimClient watcher = client();
+    ask(watcher, router(2), tagged("WATCH #lease; GET #lease"), "$v", false);
+    judge();
+    Supplier<String> other = holdUp("MULTI; GET #lease; SET @other v; EXEC");
+    pass(600 * MILLI);
+
+    ask(watcher, router(2), tagged("MULTI; GET #lease; SET @data v; EXEC"), NIL, true);
+
+    judge();
+    assertEquals("[$v, +OK]", awaited(other));
+  }
+
+  @Test
+  void aReadThatFindsAFieldGoneFollowsTheTransactionThatHasSeenIt() {
+    expect("HSET #hash lease v other v; HPEXPIRE #hash 500 FIELDS 1 lease", "[:1]");
+    Supplier<String> exec = holdUp("MULTI; HGET #hash lease; SET @data new; EXEC");
+    pass(SECOND / 2);
+
+    expect("HEXISTS #hash lease", ":0");
+    String data = call(tagged("GET @data"));
+
+    assertFalse(awaited(exec).equals("[$v, +OK]") && !data.equals("$new"), data);
+  }
+
+  @Test
+  void aTransactionThatFindsAKeyGoneFollowsTheOneThatHasSeenIt() {
+    expect("SET #lease v PX 500", "+OK");
+    Supplier<String> exec = holdUp("MULTI; GET #lease; SET @data new; EXEC");
+    pass(SECOND / 2);
+
+    String later = call(tagged("MULTI; EXISTS #lease; EXISTS @data; SET @other v; EXEC"));
+
+    assertFalse(awaited(exec).equals("[$v, +OK]") && later.equals("[:0, :0, +OK]"), later);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"FLUSHALL", "FLUSHDB", "SWAPDB 0 1", "DEL #lease"})
+  void aWatchedKeyThatHasExpiredIsRemovedBeforeTheSweep(String removal) {
+    expect("DEBUG SET-ACTIVE-EXPIRE 0", "+OK");
+    pass(SECOND);
+    expect("SET #lease v PX 300", "+OK");
+    SimClient watcher = client();
+    ask(watcher, router(1), tagged("WATCH #lease; GET #lease"), "$v", false);
+    judge();
+    pass(SECOND / 2);
+    call(tagged(removal));
+
+    ask(watcher, router(1), tagged("MULTI; SET #data v; EXEC"), NIL, true);
+    judge();
+  }
+}

@@ -19,6 +19,10 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 final class ChunkGuard {
   private static final int TAG_BITS = 128;
+
+  /** The JVM uses the processor's AES instructions only in methods that are called often. */
+  private static final int PIECE_BYTES = 2048;
+
   private static final int NONCE_BYTES = 12;
 
   private final byte[] header;
@@ -78,7 +82,18 @@ final class ChunkGuard {
     Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");
     cipher.init(mode, secret, new GCMParameterSpec(TAG_BITS, nonce));
     cipher.updateAAD(header);
-    return cipher.doFinal(input.array(), input.arrayOffset() + input.position(), input.remaining());
+    int at = input.arrayOffset() + input.position();
+    int end = at + input.remaining();
+    if (mode == Cipher.DECRYPT_MODE) {
+      return cipher.doFinal(input.array(), at, end - at); // It would buffer pieces until the tag.
+    }
+    byte[] output = new byte[cipher.getOutputSize(end - at)];
+    int written = 0;
+    for (; end - at > PIECE_BYTES; at += PIECE_BYTES) {
+      written += cipher.update(input.array(), at, PIECE_BYTES, output, written);
+    }
+    cipher.doFinal(input.array(), at, end - at, output, written);
+    return output;
   }
 
   private int checksum(byte[] nonce, ByteBuffer chunk) {

@@ -271,13 +271,16 @@ final class StagingPlan implements Transfer {
   }
 
   /** The piece that was asked for. */
-  private Stage takePiece() {
+  private Step takePiece() {
     Move transfer = transfers.getFirst();
     byte[] replies = transfer.source.part.replies;
     List<ByteBuffer> reply = ReplyScan.strings(replies, ReplyScan.afterLine(replies, 0));
     position = bytes(reply.getFirst());
     if (position.length == 0) {
       transfers.removeFirst();
+    }
+    if (reply.getLast().remaining() == Integer.BYTES) {
+      return askPiece(); // A run of absent pages leaves only the checksum, which groups refuse.
     }
     byte[] number = ByteBuffer.allocate(Integer.BYTES).putInt(transfer.number).array();
     return new Stage(

@@ -24,6 +24,9 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 public final class LargeCommand {
+  /** Marks a prepared part that was tried with {@code GroupSettings.moduleTypes}. */
+  public static final int TRIED_WITH_MODULES = CommandCodec.ORDERED_READ;
+
   /** A key must fit one block of a snapshot. */
   private static final int KEY_MAX = 15 << 20;
 
@@ -269,6 +272,11 @@ public final class LargeCommand {
   public byte[] encode(CommandSpec spec, int flags, Args args, long waiting) {
     if (upload == null || !isLoaded(args)) {
       return copy(spec, flags, args);
+    }
+    if (waiting == 0 && (flags & TRIED_WITH_MODULES) != 0) {
+      Args words = new Args();
+      CommandCodec.readArgs(reference, 0, reference.length, words);
+      reference = copy(run, CommandCodec.flags(reference, 0) | TRIED_WITH_MODULES, words);
     }
     upload.reference = reference;
     upload.waiting = waiting;

@@ -295,4 +295,10 @@ public final class TwoReplicas implements AutoCloseable {
       return true;
     }
   }
+
+  /** Sets whether the next entries are of cluster version 8. */
+  void atVersion8(boolean isVersion8) {
+    builder.extendedCommands(true);
+    builder.stableWaits(isVersion8);
+  }
 }

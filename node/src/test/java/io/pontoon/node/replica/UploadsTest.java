@@ -11,6 +11,7 @@ import io.pontoon.common.protocol.LongReply;
 import io.pontoon.common.resp.Args;
 import io.pontoon.node.command.Limits;
 import io.pontoon.node.command.SizeLimits;
+import io.pontoon.node.command.Store;
 import io.pontoon.node.command.Uploads;
 import io.pontoon.node.replica.batch.LongReplies;
 import io.pontoon.node.replica.machine.KeyspaceSnapshot;
@@ -22,6 +23,8 @@ import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Commands that come in pieces, replies that leave in pieces, and the limits of both. */
 final class UploadsTest {
@@ -203,5 +206,32 @@ final class UploadsTest {
     group.machine.tidy();
     assertEquals("\r\naa", fetch(reply, 9, 4));
     assertEquals("z\r\n", fetch(reply, reply.length() - 3, 3));
+  }
+
+  private static byte[] restoreOfDocument() {
+    try (Store store = new Store()) {
+      store.run("JSON.SET", "d", "$", "[1]");
+      byte[] reply = store.runRaw(PartCommand.bytes("DUMP"), PartCommand.bytes("d"));
+      int from = new String(reply, StandardCharsets.ISO_8859_1).indexOf('\n') + 1;
+      byte[] payload = Arrays.copyOfRange(reply, from, reply.length - 2);
+      return PartCommand.encode(
+          TABLE.find("restore"), PartCommand.bytes("d"), PartCommand.bytes("0"), payload);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void anUploadedPartCommitsWithTheTypesThatItWasTriedWith(boolean triedAtVersion8) {
+    group.limit(SMALL);
+    group.atVersion8(triedAtVersion8);
+    String replies = upload(1, PartCommand.prepareAll(5, 0, "SET k v", restoreOfDocument()));
+    assertTrue(
+        replies.startsWith(triedAtVersion8 ? "*2 +OK +OK" : "*2 +OK -ERR Bad data format"),
+        replies);
+
+    group.atVersion8(!triedAtVersion8);
+    assertEquals("+OK", group.write(PartCommand.commit(5)));
+
+    assertEquals(triedAtVersion8 ? ":1" : ":0", group.read("EXISTS d"));
   }
 }

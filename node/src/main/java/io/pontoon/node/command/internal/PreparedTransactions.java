@@ -11,6 +11,7 @@ import io.pontoon.common.ring.Database;
 import io.pontoon.node.blocked.BlockedCommands;
 import io.pontoon.node.command.Binder;
 import io.pontoon.node.command.Execution;
+import io.pontoon.node.command.LargeCommand;
 import io.pontoon.node.command.key.DatabaseCommands;
 import io.pontoon.node.store.Keyspace;
 import io.pontoon.node.transaction.LockRequest;
@@ -30,9 +31,6 @@ public final class PreparedTransactions {
    * commits after an upgrade must not execute a command whose client got a syntax error.
    */
   private static final int TRIED_EXTENDED = CommandCodec.ROUGHLY;
-
-  /** The same for {@code GroupSettings.moduleTypes}. */
-  private static final int TRIED_WITH_MODULES = CommandCodec.ORDERED_READ;
 
   private static final String TOO_MANY =
       "BUSY too many transactions are under way in this group; not executed";
@@ -278,7 +276,7 @@ public final class PreparedTransactions {
   private static byte[] encoded(Execution x) {
     int flags = x.reply.resp3() ? CommandCodec.RESP3 : 0;
     flags |= x.settings().extendedCommands() ? TRIED_EXTENDED : 0;
-    flags |= x.settings().moduleTypes() ? TRIED_WITH_MODULES : 0;
+    flags |= x.settings().moduleTypes() ? LargeCommand.TRIED_WITH_MODULES : 0;
     return x.large().encode(x.spec(), flags, x.args, 0);
   }
 
@@ -345,8 +343,7 @@ public final class PreparedTransactions {
         .extendedCommands(wasUploaded || (CommandCodec.flags(command, 0) & TRIED_EXTENDED) != 0);
     boolean modules = x.settings().moduleTypes();
     x.settings()
-        .moduleTypes(
-            wasUploaded ? modules : (CommandCodec.flags(command, 0) & TRIED_WITH_MODULES) != 0);
+        .moduleTypes((CommandCodec.flags(command, 0) & LargeCommand.TRIED_WITH_MODULES) != 0);
 
     if (compound.isPlanned(x.args)) {
       planned.commit(x, part.id());

@@ -129,9 +129,9 @@ public final class ClusterVersion {
   public static final int STABLE_WAITS = 8;
 
   /**
-   * From here on a SORT with patterns waits for all locks, commands wait for a locked key that has
-   * expired in any part, and a flush fails the watches of expired keys. Entries have the mark of
-   * {@link #STABLE_WAITS}.
+   * From here on a SORT with patterns waits for the locks in its slot, commands wait for a locked
+   * key that has expired in any part, and a flush fails the watches of expired keys. Entries have
+   * the mark of {@link #STABLE_WAITS}.
    */
   public static final int STRICT_LOCKS = 8;
 

@@ -2,6 +2,7 @@ package io.pontoon.router.request;
 
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.KeyCursor;
+import io.pontoon.common.command.Trait;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.router.cluster.reply.Failure;
@@ -15,6 +16,8 @@ import io.pontoon.router.read.ReadMeters;
 import io.pontoon.router.read.ReadTrace;
 import io.pontoon.router.read.ServedBy;
 import io.pontoon.router.request.state.ClientState;
+import java.util.ArrayList;
+import java.util.List;
 
 /** One loop's near cache of replies, and the counters and origin of its reads. */
 public final class CachedReads {
@@ -164,13 +167,38 @@ public final class CachedReads {
     if (!near.isUsed()) {
       return;
     }
-    if (spec.route() == CommandSpec.Route.EVERY_GROUP) {
+    if (spec.route() == CommandSpec.Route.EVERY_GROUP || spec.has(Trait.TO_OTHER_DATABASE)) {
       near.invalidateAll();
       return;
     }
     for (keys.reset(spec, args); keys.next(); ) {
       if (keys.spec().isWritten()) {
         near.invalidate(args.array(), args.offset(keys.index()), args.length(keys.index()));
+      }
+    }
+  }
+
+  /** The writes of a script or transaction that the router plans. */
+  public final class PlannedWrites {
+    /** With more writes than this, all cached replies are removed. */
+    private static final int KEPT_MAX = 256;
+
+    private record Write(CommandSpec spec, Args args) {}
+
+    private final List<Write> writes = new ArrayList<>(0);
+
+    public void add(CommandSpec spec, Args args) {
+      if (spec.isWrite() && near.isUsed() && writes.size() <= KEPT_MAX) {
+        writes.add(new Write(spec, args.copy()));
+      }
+    }
+
+    /** They are committed: removes the cached replies for their keys. */
+    public void committed() {
+      if (writes.size() > KEPT_MAX) {
+        near.invalidateAll();
+      } else {
+        writes.forEach(write -> wrote(write.spec, write.args));
       }
     }
   }

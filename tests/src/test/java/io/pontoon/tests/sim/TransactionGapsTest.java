@@ -15,13 +15,15 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Reads and changes that could pass locks, watches or change marks. In commands, {@code #} is the
- * hash tag of a slot in group 1, and {@code @} that of a slot in group 2.
+ * Reads and changes that could pass locks, watches, change marks or the near cache. In commands,
+ * {@code #} is the hash tag of a slot in group 1, and {@code @} that of a slot in group 2.
  */
 @Tag("integration")
 final class TransactionGapsTest extends Scenario {
   /** How a nil array is shown. */
   private static final String NIL = "[]";
+
+  private static final String CACHED = "CONSISTENCY ANY MAXLAG 60000 ";
 
   private String first;
   private String second;
@@ -160,5 +162,76 @@ final class TransactionGapsTest extends Scenario {
 
     ask(watcher, router(1), tagged("MULTI; SET #data v; EXEC"), NIL, true);
     judge();
+  }
+
+  /** The transaction, the SORT and the GET use three different slots of group 1. */
+  @Test
+  void aSortDoesNotWaitForTheLocksOfOtherSlots() {
+    String locked = key(1);
+    String unrelated = key(1);
+    expect("SET " + unrelated + " v; RPUSH #ids 1; SET #job:1 old", "+OK");
+    holdUp("MSET " + locked + " v @other v");
+    ask(router(2), tagged("SORT_RO #ids GET #job:*"), "[$old]");
+    pass(100 * MILLI);
+
+    Supplier<String> read = ask(router(2), "GET " + unrelated, null);
+    pass(300 * MILLI);
+
+    assertEquals("$v", read.get());
+    judge();
+  }
+
+  /** The lease is alive when the read begins to wait for another key, and gone at its turn. */
+  @Test
+  void aKeyExpiresWhileItsReaderWaitsForAnother() {
+    expect("SET #lease v PX 700", "+OK");
+    Supplier<String> exec = holdUp("MULTI; GET #lease; SET @data new; EXEC");
+    delay(router(2), leader(2), 700 * MILLI);
+    ask(router(2), tagged("MSET #busy v @other v"), "+OK");
+    pass(100 * MILLI);
+    Supplier<String> read = ask(router(2), tagged("EXISTS #lease #busy"), null);
+    pass(100 * MILLI);
+    assertNull(read.get());
+
+    String existing = awaited(read);
+    String data = call(tagged("GET @data"));
+
+    assertFalse(
+        awaited(exec).equals("[$v, +OK]") && existing.equals(":1") && !data.equals("$new"), data);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "EVAL redis.call('SET',KEYS[1],'new')redis.call('SET',KEYS[2],'new') 2 #k @k",
+        "EVAL redis.call('SET',ARGV[1],'new')redis.call('SET',KEYS[2],'new') 2 #a @a #k",
+        "DEL #k; SELECT 1; SET #k new; MOVE #k 0"
+      })
+  void aWriteInvalidatesTheNearCache(String line) {
+    int last = line.lastIndexOf("; ");
+    boolean isMove = last >= 0;
+    call(tagged(isMove ? line.substring(0, last) : "SET #k old"));
+    for (int i = 0; i < 3; i++) {
+      call(tagged(CACHED + "GET #k"));
+    }
+
+    call(tagged(isMove ? "SELECT 1" + line.substring(last) : line));
+
+    expect("GET #k", "$new");
+    expect(CACHED + "GET #k", "$new");
+  }
+
+  @Test
+  void aWokenMoveInvalidatesTheNearCache() {
+    Supplier<String> move = ask(router(2), tagged("BLMOVE #from #to LEFT LEFT 0"), null);
+    pass(200 * MILLI);
+    for (int i = 0; i < 3; i++) {
+      expect(CACHED + "LLEN #to", ":0");
+    }
+
+    expect("RPUSH #from a", ":1");
+    assertEquals("$a", awaited(move));
+
+    expect(CACHED + "LLEN #to", ":1");
   }
 }

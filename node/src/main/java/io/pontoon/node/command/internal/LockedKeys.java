@@ -9,6 +9,7 @@ import io.pontoon.common.command.wire.LockWait;
 import io.pontoon.common.command.wire.PartHeader;
 import io.pontoon.common.command.wire.Refusal;
 import io.pontoon.common.resp.Args;
+import io.pontoon.common.ring.PrefixRules;
 import io.pontoon.node.blocked.BlockedCommands;
 import io.pontoon.node.command.CommandRunner;
 import io.pontoon.node.command.Execution;
@@ -16,8 +17,8 @@ import io.pontoon.node.store.Keyspace;
 import io.pontoon.node.transaction.LockRequest;
 import io.pontoon.node.transaction.LockTable;
 import io.pontoon.node.transaction.Transactions;
+import java.util.BitSet;
 import java.util.List;
-import java.util.function.IntConsumer;
 
 /**
  * Has commands wait for keys that transactions over several groups hold: each gets its turn in the
@@ -95,14 +96,14 @@ public final class LockedKeys {
       x.reply.raw(Refusal.LOCKED.reply());
     } else if (spec == compound.block()) {
       long loop = java.nio.ByteBuffer.wrap(x.args.array()).getLong(x.args.offset(0) + Long.BYTES);
-      await(x, spec, flags, loop, id, now);
+      await(x, spec, flags, loop, id);
     } else {
-      await(x, spec, flags, session, id, now);
+      await(x, spec, flags, session, id);
     }
     return true;
   }
 
-  private void await(Execution x, CommandSpec spec, int flags, long loop, long id, long now) {
+  private void await(Execution x, CommandSpec spec, int flags, long loop, long id) {
     byte[] encoded = x.large().encode(spec, flags, x.args, id);
     x.blocked.hear(loop);
     boolean revised =
@@ -114,15 +115,14 @@ public final class LockedKeys {
     if (!spec.hasKeys() && !spec.isWrite()) {
       x.transactions.locks().awaitHolders(id);
     } else {
-      x.transactions.await(
-          id, awaited(x, spec, now), compound.isPart(spec) ? partId(x.args) : null);
+      x.transactions.await(id, awaited(x, spec), compound.isPart(spec) ? partId(x.args) : null);
     }
     x.reply.raw(LockWait.reply(id));
   }
 
-  private LockRequest awaited(Execution x, CommandSpec spec, long now) {
+  private LockRequest awaited(Execution x, CommandSpec spec) {
     boolean isStrict = x.transactions.isStrict();
-    if (isStrict && reachesUnnamedKeys(x, spec)) {
+    if (isStrict && x.transactions.open() == null && mayReachLockedKeys(x, spec)) {
       return LockRequest.ofEverything();
     }
     LockRequest keys = of(spec, x.args);
@@ -130,46 +130,62 @@ public final class LockedKeys {
       keys.addJournal();
     }
     if (isStrict) {
-      // It waits as a writer does, because one of several readers may release the key early.
-      forEachDueKey(
-          x,
-          spec,
-          now,
-          key -> keys.add(x.args.array(), x.args.offset(key), x.args.length(key), true));
+      // A key may expire before the command's turn, and its other readers must have ended by then.
+      KeyCursor cursor = new KeyCursor();
+      for (cursor.reset(spec, x.args); cursor.next(); ) {
+        int key = cursor.index();
+        if (dueAt(x, key) != Keyspace.NO_EXPIRY) {
+          keys.add(x.args.array(), x.args.offset(key), x.args.length(key), true);
+        }
+      }
     }
     return keys;
   }
 
-  /** A router fetches the values for the patterns of a transaction over several groups. */
-  private boolean reachesUnnamedKeys(Execution x, CommandSpec spec) {
-    return !compound.isPart(spec)
-        && !spec.equals(compound.trial())
-        && compound.hasPatterns(spec, x.args);
+  /**
+   * Whether the command has SORT patterns, and a key of their slot is locked or awaited. A router
+   * fetches the values for patterns that leave the slot, or are in a transaction over several
+   * groups.
+   */
+  private boolean mayReachLockedKeys(Execution x, CommandSpec spec) {
+    Args args = x.args;
+    if (compound.isPart(spec)
+        || spec.equals(compound.trial())
+        || !compound.hasPatterns(spec, args)) {
+      return false;
+    }
+    PrefixRules rules = x.keyspace.rules();
+    BitSet locked = new BitSet();
+    x.transactions.locks().forEachKey(key -> locked.set(rules.slot(key.array(), 0, key.limit())));
+    KeyCursor keys = new KeyCursor();
+    for (keys.reset(spec, args); keys.next(); ) {
+      if (locked.get(keys.slot(rules))) {
+        return true;
+      }
+    }
+    return false;
   }
 
-  /**
-   * Visits the arguments that name a held key which has expired, or has an expired field. Its
-   * holder may have seen it before. Returns whether there was any.
-   */
-  private static boolean forEachDueKey(
-      Execution x, CommandSpec spec, long now, IntConsumer visitor) {
+  /** Whether a held key has expired, or one of its fields. Its holder may have seen it before. */
+  private static boolean hasDueKey(Execution x, CommandSpec spec, long now) {
     Args args = x.args;
-    long time = x.keyspace.expiry().expiryTime(now);
-    boolean found = false;
     KeyCursor keys = new KeyCursor();
     for (keys.reset(spec, args); keys.next(); ) {
       int key = keys.index();
       if (x.transactions.locks().isHeld(args.array(), args.offset(key), args.length(key))) {
-        long entry =
-            x.keyspace.find(args.array(), args.offset(key), args.length(key), Long.MIN_VALUE);
-        long due = entry == Keyspace.ABSENT ? Keyspace.NO_EXPIRY : x.keyspace.expiry().dueAt(entry);
-        if (due != Keyspace.NO_EXPIRY && due < time) {
-          visitor.accept(key);
-          found = true;
+        long due = dueAt(x, key);
+        if (due != Keyspace.NO_EXPIRY && due < x.keyspace.expiry().expiryTime(now)) {
+          return true;
         }
       }
     }
-    return found;
+    return false;
+  }
+
+  private static long dueAt(Execution x, int key) {
+    long entry =
+        x.keyspace.find(x.args.array(), x.args.offset(key), x.args.length(key), Long.MIN_VALUE);
+    return entry == Keyspace.ABSENT ? Keyspace.NO_EXPIRY : x.keyspace.expiry().dueAt(entry);
   }
 
   private static Transactions.Id partId(Args args) {
@@ -210,10 +226,10 @@ public final class LockedKeys {
       LockRequest keys = of(spec, args);
       return locks.mustWait(keys)
           || x.transactions.isLeaving(keys, now)
-          || (isStrict && forEachDueKey(x, spec, now, _ -> {}));
+          || (isStrict && hasDueKey(x, spec, now));
     }
-    if (isStrict && reachesUnnamedKeys(x, spec)) {
-      return locks.mustWait(LockRequest.ofEverything());
+    if (isStrict && mayReachLockedKeys(x, spec)) {
+      return true;
     }
     KeyCursor keys = new KeyCursor();
     for (keys.reset(spec, args); keys.next(); ) {
@@ -226,7 +242,7 @@ public final class LockedKeys {
         return true;
       }
     }
-    return isStrict && forEachDueKey(x, spec, now, _ -> {});
+    return isStrict && hasDueKey(x, spec, now);
   }
 
   /**

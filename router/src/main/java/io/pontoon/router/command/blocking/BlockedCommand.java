@@ -547,6 +547,9 @@ final class BlockedCommand implements BlockedClient.Waiting, StartQueue.Starter 
     if (pop != null && popped && !connected) {
       pop.undo(from, offset);
     }
+    if (spec.isWrite()) {
+      loop.cachedReads().wrote(spec, command);
+    }
     client.blocked().answer(pendingReply, from, offset, length);
   }
 

@@ -11,6 +11,7 @@ import io.pontoon.router.cluster.reply.ReplyScan;
 import io.pontoon.router.cluster.reply.ReplySink;
 import io.pontoon.router.command.search.SearchHandlers;
 import io.pontoon.router.locality.UsageObserver;
+import io.pontoon.router.request.CachedReads;
 import io.pontoon.router.request.ClientContext;
 import io.pontoon.router.request.ClientSession;
 import io.pontoon.router.request.PendingReply;
@@ -47,6 +48,8 @@ final class ScriptResult implements ScriptCaller, ReplySink {
   private final Publications publications = new Publications();
   private int attempts;
 
+  private final CachedReads.PlannedWrites writes;
+
   /** Null unless the router runs the script. */
   private UsageObserver.ScriptUsage usage;
 
@@ -65,12 +68,14 @@ final class ScriptResult implements ScriptCaller, ReplySink {
     this.sink = sink;
     this.isExec = isExec;
     this.since = pendingReply.since;
+    this.writes = client.loop().cachedReads().new PlannedWrites();
   }
 
   /** The transaction that runs the procedure for this client. */
   PlannedTransaction transaction(
       ClientSession session, CommandSpec spec, Args args, Procedure procedure) {
     usage = client.loop().usage().beginScript(spec, args);
+    writes.add(spec, args);
     return new PlannedTransaction(
         session,
         spec,
@@ -119,6 +124,7 @@ final class ScriptResult implements ScriptCaller, ReplySink {
   @Override
   public void uses(CommandSpec spec, Args args) {
     usage.addCall(spec, args);
+    writes.add(spec, args);
   }
 
   @Override
@@ -167,6 +173,7 @@ final class ScriptResult implements ScriptCaller, ReplySink {
     if (usage != null) {
       usage.end();
     }
+    writes.committed();
     publications.read(from, offset);
     boolean watchFailed = isExec && ReplyScan.isNil(from, offset);
     if (publications.bytes() == 0 || watchFailed) {

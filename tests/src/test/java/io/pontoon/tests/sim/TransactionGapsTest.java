@@ -234,4 +234,20 @@ final class TransactionGapsTest extends Scenario {
 
     expect(CACHED + "LLEN #to", ":1");
   }
+
+  /** The release of one of its keys must not give the flush its turn while others are held. */
+  @Test
+  void aFlushThatNamesAnExpiringKeyWaitsForAllHolders() {
+    expect("SET #lease v EX 100; SET #count 5", "+OK");
+    Supplier<String> exec = holdUp("MULTI; INCR #count; SET @data new; EXEC");
+    delay(router(2), leader(2), 300 * MILLI);
+    ask(router(2), tagged("MULTI; GET #lease; SET @other v; EXEC"), "[$v, +OK]");
+    pass(100 * MILLI);
+
+    expect("MULTI; GET #lease; FLUSHALL; EXEC", "[$v, +OK]");
+
+    assertEquals("[:6, +OK]", awaited(exec));
+    expect("DBSIZE", ":0");
+    judge();
+  }
 }

@@ -129,7 +129,7 @@ public final class LockedKeys {
     if (maySeeOpenTransaction(x, spec)) {
       keys.addJournal();
     }
-    if (isStrict) {
+    if (isStrict && !keys.isEverything()) {
       // A key may expire before the command's turn, and its other readers must have ended by then.
       KeyCursor cursor = new KeyCursor();
       for (cursor.reset(spec, x.args); cursor.next(); ) {

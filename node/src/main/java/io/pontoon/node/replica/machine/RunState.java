@@ -83,7 +83,7 @@ public final class RunState {
     return reservations.hasOpen() && any(commands, each -> reservations.blocks(each, serial));
   }
 
-  /** Begins {@link #locks} with the keys that are locked or awaited now. */
+  /** Begins {@link #keys} with the keys that are locked or awaited now. */
   public void beginLocks() {
     if (!locked.isEmpty()) {
       locked = new KeyHashes(0);

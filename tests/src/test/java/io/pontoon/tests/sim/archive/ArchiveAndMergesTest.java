@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Points and flushes stay restorable when their groups are merged into others. */
-@Tag("integration")
+@Tag("long")
 final class ArchiveAndMergesTest extends Scenario {
   private static final int CUTS = 0;
   private static final int BASES = 2;

@@ -73,6 +73,7 @@ class DataCheckTest {
       // The tests damage the last needle, and older files, so the copy must come before a snapshot
       // releases them.
       int round = 0;
+      boolean isOfOneMoment;
       long before;
       do {
         assertTrue(round < 20, "a snapshot follows every needle");
@@ -87,8 +88,14 @@ class DataCheckTest {
             cluster.command("SET", "needle", lastNeedle);
           }
         }
+        // The node keeps running, so the copy could have the mark of a snapshot without its file.
+        Path snapshots = cluster.directory(1).resolve("snapshots");
+        List<Path> listed = files(snapshots, "");
         killed = copy(cluster.directory(1), shared.resolve("killed" + round++));
-      } while (coveredIndex(killed) > before || files(killed.resolve("wal"), ".wal").size() < 3);
+        isOfOneMoment = listed.equals(files(snapshots, ""));
+      } while (!isOfOneMoment
+          || coveredIndex(killed) > before
+          || files(killed.resolve("wal"), ".wal").size() < 3);
     }
     closed = config.get(NodeConfig.DATA_DIR);
   }

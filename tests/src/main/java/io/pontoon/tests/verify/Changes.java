@@ -16,12 +16,17 @@ final class Changes {
   /** In the words of a change: the group that was added last. */
   static final String NEWEST = "newest";
 
+  /** {@code SHARDS REMOVE} turns {@code auto-shards} off, so this follows each removal. */
+  private static final Change RESUME_SPLITS =
+      new Change(List.of(), List.of("CONFIG", "SET", "min-shards", "1", "auto-shards", "yes"));
+
   private static final int CONNECT_MILLIS = 500;
   private static final int ANSWER_MILLIS = 1_000;
 
   private final List<InetSocketAddress> routers;
   private final int founded;
   private final String replicas;
+  private final boolean autoShards;
   private final List<Change> owed = new ArrayList<>();
   private int asked;
 
@@ -29,8 +34,10 @@ final class Changes {
    * @param routers may still grow
    * @param founded how many groups there were at first: those stay
    * @param copies of each group, when all is well
+   * @param autoShards whether the cluster is to keep adding groups by itself
    */
-  Changes(List<InetSocketAddress> routers, int founded, int copies) {
+  Changes(List<InetSocketAddress> routers, int founded, int copies, boolean autoShards) {
+    this.autoShards = autoShards;
     this.routers = routers;
     this.founded = founded;
     this.replicas = ",replicas=" + copies + ",answered=" + copies + ",";
@@ -39,12 +46,18 @@ final class Changes {
   /** Asks once; whether it comes into force or not, it is undone later. */
   void begin(Change change) {
     owed.add(change);
+    if (autoShards && change.undone().getLast().equals(NEWEST)) {
+      owed.add(RESUME_SPLITS);
+    }
     ask(change.words());
   }
 
   /** Has undone what can be undone now. */
   void undo() {
-    owed.removeIf(change -> undone(change.undone()));
+    owed.removeIf(change -> !change.equals(RESUME_SPLITS) && undone(change.undone()));
+    if (owed.stream().allMatch(RESUME_SPLITS::equals)) {
+      owed.removeIf(change -> undone(change.undone()));
+    }
   }
 
   private boolean undone(List<String> words) {

@@ -1,6 +1,7 @@
 package io.pontoon.tests.verify;
 
 import io.pontoon.common.config.NodeConfig;
+import io.pontoon.common.config.PlacementConfig;
 import io.pontoon.common.config.RouterConfig;
 import io.pontoon.common.config.StartupException;
 import io.pontoon.tests.together.Spread;
@@ -15,6 +16,9 @@ import java.util.Set;
  * @param rate commands a second of all clients together; 0: as many as they can
  * @param namespaces whether the network is cut by network namespaces, where the system lets us
  * @param severalKeys where the keys lie that some clients more use together
+ * @param autoShards whether the cluster starts with one group and splits by itself; {@code groups}
+ *     then only divides the keys
+ * @param archive whether the cluster is archived, and compared with its restore at the end
  * @param settings of nodes and routers, besides those that are made small here, so that what seldom
  *     happens happens often
  */
@@ -29,6 +33,8 @@ public record Plan(
     long seed,
     boolean namespaces,
     Spread severalKeys,
+    boolean autoShards,
+    boolean archive,
     Map<String, String> settings) {
   /**
    * How long a router tries a command. Shorter than by default: who waits for one group asks none.
@@ -82,6 +88,8 @@ public record Plan(
         seed,
         namespaces,
         Spread.NONE,
+        false,
+        false,
         settings);
   }
 
@@ -90,6 +98,9 @@ public record Plan(
     java.util.TreeMap<String, String> all = new java.util.TreeMap<>(SMALL);
     if (kinds.contains(Fault.Kind.MEMBER)) {
       all.putAll(HASTY);
+    }
+    if (autoShards) {
+      all.put(PlacementConfig.GROUP_BYTES_MAX.name(), Long.toString(Growth.GROUP_BYTES));
     }
     // A node with several lanes also runs all the code of a node with one.
     all.put(NodeConfig.LANES.name(), "2");

@@ -82,7 +82,10 @@ final class Proof {
       throws StartupException, IOException {
     ToIntFunction<String> groupOf = groupOf(plan);
     Keys keys = new Keys(plan.groups(), groupOf);
-    try (HistoryWriter writer = new HistoryWriter(history)) {
+    try (HistoryWriter writer = new HistoryWriter(history);
+        Archiving archiving =
+            plan.archive() ? new Archiving(dir, world.routers().getFirst(), plan.seconds()) : null;
+        Growth growth = plan.autoShards() ? new Growth(world.routers(), plan.seconds()) : null) {
       writer.nemesis("seed", Long.toString(plan.seed()));
       Clients clients = new Clients(world::routers, plan.answerMillis(), writer, keys);
       clients.start(plan.clients(), plan.rate(), random.split());
@@ -94,17 +97,9 @@ final class Proof {
       long took = world.awaitAnswers(oneKeyOfEach(groupOf), ANSWERS_WITHIN_SECONDS);
       clients.stop();
       severalKeys.stop();
-      if (took < 0) {
-        objections.add(
-            "not every group answered within "
-                + ANSWERS_WITHIN_SECONDS
-                + " s after the last fault");
-      } else {
-        remarks.add(
-            String.format(
-                Locale.ROOT,
-                "when all was over every group answered through every router after %.1f s",
-                took / 1e9));
+      judgeReturn(took);
+      if (growth != null) {
+        growth.judge(world.nodeLogs(), remarks::add, objections::add);
       }
       String unsettled = plan.changesMembers() ? world.awaitSettled(SETTLED_WITHIN_SECONDS) : "";
       if (!unsettled.isEmpty()) {
@@ -114,6 +109,9 @@ final class Proof {
       int unread = clients.readAll(READS_WITHIN_SECONDS);
       if (unread > 0) {
         objections.add(unread + " keys could not be read at the end");
+      }
+      if (archiving != null) {
+        archiving.judge(remarks::add, objections::add);
       }
       world.tend();
     }
@@ -125,6 +123,20 @@ final class Proof {
     objections.addAll(damaged);
     if (damaged.isEmpty()) {
       remarks.add("data of the killed nodes, examined by pontoon check: whole");
+    }
+  }
+
+  /** Reports how many nanoseconds the groups took to answer again; -1 if they did not. */
+  private void judgeReturn(long took) {
+    if (took < 0) {
+      objections.add(
+          "not every group answered within " + ANSWERS_WITHIN_SECONDS + " s after the last fault");
+    } else {
+      remarks.add(
+          String.format(
+              Locale.ROOT,
+              "when all was over every group answered through every router after %.1f s",
+              took / 1e9));
     }
   }
 

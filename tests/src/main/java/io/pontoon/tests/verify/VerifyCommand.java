@@ -97,6 +97,20 @@ public final class VerifyCommand implements Callable<Integer>, Verb {
   private String severalKeys;
 
   @Option(
+      names = "--auto-shards",
+      description =
+          "Start with one group, as a new cluster does, and add data so that it splits. --groups"
+              + " then only divides the keys in the report.")
+  private boolean autoShards;
+
+  @Option(
+      names = "--archive",
+      description =
+          "Archive the cluster during the faults. At the end, restore the archive and compare it"
+              + " with the cluster.")
+  private boolean archive;
+
+  @Option(
       names = "--seed",
       paramLabel = "S",
       description = "The random seed (default: a new one each time).")
@@ -162,6 +176,8 @@ public final class VerifyCommand implements Callable<Integer>, Verb {
             seed == null ? Math.floorMod(Randomness.system().nextLong(), SEED_MAX) : seed,
             !noNamespaces,
             spread(),
+            autoShards,
+            archive,
             settings);
     try {
       Path home = dir == null ? Files.createTempDirectory("pontoon-verify-") : empty();

@@ -46,7 +46,12 @@ final class World implements AutoCloseable {
     this.net = net;
     this.files = files;
     this.watchdog = watchdog;
-    this.changes = new Changes(routers, plan.groups(), Math.min(COPIES, plan.nodes() + 1));
+    this.changes =
+        new Changes(
+            routers,
+            plan.autoShards() ? 1 : plan.groups(),
+            Math.min(COPIES, plan.nodes() + 1),
+            plan.autoShards());
     cluster.nodes().forEach(node -> members.put(node.name(), new Member(node)));
     for (LocalProcess router : cluster.routers()) {
       members.put(router.name(), new Member(router));
@@ -105,7 +110,12 @@ final class World implements AutoCloseable {
 
   private static LocalCluster.Wanted wanted(Plan plan) {
     return new LocalCluster.Wanted(
-        plan.nodes(), plan.groups(), plan.routers(), 0, 0, plan.settings());
+        plan.nodes(),
+        plan.autoShards() ? null : plan.groups(),
+        plan.routers(),
+        0,
+        0,
+        plan.settings());
   }
 
   private static Namespaces namespaces(Plan plan, Consumer<String> remarks) {
@@ -142,6 +152,15 @@ final class World implements AutoCloseable {
   /** A process by its name. */
   LocalProcess process(String name) {
     return members.get(name).process();
+  }
+
+  /** The log files of the nodes. */
+  List<Path> nodeLogs() {
+    return members.values().stream()
+        .map(Member::process)
+        .filter(process -> process.kind() == LocalProcess.Kind.NODE)
+        .map(process -> process.home().resolve("log"))
+        .toList();
   }
 
   /** How the network is cut. */

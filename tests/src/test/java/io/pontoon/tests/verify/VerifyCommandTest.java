@@ -121,6 +121,27 @@ class VerifyCommandTest {
     run.ends("verdict: ok\n", 0);
   }
 
+  @Tag("long")
+  @Test
+  void aClusterThatSplitsUnderFaultsEqualsItsRestore() {
+    Ended run =
+        verify(
+            "--time",
+            "40",
+            "--nemesis",
+            "kill,pause",
+            "--auto-shards",
+            "--archive",
+            "--clients",
+            "8",
+            "--rate",
+            "200",
+            "--no-namespaces");
+    run.says("splits that the controller began: ");
+    run.says("its restore equals the cluster");
+    run.ends("verdict: ok\n", 0);
+  }
+
   @Test
   void aHistoryWithALossIsWrong() throws IOException {
     Path history = directory.resolve("lost.jsonl");

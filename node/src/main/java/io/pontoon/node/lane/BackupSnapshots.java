@@ -130,7 +130,7 @@ final class BackupSnapshots {
 
   private void take(
       Replica replica, Transactions.Id backup, BackupRequest request, PeerChannel from, long now) {
-    long bytes = replica.machine().usedBytes();
+    long bytes = replica.machine().storedBytes();
     long unwritten = bytes;
     for (Taken other : all) {
       unwritten += other.written ? 0 : other.bytes;

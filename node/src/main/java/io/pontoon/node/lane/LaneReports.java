@@ -5,6 +5,7 @@ import io.pontoon.common.topology.GroupInfo;
 import io.pontoon.node.lane.capacity.FollowerHealth;
 import io.pontoon.node.lane.replicas.LaneReplicas;
 import io.pontoon.node.lane.replicas.LaneReport;
+import io.pontoon.node.lane.replicas.SnapshotSpace;
 import io.pontoon.node.raft.Ready;
 import io.pontoon.node.raft.Status;
 import io.pontoon.node.replica.Replica;
@@ -64,6 +65,7 @@ final class LaneReports {
   private int next;
   private long begunAt;
   private long sessions;
+  private SnapshotSpace snapshotSpace = SnapshotSpace.NONE;
   private FollowerHealth followerHealth;
   private boolean begun;
   private boolean soon;
@@ -102,6 +104,7 @@ final class LaneReports {
       open = new ArrayList<>(replicas.size());
       next = 0;
       sessions = 0;
+      snapshotSpace = SnapshotSpace.NONE;
       followerHealth = new FollowerHealth(parts.heartbeat().view());
     }
     long share = replicas.size() * Math.min(since, ROUND_NANOS) / ROUND_NANOS;
@@ -111,6 +114,9 @@ final class LaneReports {
       sessions += replica.machine().sessions();
       ReplicaStatus status = status(replica);
       open.add(status);
+      snapshotSpace =
+          snapshotSpace.plus(
+              SnapshotSpace.of(replica.machine().storedBytes(), status.snapshotBytes()));
       followerHealth.add(status, replica::ageBehind);
     }
     if (next >= replicas.size()) {
@@ -144,6 +150,7 @@ final class LaneReports {
             followerHealth.degraded(),
             followerHealth.critical(),
             followerHealth.lagMillis(),
+            snapshotSpace,
             List.copyOf(open));
     open = null;
   }

@@ -70,7 +70,7 @@ final class SnapshotTaker {
       this.id = id;
       this.metadata = replica.configAt(id.index()).encode();
       this.source = source;
-      this.large = replica.machine().usedBytes() >= LARGE_BYTES;
+      this.large = replica.machine().storedBytes() >= LARGE_BYTES;
       this.begun = now;
     }
   }

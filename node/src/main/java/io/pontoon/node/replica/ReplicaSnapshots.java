@@ -144,7 +144,7 @@ public final class ReplicaSnapshots {
     if (underWay == null
         && !postponed
         && areDue()
-        && host.mayWriteSnapshot(replica.machine().usedBytes())
+        && host.mayWriteSnapshot(replica.machine().storedBytes())
         && (replica.appliedIndex() > newest.index() || rotten)
         && hasTurn()) {
       begin();
@@ -160,7 +160,7 @@ public final class ReplicaSnapshots {
   }
 
   private ReplayCost.State state() {
-    return new ReplayCost.State(replica.machine().usedBytes(), replica.machine().keys());
+    return new ReplayCost.State(replica.machine().storedBytes(), replica.machine().keys());
   }
 
   private boolean isDueByTime() {
@@ -170,7 +170,7 @@ public final class ReplicaSnapshots {
 
   /** Snapshots that are due by size take turns on the node, which bounds what they write. */
   private boolean hasTurn() {
-    long bytes = replica.machine().usedBytes();
+    long bytes = replica.machine().storedBytes();
     boolean isFree = isDueByTime() || (bytes < SMALL_BYTES && cost.isLong(state()));
     return (isFree && !wanted) || host.takeSnapshotTurn(bytes, wanted);
   }

@@ -1,8 +1,6 @@
 package io.pontoon.node.server;
 
-import io.pontoon.common.protocol.ReplicaStatus;
-import io.pontoon.node.lane.Lane;
-import io.pontoon.node.lane.pool.Lanes;
+import io.pontoon.node.lane.replicas.SnapshotSpace;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -18,19 +16,8 @@ record LogRoom(long dataBytes, long roomBytes) {
   private static final long BOUND_MIN = 1L << 30;
 
   /** {@code availableBytes}: the disk's bytes that are free or the WAL's. */
-  static LogRoom measure(Lanes lanes, long availableBytes) {
-    long data = 0;
-    long withoutSnapshot = 0;
-    for (Lane lane : lanes.all()) {
-      for (ReplicaStatus replica : lane.report().replicas()) {
-        data += replica.dataBytes();
-        // The size is negative until it has been looked up, just after a snapshot.
-        if (replica.snapshotBytes() >= 0) {
-          withoutSnapshot += Math.max(0, replica.dataBytes() - replica.snapshotBytes());
-        }
-      }
-    }
-    return new LogRoom(data, availableBytes - withoutSnapshot);
+  static LogRoom measure(SnapshotSpace snapshots, long availableBytes) {
+    return new LogRoom(snapshots.totalBytes(), availableBytes - snapshots.addedBytes());
   }
 
   /**

@@ -7,6 +7,7 @@ import io.pontoon.common.protocol.ReplicaStatus;
 import io.pontoon.node.lane.Lane;
 import io.pontoon.node.lane.capacity.DiskSpace;
 import io.pontoon.node.lane.pool.Lanes;
+import io.pontoon.node.lane.replicas.SnapshotSpace;
 import io.pontoon.node.lane.wire.SnapshotRateLimiter;
 import io.pontoon.node.replica.LogRetention.Pressure;
 import io.pontoon.node.wal.Wal;
@@ -145,11 +146,11 @@ final class WalMaintenance {
             wal.preparedBytes(),
             status.bytes(),
             status.holders().length > 0,
-            largestSnapshot(),
+            snapshotSpace().largestBytes(),
             wal.openBytes());
     long now = ports.clock().monotonicNanos();
     long available = Math.min(free, Long.MAX_VALUE / 2) + found.prepared() + status.bytes();
-    room = LogRoom.measure(lanes, available);
+    room = LogRoom.measure(snapshotSpace(), available);
     long logBytesMax = room.bound(config.get(NodeConfig.WAL_BYTES_MAX));
     diskSpace.logBytesMax(logBytesMax);
     if (diskSpace.measured(found, taken, now)) {
@@ -167,14 +168,10 @@ final class WalMaintenance {
     }
   }
 
-  private long largestSnapshot() {
-    long largest = 0;
-    for (Lane lane : lanes.all()) {
-      for (ReplicaStatus replica : lane.report().replicas()) {
-        largest = Math.max(largest, Math.max(replica.dataBytes(), replica.snapshotBytes()));
-      }
-    }
-    return largest;
+  private SnapshotSpace snapshotSpace() {
+    return lanes.all().stream()
+        .map(lane -> lane.report().snapshotSpace())
+        .reduce(SnapshotSpace.NONE, SnapshotSpace::plus);
   }
 
   private void sayWhetherShort(long free) {

@@ -32,7 +32,8 @@ public record LaneReport(
     int degraded,
     int critical,
     long lagMillis,
+    SnapshotSpace snapshotSpace,
     List<ReplicaStatus> replicas) {
   public static final LaneReport NOTHING =
-      new LaneReport(0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, List.of());
+      new LaneReport(0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, SnapshotSpace.NONE, List.of());
 }

@@ -340,6 +340,11 @@ public final class KeyspaceStateMachine implements StateMachine {
   }
 
   @Override
+  public long storedBytes() {
+    return state.usedBytes();
+  }
+
+  @Override
   public long transientBytes(long now) {
     long deleted = indexes == null ? 0 : indexes.deletedBytes();
     return keyspace.views().heldBytes() + slots.transitBytes(now) + deleted;

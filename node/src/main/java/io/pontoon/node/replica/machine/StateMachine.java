@@ -67,6 +67,11 @@ public interface StateMachine {
   /** Memory that the state uses, as accounted. */
   long usedBytes();
 
+  /** The part of {@link #usedBytes} that a snapshot stores; search indexes are built again. */
+  default long storedBytes() {
+    return usedBytes();
+  }
+
   /**
    * The part of {@link #usedBytes} that duplicates data for a while: copies for a snapshot, and
    * slots that another group may count too. {@code now} is the log's time.

@@ -3,6 +3,7 @@ package io.pontoon.tests.sim.search;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.pontoon.common.config.NodeConfig;
 import io.pontoon.common.search.query.Query;
 import java.util.List;
 import java.util.function.Supplier;
@@ -19,12 +20,7 @@ final class SearchMemoryTest extends SearchScenario {
   void evictionCountsTheIndexMemoryThatAKeyFrees() {
     start(1, 1, config -> config);
     check(CREATE, "+OK");
-    for (int first = 0; first < 1000; first += 100) {
-      call(
-          IntStream.range(first, first + 100)
-              .mapToObj(n -> "HSET d:" + n + " body " + rareWords(n))
-              .collect(Collectors.joining("; ")));
-    }
+    writeRareWords(1000);
     pass(SECOND);
     // The setting counts all three replicas.
     long limit = usedBytes() / 3;
@@ -32,6 +28,29 @@ final class SearchMemoryTest extends SearchScenario {
     pass(4 * SECOND);
     assertTrue(usedBytes() <= limit && usedBytes() > limit * 0.9, usedBytes() + " of " + limit);
     assertEquals("[" + call("DBSIZE") + "]", call(COUNT));
+  }
+
+  /** Snapshots hold no indexes, so the disk needs no room for them. */
+  @Test
+  void largeIndexesNeedNoDiskSpace() {
+    start(1, 1, config -> config.with(NodeConfig.WAL_SEGMENT_BYTES, 32L << 10));
+    writeRareWords(500);
+    pass(2 * SECOND);
+    long data = usedBytes();
+    world.nodes().forEach(node -> node.disk().limit(node.disk().used() + 3 * data));
+    check(CREATE, "+OK");
+    await("an index larger than the free space", () -> usedBytes() > 4 * data);
+    pass(4 * SECOND);
+    check("SET key " + "v".repeat(5_000), "+OK");
+  }
+
+  private void writeRareWords(int documents) {
+    for (int first = 0; first < documents; first += 100) {
+      call(
+          IntStream.range(first, first + 100)
+              .mapToObj(n -> "HSET d:" + n + " body " + rareWords(n))
+              .collect(Collectors.joining("; ")));
+    }
   }
 
   private static String rareWords(int document) {

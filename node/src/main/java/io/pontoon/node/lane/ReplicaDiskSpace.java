@@ -47,6 +47,11 @@ public final class ReplicaDiskSpace implements LogSpace {
     return !wal.isStalled() && disk.takesEntries(bytes, wal.submittedBytes());
   }
 
+  @Override
+  public boolean takesRewrite(long bytes) {
+    return !wal.isStalled() && disk.takesRewrite(bytes, wal.submittedBytes());
+  }
+
   /**
    * How many voters are on other nodes whose disks are in this state, or a worse one. If there is
    * one, unreachable voters count too, because they cannot make up for it.

@@ -124,6 +124,11 @@ public final class LogRetention {
     }
   }
 
+  /** Whether the log on disk has released this entry, or is about to. */
+  public boolean isReleased(long index) {
+    return index <= truncated;
+  }
+
   /** The size of the entries that are kept for the archive, estimated from their mean size. */
   public long unarchivedBytes() {
     return replica.group() == GroupInfo.META ? 0 : unarchivedBytes;
@@ -189,7 +194,7 @@ public final class LogRetention {
     long bytes = raft.uncommittedBytes();
     return pressure != Pressure.WORTHWHILE
         && bytes <= REWRITTEN_BYTES_MAX
-        && host.logSpace().takesEntries(bytes);
+        && host.logSpace().takesRewrite(bytes);
   }
 
   private void truncate(Holder holder, SnapshotId id) {

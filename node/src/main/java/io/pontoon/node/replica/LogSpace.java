@@ -18,4 +18,7 @@ public interface LogSpace {
 
   /** Whether this node's disk has space for so many bytes of entries from a leader. */
   boolean takesEntries(long bytes);
+
+  /** Whether it has space to write so many bytes of uncommitted entries again. */
+  boolean takesRewrite(long bytes);
 }

@@ -33,6 +33,11 @@ class QuietHost implements ReplicaHost {
         public boolean takesEntries(long bytes) {
           return true;
         }
+
+        @Override
+        public boolean takesRewrite(long bytes) {
+          return true;
+        }
       };
 
   private final ReplicaMeters meters = ReplicaMeters.of(new Metrics(MetricName.Of.NODE, "1"));

@@ -173,6 +173,11 @@ public final class SimNode extends SimProcess {
     return disk;
   }
 
+  /** Keeps the WAL's own thread busy for so long. */
+  void stallLog(long nanos) {
+    log.thread.execute(() -> world.spend(nanos));
+  }
+
   DiskTiming timing() {
     return timing;
   }

@@ -48,6 +48,11 @@ final class LogReads {
       send(router, id, range, entries);
       return;
     }
+    // Until the WAL has processed an installed snapshot, it holds entries that never committed.
+    if (replica.snapshots().retention().isReleased(range.first())) {
+      refuse(router, id, Status.GONE);
+      return;
+    }
     diskReads++;
     lane.readLog(
         new LogRange(range.group(), range.first(), Math.min(last, replica.firstIndex() - 1), 0),

@@ -147,6 +147,16 @@ public final class DiskSpace {
         && (bytes == 0 || submitted + bytes <= votingUpTo);
   }
 
+  /**
+   * Whether uncommitted entries may be written again, which frees their segment. A short disk
+   * allows that too, unless they would fill so much of the new segment that they soon had to move
+   * again.
+   */
+  public boolean takesRewrite(long bytes, long submitted) {
+    return takesEntries(bytes, submitted)
+        || (bytes <= segmentBytes / 4 && submitted + bytes <= Math.min(smallUpTo, votingUpTo));
+  }
+
   /** Whether there is space for a snapshot of a state of so many bytes. */
   public boolean takesSnapshot(long bytes) {
     return free >= bytes + SMALL_BYTES;

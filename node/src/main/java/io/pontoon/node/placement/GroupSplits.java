@@ -205,11 +205,11 @@ final class GroupSplits {
 
   private String obstacle(int g) {
     if (loads.leadersBusy(g) < LEADERS_MIN * plan.placementLimits.thresholds().laneBusy()) {
-      return "its lane's time goes to the followers of other groups";
+      return "its lane is busy with followers of other groups";
     } else if (count.room() == 0) {
       return NO_ROOM;
     } else if (unproven.groups().contains(layout.groupId(g))) {
-      return "the last split did not raise the rate of commands";
+      return "the last split did not raise its capacity";
     } else if (freeLanes == 0) {
       return "no other lane has time for it; add nodes or processors";
     }

@@ -45,6 +45,7 @@ jobs:
         with: {distribution: temurin, java-version: 25, cache: maven}
       # The seeds start from the clock, so each run has new worlds.
       - run: mkdir traces && ops/pontoon simulate --seeds 1000 --minutes 1 --keep-going --trace traces
+        timeout-minutes: 220 # before the job's limit, which would skip the upload
       - if: failure()
         uses: actions/upload-artifact@v7
         with: {name: traces, path: traces}

@@ -1,9 +1,11 @@
 package io.pontoon.tests.sim;
 
+import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.node.lane.Lane;
 import io.pontoon.node.migration.SlotOwnership;
 import io.pontoon.node.replica.Replica;
 import io.pontoon.node.replica.machine.KeyspaceStateMachine;
+import io.pontoon.tests.sim.base.FaultKind;
 import io.pontoon.tests.sim.base.RareEvent;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -37,6 +39,17 @@ public final class Coverage {
 
   public Map<RareEvent, Long> counts() {
     return counts;
+  }
+
+  /** Counts what the final map shows, in a world whose groups only the controller has changed. */
+  public void ended() {
+    ClusterMap map = world.watch().map();
+    count(RareEvent.AUTOMATIC_SPLIT, isAutomatic() && map.nextGroup() > world.plan().groups());
+    count(RareEvent.AUTOMATIC_MERGE, isAutomatic() && map.groups().size() < map.nextGroup());
+  }
+
+  private boolean isAutomatic() {
+    return world.plan().has(FaultKind.AUTO_SHARDS) && !world.plan().has(FaultKind.GROUPS);
   }
 
   private void count(RareEvent event, boolean hasHappened) {
@@ -109,6 +122,7 @@ public final class Coverage {
       count(
           RareEvent.SPLIT_DURING_INDEX_BUILD,
           buildsIndex.getAsBoolean()
+              && isAutomatic()
               && slots.outgoing().values().stream()
                   .anyMatch(slot -> slot.to() >= world.plan().groups()));
     }

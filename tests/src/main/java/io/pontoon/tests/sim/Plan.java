@@ -116,7 +116,9 @@ public record Plan(
   }
 
   private static boolean causesNoErrors(FaultKind kind) {
-    return kind == FaultKind.SEARCH || FaultKind.placement().contains(kind);
+    return kind == FaultKind.SEARCH
+        || kind == FaultKind.PACKED_LEADERS
+        || FaultKind.placement().contains(kind);
   }
 
   public boolean has(FaultKind kind) {

@@ -4,9 +4,7 @@ import io.pontoon.node.raft.Entry;
 import io.pontoon.node.raft.Ready;
 import io.pontoon.node.replica.Replica;
 import io.pontoon.node.replica.machine.KeyspaceStateMachine;
-import io.pontoon.tests.check.serial.ConnectionOrder;
 import io.pontoon.tests.sim.base.SimFailure;
-import io.pontoon.tests.together.Spread;
 import java.util.Arrays;
 
 /** One replica as it was last seen, from the start of its node on. */
@@ -168,8 +166,7 @@ final class ReplicaWatch {
 
   void checkState() {
     String digest = Watch.digest(replica);
-    if ((world.plan().spread() != Spread.NONE || world.plan().pipelines() != ConnectionOrder.NONE)
-        && replica.machine() instanceof KeyspaceStateMachine machine) {
+    if (replica.machine() instanceof KeyspaceStateMachine machine) {
       digest += " " + machine.bookkeepingDigest();
     }
     truth.state(node, applied, digest);

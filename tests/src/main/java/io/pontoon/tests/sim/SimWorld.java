@@ -216,8 +216,11 @@ public final class SimWorld {
     undecided.add(what);
   }
 
-  public List<String> undecided() {
-    return undecided;
+  /** A history that was too hard to check may hide a violation, so it fails the world. */
+  public void requireVerdicts() {
+    if (!undecided.isEmpty()) {
+      throw new SimFailure("no verdict", undecided.getFirst());
+    }
   }
 
   /** When the event in hand happens. */

@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Keeps the strings that a dump holds, those of other databases than 0 behind its number, and
- * passes over all else.
+ * Keeps the strings that a dump holds, those of other databases than 0 behind its number. A
+ * document or a filter counts as a string with the name of its type.
  */
 public record StringsOfDump(Map<String, String> strings)
     implements RdbReader.Content, ValueVisitor, StreamVisitor {
@@ -62,7 +62,7 @@ public record StringsOfDump(Map<String, String> strings)
 
   @Override
   public void module(ModuleType type, ModuleInput fields) {
-    // Only strings are collected.
+    strings.put(strings.get(OPEN), type.toString());
   }
 
   @Override

@@ -2,11 +2,13 @@ package io.pontoon.tests.variant;
 
 import java.util.List;
 
-/** What may go wrong with the cuts of an archive. */
+/** What may go wrong with the cuts of an archive, and with restores. */
 final class ArchiveVariants {
   static final String SIMULATION = "io.pontoon.tests.sim.run.ArchiveSimulation";
 
   private static final String HOLD = "node/src/main/java/io/pontoon/node/replica/CutHold.java";
+  private static final String RESTORE =
+      "ops/src/main/java/io/pontoon/ops/archive/restore/Restore.java";
   private static final String NO_INSTANT = "^a restore of no instant";
 
   private ArchiveVariants() {}
@@ -36,5 +38,13 @@ final class ArchiveVariants {
                   "phase = Phase.CONFIRMED;",
                   40,
                   NO_INSTANT)
-              .under("none", 5));
+              .under("none", 5),
+          Variant.of(
+                  "a restore to a time stops at the base",
+                  RESTORE,
+                  "if (next.time() > time) {",
+                  "if (time != LATEST) {",
+                  10,
+                  NO_INSTANT + ".*it lacks")
+              .under("none", 2));
 }

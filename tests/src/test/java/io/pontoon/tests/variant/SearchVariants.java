@@ -2,11 +2,12 @@ package io.pontoon.tests.variant;
 
 import java.util.List;
 
-/** What may go wrong with queries, and with documents in transactions. */
+/** What may go wrong with queries, and with documents and filters in transactions and replicas. */
 final class SearchVariants {
   static final String SIMULATION = "io.pontoon.tests.sim.run.SearchSimulation";
 
   private static final String SEARCH = "node/src/main/java/io/pontoon/node/replica/search/";
+  private static final String COMMAND = "node/src/main/java/io/pontoon/node/command/";
   private static final String WRONG_RESULT = "a (missed document|wrong document|wrong total)";
 
   private SearchVariants() {}
@@ -43,6 +44,31 @@ final class SearchVariants {
                   "} else if (journal != null) {",
                   "} else if (journal != null && slot < Slots.COUNT) {",
                   20,
-                  "in the documents|only one filter")
-              .under("none", 3));
+                  "in the documents")
+              .under("none", 3),
+          Variant.of(
+                  "the bits of a filter are not undone",
+                  COMMAND + "bloom/BloomFilter.java",
+                  "found = keyspace.writeValue(found, at % PAGE_BYTES, from, offset, count);",
+                  "NativeMemory.copyIn(from, offset, keyspace.valueAddress(found) + at %"
+                      + " PAGE_BYTES, count);",
+                  40,
+                  "only one filter")
+              .under("none", 3),
+          Variant.of(
+                  "replicas give a document's pages different IDs",
+                  COMMAND + "json/JsonWrites.java",
+                  "call.x.seed",
+                  "System.identityHashCode(call.x)",
+                  10,
+                  "^states differ")
+              .under("none", 2),
+          Variant.of(
+                  "replicas give a filter's pages different IDs",
+                  COMMAND + "bloom/BloomFilter.java",
+                  "pages.freeId(slot, x.seed)",
+                  "pages.freeId(slot, System.identityHashCode(x))",
+                  10,
+                  "^states differ")
+              .under("none", 2));
 }

@@ -2,13 +2,16 @@ package io.pontoon.tests.sim.archive;
 
 import io.pontoon.common.env.Clock;
 import io.pontoon.common.env.sim.SimDisk;
+import io.pontoon.common.protocol.archive.Cut;
 import io.pontoon.common.protocol.archive.LogMark;
 import io.pontoon.common.rdb.RdbInput;
 import io.pontoon.common.rdb.RdbReader;
 import io.pontoon.common.rdb.RdbTarget;
 import io.pontoon.common.rdb.RdbWriter;
+import io.pontoon.ops.archive.Base;
 import io.pontoon.ops.archive.Catalog;
 import io.pontoon.ops.archive.Flush;
+import io.pontoon.ops.archive.LogName;
 import io.pontoon.ops.archive.Range;
 import io.pontoon.ops.archive.Timeline;
 import io.pontoon.ops.archive.restore.Replay;
@@ -30,8 +33,10 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -225,6 +230,7 @@ public final class ArchiveWork {
   private void restoreAll(Catalog catalog, long quiet) throws IOException {
     List<Long> times = new ArrayList<>();
     List<Flush> flushes = new ArrayList<>();
+    List<SimPort.Taken> stored = new ArrayList<>();
     for (Range range : catalog.ranges()) {
       range.bases().forEach(base -> times.add(base.name().time()));
       cuts.stream()
@@ -235,13 +241,15 @@ public final class ArchiveWork {
                       && time >= range.bases().getFirst().name().time()
                       && time <= range.end())
           .forEach(times::add);
-      catalog.flushes(range, flushes::add, _ -> {});
+      List<SimPort.Taken> ofRange = storedCuts(catalog, range);
+      stored.addAll(ofRange);
+      flushes.addAll(listedFlushes(catalog, range, ofRange));
     }
     for (int left = Math.ceilDiv(RESTORED_CUTS, stretch); left > 0 && !times.isEmpty(); left--) {
-      checkPoint(restore(catalog).at(times.remove(chance.below(times.size())), false), 0);
+      checkTime(catalog, times.remove(chance.below(times.size())), stored);
     }
     checkPoint(restore(catalog).at(Restore.LATEST, false), quiet);
-    flushes.removeIf(flush -> !flush.command().endsWith(" " + MarkedWrites.FLUSHED_DATABASE));
+
     for (int left = RESTORED_FLUSHES; left > 0 && !flushes.isEmpty(); left--) {
       String id = flushes.remove(chance.below(flushes.size())).id();
       writes.checkBeforeFlush(
@@ -253,6 +261,48 @@ public final class ArchiveWork {
     if (!verification.problems().isEmpty()) {
       throw new SimFailure("a restore fails", verification.problems().getFirst());
     }
+  }
+
+  /** The consistent cuts that a range stores after its first base, in their order. */
+  private List<SimPort.Taken> storedCuts(Catalog catalog, Range range) throws IOException {
+    if (range.bases().isEmpty()) {
+      return List.of();
+    }
+    Base base = range.bases().getFirst();
+    Set<Cut> stored = new HashSet<>();
+    for (LogName name : range.logsFrom(base)) {
+      stored.addAll(catalog.timeline().log(name).header().cuts());
+    }
+    return cuts.stream()
+        .filter(taken -> stored.contains(taken.cut()) && base.precedes(taken.cut()))
+        .toList();
+  }
+
+  private List<Flush> listedFlushes(Catalog catalog, Range range, List<SimPort.Taken> stored)
+      throws IOException {
+    List<Flush> flushes = new ArrayList<>();
+    catalog.flushes(range, flushes::add, _ -> {});
+    flushes.removeIf(flush -> !flush.command().endsWith(" " + MarkedWrites.FLUSHED_DATABASE));
+    if (!stored.isEmpty()) {
+      writes.checkListed(flushes.size(), stored.getFirst().returned(), stored.getLast().asked());
+    }
+    return flushes;
+  }
+
+  /** A restore to a time is not later than that, and not older than any stored cut before it. */
+  private void checkTime(Catalog catalog, long time, List<SimPort.Taken> stored)
+      throws IOException {
+    Replay replay = restore(catalog).at(time, false);
+    if (replay.cut().time() > time) {
+      throw new SimFailure("a restore of no instant", replay.cut() + " is later than " + time);
+    }
+    checkPoint(
+        replay,
+        stored.stream()
+            .filter(taken -> taken.cut().time() < time)
+            .mapToLong(SimPort.Taken::asked)
+            .max()
+            .orElse(0));
   }
 
   private static Restore restore(Catalog catalog) {

@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Writes that each leave keys of their own, so that a restored state tells which of them it holds:
- * pipelines, MSET, MULTI with a shared counter, scripts, and a key that a flush removes again.
+ * pipelines, MSET, MULTI with a shared counter or with a document and a filter, scripts, and a key
+ * that a flush removes again.
  */
 @NullMarked
 final class MarkedWrites implements Work {
@@ -109,6 +110,12 @@ final class MarkedWrites implements Work {
       Write exec = new Write(keys.subList(0, 1), "EXEC");
       exec.counts = true;
       return List.of(plain("MULTI"), plain("SET", keys.get(0), "1"), plain("INCR", COUNTER), exec);
+    } else if (kind < 25) {
+      return List.of(
+          plain("MULTI"),
+          plain("JSON.SET", keys.get(0), "$", "{\"a\":1}"),
+          plain("BF.INSERT", keys.get(1), "CAPACITY", "4", "ITEMS", "a"),
+          new Write(keys, "EXEC"));
     }
     List<PendingCommand> pipeline = new ArrayList<>();
     Write before = null;
@@ -123,7 +130,7 @@ final class MarkedWrites implements Work {
 
   /** The key's value is the number of the flush that follows it. */
   private List<PendingCommand> flush() {
-    if (!flushes.isEmpty() && !flushes.getLast().isAcknowledged()) {
+    if (!flushes.isEmpty() && !flushes.getLast().isAcknowledged() && !flushes.getLast().refused) {
       return List.of(plain("PING"));
     }
     Write set = plain("SET", BEFORE_FLUSH, Integer.toString(flushes.size()));
@@ -132,6 +139,16 @@ final class MarkedWrites implements Work {
     flushes.add(flush);
     return List.of(
         plain("SELECT", Integer.toString(FLUSHED_DATABASE)), set, flush, plain("SELECT", "0"));
+  }
+
+  /** Checks that an archive lists the flushes between two of its cuts. */
+  void checkListed(int listed, long from, long to) {
+    long due =
+        flushes.stream().filter(flush -> flush.sent > from && flush.acknowledged < to).count();
+    // The last flush may be acknowledged, and at the cut only prepared in some groups.
+    if (listed < due - 1) {
+      throw failure("the list of flushes", "it has " + listed + " of " + due);
+    }
   }
 
   /** Checks the state just before one of these clients' flushes. */

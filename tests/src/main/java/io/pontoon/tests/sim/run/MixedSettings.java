@@ -51,10 +51,8 @@ public final class MixedSettings {
   }
 
   private static Set<FaultKind> faults(SimRandom random) {
-    if (random.chance(0.05)) {
-      return FaultKind.placement();
-    }
-    Set<FaultKind> faults = FaultKind.borne();
+    boolean isPlacementOnly = random.chance(0.05);
+    Set<FaultKind> faults = isPlacementOnly ? FaultKind.placement() : FaultKind.borne();
     if (random.chance(0.2)) {
       faults.add(FaultKind.AUTO_SHARDS);
     }

@@ -19,14 +19,13 @@ final class RunTotals {
   private long simulatedNanos;
   private long commands;
   private long faults;
-  private long undecided;
 
   void add(Simulation.Outcome outcome) {
     worlds++;
     simulatedNanos += outcome.simulatedNanos();
     commands += outcome.commands();
     faults += outcome.struck();
-    undecided += outcome.undecided().size();
+
     outcome.rareEvents().forEach((event, count) -> rareEvents.merge(event, count, Long::sum));
     if (outcome.failed()) {
       failuresByKind.merge(outcome.cause().kind(), 1, Integer::sum);
@@ -37,17 +36,20 @@ final class RunTotals {
     return worlds;
   }
 
+  double simulatedMinutes() {
+    return simulatedNanos / 60e9;
+  }
+
   String progress(long planned, double seconds) {
     return String.format(
         Locale.ROOT,
-        "%d of %d seeds, %.2f simulated hours, %d commands, %d faults, %.2f s a seed%s",
+        "%d of %d seeds, %.2f simulated hours, %d commands, %d faults, %.2f s a seed",
         worlds,
         planned,
         simulatedNanos / 3.6e12,
         commands,
         faults,
-        seconds / Math.max(1, worlds),
-        undecided == 0 ? "" : ", " + undecided + " keys without a verdict");
+        seconds / Math.max(1, worlds));
   }
 
   /**

@@ -50,7 +50,7 @@ public final class SimulateCommand implements Verb, Callable<Integer> {
   private static final int SCALE_NODES_MAX = 1_000;
   private static final long PROGRESS_MILLIS = 2_000;
 
-  /** A mixed run with so many minutes of faults must reach every rare event. */
+  /** A mixed run with so many simulated minutes must reach every rare event. */
   private static final int LONG_RUN_MINUTES = 500;
 
   /** The options that describe a world. Without any of them each seed draws its own. */
@@ -212,7 +212,7 @@ public final class SimulateCommand implements Verb, Callable<Integer> {
     Simulation.Outcome failed = runAll(first, began);
     progress(began);
     if (failed == null) {
-      boolean isLong = mixed && seeds * minutes >= LONG_RUN_MINUTES;
+      boolean isLong = mixed && totals.simulatedMinutes() >= LONG_RUN_MINUTES;
       return totals.report(out, isLong) ? CommandLine.ExitCode.OK : CommandLine.ExitCode.SOFTWARE;
     }
     tell(failed, settingsOf.apply(failed.seed()));

@@ -44,7 +44,6 @@ public final class Simulation {
    * @param faults that were drawn
    * @param struck how many of them came about
    * @param hash of everything that happened: the same for the same seed
-   * @param undecided keys whose history was too hard to judge
    * @param rareEvents how often each has happened, if at all
    * @param trace what happened, line by line; empty unless asked for
    */
@@ -58,7 +57,6 @@ public final class Simulation {
       long simulatedNanos,
       long commands,
       long events,
-      List<String> undecided,
       Map<RareEvent, Long> rareEvents,
       List<String> trace) {
     public boolean failed() {
@@ -90,6 +88,10 @@ public final class Simulation {
     } catch (SimFailure failed) {
       failure = failed;
       trace.say(world.time(), failed::getMessage);
+    } catch (RuntimeException | AssertionError broken) {
+      // The archiver, restores and checkers run outside the simulated threads.
+      failure = new SimFailure("broken", broken.toString(), broken);
+      trace.say(world.time(), failure::getMessage);
     } finally {
       world.close();
     }
@@ -104,7 +106,6 @@ public final class Simulation {
         world.time(),
         clients.commands(),
         world.turned(),
-        List.copyOf(world.undecided()),
         world.coverage().counts(),
         trace.lines());
   }

@@ -51,7 +51,12 @@ final class Indexes implements Work {
   }
 
   boolean isBuilding() {
-    return building != null;
+    return building != null && building.isCreated;
+  }
+
+  /** Whether the permanent indexes and every later one are complete. */
+  boolean areComplete() {
+    return building == null && created >= PERMANENT;
   }
 
   @Override

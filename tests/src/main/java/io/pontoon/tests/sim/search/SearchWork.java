@@ -140,11 +140,21 @@ public final class SearchWork implements Work {
     return List.of(search);
   }
 
-  /** In the healed world, queries must be answered again. */
+  /** In the healed world, indexes must become complete, and queries must be answered again. */
   public void check() {
     long deadline = world.time() + ANSWERS_WITHIN;
+    SimClient creator = clients.getFirst();
+    while (!indexes.areComplete()) {
+      if (world.time() > deadline) {
+        throw new SimFailure("no answer", "an index is incomplete long after the last fault");
+      }
+      if (creator.isIdle()) {
+        creator.ask(indexes.batch(creator, 1), () -> {});
+      }
+      world.until(world.time() + 20 * MILLI);
+    }
     int wanted = checked + FINAL_QUERIES;
-    while (hasIndex() && checked < wanted) {
+    while (checked < wanted) {
       if (world.time() > deadline) {
         throw new SimFailure("no answer", "queries fail long after the last fault");
       }

@@ -63,7 +63,7 @@ final class LevelJudge {
         throw new SimFailure(finding.kind().toString(), finding.toString());
       }
     }
-    if (!levels.canJudge(history)) {
+    if (history.stream().anyMatch(Levelled::isWeak) && !levels.canJudge(history)) {
       world.undecided(key + ": its values have no order");
     }
   }

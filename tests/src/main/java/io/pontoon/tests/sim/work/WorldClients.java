@@ -81,7 +81,7 @@ public final class WorldClients {
     if (plan.has(FaultKind.ARCHIVE)) {
       addArchive();
     }
-    world.aimFaultsAt(journal::keys, this::keysUsedTogether);
+    world.aimFaultsAt(this::keysUsedAlone, this::keysUsedTogether);
   }
 
   private void add(Work work, double pipelined, long thinkNanos) {
@@ -153,6 +153,8 @@ public final class WorldClients {
     aftermath.readAll();
     world.watch().checkEqual();
     journal.check();
+    world.requireVerdicts();
+    world.coverage().ended();
   }
 
   /** Queue workers are not among {@link #clients}, since they may stay blocked for good. */
@@ -174,6 +176,11 @@ public final class WorldClients {
 
   public Workload workload() {
     return workload;
+  }
+
+  /** The journal names each element of a collection, but faults aim at the slots of keys. */
+  private List<String> keysUsedAlone() {
+    return journal.keys().stream().map(key -> key.split(Journal.FIELD, 2)[0]).toList();
   }
 
   private List<String> keysUsedTogether() {

@@ -18,7 +18,7 @@ final class RunTotalsTest {
   private void addWorld(RareEvent event) {
     totals.add(
         new Simulation.Outcome(
-            1, null, null, List.of(), 0, 0, 0, 0, 0, List.of(), Map.of(event, 2L), List.of()));
+            1, null, null, List.of(), 0, 0, 0, 0, 0, Map.of(event, 2L), List.of()));
   }
 
   @Test

@@ -3,6 +3,7 @@ package io.pontoon.tests.together;
 import io.pontoon.ops.client.Reply;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 
@@ -15,9 +16,8 @@ final class SharedDocuments implements SharedTask {
   private static final int DOCUMENTS = 4;
   private static final int ITEMS_OF_FILTER = 200;
 
-  /** The balance lies in a page of its own, behind a member that is too long for one. */
-  private static final String EMPTY =
-      "{\"rest\":\"" + "+".repeat(3_000) + "\",\"account\":{\"balance\":0}}";
+  /** An object with so many members is stored in pages; with fewer, in the cell of its key. */
+  private static final int MEMBERS_OF_PAGED = 30;
 
   private static final String BALANCE = ".account.balance";
 
@@ -31,6 +31,12 @@ final class SharedDocuments implements SharedTask {
     this.documents = IntStream.range(0, DOCUMENTS).mapToObj(i -> spread.key("ledger" + i)).toList();
   }
 
+  private static String empty(int otherMembers) {
+    return IntStream.range(0, otherMembers)
+        .mapToObj(i -> "\"m" + i + "\":\"" + "+".repeat(100) + "\",")
+        .collect(Collectors.joining("", "{", "\"account\":{\"balance\":0}}"));
+  }
+
   private String filter(int item, int side) {
     return spread.key("filter" + side + ":" + item / ITEMS_OF_FILTER);
   }
@@ -40,7 +46,12 @@ final class SharedDocuments implements SharedTask {
     List<String[]> commands = new ArrayList<>();
     Deed deed;
     if (!exist) {
-      documents.forEach(key -> commands.add(new String[] {"JSON.SET", key, "$", EMPTY, "NX"}));
+      for (int i = 0; i < DOCUMENTS; i++) {
+        commands.add(
+            new String[] {
+              "JSON.SET", documents.get(i), "$", empty(i % 2 * MEMBERS_OF_PAGED), "NX"
+            });
+      }
       deed = new Change();
     } else if (client.percent(60)) {
       int from = client.below(DOCUMENTS);

@@ -44,6 +44,22 @@ final class SearchVariants {
                   "} else if (journal != null) {",
                   "} else if (journal != null && slot < Slots.COUNT) {",
                   20,
+                  "in the documents|only one filter")
+              .under("none", 3),
+          Variant.of(
+                  "an edit of a document is not undone",
+                  "node/src/main/java/io/pontoon/node/store/json/DocumentPages.java",
+                  "pages.put(toSlot, toId, each.getKey(), bytes, bytes.length);",
+"""
+long old = pages.find(toSlot, toId, each.getKey());
+if (old == Keyspace.ABSENT || to.valueLength(old) != bytes.length) {
+  pages.put(toSlot, toId, each.getKey(), bytes, bytes.length);
+} else {
+  io.pontoon.node.store.memory.NativeMemory.copyIn(
+      bytes, 0, to.valueAddress(old), bytes.length);
+}
+""",
+                  20,
                   "in the documents")
               .under("none", 3),
           Variant.of(

@@ -287,7 +287,7 @@ final class GroupsOnDemandTest {
 
     assertEquals(
         1, changes.stream().filter(MapChange.Reshape.class::isInstance).count(), this::status);
-    assertStatus("not split, because the last split did not raise the rate");
+    assertStatus("not split, because the last split did not raise its capacity");
   }
 
   @Test

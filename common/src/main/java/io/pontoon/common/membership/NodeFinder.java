@@ -34,6 +34,7 @@ public final class NodeFinder {
   private final Map<Integer, HostPort> configured = new TreeMap<>();
   private final Supplier<List<Member>> members;
   private final Map<Integer, Moved> moved = new ConcurrentHashMap<>();
+  private final Map<Integer, HostPort> hinted = new ConcurrentHashMap<>();
   private volatile Map<Integer, NodeInfo> map = Map.of();
 
   /** {@code members}: what gossip tells. */
@@ -48,6 +49,17 @@ public final class NodeFinder {
     nodes.forEach(node -> changed.put(node.id(), node));
     map = changed;
     moved.values().removeIf(one -> !one.missed.equals(inMap(one.node)));
+    hinted.keySet().retainAll(changed.keySet());
+  }
+
+  /**
+   * Adds an address to try. Its source need not be trusted, because each link checks whom it has
+   * reached.
+   */
+  public void hint(int node, HostPort at) {
+    if (map.containsKey(node)) {
+      hinted.put(node, at);
+    }
   }
 
   /** Nodes that were found elsewhere than the map has them, and not there. */
@@ -106,6 +118,7 @@ public final class NodeFinder {
       places.add(inMap(id));
       places.add(told(id));
       places.add(configured.get(id));
+      places.add(hinted.get(id));
       places.remove(null);
       if (places.isEmpty()) {
         return null;
@@ -123,6 +136,7 @@ public final class NodeFinder {
       HostPort expected = inMap(id);
       if (expected == null || expected.equals(tried)) {
         moved.remove(id);
+        hinted.remove(id);
       } else if (info.store() != NodeInfo.UNKNOWN && info.store() != theirs.store()) {
         return false; // another data directory, started under the same number by mistake
       } else {

@@ -113,6 +113,8 @@ final class IdentityMessages {
         MapChange.Relocated moved = MessageCodec.decode(MapChange.Relocated.class, bytes);
         if (nodeIdentity.isListenedTo(from)) {
           ifSole(from, () -> nodeIdentity.request(moved));
+        } else {
+          nodeIdentity.relocations().onHint(moved);
         }
       }
       case Frame.RULE_REPORT -> {

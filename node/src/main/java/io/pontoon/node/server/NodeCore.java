@@ -44,6 +44,7 @@ import io.pontoon.node.server.directory.Fork;
 import io.pontoon.node.server.directory.NodeFiles;
 import io.pontoon.node.server.directory.OldCopyCheck;
 import io.pontoon.node.server.directory.Refill;
+import io.pontoon.node.server.directory.Relocations;
 import io.pontoon.node.server.directory.RunHistory.Mark;
 import io.pontoon.node.server.directory.Seeds;
 import io.pontoon.node.server.thread.TickSchedule;
@@ -194,7 +195,9 @@ public final class NodeCore {
   public void start() {
     InetSocketAddress address =
         new InetSocketAddress(config.get(NodeConfig.NODE_BIND), config.get(NodeConfig.NODE_PORT));
-    nodeIdentity.attach(lanes, controllerEndpoint, standing, () -> membership.moved(maps.map()));
+    Relocations relocations =
+        new Relocations(() -> membership.moved(maps.map()), membership.finder(), lanes);
+    nodeIdentity.attach(lanes, controllerEndpoint, standing, relocations);
     listener = membership.network().listen(address, hello(), lanes::connection);
     ports.log().start(wal, laneWrites(), this::fail);
     for (Lane lane : lanes.all()) {

@@ -5,7 +5,6 @@ import io.pontoon.common.codec.MessageCodec;
 import io.pontoon.common.env.Clock;
 import io.pontoon.common.env.Disk;
 import io.pontoon.common.env.Scheduler;
-import io.pontoon.common.membership.NodeFinder;
 import io.pontoon.common.net.PeerChannel;
 import io.pontoon.common.protocol.Frame;
 import io.pontoon.common.protocol.Hello;
@@ -35,7 +34,6 @@ import io.pontoon.node.server.directory.RunHistory.Mark;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -197,23 +195,20 @@ final class NodeIdentity implements NodeMessageHandler {
     return refill.quarantine();
   }
 
+  Relocations relocations() {
+    return relocations;
+  }
+
   GroupStanding standing() {
     return standing;
   }
 
-  /**
-   * Sets the receivers of frames, before the first connection. {@code moved}: nodes that are not
-   * where the map has them.
-   */
-  void attach(
-      Lanes all,
-      ControllerEndpoint endpoint,
-      GroupStanding groups,
-      Supplier<List<NodeFinder.Moved>> moved) {
+  /** Sets the receivers of frames, before the first connection. */
+  void attach(Lanes all, ControllerEndpoint endpoint, GroupStanding groups, Relocations addresses) {
     lanes = all;
     standing = groups;
     controllerEndpoint = endpoint;
-    relocations = new Relocations(moved, all);
+    relocations = addresses;
   }
 
   /** Begins to speak to the others, once the lanes have their first map. */
@@ -255,6 +250,8 @@ final class NodeIdentity implements NodeMessageHandler {
     if (member) {
       pendingMapUpdates.heard(self, store, clients);
       relocations.tell();
+    } else if (lost != NodeInfo.UNKNOWN) {
+      relocations.tellAsHints();
     }
     thread.schedule(this::tick, PERIOD_NANOS);
   }

@@ -50,6 +50,32 @@ final class LastFounderTest extends Scenario {
             world.nodes().stream().allMatch(node -> node.core() != null && node.core().isInMap()));
   }
 
+  /** The settings of the two name only each other's old addresses and the third node. */
+  @Test
+  void aNodeWithAnEmptyDiskTellsTwoOthersWhereTheyHaveMoved() {
+    SimNode founder = replaceTwoFounders();
+    List<SimNode> joined = world.machines().subList(3, 5);
+    pass(2 * SECOND);
+    for (SimRouter router : world.routers()) {
+      world.nodes().forEach(node -> separate(router, node)); // Routers would relay the gossip.
+    }
+    for (SimNode node : world.nodes()) {
+      node.downFor(3_600 * SECOND);
+      node.die(SimProcess.End.KILLED);
+    }
+    founder.wipe();
+    for (SimNode node : joined.reversed()) {
+      node.moves();
+      node.start();
+      pass(SECOND);
+    }
+    founder.seedIfAllHaveLeft();
+    founder.start();
+
+    await("a majority", () -> world.watch().leaderOf(0) != null);
+    await("the rejoin", () -> founder.core().isMember());
+  }
+
   @Test
   void aRouterThatKnowsOnlyRemovedNodesAndOldAddressesIsRestarted() {
     SimNode founder = replaceTwoFounders();

@@ -18,10 +18,12 @@ public final class Relocations {
   private static final Logger log = LoggerFactory.getLogger(Relocations.class);
 
   private final Supplier<List<NodeFinder.Moved>> moved;
+  private final NodeFinder finder;
   private final Lanes lanes;
   private List<NodeFinder.Moved> told = List.of();
 
-  public Relocations(Supplier<List<NodeFinder.Moved>> moved, Lanes lanes) {
+  public Relocations(Supplier<List<NodeFinder.Moved>> moved, NodeFinder finder, Lanes lanes) {
+    this.finder = finder;
     this.moved = moved;
     this.lanes = lanes;
   }
@@ -38,5 +40,21 @@ public final class Relocations {
       lanes.request(change);
     }
     told = found;
+  }
+
+  /**
+   * Called instead of {@link #tell} by a node that has lost its data directory. The others ignore
+   * its gossip, but it may be the only node that reaches them all.
+   */
+  public void tellAsHints() {
+    for (NodeFinder.Moved one : finder.moved()) {
+      MapChange.Relocated change = new MapChange.Relocated(one.node(), one.missed(), one.at());
+      lanes.sendAll(Frame.NODE_MOVED, MessageCodec.encode(change));
+    }
+  }
+
+  /** A node that is not trusted to change the map has reached another one elsewhere. Any thread. */
+  public void onHint(MapChange.Relocated hint) {
+    finder.hint(hint.node(), hint.to());
   }
 }

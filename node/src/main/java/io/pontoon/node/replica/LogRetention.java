@@ -74,6 +74,9 @@ public final class LogRetention {
 
   private long unarchivedBytes;
 
+  /** The applied index when uncommitted entries were last written again. */
+  private long rewrittenAfter = -1;
+
   /** The term of the applied entries from {@link #termSince} on. */
   private long term;
 
@@ -166,6 +169,7 @@ public final class LogRetention {
    */
   public void release(long index, Pressure pressure) {
     if (index > replica.appliedIndex() && (raft.isHalted() || mayRewrite(pressure))) {
+      rewrittenAfter = replica.appliedIndex();
       raft.rewriteUncommitted(); // No snapshot covers them while the group has no majority.
     }
     while (truncated < index && !pending.isEmpty()) {
@@ -194,7 +198,9 @@ public final class LogRetention {
     long bytes = raft.uncommittedBytes();
     return pressure != Pressure.WORTHWHILE
         && bytes <= REWRITTEN_BYTES_MAX
-        && host.logSpace().takesRewrite(bytes);
+        // On a short disk, stuck groups would otherwise keep pushing each other into new segments.
+        && (host.logSpace().takesEntries(bytes)
+            || (rewrittenAfter != replica.appliedIndex() && host.logSpace().takesRewrite(bytes)));
   }
 
   private void truncate(Holder holder, SnapshotId id) {

@@ -148,13 +148,11 @@ public final class DiskSpace {
   }
 
   /**
-   * Whether uncommitted entries may be written again, which frees their segment. A short disk
-   * allows that too, unless they would fill so much of the new segment that they soon had to move
-   * again.
+   * Whether even a short disk has space to write uncommitted entries again, which frees their
+   * segment.
    */
   public boolean takesRewrite(long bytes, long submitted) {
-    return takesEntries(bytes, submitted)
-        || (bytes <= segmentBytes / 4 && submitted + bytes <= Math.min(smallUpTo, votingUpTo));
+    return submitted + bytes <= Math.min(smallUpTo, votingUpTo);
   }
 
   /** Whether there is space for a snapshot of a state of so many bytes. */

@@ -60,7 +60,7 @@ class DiskSpaceTest {
     room.measured(new Found(40 * MIB, 0, 600 * MIB, true, 32 * MIB, 4 * MIB), 0, 0);
     assertFalse(room.takesEntries(MIB / 2, 0));
     assertTrue(room.takesRewrite(MIB / 2, 0));
-    assertFalse(room.takesRewrite(3 * MIB, 0), "they would soon have to move again");
+
     assertFalse(room.takesRewrite(MIB / 2, 4 * MIB), "the rest is for the snapshot");
   }
 

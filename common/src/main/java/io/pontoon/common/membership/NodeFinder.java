@@ -34,6 +34,7 @@ public final class NodeFinder {
   private final Map<Integer, HostPort> configured = new TreeMap<>();
   private final Supplier<List<Member>> members;
   private final Map<Integer, Moved> moved = new ConcurrentHashMap<>();
+  private final Map<Integer, HostPort> reached = new ConcurrentHashMap<>();
   private final Map<Integer, HostPort> hinted = new ConcurrentHashMap<>();
   private volatile Map<Integer, NodeInfo> map = Map.of();
 
@@ -50,6 +51,7 @@ public final class NodeFinder {
     map = changed;
     moved.values().removeIf(one -> !one.missed.equals(inMap(one.node)));
     hinted.keySet().retainAll(changed.keySet());
+    reached.keySet().retainAll(changed.keySet());
   }
 
   /**
@@ -75,6 +77,22 @@ public final class NodeFinder {
     return all;
   }
 
+  /**
+   * Nodes that were last reached elsewhere than the map has them. Unlike {@link #moved}, this
+   * includes links that are older than the map, so an address may be outdated.
+   */
+  public List<Moved> reachedElsewhere() {
+    List<Moved> all = new ArrayList<>();
+    reached.forEach(
+        (node, at) -> {
+          HostPort missed = inMap(node);
+          if (missed != null && !missed.equals(at)) {
+            all.add(new Moved(node, missed, at));
+          }
+        });
+    return all;
+  }
+
   private HostPort inMap(int node) {
     NodeInfo info = map.get(node);
     return info == null ? null : new HostPort(info.host(), info.port());
@@ -88,6 +106,14 @@ public final class NodeFinder {
       }
     }
     return null;
+  }
+
+  /** Never true in a node, which is a member itself. */
+  private boolean hearsNoNode() {
+    return !members.get().isEmpty()
+        && members.get().stream()
+            .noneMatch(
+                member -> member.role() == Hello.Role.NODE && member.state() == Member.State.ALIVE);
   }
 
   private static HostPort parsed(String address) {
@@ -138,10 +164,13 @@ public final class NodeFinder {
         moved.remove(id);
         hinted.remove(id);
       } else if (info.store() != NodeInfo.UNKNOWN && info.store() != theirs.store()) {
-        return false; // another data directory, started under the same number by mistake
+        // Another data directory may run under the same number by mistake. It may also have
+        // replaced the one in the map, and a router that hears no node needs it to get a newer map.
+        return hearsNoNode() && tried.equals(configured.get(id));
       } else {
         moved.put(id, new Moved(id, expected, tried));
       }
+      reached.put(id, tried);
       tries = 0;
       return true;
     }

@@ -71,6 +71,30 @@ class NodeFinderTest {
     assertEquals(List.of(), finder.moved());
   }
 
+  @Test
+  void aLinkThatIsOlderThanTheMapStillYieldsAHint() {
+    finder.follow(List.of(at("configured")));
+    target.next();
+    assertTrue(target.isRight(node(3, STORE)));
+    assertEquals(List.of(), finder.reachedElsewhere());
+    finder.follow(List.of(at("map")));
+    assertEquals(
+        List.of(
+            new NodeFinder.Moved(3, new HostPort("map", 7001), new HostPort("configured", 7001))),
+        finder.reachedElsewhere());
+  }
+
+  @Test
+  void aHintIsTriedLastAndOnlyTheKnownDirectoryIsAcceptedThere() {
+    finder.follow(List.of(at("map")));
+    finder.hint(3, new HostPort("hinted", 7001));
+    target.next();
+    target.next();
+    assertEquals("hinted", target.next().getHostString());
+    assertFalse(target.isRight(node(3, STORE + 1)));
+    assertEquals(List.of(), finder.moved());
+  }
+
   /** Addresses are given again: another node may be where this one was. */
   @Test
   void anotherNodeAtItsAddressIsNotTakenForIt() {

@@ -439,21 +439,6 @@ public final class Nemesis {
         process.start();
       }
     }
-    for (SimNode node : world.nodes()) {
-      if (node.isStranded()) {
-        world.say(() -> node + " is started again, with the addresses that the others have now");
-        node.seedIfAllHaveLeft();
-        node.downFor(MILLI);
-        node.die(SimProcess.End.KILLED);
-      }
-    }
-    for (SimRouter router : world.routers()) {
-      if (router.isStranded()) {
-        world.say(() -> router + " is restarted with the current nodes in its settings");
-        router.die(SimProcess.End.KILLED);
-        world.after(MILLI, router::start);
-      }
-    }
   }
 
   private void changeAddress(Fault fault, SimRandom chance) {

@@ -21,7 +21,6 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 
 /** A machine with a disk that runs a node. */
 public final class SimNode extends SimProcess {
@@ -90,17 +89,17 @@ public final class SimNode extends SimProcess {
     config = config.with(NodeConfig.CLUSTER_SEEDS, seeds);
   }
 
-  /** Its operator names current nodes as seeds, if all that its settings name have left. */
-  void seedIfAllHaveLeft() {
-    boolean knowsSome =
-        Stream.concat(
-                config.get(NodeConfig.CLUSTER_NODES).stream().map(NodeAddress::port),
-                config.get(NodeConfig.CLUSTER_SEEDS).stream().map(HostPort::port))
-            .map(world::node)
-            .anyMatch(node -> node != this && world.nodes().contains(node));
-    if (!knowsSome) {
-      joinsBy(world.addresses().stream().filter(node -> node.id() != id).toList());
-    }
+  /** Its operator names all other nodes as its seeds, from its next start on. */
+  void seedWithAll() {
+    joinsBy(world.addresses().stream().filter(node -> node.id() != id).toList());
+  }
+
+  /** Its operator restarts it with the addresses that the other nodes have now. */
+  public void restartWithCurrentSeeds() {
+    world.say(() -> this + " is restarted with the current addresses of the others");
+    seedWithAll();
+    downFor(MILLI);
+    die(End.KILLED);
   }
 
   /** Sets its {@code memory.max} from its next start on. */
@@ -135,38 +134,22 @@ public final class SimNode extends SimProcess {
   }
 
   /**
-   * Whether it can find nobody and nobody can find it. All nodes that its settings named at its
-   * start have moved since. The others do not look for it because it has no replicas yet, or they
-   * and it have only outdated addresses of each other.
+   * Whether it looks for that node at its current address. Both must be running. An address from
+   * the settings does not serve for a node with a new data directory.
    */
-  boolean isStranded() {
-    if (core == null || told == null || (core.isMember() && sharesAnAddress())) {
-      return false;
-    }
-    return told.get(NodeConfig.CLUSTER_SEEDS).stream().noneMatch(seed -> isAt(seed.port()))
-        && told.get(NodeConfig.CLUSTER_NODES).stream()
-            .noneMatch(node -> node.id() != id && isAt(node.port()));
+  public boolean hasAddressOf(SimNode other) {
+    NodeInfo inMap = core.map().node(other.id);
+    return inMap != null
+        && (inMap.port() == other.port()
+            || (other.core.isMember()
+                && told.get(NodeConfig.CLUSTER_NODES).stream()
+                    .anyMatch(node -> node.port() == other.port())));
   }
 
-  /** Whether a map, or another node's settings, can still bring it and another node together. */
-  private boolean sharesAnAddress() {
-    NodeInfo inMap = world.watch().map().node(id);
-    return inMap == null
-        || inMap.port() == port()
-        || core.map().nodes().stream().anyMatch(node -> node.id() != id && isAt(node.port()))
-        || world.nodes().stream().anyMatch(other -> other != this && other.wasToldOf(port()));
-  }
-
-  private boolean wasToldOf(int port) {
-    return told != null
-        && (told.get(NodeConfig.CLUSTER_SEEDS).stream().anyMatch(seed -> seed.port() == port)
-            || told.get(NodeConfig.CLUSTER_NODES).stream().anyMatch(node -> node.port() == port));
-  }
-
-  /** Whether a node of the cluster is there. */
-  private boolean isAt(int port) {
-    SimNode node = world.node(port);
-    return world.nodes().contains(node) && node.port() == port;
+  /** Whether it was started with that node's current address among its seeds. */
+  public boolean hasSeed(SimNode other) {
+    return told.get(NodeConfig.CLUSTER_SEEDS).stream()
+        .anyMatch(seed -> seed.port() == other.port());
   }
 
   public SimDisk disk() {
@@ -270,6 +253,7 @@ public final class SimNode extends SimProcess {
   }
 
   private void erase() {
+
     disksBefore++;
     disk.erase();
     wiped = false;

@@ -10,11 +10,14 @@ import java.util.List;
 
 /** A machine that runs a router. */
 public final class SimRouter extends SimProcess {
+  private static final long RESTART_NANOS = 1_000_000;
+
   static final int PORT = 6379;
 
   private final RouterConfig config;
   private RouterCore core;
   private List<NodeAddress> configured = List.of();
+
   private List<SimThread> loops = List.of();
   private final ClientSockets clients = new ClientSockets(this);
 
@@ -50,6 +53,7 @@ public final class SimRouter extends SimProcess {
         .execute(
             () -> {
               configured = world.names();
+
               RouterConfig today = config.with(RouterConfig.CLUSTER_NODES, configured);
               core = new RouterCore(today, ports, () -> PORT);
               core.join();
@@ -71,14 +75,24 @@ public final class SimRouter extends SimProcess {
    * Whether it can find no node: all that its settings name have left, and all others have moved
    * since it heard of them. Nodes never connect to routers.
    */
-  boolean isStranded() {
+  public boolean isStranded() {
     return core != null && world.nodes().stream().noneMatch(this::canFind);
   }
 
   private boolean canFind(SimNode node) {
-    return configured.stream().anyMatch(named -> named.id() == node.id())
-        || core.members().stream()
-            .anyMatch(member -> member.about().peerAddress().endsWith(":" + node.port()));
+
+    boolean isNamed = configured.stream().anyMatch(named -> named.id() == node.id());
+    return !node.isLost()
+        && (isNamed
+            || core.members().stream()
+                .anyMatch(member -> member.about().peerAddress().endsWith(":" + node.port())));
+  }
+
+  /** Its operator restarts it with the current nodes in its settings. */
+  public void restartWithCurrentNodes() {
+    world.say(() -> name() + " is restarted with the current nodes in its settings");
+    die(End.KILLED);
+    world.after(RESTART_NANOS, this::start);
   }
 
   /** Null while it is down. */

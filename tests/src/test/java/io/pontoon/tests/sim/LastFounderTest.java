@@ -1,10 +1,12 @@
 package io.pontoon.tests.sim;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pontoon.common.topology.NodeInfo;
 import io.pontoon.node.meta.MapChange;
+import io.pontoon.tests.sim.work.AddressRepair;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -18,8 +20,9 @@ final class LastFounderTest extends Scenario {
 
     last.moves();
     last.wipe();
-    await("a stranded node", last::isStranded);
-    world.nemesis().heal();
+    AddressRepair repair = new AddressRepair(world);
+    await("a stranded node", () -> repair.strandedNodes().equals(List.of(last)));
+    repair.start();
 
     await("the rejoin", () -> last.core() != null && last.core().isInMap());
     check("GET k", "$v");
@@ -69,8 +72,10 @@ final class LastFounderTest extends Scenario {
       node.start();
       pass(SECOND);
     }
-    founder.seedIfAllHaveLeft();
+    founder.seedWithAll();
     founder.start();
+    await("a running founder", () -> founder.core() != null);
+    assertEquals(List.of(), new AddressRepair(world).strandedNodes());
 
     await("a majority", () -> world.watch().leaderOf(0) != null);
     await("the rejoin", () -> founder.core().isMember());
@@ -91,8 +96,36 @@ final class LastFounderTest extends Scenario {
     pass(2 * SECOND);
     assertTrue(router(2).isStranded());
 
-    world.nemesis().heal();
+    new AddressRepair(world).start();
     pass(5 * SECOND);
+    check("GET k", "$v");
+  }
+
+  /** The router's map has the old directory of the only node that it can still find. */
+  @Test
+  void aRouterGetsTheMapFromANamedNodeThatWasWipedAndHasMoved() {
+    SimNode founder = replaceTwoFounders();
+    pass(2 * SECOND);
+    world.nodes().forEach(node -> separate(router(2), node));
+    for (SimNode node : List.copyOf(world.nodes())) {
+      node.moves();
+      node.seedWithAll();
+      if (node.equals(founder)) {
+        node.wipe();
+      } else {
+        node.die(SimProcess.End.KILLED);
+      }
+      await(
+          "the new address in the map",
+          () ->
+              node.core() != null
+                  && node.core().isInMap()
+                  && node.core().map().node(node.id()).port() == node.port());
+      pass(2 * SECOND);
+    }
+
+    world.network().heal();
+    pass(3 * SECOND);
     check("GET k", "$v");
   }
 

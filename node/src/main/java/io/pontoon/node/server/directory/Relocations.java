@@ -47,7 +47,7 @@ public final class Relocations {
    * its gossip, but it may be the only node that reaches them all.
    */
   public void tellAsHints() {
-    for (NodeFinder.Moved one : finder.moved()) {
+    for (NodeFinder.Moved one : finder.reachedElsewhere()) {
       MapChange.Relocated change = new MapChange.Relocated(one.node(), one.missed(), one.at());
       lanes.sendAll(Frame.NODE_MOVED, MessageCodec.encode(change));
     }

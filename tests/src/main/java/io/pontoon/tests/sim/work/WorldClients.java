@@ -119,6 +119,7 @@ public final class WorldClients {
       archive.runUntil(plan.safetyNanos());
     }
     world.nemesis().heal();
+    new AddressRepair(world).start();
     everyClient().forEach(SimClient::rest);
     check();
     if (memory != null) {

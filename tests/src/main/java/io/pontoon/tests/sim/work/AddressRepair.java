@@ -1,0 +1,103 @@
+package io.pontoon.tests.sim.work;
+
+import io.pontoon.tests.sim.SimNode;
+import io.pontoon.tests.sim.SimRouter;
+import io.pontoon.tests.sim.SimWorld;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * The operator of a healed world, who does what the manual asks if a process and all nodes that it
+ * knows have new addresses: restart it with a current one. Processes that have the addresses to
+ * find each other are left alone, so that a failure to do so shows.
+ */
+@NullMarked
+public final class AddressRepair {
+  private static final long PERIOD_NANOS = 500_000_000;
+
+  /** A node may refuse its damaged data after the last fault, and return empty seconds later. */
+  private static final int ROUNDS = 20;
+
+  private final SimWorld world;
+
+  public AddressRepair(SimWorld world) {
+    this.world = world;
+  }
+
+  public void start() {
+    for (int round = 1; round <= ROUNDS; round++) {
+      world.after(round * PERIOD_NANOS, this::repair);
+    }
+  }
+
+  private void repair() {
+    if (!world.isOver()) {
+      strandedNodes().forEach(SimNode::restartWithCurrentSeeds);
+      world.routers().stream()
+          .filter(SimRouter::isStranded)
+          .forEach(SimRouter::restartWithCurrentNodes);
+    }
+  }
+
+  /** The nodes that no known address links to the largest set; none while a node is starting. */
+  public List<SimNode> strandedNodes() {
+    List<SimNode> nodes =
+        world.nodes().stream()
+            .filter(node -> !node.isLost() || world.plan().lostAreWiped())
+            .toList();
+    if (nodes.stream().anyMatch(node -> node.core() == null)) {
+      return List.of();
+    }
+    // A node that has yet to join passes on no addresses.
+    List<SimNode> relays =
+        nodes.stream().filter(node -> node.core().map().node(node.id()) != null).toList();
+    List<SimNode> largest = largestLinkedSet(relays);
+    return nodes.stream()
+        .filter(node -> !largest.contains(node))
+        .filter(
+            node ->
+                relays.contains(node)
+                    || largest.stream()
+                        .noneMatch(other -> node.hasSeed(other) || areLinked(node, other)))
+        .toList();
+  }
+
+  private static boolean areLinked(SimNode one, SimNode other) {
+    return one.hasAddressOf(other) || other.hasAddressOf(one);
+  }
+
+  private static List<SimNode> largestLinkedSet(List<SimNode> nodes) {
+    List<List<SimNode>> sets = new ArrayList<>();
+    nodes.forEach(node -> sets.add(new ArrayList<>(List.of(node))));
+    // Seeds come second, because a node stops asking them once it reaches a majority.
+    boolean hasMerged = true;
+    while (hasMerged) {
+      hasMerged = mergeTwo(sets, 0) || mergeTwo(sets, nodes.size() / 2);
+    }
+    return sets.stream().reduce(List.of(), (one, other) -> other.size() > one.size() ? other : one);
+  }
+
+  /** {@code minority}: the size up to which the nodes of a set ask their seeds. */
+  private static boolean mergeTwo(List<List<SimNode>> sets, int minority) {
+    for (List<SimNode> from : sets) {
+      for (List<SimNode> to : sets) {
+        if (!from.equals(to) && reaches(from, to, from.size() <= minority)) {
+          sets.remove(to);
+          from.addAll(to);
+          return true;
+        }
+      }
+    }
+    return false;
+  }
+
+  private static boolean reaches(List<SimNode> from, List<SimNode> to, boolean asksSeeds) {
+    return from.stream()
+        .anyMatch(
+            node ->
+                to.stream()
+                    .anyMatch(
+                        other -> node.hasAddressOf(other) || (asksSeeds && node.hasSeed(other))));
+  }
+}

@@ -230,7 +230,7 @@ public final class ArchiveWork {
   private void restoreAll(Catalog catalog, long quiet) throws IOException {
     List<Long> times = new ArrayList<>();
     List<Flush> flushes = new ArrayList<>();
-    List<SimPort.Taken> stored = new ArrayList<>();
+
     for (Range range : catalog.ranges()) {
       range.bases().forEach(base -> times.add(base.name().time()));
       cuts.stream()
@@ -241,12 +241,10 @@ public final class ArchiveWork {
                       && time >= range.bases().getFirst().name().time()
                       && time <= range.end())
           .forEach(times::add);
-      List<SimPort.Taken> ofRange = storedCuts(catalog, range);
-      stored.addAll(ofRange);
-      flushes.addAll(listedFlushes(catalog, range, ofRange));
+      flushes.addAll(listedFlushes(catalog, range));
     }
     for (int left = Math.ceilDiv(RESTORED_CUTS, stretch); left > 0 && !times.isEmpty(); left--) {
-      checkTime(catalog, times.remove(chance.below(times.size())), stored);
+      checkTime(catalog, times.remove(chance.below(times.size())));
     }
     checkPoint(restore(catalog).at(Restore.LATEST, false), quiet);
 
@@ -278,8 +276,8 @@ public final class ArchiveWork {
         .toList();
   }
 
-  private List<Flush> listedFlushes(Catalog catalog, Range range, List<SimPort.Taken> stored)
-      throws IOException {
+  private List<Flush> listedFlushes(Catalog catalog, Range range) throws IOException {
+    List<SimPort.Taken> stored = storedCuts(catalog, range);
     List<Flush> flushes = new ArrayList<>();
     catalog.flushes(range, flushes::add, _ -> {});
     flushes.removeIf(flush -> !flush.command().endsWith(" " + MarkedWrites.FLUSHED_DATABASE));
@@ -289,9 +287,18 @@ public final class ArchiveWork {
     return flushes;
   }
 
-  /** A restore to a time is not later than that, and not older than any stored cut before it. */
-  private void checkTime(Catalog catalog, long time, List<SimPort.Taken> stored)
-      throws IOException {
+  /**
+   * A restore to a time is not later than that, and not older than any cut of its range before it.
+   * Routers with different clocks may stamp ranges that overlap.
+   */
+  private void checkTime(Catalog catalog, long time) throws IOException {
+    Range range =
+        catalog.ranges().reversed().stream()
+            .filter(
+                each -> !each.bases().isEmpty() && each.bases().getFirst().name().time() <= time)
+            .findFirst()
+            .orElseThrow();
+    List<SimPort.Taken> stored = storedCuts(catalog, range);
     Replay replay = restore(catalog).at(time, false);
     if (replay.cut().time() > time) {
       throw new SimFailure("a restore of no instant", replay.cut() + " is later than " + time);

@@ -9,7 +9,6 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -647,6 +646,12 @@ public final class BlockedCommands {
     }
   }
 
+  /** Forgets all commands, with their replies. */
+  public void clear() {
+    List.copyOf(commands.values()).forEach(this::remove);
+    changed.clear();
+  }
+
   /** These keys leave the group: the router sends the commands blocked on them again. */
   public void keysLeft(Predicate<byte[]> leaving, long now) {
     for (ByteBuffer key : awaited()) {
@@ -764,9 +769,7 @@ public final class BlockedCommands {
 
   /** Replaces everything by what {@link #write} encoded. */
   public void read(byte[] encoded) {
-    Iterator<Command> all = List.copyOf(commands.values()).iterator();
-    all.forEachRemaining(this::remove);
-    changed.clear();
+    clear();
     expireAt = Long.MIN_VALUE;
     ByteReader from = new ByteReader(encoded, 0, encoded.length);
     for (int i = from.nextLength(); i > 0; i--) {

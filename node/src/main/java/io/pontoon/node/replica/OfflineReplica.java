@@ -151,8 +151,12 @@ public final class OfflineReplica implements AutoCloseable {
     return slots;
   }
 
-  /** Commits those of its granted parts that are named; the others leave no change. */
+  /**
+   * Commits those of its granted parts that are named; the others leave no change. Commands that
+   * wait for them are not executed, because the cluster may have refused those later.
+   */
   public void commit(Predicate<Transactions.Id> committed) {
+    machine.dropWaitingCommands();
     LogPayload.Builder entry = new LogPayload.Builder();
     for (Transactions.Part part : transactions().parts()) {
       if (part.isGranted() && committed.test(part.id())) {
@@ -162,11 +166,6 @@ public final class OfflineReplica implements AutoCloseable {
       }
     }
     if (!entry.isEmpty()) {
-      machine.apply(++index, entry.take(false, machine.stamp(), 0), null);
-    }
-    // A script that waited for these keys has now begun to change them in place.
-    while (transactions().open() != null) {
-      entry.addTransaction(TransactionEnd.encode(transactions().open().id(), TransactionEnd.ABORT));
       machine.apply(++index, entry.take(false, machine.stamp(), 0), null);
     }
   }

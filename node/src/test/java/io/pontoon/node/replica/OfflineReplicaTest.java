@@ -81,6 +81,18 @@ class OfflineReplicaTest {
     assertEquals(2, recoveredKeys(plan(1, 2, 3)));
   }
 
+  /** Its client may have been told later that nothing was executed. */
+  @Test
+  void aCommandThatWaitsForATransactionIsNotExecuted() {
+    world.write(source, PartCommand.prepare(1, 0, "rpush k v"));
+    world.write(source, world.map.epoch(), "DEL k");
+
+    OfflineReplica replica = replica(source);
+    replica.commit(_ -> true);
+
+    assertEquals(1, world.group(source).follower.keys());
+  }
+
   @Test
   void whatOneHasNotGrantedLeavesNothing() {
     grant(1);

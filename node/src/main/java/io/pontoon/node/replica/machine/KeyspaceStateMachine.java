@@ -339,6 +339,11 @@ public final class KeyspaceStateMachine implements StateMachine {
     return state.usedBytes() + (indexes == null ? 0 : indexes.bytes());
   }
 
+  /** Forgets the commands that wait for locks or elements; only for a state outside its group. */
+  public void dropWaitingCommands() {
+    blocked.clear();
+  }
+
   @Override
   public long storedBytes() {
     return state.usedBytes();

@@ -1,6 +1,7 @@
 package io.pontoon.ops.archive.run;
 
 import io.pontoon.common.protocol.BackupReply;
+import io.pontoon.common.protocol.archive.ReplaySettings;
 import io.pontoon.ops.archive.Base;
 import io.pontoon.ops.archive.Pruning;
 import io.pontoon.ops.archive.Times;
@@ -70,10 +71,14 @@ final class BaseWriter implements Task {
     return POLL_MILLIS;
   }
 
-  /** A run takes a base only behind an object of its own, which shows that the history is one. */
+  /**
+   * A run takes a base only behind an object of its own, which shows that the history is one, and
+   * after a consistent cut, which brings the settings for a replay.
+   */
   private boolean isDue(RunState.Head head) {
     Base newest = state.base;
-    if (!head.name().run().equals(state.run)) {
+    if (!head.name().run().equals(state.run)
+        || state.facts.settings().equals(ReplaySettings.NONE)) {
       return false;
     } else if (newest == null || !state.isRestorable()) {
       return true;

@@ -52,12 +52,14 @@ final class Cutter implements Task {
   boolean cut() {
     List<Reply> reply = cluster.ask("ARCHIVE", "CUT", state.run).parts();
     Cut cut = MessageCodec.decode(Cut.class, reply.get(0).bytes());
+    state.facts =
+        new RunState.Facts(
+            (int) reply.get(3).number(),
+            cut.consistent()
+                ? MessageCodec.decode(ReplaySettings.class, reply.get(1).bytes())
+                : state.facts.settings(),
+            cut.time() - state.clock.wallMillis());
     if (cut.consistent()) {
-      state.facts =
-          new RunState.Facts(
-              (int) reply.get(3).number(),
-              MessageCodec.decode(ReplaySettings.class, reply.get(1).bytes()),
-              cut.time() - state.clock.wallMillis());
       succeededAt = state.millis();
       state.errors.remove(TROUBLE);
     } else {

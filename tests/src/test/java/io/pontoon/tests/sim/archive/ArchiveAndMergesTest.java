@@ -3,10 +3,13 @@ package io.pontoon.tests.sim.archive;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.pontoon.common.codec.MessageCodec;
 import io.pontoon.common.config.NodeConfig;
 import io.pontoon.common.config.PlacementConfig;
 import io.pontoon.common.env.Clock;
 import io.pontoon.common.env.sim.SimDisk;
+import io.pontoon.common.protocol.archive.Cut;
+import io.pontoon.common.protocol.archive.ReplaySettings;
 import io.pontoon.common.rdb.RdbInput;
 import io.pontoon.common.rdb.RdbReader;
 import io.pontoon.common.rdb.RdbTarget;
@@ -17,7 +20,9 @@ import io.pontoon.ops.archive.Range;
 import io.pontoon.ops.archive.restore.Replay;
 import io.pontoon.ops.archive.restore.Restore;
 import io.pontoon.ops.archive.run.Archiver;
+import io.pontoon.ops.archive.run.ClusterPort;
 import io.pontoon.ops.archive.run.Schedule;
+import io.pontoon.ops.client.Reply;
 import io.pontoon.ops.objectstore.Sealer;
 import io.pontoon.tests.sim.Scenario;
 import io.pontoon.tests.together.StringsOfDump;
@@ -26,18 +31,23 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Points and flushes stay restorable when their groups are merged into others. */
+/** Points and flushes stay restorable when groups are merged and the archiver restarts. */
 @Tag("long")
 final class ArchiveAndMergesTest extends Scenario {
   private static final int CUTS = 0;
+  private static final int LOG = 1;
   private static final int BASES = 2;
 
   private final List<SimPort.Taken> cuts = new ArrayList<>();
   private Archiver archiver;
+  private SimStore objects;
+  private boolean voidsCuts;
   private int nextClient = 6_000;
 
   /** The store's faults have ended when a scenario begins. A base is due whenever one is asked. */
@@ -54,6 +64,15 @@ final class ArchiveAndMergesTest extends Scenario {
                 .with(PlacementConfig.SLOT_MOVES_PER_GROUP, 4_096)
                 .with(PlacementConfig.SLOTS_PER_SECOND, 100_000)
                 .with(PlacementConfig.GROUP_LINGERS, 2_000));
+    startRun(() -> new SimPort(world, nextClient++, cuts));
+    store();
+    base();
+  }
+
+  private void startRun(Supplier<ClusterPort> ports) throws IOException {
+    if (objects == null) {
+      objects = new SimStore(world);
+    }
     Clock clock =
         new Clock() {
           @Override
@@ -69,16 +88,14 @@ final class ArchiveAndMergesTest extends Scenario {
     archiver =
         Archiver.start(
             new Archiver.Ports(
-                () -> new SimPort(world, nextClient++, cuts),
-                new SimStore(world),
+                ports,
+                objects,
                 Sealer.unencrypted(),
                 clock,
                 new Schedule(1, 0, Long.MAX_VALUE / 2),
                 _ -> {}),
             false);
     pass(SECOND);
-    store();
-    base();
   }
 
   /** Takes a cut without storing it, as the archiver does while its store is down. */
@@ -200,5 +217,50 @@ final class ArchiveAndMergesTest extends Scenario {
 
     assertEquals(
         Map.of("a", "1"), strings(restore().beforeFlush(flushes().getFirst().id()).orElseThrow()));
+  }
+
+  /** Only a consistent cut tells a run the settings that a replay needs. */
+  @Test
+  void aRunWhoseFirstCutsAreVoidTakesNoBaseThatLosesWrites() throws IOException {
+    startArchived(2);
+    voidsCuts = true;
+    startRun(() -> voiding(new SimPort(world, nextClient++, cuts)));
+    check("SET before 1", "+OK");
+    for (int i = 0; i < 30; i++, pass(100 * MILLI)) {
+      List.of(CUTS, LOG, BASES).forEach(task -> archiver.tasks().get(task).step());
+    }
+    voidsCuts = false;
+    ask(router(1), "SET one 1", "+OK");
+    ask(router(2), "MSET two 1 three 1", "+OK");
+    judge();
+    store();
+
+    assertEquals(
+        Set.of("before", "one", "two", "three"),
+        strings(restore().at(Restore.LATEST, false)).keySet());
+    assertTrue(
+        catalog().bases().stream()
+            .noneMatch(base -> base.manifest().settings().equals(ReplaySettings.NONE)));
+  }
+
+  private ClusterPort voiding(SimPort port) {
+    return new ClusterPort() {
+      @Override
+      public Reply ask(String... words) {
+        Reply reply = port.ask(words);
+        if (!voidsCuts || !List.of(words).contains("CUT")) {
+          return reply;
+        }
+        List<Reply> parts = new ArrayList<>(reply.parts());
+        Cut cut = MessageCodec.decode(Cut.class, parts.getFirst().bytes());
+        parts.set(0, Reply.of('$', MessageCodec.encode(new Cut(cut.time(), false, cut.marks()))));
+        return new Reply(reply.type(), null, parts);
+      }
+
+      @Override
+      public void close() {
+        port.close();
+      }
+    };
   }
 }

@@ -236,6 +236,10 @@ public abstract class Scenario {
     }
   }
 
+  public final void offsetRouterClocks(long nanos) {
+    world.routers().forEach(router -> router.wallOffset(nanos));
+  }
+
   public final long unixMillis() {
     return (SimWorld.EPOCH_NANOS + world.time()) / MILLI;
   }

@@ -44,7 +44,11 @@ final class BaseUpload {
   private long offset;
   private long wantedAt;
 
-  BaseUpload(RunState state, ClusterPort cluster, RunState.Head anchor) {
+  /**
+   * {@code previous}: the last base that this run has begun, whose objects must not be replaced.
+   */
+  BaseUpload(
+      RunState state, ClusterPort cluster, RunState.Head anchor, @Nullable BaseName previous) {
     this.state = state;
     this.cluster = cluster;
     this.anchor = anchor;
@@ -55,10 +59,16 @@ final class BaseUpload {
         .get(3)
         .parts()
         .forEach(part -> left.add(MessageCodec.decode(BackupPart.class, part.bytes())));
-    long time = state.report(cluster);
-    this.name =
-        new BaseName(anchor.name().sequence(), Math.max(time, anchor.name().time()), state.run);
+    long time = Math.max(state.report(cluster), anchor.name().time());
+    if (previous != null && previous.sequence() == anchor.name().sequence()) {
+      time = Math.max(time, previous.time() + 1); // The router's clock may have been set back.
+    }
+    this.name = new BaseName(anchor.name().sequence(), time, state.run);
     this.wantedAt = state.millis();
+  }
+
+  BaseName name() {
+    return name;
   }
 
   int range() {

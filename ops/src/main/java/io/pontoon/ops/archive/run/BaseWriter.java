@@ -3,6 +3,7 @@ package io.pontoon.ops.archive.run;
 import io.pontoon.common.protocol.BackupReply;
 import io.pontoon.common.protocol.archive.ReplaySettings;
 import io.pontoon.ops.archive.Base;
+import io.pontoon.ops.archive.BaseName;
 import io.pontoon.ops.archive.Pruning;
 import io.pontoon.ops.archive.Times;
 import io.pontoon.ops.client.ServerException;
@@ -28,6 +29,7 @@ final class BaseWriter implements Task {
   private final RunState state;
   private final ClusterPort cluster;
   private @Nullable BaseUpload upload;
+  private @Nullable BaseName lastBegun;
   private long retryMillis = RETRY_MILLIS_MIN;
   private long notBefore;
   private long pruneAt;
@@ -61,7 +63,8 @@ final class BaseWriter implements Task {
     } else if (state.millis() >= notBefore && isDue(head)) {
       notBefore = state.millis() + retryMillis;
       retryMillis = Math.min(2 * retryMillis, RETRY_MILLIS_MAX);
-      BaseUpload begun = new BaseUpload(state, cluster, head);
+      BaseUpload begun = new BaseUpload(state, cluster, head, lastBegun);
+      lastBegun = begun.name();
       if (begun.followsAnchor()) {
         upload = begun;
         return 0;
@@ -86,7 +89,18 @@ final class BaseWriter implements Task {
     long age = state.clusterTime() - newest.name().time();
     long logged = head.header().loggedBytes() - newest.manifest().loggedBytes();
     return age >= state.schedule.baseEvery()
+        || (age >= RETRY_MILLIS_MAX && hasOtherSessions(newest.manifest().settings()))
         || (age >= HOUR_MILLIS && logged > LOG_PER_BASE * newest.manifest().bytes());
+  }
+
+  /**
+   * A replay uses the session settings of its base, so a change needs a new one. The caller waits a
+   * minute between such bases, because nodes disagree during a rolling restart.
+   */
+  private boolean hasOtherSessions(ReplaySettings ofBase) {
+    ReplaySettings now = state.facts.settings();
+    return now.sessionMax() != ofBase.sessionMax()
+        || now.sessionExpiryMillis() != ofBase.sessionExpiryMillis();
   }
 
   private void proceed(BaseUpload current, RunState.Head head) throws IOException {

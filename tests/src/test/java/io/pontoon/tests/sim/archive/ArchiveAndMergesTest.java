@@ -19,6 +19,7 @@ import io.pontoon.ops.archive.Flush;
 import io.pontoon.ops.archive.Range;
 import io.pontoon.ops.archive.restore.Replay;
 import io.pontoon.ops.archive.restore.Restore;
+import io.pontoon.ops.archive.restore.Verification;
 import io.pontoon.ops.archive.run.Archiver;
 import io.pontoon.ops.archive.run.ClusterPort;
 import io.pontoon.ops.archive.run.Schedule;
@@ -33,6 +34,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -48,6 +50,7 @@ final class ArchiveAndMergesTest extends Scenario {
   private Archiver archiver;
   private SimStore objects;
   private boolean voidsCuts;
+  private long baseEvery;
   private int nextClient = 6_000;
 
   /** The store's faults have ended when a scenario begins. A base is due whenever one is asked. */
@@ -92,7 +95,7 @@ final class ArchiveAndMergesTest extends Scenario {
                 objects,
                 Sealer.unencrypted(),
                 clock,
-                new Schedule(1, 0, Long.MAX_VALUE / 2),
+                new Schedule(1, baseEvery, Long.MAX_VALUE / 2),
                 _ -> {}),
             false);
     pass(SECOND);
@@ -224,7 +227,7 @@ final class ArchiveAndMergesTest extends Scenario {
   void aRunWhoseFirstCutsAreVoidTakesNoBaseThatLosesWrites() throws IOException {
     startArchived(2);
     voidsCuts = true;
-    startRun(() -> voiding(new SimPort(world, nextClient++, cuts)));
+    startRun(() -> changingCuts(this::makeVoid));
     check("SET before 1", "+OK");
     for (int i = 0; i < 30; i++, pass(100 * MILLI)) {
       List.of(CUTS, LOG, BASES).forEach(task -> archiver.tasks().get(task).step());
@@ -243,17 +246,57 @@ final class ArchiveAndMergesTest extends Scenario {
             .noneMatch(base -> base.manifest().settings().equals(ReplaySettings.NONE)));
   }
 
-  private ClusterPort voiding(SimPort port) {
+  @Test
+  void twoBasesBehindOneLogObjectKeepTheirOwnNamesWhenTheClockIsSetBack() throws IOException {
+    startArchived(1);
+    offsetRouterClocks(-3_600 * SECOND);
+    for (String key : List.of("one", "two")) {
+      check("SET " + key + " 1", "+OK");
+      base();
+    }
+
+    Verification verification = new Verification(catalog(), _ -> {});
+    verification.checkObjects();
+    assertEquals(List.of(), verification.problems());
+    assertEquals(3, catalog().bases().size());
+  }
+
+  @Test
+  void otherSessionSettingsMakeABaseDue() throws IOException {
+    startArchived(1);
+    baseEvery = Long.MAX_VALUE / 2;
+    ReplaySettings changed = new ReplaySettings(7, 7_000, false);
+    startRun(
+        () -> changingCuts(parts -> parts.set(1, Reply.of('$', MessageCodec.encode(changed)))));
+    pass(60 * SECOND);
+    check("SET key 1", "+OK");
+    store();
+
+    base();
+
+    assertEquals(changed, catalog().bases().getLast().manifest().settings());
+  }
+
+  private void makeVoid(List<Reply> parts) {
+    Cut cut = MessageCodec.decode(Cut.class, parts.getFirst().bytes());
+    parts.set(
+        0,
+        Reply.of(
+            '$',
+            MessageCodec.encode(new Cut(cut.time(), !voidsCuts && cut.consistent(), cut.marks()))));
+  }
+
+  private ClusterPort changingCuts(Consumer<List<Reply>> change) {
+    SimPort port = new SimPort(world, nextClient++, cuts);
     return new ClusterPort() {
       @Override
       public Reply ask(String... words) {
         Reply reply = port.ask(words);
-        if (!voidsCuts || !List.of(words).contains("CUT")) {
+        if (!List.of(words).contains("CUT")) {
           return reply;
         }
         List<Reply> parts = new ArrayList<>(reply.parts());
-        Cut cut = MessageCodec.decode(Cut.class, parts.getFirst().bytes());
-        parts.set(0, Reply.of('$', MessageCodec.encode(new Cut(cut.time(), false, cut.marks()))));
+        change.accept(parts);
         return new Reply(reply.type(), null, parts);
       }
 

@@ -79,6 +79,8 @@
     <tests.whole>integration</tests.whole>
     <tests.of.units.left.out>false</tests.of.units.left.out>
     <lint.skip>false</lint.skip>
+    <!-- Long parts that run the same classes for minutes set this to 4, which adds the optimizing compiler. -->
+    <tests.jit.level>1</tests.jit.level>
     <variants.turns>150</variants.turns>
     <!-- The share of their tries that the classes named *Properties run, and the numbers of simulated clusters and Raft groups. Each build draws new ones. -->
     <properties.percent>10</properties.percent>
@@ -252,7 +254,7 @@
           <configuration>
             <!-- The quick compiler alone: most of what runs here is over before the other one's work pays. That includes the simulations.
                  The serial collector saves a sixth of their processor time. The code cache is as large as with both compilers: each variant loads all classes anew. -->
-            <argLine>${jvm.flags} ${test.seed.flag} -ea -Xms1g -Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -Dio.netty.leakDetection.level=paranoid</argLine>
+            <argLine>${jvm.flags} ${test.seed.flag} -ea -Xms1g -Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=${tests.jit.level} -XX:ReservedCodeCacheSize=240m -Dio.netty.leakDetection.level=paranoid</argLine>
             <!-- Surefire's defaults would leave out the property tests. -->
             <includes><include>**/*Test.java</include><include>**/*Properties.java</include></includes>
             <trimStackTrace>false</trimStackTrace>

@@ -8,6 +8,7 @@ import io.pontoon.common.config.choice.EvictionPolicy;
 import io.pontoon.common.env.sim.SimDisk;
 import io.pontoon.common.topology.GroupInfo;
 import io.pontoon.common.topology.NodeInfo;
+import io.pontoon.common.topology.RuleChange.Phase;
 import io.pontoon.node.meta.MapChange;
 import io.pontoon.node.replica.Replica;
 import io.pontoon.tests.sim.base.SimFailure;
@@ -42,7 +43,9 @@ public final class NodeScenarios extends Scenario {
           "restart-at-snapshot",
           NodeScenarios::restartAtSnapshot,
           "eviction-by-another-lane",
-          NodeScenarios::evictionByAnotherLane);
+          NodeScenarios::evictionByAnotherLane,
+          "move-during-rule-change",
+          NodeScenarios::moveDuringRuleChange);
 
   private static final int GROUP = 1;
   private static final String MAP_FILE = "cluster-map";
@@ -91,6 +94,23 @@ public final class NodeScenarios extends Scenario {
         "a snapshot",
         () -> node.core().lanes().wantSnapshot(GROUP),
         () -> !snapshots(node).equals(before));
+  }
+
+  /** The slots that a new rule takes keys from and to are asked to move while keys are copied. */
+  private void moveDuringRuleChange() {
+    start(seed);
+    List<String> keys = List.of(key(1), key(1), key(2), key(2));
+    keys.forEach(key -> check("SET " + key + " v", "+OK"));
+    ask(router(1), "LOCALITY ADD key", "+OK");
+    awaitPhase(Phase.COPY);
+    pass(chance.between(0, 4) * (world.plan().latency() + world.plan().syncNanos()));
+    for (String key : List.of("key", keys.getFirst(), keys.getLast())) {
+      world.nemesis().request(new MapChange.Depart(slotOf(key), groupOf(key), 3 - groupOf(key)));
+    }
+    judge();
+    pass(SECOND);
+    check("MGET " + String.join(" ", keys), "[$v, $v, $v, $v]");
+    check("DBSIZE", ":" + keys.size());
   }
 
   private static List<String> snapshots(SimNode node) {

@@ -41,17 +41,6 @@ class RuleChangeTest extends Scenario {
     check("DBSIZE", ":" + KEYS);
   }
 
-  /** Runs in small steps until a node's map shows the phase. */
-  private void awaitPhase(Phase phase) {
-    long deadline = world.time() + 10 * SECOND;
-    while (world.nodes().stream()
-        .noneMatch(
-            node -> node.core() != null && node.core().map().rules().change().phase() == phase)) {
-      assertTrue(world.time() < deadline, "no phase " + phase);
-      pass(MILLI / 10);
-    }
-  }
-
   @Test
   void keysMoveWithTheirRuleAndBack() {
     start(1);

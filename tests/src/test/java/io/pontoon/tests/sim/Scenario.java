@@ -7,6 +7,7 @@ import io.pontoon.common.config.NodeConfig;
 import io.pontoon.common.config.PlacementConfig;
 import io.pontoon.common.config.RouterConfig;
 import io.pontoon.common.ring.Slots;
+import io.pontoon.common.topology.RuleChange.Phase;
 import io.pontoon.node.meta.MapChange;
 import io.pontoon.tests.sim.base.FaultKind;
 import io.pontoon.tests.sim.base.PendingCommand;
@@ -143,6 +144,17 @@ public abstract class Scenario {
     while (!condition.getAsBoolean()) {
       assertTrue(world.time() < deadline, "world " + world.plan().seed() + " lacks " + what);
       pass(10 * MILLI);
+    }
+  }
+
+  /** Runs in small steps until a node's map shows this phase of a rule change. */
+  final void awaitPhase(Phase phase) {
+    long deadline = world.time() + 10 * SECOND;
+    while (world.nodes().stream()
+        .noneMatch(
+            node -> node.core() != null && node.core().map().rules().change().phase() == phase)) {
+      assertTrue(world.time() < deadline, "no phase " + phase);
+      pass(MILLI / 10);
     }
   }
 

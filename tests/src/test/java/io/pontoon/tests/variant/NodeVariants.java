@@ -82,7 +82,15 @@ final class NodeVariants {
                   "",
                   10,
                   "the time after a restart")
-              .under("restart-at-snapshot", 0));
+              .under("restart-at-snapshot", 0),
+          Variant.of(
+                  "slots move while the rules change",
+                  NODE + "meta/SlotChanges.java",
+                  "!= null\n        || map.rules().change().isInProgress()) {",
+                  "!= null) {",
+                  20,
+                  "LOCALITY ADD|MGET|DBSIZE")
+              .under("move-during-rule-change", 0));
 
   private NodeVariants() {}
 }

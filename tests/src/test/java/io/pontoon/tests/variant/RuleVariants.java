@@ -40,14 +40,6 @@ final class RuleVariants {
                   SEEN)
               .under("none", 4),
           Variant.of(
-                  "slots move while the rules change",
-                  NODE + "meta/SlotChanges.java",
-                  "!= null\n        || map.rules().change().isInProgress()) {",
-                  "!= null) {",
-                  100,
-                  SEEN)
-              .under("slots,groups", 4),
-          Variant.of(
                   "a group's rules are lost on a snapshot",
                   NODE + "replica/machine/KeyspaceState.java",
                   "slots.rules().read(loader.part(KeyspaceSnapshot.RULES_PART));",

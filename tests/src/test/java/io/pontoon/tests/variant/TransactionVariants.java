@@ -247,6 +247,7 @@ final class TransactionVariants {
                   "length < 0",
                   10,
                   "GET .* was: <.null>")
+              .and("return isStrict && hasDueKey(x, spec, now);", "return false;")
               .under("shared-key-expires", 0),
           Variant.of(
                   "the journal forgets an expiry",

@@ -207,6 +207,7 @@ final class LaneTicker {
     }
     told[replica.group()] = PeerHealth.ALL_WELL;
     untold = replicas.size();
+    configs.replicaAdded();
   }
 
   /** Tells a replica what has changed about the nodes of its group. */

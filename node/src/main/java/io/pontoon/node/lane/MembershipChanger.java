@@ -53,6 +53,11 @@ final class MembershipChanger {
     anyUnsteady = true;
   }
 
+  /** A replica can start later than the map that names it, once its predecessor is deleted. */
+  void replicaAdded() {
+    anyUnsteady = map != null;
+  }
+
   /** Called at every tick. */
   void tick(long now, long wallMillis) {
     if (!anyUnsteady || lookedAt != Long.MIN_VALUE && now - lookedAt < LOOK_NANOS) {

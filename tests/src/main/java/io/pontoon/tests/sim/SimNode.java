@@ -45,6 +45,7 @@ public final class SimNode extends SimProcess {
   private Log log;
   private SimThread main;
   private List<SimThread> lanes = List.of();
+  private SimThread files;
   private final NodeClients clients = new NodeClients(this);
   private boolean stopping;
 
@@ -159,6 +160,11 @@ public final class SimNode extends SimProcess {
   /** Keeps the WAL's own thread busy for so long. */
   void stallLog(long nanos) {
     log.thread.execute(() -> world.spend(nanos));
+  }
+
+  /** Keeps the thread that writes and deletes snapshots busy. */
+  void stallFiles(long nanos) {
+    files.execute(() -> world.spend(nanos));
   }
 
   DiskTiming timing() {
@@ -282,7 +288,7 @@ public final class SimNode extends SimProcess {
       loops.add(lanes.get(i));
     }
     log = new Log(processRun.thread("log"));
-    SimThread files = processRun.thread("files");
+    files = processRun.thread("files");
     NodePorts ports =
         new NodePorts(
             processRun.clock(),

@@ -151,6 +151,7 @@ public final class Lane implements ReplicaHost {
   void remove(Replica replica) {
     replicas.remove(replica);
     buffers.remove(replica);
+    parts.leaderBroadcast().forget(replica.group());
   }
 
   /** The event loop that runs this lane. */

@@ -1,14 +1,18 @@
 package io.pontoon.tests.sim;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pontoon.common.topology.ClusterMap;
+import io.pontoon.common.topology.GroupInfo;
 import io.pontoon.common.topology.NodeInfo;
+import io.pontoon.node.lane.Lane;
 import io.pontoon.node.meta.MapChange;
 import io.pontoon.tests.sim.base.Settings;
 import io.pontoon.tests.sim.base.Trace;
 import io.pontoon.tests.sim.work.WorldClients;
+import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -26,6 +30,7 @@ final class FoundersLeaveTest {
   private final SimWorld world =
       new SimWorld(Plan.draw(1, new Settings(FOUNDERS, 2, 2, 3, ENDS, Set.of())), new Trace(false));
   private boolean restarted;
+  private int removedReplicas;
 
   @Test
   void routersAndNodesThatStartAfterwardsFindTheOthers() {
@@ -39,12 +44,14 @@ final class FoundersLeaveTest {
       world.close();
     }
     assertTrue(restarted, "the founders have not left in time");
+    assertTrue(removedReplicas > 0);
   }
 
   private void replace() {
     ClusterMap map = world.watch().map();
     boolean gone = true;
     for (SimNode node : world.machines().subList(0, FOUNDERS)) {
+      assertKnowsOnlyItsOwnLeaders(node);
       NodeInfo info = map.node(node.id());
       if (info != null) {
         gone = false;
@@ -56,6 +63,7 @@ final class FoundersLeaveTest {
                     ? new MapChange.Intended(node.id(), NodeInfo.State.LEAVING)
                     : new MapChange.Removed(node.id()));
       } else {
+
         world.leaves(node);
       }
     }
@@ -63,6 +71,18 @@ final class FoundersLeaveTest {
       restart();
     } else {
       world.after(SECOND / 2, this::replace);
+    }
+  }
+
+  /** A controller takes an outdated leader for a transfer in progress, and starts no others. */
+  private void assertKnowsOnlyItsOwnLeaders(SimNode node) {
+    List<Lane> lanes = node.core() == null ? List.of() : node.core().lanes().all();
+    for (GroupInfo group : world.watch().map().groups()) {
+      if (!lanes.isEmpty()
+          && lanes.stream().allMatch(lane -> lane.replicas().find(group.id()) == null)) {
+        assertEquals(0, lanes.getFirst().parts().leaderBroadcast().leader(group.id()));
+        removedReplicas++;
+      }
     }
   }
 

@@ -31,6 +31,11 @@ public final class LeaderBroadcast {
     routers.forEach(router -> send(router, List.of(leaderInfo)));
   }
 
+  /** Called when a group's replica leaves this node, which hears of no later leader. */
+  public void forget(int group) {
+    byGroup.remove(group);
+  }
+
   private void send(PeerChannel router, List<LeaderInfo> groups) {
     router.send(Frame.of(router.alloc(), Frame.LEADER_INFO, new LeaderInfo.Groups(groups, lanes)));
   }

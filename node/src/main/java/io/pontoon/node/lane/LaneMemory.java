@@ -38,6 +38,11 @@ final class LaneMemory {
   /** A follower that lacks more entries has not seen the last evictions, and is not heeded. */
   private static final int LAG_MAX = 8;
 
+  /** A slot's new group does not count it for twice this long after its arrival. */
+  private static final long RECENT_MILLIS = 1_000;
+
+  private static final long PAUSE_NANOS = 1_000_000_000;
+
   private final MemoryLimit limit;
   private final EvictionBoard board;
   private final LaneReplicas replicas;
@@ -46,6 +51,9 @@ final class LaneMemory {
   private long now;
   private long wallMillis;
   private int nextSampled;
+
+  /** After a pause, replicas do not know at once whether their groups have gone on without them. */
+  private long outdatedUntil = Long.MIN_VALUE;
 
   /** What this lane has last told the limit that it uses. */
   private long reported;
@@ -81,11 +89,16 @@ final class LaneMemory {
       limit.configure(map);
       measure(); // the very next write is under the new bound
     }
+    limit.sizes().followSlots(map);
   }
 
   void tick(long now, long wallMillis) {
+    if (this.wallMillis > 0 && now - this.now > PAUSE_NANOS) {
+      outdatedUntil = now + PAUSE_NANOS;
+    }
     this.now = now;
     this.wallMillis = wallMillis;
+    limit.sizes().tick(now);
     if (!board.isIdle() && limit.policy().evicts()) {
       sample();
     }
@@ -127,15 +140,27 @@ final class LaneMemory {
       long bytes = replica.settledBytes();
       settled += bytes;
       if (limit.isShared()) {
-        limit.sizes().measured(replica.group(), bytes, replica.leads());
+        limit.sizes().measured(replica.group(), measurement(replica, bytes));
       }
     }
     return new MemoryLimit.Use(used, settled);
   }
 
+  private GroupSizes.Measurement measurement(Replica replica, long bytes) {
+    if (now < outdatedUntil) {
+      return new GroupSizes.Measurement(bytes, 0, false);
+    }
+    long term = replica.appliedTerm();
+    boolean isRecent = Math.abs(wallMillis - replica.machine().stamp()) < RECENT_MILLIS;
+    return new GroupSizes.Measurement(
+        bytes,
+        replica.leads() && term == replica.softState().term() ? term : 0,
+        isRecent || replica.isAsleep());
+  }
+
   /** Tells the neighbors the sizes of the groups that this node leads, on one of its lanes. */
   void announce(PeerLinks links, ByteBufAllocator allocator) {
-    GroupSizes.Announcement sizes = limit.announcement(now);
+    GroupSizes.Announcement sizes = limit.announcement();
     if (sizes != null) {
       links.sendAll(() -> Frame.of(allocator, Frame.GROUP_SIZES, sizes));
     }

@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 public final class GroupSizes {
-  /** The size of a group, in bytes. */
-  public record Size(int group, long bytes) {
+  /** The size of a group in bytes, as its leader of this term has measured it. */
+  public record Size(int group, long bytes, long term) {
     public Size {
       if (bytes < 0 || bytes > 1L << 46) {
         throw new IllegalArgumentException("a group of " + bytes + " bytes");
@@ -29,11 +29,34 @@ public final class GroupSizes {
     }
   }
 
-  /** Body of {@code Frame.GROUP_SIZES}. */
-  public record Announcement(List<Size> sizes) {}
+  /**
+   * What a replica of this node measures.
+   *
+   * @param leaderTerm its term if it leads and has applied an entry of that term; otherwise 0
+   * @param isRecent whether it is so up to date that no other group counts any of its keys
+   */
+  public record Measurement(long bytes, long leaderTerm, boolean isRecent) {}
+
+  /**
+   * Body of {@code Frame.GROUP_SIZES}.
+   *
+   * @param sizes of the groups that the sender leads
+   * @param relayed what it has heard lately from other leaders
+   * @param epoch of the sender's map
+   */
+  public record Announcement(List<Size> sizes, List<Size> relayed, long epoch) {}
 
   private static final long CHANGED_NANOS = 100_000_000;
   private static final long UNCHANGED_NANOS = 1_000_000_000;
+
+  /**
+   * A size is dropped if it is this old and slots may have moved since. That is longer than a live
+   * leader is silent, and shorter than a slot's new group waits before it counts the slot.
+   */
+  private static final long OUTDATED_NANOS = 1_500_000_000;
+
+  /** A term is forgotten after this long, because a recovered group may continue in a lower one. */
+  private static final long TERM_NANOS = 30 * UNCHANGED_NANOS;
 
   /** A change of this part of the limit is announced at the next tick. */
   private static final int URGENT_DIVISOR = 128;
@@ -41,8 +64,10 @@ public final class GroupSizes {
   /** A node below its even share may exceed the limit by this part, so that the others evict. */
   private static final int OVERDRAFT_DIVISOR = 20;
 
-  /** How many sizes of other nodes' groups a node of the meta group adds to an announcement. */
-  private static final int RELAYED = 64;
+  /** A node of the meta group relays the sizes of all groups within this many announcements. */
+  private static final int RELAY_ROUNDS = 8;
+
+  private static final int RELAYED_MIN = 64;
 
   private static final long UNKNOWN = -1;
 
@@ -52,6 +77,13 @@ public final class GroupSizes {
 
     boolean isLed;
     long announced = UNKNOWN;
+
+    /** The term and the map epoch of the leader that has announced it, and when that was. */
+    long term;
+
+    long epoch;
+    long heardAt;
+
     long local;
     long localWhenAnnounced;
 
@@ -68,10 +100,23 @@ public final class GroupSizes {
   /** Changes together with {@link #elsewhere}, so that a group that leaves never counts twice. */
   private long used;
 
+  private boolean isMeasured;
   private boolean areAnnounced;
   private boolean relays;
   private int lastRelayed;
   private long announcedAt = Long.MIN_VALUE / 2;
+
+  /** The epoch of this node's map, and the newest that any node is known to have. */
+  private long epoch;
+
+  private long newestEpoch;
+  private boolean areSlotsMoving;
+
+  /** Until then sizes are announced often, because peers may get a new limit later. */
+  private long eagerUntil = Long.MIN_VALUE;
+
+  /** The time of the last tick. */
+  private long now;
 
   GroupSizes(int node) {
     this.node = node;
@@ -81,7 +126,8 @@ public final class GroupSizes {
     groups.keySet().removeIf(id -> map.group(id) == null);
     areAnnounced = map.version() >= ClusterVersion.GROUP_SIZES;
     relays = !Neighbors.isMesh(map) && Neighbors.holdsMeta(map, node);
-    boolean isMeasured = map.settings().number("maxmemory") > 0;
+    isMeasured = map.settings().number("maxmemory") > 0;
+    eagerUntil = now + UNCHANGED_NANOS;
     hosted = 0;
     replicas = 0;
     elsewhere = 0;
@@ -101,6 +147,33 @@ public final class GroupSizes {
     }
   }
 
+  /** Called with every map, since any of them may show that slots move. */
+  public synchronized void followSlots(ClusterMap map) {
+    if (map.epoch() >= epoch) {
+      epoch = map.epoch();
+      newestEpoch = Math.max(newestEpoch, epoch);
+      areSlotsMoving = !map.moves().isEmpty() || map.rules().change().isInProgress();
+    }
+  }
+
+  /** Drops the sizes that may include slots which another group counts by now. */
+  public synchronized void tick(long time) {
+    now = time;
+    for (Group group : isMeasured ? groups.values() : List.<Group>of()) {
+      if (group.announced != UNKNOWN
+          && !isFresh(group)
+          && (areSlotsMoving || group.epoch < newestEpoch)) {
+        announce(group, UNKNOWN);
+        used -= group.counted;
+        group.counted = 0;
+      }
+    }
+  }
+
+  private boolean isFresh(Group group) {
+    return now - group.heardAt < OUTDATED_NANOS;
+  }
+
   /** A replica that moves counts once. */
   private static long copies(GroupInfo group) {
     long moving = Math.min(count(group, Role.JOINING), count(group, Role.LEAVING));
@@ -111,26 +184,39 @@ public final class GroupSizes {
     return group.replicas().stream().filter(replica -> replica.role() == role).count();
   }
 
-  /**
-   * Records the size of this node's replica. A follower counts for no more than its leader has
-   * announced and it has grown since: if it lags, it may still have keys that are counted in
-   * another group.
-   */
-  public synchronized void measured(int id, long bytes, boolean leads) {
+  /** Records the size of this node's replica. */
+  public synchronized void measured(int id, Measurement measurement) {
     Group group = groups.get(id);
     if (group == null) {
       return;
     }
-    group.local = bytes;
-    group.isLed = leads;
+    group.local = measurement.bytes;
+    group.isLed = measurement.leaderTerm > 0 && !isDeposed(group, measurement.leaderTerm);
+    group.term = group.isLed ? measurement.leaderTerm : group.term;
     if (group.isHosted) {
-      long counted =
-          leads || group.announced == UNKNOWN
-              ? bytes
-              : Math.min(bytes, group.announced + Math.max(0, bytes - group.localWhenAnnounced));
+      long counted = countable(group, measurement.isRecent);
       used += counted - group.counted;
       group.counted = counted;
     }
+  }
+
+  /**
+   * A replica that lags may still have keys that are counted in another group. So it counts for no
+   * more than its leader has announced, and only a recent one adds what it has grown since.
+   */
+  private long countable(Group group, boolean isRecent) {
+    if (group.isLed || !areAnnounced) {
+      return group.local;
+    } else if (group.announced == UNKNOWN) {
+      return isRecent ? group.local : 0;
+    }
+    long growth = isRecent ? Math.max(0, group.local - group.localWhenAnnounced) : 0;
+    return Math.min(group.local, group.announced + growth);
+  }
+
+  /** A deposed leader's size may include slots that its successor has given up. */
+  private boolean isDeposed(Group group, long term) {
+    return term < group.term && now - group.heardAt < TERM_NANOS;
   }
 
   /** The part of this node's data that is above its {@link #share}; 0 for none. */
@@ -140,16 +226,32 @@ public final class GroupSizes {
 
   /** Takes another node's announcement. */
   public synchronized void told(Announcement announcement) {
-    for (Size size : announcement.sizes()) {
-      Group group = groups.get(size.group());
-      if (group != null && !group.isLed) {
-        announce(group, size.bytes());
-      }
+    newestEpoch = Math.max(newestEpoch, announcement.epoch());
+    announcement.sizes().forEach(size -> told(size, announcement.epoch()));
+    if (!relays) { // two relaying nodes would keep an old size alive for each other
+      announcement.relayed().forEach(size -> told(size, announcement.epoch()));
     }
   }
 
+  private void told(Size size, long sendersEpoch) {
+    Group group = groups.get(size.group());
+    if (group != null
+        && !isDeposed(group, size.term())
+        && (!group.isLed || size.term() > group.term)) {
+      group.isLed = false;
+      group.term = size.term();
+      renew(group, size.bytes(), sendersEpoch);
+    }
+  }
+
+  private void renew(Group group, long bytes, long sendersEpoch) {
+    group.epoch = sendersEpoch;
+    group.heardAt = now;
+    announce(group, bytes);
+  }
+
   private void announce(Group group, long bytes) {
-    elsewhere += group.isHosted ? 0 : bytes - Math.max(0, group.announced);
+    elsewhere += group.isHosted ? 0 : Math.max(0, bytes) - Math.max(0, group.announced);
     group.announced = bytes;
     group.localWhenAnnounced = group.local;
   }
@@ -178,7 +280,7 @@ public final class GroupSizes {
   }
 
   /** What to send to the neighbors now; null if nothing is due. */
-  synchronized @Nullable Announcement next(long whole, long now) {
+  synchronized @Nullable Announcement next(long whole) {
     if (!areAnnounced) {
       return null;
     }
@@ -186,7 +288,7 @@ public final class GroupSizes {
     for (Group group : groups.values()) {
       change += group.isLed ? Math.abs(group.local - group.announced) : 0;
     }
-    long interval = change > 0 || relays ? CHANGED_NANOS : UNCHANGED_NANOS;
+    long interval = change > 0 || relays || now < eagerUntil ? CHANGED_NANOS : UNCHANGED_NANOS;
     if (now - announcedAt < interval && change <= whole / URGENT_DIVISOR) {
       return null;
     }
@@ -195,25 +297,27 @@ public final class GroupSizes {
     groups.forEach(
         (id, group) -> {
           if (group.isLed) {
-            announce(group, group.local);
-            sizes.add(new Size(id, group.local));
+            renew(group, group.local, epoch);
+            sizes.add(new Size(id, group.local, group.term));
           }
         });
-    if (relays) {
-      addRelayed(sizes);
-    }
-    return sizes.isEmpty() ? null : new Announcement(sizes);
+    List<Size> relayed = relays ? relayed() : List.of();
+    return sizes.isEmpty() && relayed.isEmpty() ? null : new Announcement(sizes, relayed, epoch);
   }
 
   /** In a cluster that is no mesh, only the meta group's nodes are neighbors of every leader. */
-  private void addRelayed(List<Size> sizes) {
-    for (int left = Math.min(RELAYED, groups.size()); left > 0; left--) {
+  private List<Size> relayed() {
+    List<Size> sizes = new ArrayList<>();
+    int count = Math.max(RELAYED_MIN, Math.ceilDiv(groups.size(), RELAY_ROUNDS));
+    for (int left = Math.min(count, groups.size()); left > 0; left--) {
       Map.Entry<Integer, Group> next = groups.higherEntry(lastRelayed);
       next = next != null ? next : groups.firstEntry();
       lastRelayed = next.getKey();
-      if (!next.getValue().isLed && next.getValue().announced != UNKNOWN) {
-        sizes.add(new Size(next.getKey(), next.getValue().announced));
+      Group group = next.getValue();
+      if (!group.isLed && group.announced != UNKNOWN && isFresh(group)) {
+        sizes.add(new Size(next.getKey(), group.announced, group.term));
       }
     }
+    return sizes;
   }
 }

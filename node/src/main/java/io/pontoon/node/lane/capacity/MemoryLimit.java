@@ -94,9 +94,9 @@ public final class MemoryLimit {
   }
 
   /** The sizes to send to the node's neighbors now; null if none are due. */
-  public GroupSizes.Announcement announcement(long now) {
+  public GroupSizes.Announcement announcement() {
     long whole = terms.whole;
-    return whole == 0 ? null : sizes.next(whole, now);
+    return whole == 0 ? null : sizes.next(whole);
   }
 
   /** Tells the board which groups this node hosts. */

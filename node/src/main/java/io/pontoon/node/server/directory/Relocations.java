@@ -35,9 +35,7 @@ public final class Relocations {
       if (!told.contains(one)) {
         log.info("node {} is at {}, not at {} as in the map", one.node(), one.at(), one.missed());
       }
-      MapChange.Relocated change = new MapChange.Relocated(one.node(), one.missed(), one.at());
-      lanes.sendAll(Frame.NODE_MOVED, MessageCodec.encode(change));
-      lanes.request(change);
+      lanes.request(sendToAll(one));
     }
     told = found;
   }
@@ -47,10 +45,13 @@ public final class Relocations {
    * its gossip, but it may be the only node that reaches them all.
    */
   public void tellAsHints() {
-    for (NodeFinder.Moved one : finder.reachedElsewhere()) {
-      MapChange.Relocated change = new MapChange.Relocated(one.node(), one.missed(), one.at());
-      lanes.sendAll(Frame.NODE_MOVED, MessageCodec.encode(change));
-    }
+    finder.reachedElsewhere().forEach(this::sendToAll);
+  }
+
+  private MapChange.Relocated sendToAll(NodeFinder.Moved one) {
+    MapChange.Relocated change = new MapChange.Relocated(one.node(), one.missed(), one.at());
+    lanes.sendAll(Frame.NODE_MOVED, MessageCodec.encode(change));
+    return change;
   }
 
   /** A node that is not trusted to change the map has reached another one elsewhere. Any thread. */

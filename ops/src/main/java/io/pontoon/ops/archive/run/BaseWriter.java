@@ -89,7 +89,7 @@ final class BaseWriter implements Task {
     long age = state.clusterTime() - newest.name().time();
     long logged = head.header().loggedBytes() - newest.manifest().loggedBytes();
     return age >= state.schedule.baseEvery()
-        || (age >= RETRY_MILLIS_MAX && hasOtherSessions(newest.manifest().settings()))
+        || (age >= RETRY_MILLIS_MAX && hasOtherSessionSettings(newest.manifest().settings()))
         || (age >= HOUR_MILLIS && logged > LOG_PER_BASE * newest.manifest().bytes());
   }
 
@@ -97,7 +97,7 @@ final class BaseWriter implements Task {
    * A replay uses the session settings of its base, so a change needs a new one. The caller waits a
    * minute between such bases, because nodes disagree during a rolling restart.
    */
-  private boolean hasOtherSessions(ReplaySettings ofBase) {
+  private boolean hasOtherSessionSettings(ReplaySettings ofBase) {
     ReplaySettings now = state.facts.settings();
     return now.sessionMax() != ofBase.sessionMax()
         || now.sessionExpiryMillis() != ofBase.sessionExpiryMillis();

@@ -46,6 +46,7 @@ final class LaneMemory {
   private final MemoryLimit limit;
   private final EvictionBoard board;
   private final LaneReplicas replicas;
+  private final long idleTickNanos;
 
   private ClusterMap placed;
   private long now;
@@ -67,7 +68,9 @@ final class LaneMemory {
   /** Whether copies take too much, which no eviction frees. */
   private boolean hopeless;
 
-  LaneMemory(MemoryLimit limit, LaneReplicas replicas) {
+  /** {@code idleTickNanos}: the time between two ticks while all replicas hibernate. */
+  LaneMemory(MemoryLimit limit, LaneReplicas replicas, long idleTickNanos) {
+    this.idleTickNanos = idleTickNanos;
     this.limit = limit;
     this.board = limit.board();
     this.replicas = replicas;
@@ -93,7 +96,7 @@ final class LaneMemory {
   }
 
   void tick(long now, long wallMillis) {
-    if (this.wallMillis > 0 && now - this.now > PAUSE_NANOS) {
+    if (limit.isShared() && this.wallMillis > 0 && now - this.now > idleTickNanos + PAUSE_NANOS) {
       outdatedUntil = now + PAUSE_NANOS;
     }
     this.now = now;

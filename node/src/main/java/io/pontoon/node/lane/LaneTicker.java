@@ -76,7 +76,7 @@ final class LaneTicker {
     this.handover = new LeaderHandover(parts, replicas);
     this.catchUps = new CatchUps(replicas, snapshots::received);
     this.stalledNanos = stalledNanos;
-    this.memory = new LaneMemory(parts.memory(), replicas);
+    this.memory = new LaneMemory(parts.memory(), replicas, parts.heartbeat().intervalNanos());
     this.runsHeartbeat = parts.heartbeat().usesLinks(parts.links());
   }
 

@@ -267,6 +267,10 @@ public final class NodeHeartbeat {
     onLoss.run();
   }
 
+  long intervalNanos() {
+    return settings.interval();
+  }
+
   /** Handles the heartbeats received, and sends those that are due. Called at every tick. */
   public void tick(long now) {
     failureDetector.tick(now);

@@ -73,6 +73,19 @@ final class MemoryLimitAcrossGroupsTest extends Scenario {
     check("DBSIZE", ":201");
   }
 
+  /** Lanes whose groups hibernate tick every two seconds here, which is no pause. */
+  @Test
+  void anIdleGroupCountsWithALongElectionTimeout() {
+    start(1, config -> config.with(NodeConfig.RAFT_ELECTION_TIMEOUT, 4_000));
+    pass(15 * SECOND);
+    check("SET " + key(1) + " " + "x".repeat(30_000), "+OK");
+    pass(30 * SECOND);
+    check("CONFIG SET maxmemory 60000", "+OK");
+    pass(30 * SECOND);
+
+    refused("SET " + key(2) + " v");
+  }
+
   /** The group holds the keys twice until it switches to the new rule. */
   @Test
   void aNewPrefixRuleEvictsNothing() {

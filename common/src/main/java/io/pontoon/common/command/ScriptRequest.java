@@ -50,6 +50,12 @@ public final class ScriptRequest {
    */
   public static final int VERSION_7 = 64;
 
+  /**
+   * The group returns the script's PUBLISH to the router, even if the channels have arrived there
+   * meanwhile: an earlier message of the connection may still wait for the end of the run.
+   */
+  public static final int RETURNS_MESSAGES = 128;
+
   private static final int HEADER = 41;
 
   private ScriptRequest() {}

@@ -150,7 +150,7 @@ public final class ClusterVersion {
   /** From here on the move of a replica to a lost node can be taken back. */
   public static final int CANCELLED_MOVES = 8;
 
-  /** From here on a router can tell a group to return the messages of a transaction. */
+  /** From here on a router can tell a group to return a transaction's or a script's messages. */
   public static final int RETURNED_MESSAGES = 8;
 
   /** From here on a cluster starts with one group, and the controller packs leaders. */

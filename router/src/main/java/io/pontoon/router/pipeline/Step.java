@@ -125,7 +125,10 @@ public abstract class Step implements ReplySink {
     return false;
   }
 
-  /** Whether no step may follow it in a run for one group: its refusal would not stop them. */
+  /**
+   * Whether no step may follow it in a run for one group: its refusal would not stop them, or their
+   * messages could overtake its own.
+   */
   protected boolean endsRun() {
     return false;
   }

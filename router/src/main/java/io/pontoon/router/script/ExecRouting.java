@@ -62,7 +62,28 @@ public final class ExecRouting {
       return null;
     }
     int group = group(keys, !scripts.isEmpty(), context.routes());
-    return group == ROUTER ? null : request(exec, scripts, keys, group, context);
+    if (group == ROUTER
+        || (!scripts.isEmpty() && returnsShardMessage(exec, group, context.routes()))) {
+      return null;
+    }
+    return request(exec, scripts, keys, group, context);
+  }
+
+  /**
+   * Whether the group returns a queued SPUBLISH to the router. That group may own the channel, and
+   * would post the message of a later script or SPUBLISH first.
+   */
+  public boolean returnsShardMessage(Args exec, int group, RouteTable routes) {
+    if (group == routes.groupOf(ChannelKind.SLOT)) {
+      return false;
+    }
+    for (int i = compound.firstCommand(exec); i < exec.count(); i++) {
+      CommandSpec spec = compound.command(exec, i);
+      if (Publications.takes(spec) && spec.hasShardChannels()) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** Those of its commands and of its watch; null if a command needs more than one group has. */
@@ -110,7 +131,12 @@ public final class ExecRouting {
       CommandSpec spec = compound.command(exec, i);
       if (ScriptCatalog.isInvocation(spec)) {
         Invocation script = next.next();
-        int flags = ScriptRequest.WHOLE_GROUP | sourceFlag(script, group, uses);
+        int flags =
+            ScriptRequest.WHOLE_GROUP
+                | sourceFlag(script, group, uses)
+                | (ScriptRouting.returnsMessages(group, context)
+                    ? ScriptRequest.RETURNS_MESSAGES
+                    : 0);
         Args args = ScriptRouting.arguments(script, CompoundCommand.held(exec, i), flags, context);
         words.add(
             encode(routing.row(script), CommandCodec.flags(exec.array(), exec.offset(i)), args));
@@ -131,15 +157,9 @@ public final class ExecRouting {
         group, compound.withScripts(), Args.of(words), List.copyOf(uses.values()));
   }
 
-  /**
-   * A pipeline relies on getting the messages back from any group but that of the channels: an
-   * earlier message of the connection may still wait for the end of the run.
-   */
   private static int messageFlags(CommandSpec spec, int group, ScriptContext context) {
     boolean bySlot = spec.hasShardChannels() && context.version() >= ClusterVersion.SHARD_SLOTS;
-    boolean isReturned =
-        context.version() >= ClusterVersion.RETURNED_MESSAGES
-            && group != context.routes().groupOf(ChannelKind.SLOT);
+    boolean isReturned = ScriptRouting.returnsMessages(group, context);
     return (bySlot ? CommandCodec.SHARD_SLOT : 0) | (isReturned ? CommandCodec.RETURNED : 0);
   }
 

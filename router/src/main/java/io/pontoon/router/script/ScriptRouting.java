@@ -5,6 +5,7 @@ import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.ScriptRequest;
 import io.pontoon.common.command.wire.CommandCodec;
+import io.pontoon.common.message.ChannelKind;
 import io.pontoon.common.protocol.ClientBatch;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.ring.Slots;
@@ -171,12 +172,22 @@ public final class ScriptRouting {
     int flags =
         source
             | (mayBeOvertaken || mayPipeline(invocation, context) ? ScriptRequest.PIPELINED : 0)
-            | (hasWholeGroup(invocation.readOnly(), context) ? ScriptRequest.WHOLE_GROUP : 0);
+            | (hasWholeGroup(invocation.readOnly(), context) ? ScriptRequest.WHOLE_GROUP : 0)
+            | (returnsMessages(group, context) ? ScriptRequest.RETURNS_MESSAGES : 0);
     return new GroupRequest(
         group,
         row(invocation),
         arguments(invocation, command, flags, context),
         List.of(new GroupRequest.Use(history, source)));
+  }
+
+  /**
+   * A pipeline relies on getting the messages back from any group but that of the channels: an
+   * earlier message of the connection may still wait for the end of the run.
+   */
+  static boolean returnsMessages(int group, ScriptContext context) {
+    return context.version() >= ClusterVersion.RETURNED_MESSAGES
+        && group != context.routes().groupOf(ChannelKind.SLOT);
   }
 
   private static boolean hasWholeGroup(boolean readOnly, ScriptContext context) {

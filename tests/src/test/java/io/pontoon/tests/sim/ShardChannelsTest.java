@@ -99,8 +99,10 @@ final class ShardChannelsTest extends Scenario {
   @ParameterizedTest
   @ValueSource(
       strings = {
-        "MULTI; SET %s 2; PUBLISH news b; EXEC",
-        "EVAL redis.call('publish','news','b') 1 %s"
+        "SET %s 1; PUBLISH news a; MULTI; SET %s 2; PUBLISH news b; EXEC",
+        "SET %s 1; PUBLISH news a; EVAL redis.call('publish','news','b') 1 %s",
+        "MULTI; SET %s 1; PUBLISH news a; EXEC; EVAL redis.call('publish','news','b') 1 %s",
+        "MULTI; PUBLISH news a; EVAL redis.call('publish','news','b') 1 %s; EXEC"
       })
   void messagesKeepTheirOrderWhenTheChannelsMoveToTheGroupOfARun(String publishing) {
     start(1, 3, config -> config);
@@ -108,7 +110,7 @@ final class ShardChannelsTest extends Scenario {
     int to = from % 3 + 1;
     String key = key(to);
     subscribe("SUBSCRIBE", "news");
-    String line = "SET " + key + " 1; PUBLISH news a; " + publishing.formatted(key);
+    String line = publishing.replace("%s", key);
     SimClient client = client();
     send(client, router(2), line);
     expect("a", "b");
@@ -119,5 +121,26 @@ final class ShardChannelsTest extends Scenario {
     send(client, router(2), line);
 
     expect("a", "b");
+  }
+
+  /** Outside the group of slot 0, the router publishes the first message after the transaction. */
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "MULTI; SET %s 1; SPUBLISH %s a; EXEC; SPUBLISH %s b",
+        "MULTI; SET %s 1; SPUBLISH %s a; EXEC; EVAL redis.call('spublish',KEYS[1],'b') 1 %s",
+        "MULTI; SPUBLISH %s a; EVAL redis.call('spublish',KEYS[1],'b') 1 %s; EXEC"
+      })
+  void aTransactionsShardMessageIsNotOvertakenInItsOwnGroup(String publishing) {
+    start(1, 3, config -> config);
+    String channel = key(groupOf("") % 3 + 1);
+    subscribe(channel);
+    SimClient client = client();
+    client.depth(Integer.MAX_VALUE);
+
+    for (int round = 0; round < 3; round++) {
+      send(client, router(2), publishing.replace("%s", channel));
+      expect("a", "b");
+    }
   }
 }

@@ -10,6 +10,7 @@ import io.pontoon.common.command.ScriptRequest;
 import io.pontoon.common.command.SortSyntax;
 import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.command.wire.ScriptRefusal;
+import io.pontoon.common.message.ChannelKind;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.ring.Database;
 import io.pontoon.common.script.Invocation;
@@ -65,6 +66,8 @@ final class AppliedScript {
   private final boolean isTimed;
   private final long sentMicros;
 
+  private final boolean returnsMessages;
+
   /** Bytes of its arguments if they came in pieces: it may hold them and pass them on for free. */
   private final long uploaded;
 
@@ -113,6 +116,7 @@ final class AppliedScript {
     this.database = x.database();
     this.mayGrow = !scope.group().isOverMemory() || invocation.allowsOom();
     this.hasWholeGroup = ScriptRequest.has(x.args, ScriptRequest.WHOLE_GROUP);
+    this.returnsMessages = ScriptRequest.has(x.args, ScriptRequest.RETURNS_MESSAGES);
     this.reachesAllKeys = hasWholeGroup && locks.isIdle() && scope.group().slots().ownsAll();
   }
 
@@ -237,7 +241,8 @@ final class AppliedScript {
       sliced.published(CommandCodec.sizeBound(args));
     }
     int slot = ScriptScope.homeOf(spec, args, isOfVersion7);
-    if (hasWholeGroup && scope.hasChannels(slot)) {
+    boolean isReturned = returnsMessages && slot == ChannelKind.SLOT;
+    if (hasWholeGroup && !isReturned && scope.hasChannels(slot)) {
       record(spec, args, true, 0);
       if (scope.publish(spec, args, slot) != null) {
         x.reply.integer(0);

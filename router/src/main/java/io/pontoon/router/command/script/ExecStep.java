@@ -95,6 +95,12 @@ final class ExecStep extends ScriptStep {
   }
 
   @Override
+  protected boolean endsRun() {
+    return routedBy != null
+        && scripts.execRouting().returnsShardMessage(request.args(), routed().group(), routedBy);
+  }
+
+  @Override
   protected Failure failure(Failure failure) {
     return failure.ofExec();
   }

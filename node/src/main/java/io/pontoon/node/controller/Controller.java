@@ -453,7 +453,10 @@ public final class Controller {
       public long emptyMillis(int group) {
         Long since = emptySince.get(group);
         long millis = since == null ? 0 : (now - since) / MILLI;
-        return millis > 0 && around.archive().needsLogOfGroupEmptyFor(millis) ? 0 : millis;
+        if (millis == 0 || reports.hasLateReplies(group)) {
+          return 0;
+        }
+        return around.archive().needsLogOfGroupEmptyFor(millis) ? 0 : millis;
       }
     };
   }

@@ -6,6 +6,7 @@ import io.pontoon.common.topology.NodeInfo;
 import io.pontoon.node.placement.Liveness;
 import io.pontoon.node.placement.LoadReport;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +28,7 @@ final class LoadReports {
   private final TreeMap<Integer, Received> latest = new TreeMap<>();
   private final TreeMap<Integer, Long> askedSince = new TreeMap<>();
   private final TreeMap<Integer, Long> groupBytes = new TreeMap<>();
+  private final TreeSet<Integer> withLateReplies = new TreeSet<>();
   private boolean groupsCounted;
   private boolean hasWork;
   private boolean polling;
@@ -91,6 +93,12 @@ final class LoadReports {
     return groupBytes.getOrDefault(group, 0L);
   }
 
+  /** See {@link LoadReport.Group#hasLateReplies}. */
+  boolean hasLateReplies(int group) {
+    countGroups();
+    return withLateReplies.contains(group);
+  }
+
   /** Whether some group has served commands in the last seconds. */
   boolean showClients() {
     countGroups();
@@ -103,11 +111,15 @@ final class LoadReports {
     }
     groupsCounted = true;
     groupBytes.clear();
+    withLateReplies.clear();
     hasWork = false;
     for (Received received : latest.values()) {
       for (LoadReport.Group group : received.report.groups()) {
         groupBytes.merge(group.id(), group.bytes(), Math::max);
         hasWork |= group.work() > 0;
+        if (group.hasLateReplies()) {
+          withLateReplies.add(group.id());
+        }
       }
     }
   }

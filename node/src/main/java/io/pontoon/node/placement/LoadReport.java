@@ -51,6 +51,7 @@ public record LoadReport(
    * @param work what it has served as the leader in the last seconds, in plain commands a second
    * @param busyMillis the processor time that it takes of its lane in a second
    * @param largeSlots the slots that take a notable part of the node's memory; only at the leader
+   * @param hasLateReplies whether it is leaving, and keeps blocked commands or their replies
    */
   public record Group(
       int id,
@@ -59,7 +60,8 @@ public record LoadReport(
       int busyMillis,
       List<Integer> workQuantiles,
       List<Integer> sizeQuantiles,
-      List<SlotSize> largeSlots) {
+      List<SlotSize> largeSlots,
+      boolean hasLateReplies) {
     public Group {
       workQuantiles = checked(workQuantiles);
       sizeQuantiles = checked(sizeQuantiles);
@@ -74,7 +76,7 @@ public record LoadReport(
         int busyMillis,
         List<Integer> workQuantiles,
         List<Integer> sizeQuantiles) {
-      this(id, bytes, work, busyMillis, workQuantiles, sizeQuantiles, List.of());
+      this(id, bytes, work, busyMillis, workQuantiles, sizeQuantiles, List.of(), false);
     }
 
     /** An idle replica. */

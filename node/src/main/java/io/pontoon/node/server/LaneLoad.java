@@ -106,7 +106,12 @@ final class LaneLoad {
 
   private Map<Integer, LoadReport.Group> describe(List<Measured> all, double busy, Pins pins) {
     executed = all.stream().mapToLong(each -> each.slots.traffic().executedPerSecond()).sum();
-    all.removeIf(each -> each.work() == 0 && !isLarge(each) && !mayHaveLargeSlots(each));
+    all.removeIf(
+        each ->
+            each.work() == 0
+                && !isLarge(each)
+                && !mayHaveLargeSlots(each)
+                && !hasLateReplies(each));
     all.sort(Comparator.comparingLong(Measured::work).reversed());
     Map<Integer, LoadReport.Group> groups = new TreeMap<>();
     List<Measured> largest =
@@ -125,10 +130,16 @@ final class LaneLoad {
               (int) Math.round(1000 * busy * share),
               groups.size() < DESCRIBED ? workQuantiles(each.slots.traffic(), pins) : List.of(),
               largest.contains(each) ? sizeQuantiles(each.slots, pins) : List.of(),
-              mayHaveLargeSlots(each) ? largeSlots(each.slots) : List.of());
+              mayHaveLargeSlots(each) ? largeSlots(each.slots) : List.of(),
+              hasLateReplies(each));
       groups.put(group.id(), group);
     }
     return groups;
+  }
+
+  /** Only the removal of a leaving group depends on it. */
+  private static boolean hasLateReplies(Measured each) {
+    return each.replica.info().isLeaving() && each.replica.machine().hasBlockedCommands();
   }
 
   /** What is left of slots that have moved away must not count. */

@@ -356,6 +356,11 @@ public final class KeyspaceStateMachine implements StateMachine {
   }
 
   @Override
+  public boolean hasBlockedCommands() {
+    return !blocked.isEmpty();
+  }
+
+  @Override
   public KeyCounts counts() {
     return executor.execution().counts();
   }

@@ -174,6 +174,11 @@ public interface StateMachine {
   /** A little maintenance that is better done often than all at once. Has no visible effect. */
   void tidy();
 
+  /** Whether it has blocked commands, or replies to them that a router has yet to fetch. */
+  default boolean hasBlockedCommands() {
+    return false;
+  }
+
   /** Whether a {@link #snapshot} may begin now. If not, it may after a later entry. */
   default boolean maySnapshot() {
     return true;

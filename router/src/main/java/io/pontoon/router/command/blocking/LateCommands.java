@@ -329,6 +329,7 @@ public final class LateCommands implements LateReplies {
         ask(each.getKey(), group, connection, now);
       }
     }
+    groups.keySet().stream().filter(this::isRemoved).toList().forEach(this::resendWaits);
     groups
         .values()
         .removeIf(
@@ -337,6 +338,18 @@ public final class LateCommands implements LateReplies {
                     && group.waiting.isEmpty()
                     && group.ended.isEmpty()
                     && group.asked.isEmpty());
+  }
+
+  /**
+   * A group is removed only when it keeps no reply, so it has not served these. A locked command is
+   * left to its deadline.
+   */
+  private void resendWaits(int removed) {
+    for (long id : List.copyOf(of(removed).waiting.keySet())) {
+      if (!locked.containsKey(id)) {
+        onLate(removed, id, Blocked.AGAIN, 0, Blocked.AGAIN.length);
+      }
+    }
   }
 
   /**

@@ -41,6 +41,9 @@ final class Pipeline implements CommandQueue {
   /** The steps in front of {@link #run} that the run before it has left. */
   private int unsent;
 
+  /** Whether a step of the runs in flight publishes in parts; later ones finish after its reply. */
+  private boolean isPublishing;
+
   /** Whether it is in its loop's list of pipelines to look at. */
   boolean scheduled;
 
@@ -268,9 +271,11 @@ final class Pipeline implements CommandQueue {
   private void end(Run ended) {
     int count = unsent + ended.count;
     for (int i = 0; i < count && (steps.get(i).done || steps.get(i).finishes); i++) {
-      if (steps.get(i).finishes && !steps.get(i).done) {
-        steps.get(i).done = true;
-        steps.get(i).finish();
+      Step step = steps.get(i);
+      if (step.finishes && !step.done && !isPublishing) {
+        step.done = true;
+        step.finish();
+        isPublishing = step.hasUnsentMessages();
       }
     }
     linger.landed(ended, steps.size());
@@ -281,6 +286,7 @@ final class Pipeline implements CommandQueue {
     run = next;
     next = null;
     unsent = run == null ? 0 : kept;
+    isPublishing &= run != null;
   }
 
   /** Removes those of the first {@code count} steps that are done; returns how many stay. */

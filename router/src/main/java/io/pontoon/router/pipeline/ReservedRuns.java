@@ -269,7 +269,7 @@ final class ReservedRuns {
     List<Step> steps = run.steps();
     for (int i = 0; i < run.count; i++) {
       Step step = steps.get(i);
-      if (step.route(cluster.table()) != step.group) {
+      if (step.route(cluster.table()) != step.group || !step.isCertain()) {
         return i;
       }
       Request keys = step.keys();

@@ -144,6 +144,11 @@ public abstract class Step implements ReplySink {
     throw new IllegalStateException("the step has been answered");
   }
 
+  /** After {@link #finish}: whether it has yet to send some of its messages. */
+  protected boolean hasUnsentMessages() {
+    return false;
+  }
+
   /** The error that its client gets for this failure. */
   protected Failure failure(Failure failure) {
     return failure;

@@ -62,21 +62,16 @@ public final class ExecRouting {
       return null;
     }
     int group = group(keys, !scripts.isEmpty(), context.routes());
-    if (group == ROUTER
-        || (!scripts.isEmpty() && returnsShardMessage(exec, group, context.routes()))) {
+    // Such a group returns a queued SPUBLISH, but would post a later one of a script at once.
+    boolean mayReorder = !scripts.isEmpty() && group != context.routes().groupOf(ChannelKind.SLOT);
+    if (group == ROUTER || (mayReorder && hasShardMessage(exec))) {
       return null;
     }
     return request(exec, scripts, keys, group, context);
   }
 
-  /**
-   * Whether the group returns a queued SPUBLISH to the router. That group may own the channel, and
-   * would post the message of a later script or SPUBLISH first.
-   */
-  public boolean returnsShardMessage(Args exec, int group, RouteTable routes) {
-    if (group == routes.groupOf(ChannelKind.SLOT)) {
-      return false;
-    }
+  /** Whether a transaction has queued an SPUBLISH. */
+  public boolean hasShardMessage(Args exec) {
     for (int i = compound.firstCommand(exec); i < exec.count(); i++) {
       CommandSpec spec = compound.command(exec, i);
       if (Publications.takes(spec) && spec.hasShardChannels()) {
@@ -134,9 +129,7 @@ public final class ExecRouting {
         int flags =
             ScriptRequest.WHOLE_GROUP
                 | sourceFlag(script, group, uses)
-                | (ScriptRouting.returnsMessages(group, context)
-                    ? ScriptRequest.RETURNS_MESSAGES
-                    : 0);
+                | ScriptRouting.messageFlag(group, context);
         Args args = ScriptRouting.arguments(script, CompoundCommand.held(exec, i), flags, context);
         words.add(
             encode(routing.row(script), CommandCodec.flags(exec.array(), exec.offset(i)), args));

@@ -89,7 +89,11 @@ public final class ScriptRouting {
         : new GroupRequest(
             group,
             row(invocation),
-            arguments(invocation, command, ScriptRequest.WHOLE_GROUP, context),
+            arguments(
+                invocation,
+                command,
+                ScriptRequest.WHOLE_GROUP | messageFlag(group, context),
+                context),
             List.of(new GroupRequest.Use(history, 0)));
   }
 
@@ -173,7 +177,7 @@ public final class ScriptRouting {
         source
             | (mayBeOvertaken || mayPipeline(invocation, context) ? ScriptRequest.PIPELINED : 0)
             | (hasWholeGroup(invocation.readOnly(), context) ? ScriptRequest.WHOLE_GROUP : 0)
-            | (returnsMessages(group, context) ? ScriptRequest.RETURNS_MESSAGES : 0);
+            | messageFlag(group, context);
     return new GroupRequest(
         group,
         row(invocation),
@@ -188,6 +192,10 @@ public final class ScriptRouting {
   static boolean returnsMessages(int group, ScriptContext context) {
     return context.version() >= ClusterVersion.RETURNED_MESSAGES
         && group != context.routes().groupOf(ChannelKind.SLOT);
+  }
+
+  static int messageFlag(int group, ScriptContext context) {
+    return returnsMessages(group, context) ? ScriptRequest.RETURNS_MESSAGES : 0;
   }
 
   private static boolean hasWholeGroup(boolean readOnly, ScriptContext context) {

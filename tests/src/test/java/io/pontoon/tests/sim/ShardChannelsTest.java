@@ -143,4 +143,41 @@ final class ShardChannelsTest extends Scenario {
       expect("a", "b");
     }
   }
+
+  @Test
+  void aTransactionsManyMessagesPrecedeTheNextCommands() {
+    start(1);
+    subscribe("SUBSCRIBE", "news");
+    SimClient client = client();
+    client.depth(Integer.MAX_VALUE);
+    String many =
+        "MULTI; SET " + key(groupOf("") % 2 + 1) + " 1; " + "PUBLISH news a; ".repeat(300);
+
+    send(client, router(2), many + "EXEC; PUBLISH news b");
+
+    expect(("a".repeat(300) + "b").split(""));
+  }
+
+  /** The reservation takes long enough for the router to learn of the move. */
+  @Test
+  void messagesKeepTheirOrderWhenTheChannelsMoveDuringAReservation() {
+    start(1, 3, config -> config.with(NodeConfig.LANES, 3));
+    int from = groupOf("");
+    int first = from % 3 + 1;
+    int second = first % 3 + 1;
+    subscribe("SUBSCRIBE", "news");
+    String transaction = "MULTI; SET %s 1; PUBLISH news %s; EXEC";
+    String line =
+        transaction.formatted(key(first), "a") + "; " + transaction.formatted(key(second), "b");
+    SimClient client = client();
+    client.depth(Integer.MAX_VALUE);
+    send(client, router(2), line);
+    expect("a", "b");
+
+    world.nodes().forEach(node -> delay(router(2), node, 250 * MILLI));
+    send(client, router(2), line);
+    world.nemesis().request(new MapChange.Depart(0, from, second));
+
+    expect("a", "b");
+  }
 }

@@ -94,10 +94,12 @@ final class ExecStep extends ScriptStep {
         && routed().group() != routedBy.groupOf(ChannelKind.SLOT);
   }
 
+  /** A group without slot 0 returns an SPUBLISH, but would post that of a later step at once. */
   @Override
   protected boolean endsRun() {
     return routedBy != null
-        && scripts.execRouting().returnsShardMessage(request.args(), routed().group(), routedBy);
+        && routedBy.groups().length > 1
+        && scripts.execRouting().hasShardMessage(request.args());
   }
 
   @Override

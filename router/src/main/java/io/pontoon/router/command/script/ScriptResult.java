@@ -47,6 +47,7 @@ final class ScriptResult implements ScriptCaller, ReplySink {
   private final long since;
   private final Publications publications = new Publications();
   private int attempts;
+  private boolean hasUnsentMessages;
 
   private final CachedReads.PlannedWrites writes;
 
@@ -183,6 +184,10 @@ final class ScriptResult implements ScriptCaller, ReplySink {
     publish(publications.messages(table), new PublishingReply(from, offset, length));
   }
 
+  boolean hasUnsentMessages() {
+    return hasUnsentMessages;
+  }
+
   private void publish(List<Publications.Message> left, PublishingReply reply) {
     if (left.isEmpty()) {
       byte[] bytes = reply.bytes();
@@ -190,6 +195,7 @@ final class ScriptResult implements ScriptCaller, ReplySink {
       return;
     }
     int count = Math.min(left.size(), MESSAGES_AT_ONCE);
+    hasUnsentMessages = count < left.size();
     Runnable published =
         new Countdown(
             count,

@@ -32,6 +32,8 @@ abstract class ScriptStep extends Step {
   /** The group's reply, while its messages have yet to be published. */
   private byte[] reply = NONE;
 
+  private @Nullable ScriptResult publisher;
+
   ScriptStep(ScriptCommands scripts, Request request) {
     super(request);
     this.scripts = scripts;
@@ -93,6 +95,13 @@ abstract class ScriptStep extends Step {
 
   @Override
   protected final void finish() {
-    scripts.result(request).onReply(reply, 0, reply.length);
+    ScriptResult result = scripts.result(request);
+    publisher = result;
+    result.onReply(reply, 0, reply.length);
+  }
+
+  @Override
+  protected final boolean hasUnsentMessages() {
+    return publisher != null && publisher.hasUnsentMessages();
   }
 }

@@ -364,7 +364,8 @@ public final class RaftCore {
       case Message.Append append -> {
         election.heardLeader(now, append.from());
         followerRole.onAppend(append);
-        if (append.rest()) {
+        // A sleeping follower is woken only when the leader's node goes from heard to unheard.
+        if (append.rest() && peerReachability.isHeard(append.from())) {
           hibernation.onRest(append, readIndexes);
         }
       }

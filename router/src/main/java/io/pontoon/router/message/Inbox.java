@@ -1,6 +1,7 @@
 package io.pontoon.router.message;
 
 import io.pontoon.common.env.Randomness;
+import io.pontoon.common.message.ChannelKind;
 import io.pontoon.common.message.Notice;
 import io.pontoon.common.message.NoticeBatch;
 import io.pontoon.router.cluster.ClusterClient;
@@ -195,6 +196,9 @@ final class Inbox {
     }
     if (known != cluster.table()) {
       known = cluster.table();
+      if (readers.containsKey(known.groupOf(ChannelKind.SLOT))) {
+        slots.set(ChannelKind.SLOT); // it takes the mailbox along, which must then be read there
+      }
       slots.stream().forEach(slot -> reader(known.groupOf(slot)));
       if (version > 0) {
         Arrays.stream(known.groups()).forEach(group -> ask(reader(group)));

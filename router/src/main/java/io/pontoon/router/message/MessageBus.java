@@ -38,6 +38,9 @@ public final class MessageBus {
   /** At a node's client port, the keys whose events it publishes; null at a router. */
   private Predicate<String> ownKeys;
 
+  /** Whether a subscription to events was confirmed while they were off and a group was silent. */
+  private boolean mayMissEvents;
+
   /** When last all that the groups tell was wanted. */
   private long wantedAt;
 
@@ -138,6 +141,7 @@ public final class MessageBus {
         then,
         error -> {
           if (inbox.followsEvents() && !cluster.table().hasKeyspaceEvents()) {
+            mayMissEvents = true;
             then.run();
           } else {
             failed.accept(error);
@@ -206,9 +210,18 @@ public final class MessageBus {
   public void tick() {
     if (inbox.id() != 0) {
       configure(cluster.table().map().settings());
+      closeIfEventsMayBeMissed();
       inbox.tick();
       tracking.tick();
     }
+  }
+
+  private void closeIfEventsMayBeMissed() {
+    if (mayMissEvents && cluster.table().hasKeyspaceEvents()) {
+      mayMissEvents = false;
+      subscriptions.disconnectFromEvents("a group had not confirmed its keyspace events");
+    }
+    mayMissEvents &= !inbox.isConfirmed();
   }
 
   /** About ten times a second. */

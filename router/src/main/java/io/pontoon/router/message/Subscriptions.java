@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 
 /**
  * Changes the subscriptions of one loop's clients. The group that has a name's slot is told how
@@ -338,6 +339,17 @@ public final class Subscriptions {
     }
     while (!changes.isEmpty()) {
       complete(changes.remove());
+    }
+  }
+
+  /** As {@link #disconnectAll}, for the subscribers that may get keyspace events. */
+  void disconnectFromEvents(String why) {
+    for (Subscriber subscriber : List.copyOf(subscribers)) {
+      if (Stream.of(ChannelKind.values())
+          .anyMatch(kind -> !subscriber.all(kind, name -> !mayGetEvents(kind, name)))) {
+        remove(subscriber);
+        subscriber.recipient.disconnect(why);
+      }
     }
   }
 

@@ -21,6 +21,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Shard channels live in the groups of their slots, and move with them. */
 @Tag("integration")
 final class ShardChannelsTest extends Scenario {
+  private static final String DISCONNECTED = "disconnected";
+
   private final List<String> received = new ArrayList<>();
 
   private void subscribe(String channels) {
@@ -38,6 +40,11 @@ final class ShardChannelsTest extends Scenario {
           @Override
           public List<PendingCommand> batch(SimClient client, int count) {
             return List.of();
+          }
+
+          @Override
+          public void disconnected(boolean byServer) {
+            received.add(DISCONNECTED);
           }
 
           @Override
@@ -179,5 +186,43 @@ final class ShardChannelsTest extends Scenario {
     world.nemesis().request(new MapChange.Depart(0, from, second));
 
     expect("a", "b");
+  }
+
+  /** Slot 0 takes every mailbox along, and a group drops one that is not read. */
+  @Test
+  void aShardSubscriberOutlivesMovesOfOtherSlots() {
+    start(1);
+    int home = groupOf("");
+    int other = home % 2 + 1;
+    String channel = key(home);
+    subscribe(channel);
+    world.nemesis().request(new MapChange.Depart(0, home, other));
+    pass(40 * SECOND);
+    world.nemesis().request(new MapChange.Depart(0, other, home));
+    pass(3 * SECOND);
+
+    check("SPUBLISH " + channel + " a", ":1");
+    expect("a");
+  }
+
+  /** While events are off, the subscription is confirmed without the silent group. */
+  @Test
+  void eventsThatAGroupMayMissCloseTheConnection() {
+    start(1, 3, config -> config.with(NodeConfig.CLUSTER_REPLICAS, 1));
+    int silent =
+        IntStream.rangeClosed(1, 3)
+            .filter(group -> leader(group) != leader(groupOf("")) && leader(group) != leader(0))
+            .findFirst()
+            .orElseThrow();
+    separate(router(1), leader(silent));
+    subscribe("SUBSCRIBE", "__keyevent@0__:set");
+
+    ask(router(2), "CONFIG SET notify-keyspace-events E$", "+OK");
+    judge();
+    ask(router(2), "SET " + key(silent) + " v", "+OK");
+    judge();
+    world.network().heal();
+
+    expect(DISCONNECTED);
   }
 }

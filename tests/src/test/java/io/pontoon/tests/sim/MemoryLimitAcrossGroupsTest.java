@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pontoon.common.config.NodeConfig;
 import io.pontoon.node.meta.MapChange;
+import io.pontoon.node.replica.Replica;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -76,13 +77,18 @@ final class MemoryLimitAcrossGroupsTest extends Scenario {
   /** Lanes whose groups hibernate tick every two seconds here, which is no pause. */
   @Test
   void anIdleGroupCountsWithALongElectionTimeout() {
-    start(1, config -> config.with(NodeConfig.RAFT_ELECTION_TIMEOUT, 4_000));
+    start(
+        1,
+        config -> config.with(NodeConfig.RAFT_ELECTION_TIMEOUT, 4_000).with(NodeConfig.LANES, 2));
     pass(15 * SECOND);
-    check("SET " + key(1) + " " + "x".repeat(30_000), "+OK");
+    check("SETRANGE " + key(1) + " 999999 x", ":1000000");
     pass(30 * SECOND);
-    check("CONFIG SET maxmemory 60000", "+OK");
+    check("CONFIG SET maxmemory 2000000", "+OK");
+    pass(30 * SECOND);
+    world.nemesis().request(new MapChange.Rebalance(true)); // a new map that wakes no group
     pass(30 * SECOND);
 
+    assertTrue(world.watch().replicasOf(1).stream().allMatch(Replica::isAsleep));
     refused("SET " + key(2) + " v");
   }
 

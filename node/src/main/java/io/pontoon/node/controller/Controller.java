@@ -58,6 +58,9 @@ public final class Controller {
   /** A plan is made anew after so long though nothing is known to have changed: who leads may. */
   private static final long ANEW_NANOS = 3_000_000_000L;
 
+  /** A group keeps replies this long for a router that is cut off, so its removal waits as long. */
+  private static final long LATE_REPLY_MILLIS = 60_000;
+
   /** What a controller needs of the rest of its node. */
   public interface Environment {
     /** The newest map that this node knows. */
@@ -453,7 +456,7 @@ public final class Controller {
       public long emptyMillis(int group) {
         Long since = emptySince.get(group);
         long millis = since == null ? 0 : (now - since) / MILLI;
-        if (millis == 0 || reports.hasLateReplies(group)) {
+        if (millis == 0 || (millis < LATE_REPLY_MILLIS && reports.hasLateReplies(group))) {
           return 0;
         }
         return around.archive().needsLogOfGroupEmptyFor(millis) ? 0 : millis;

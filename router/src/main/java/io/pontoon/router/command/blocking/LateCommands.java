@@ -341,7 +341,7 @@ public final class LateCommands implements LateReplies {
   }
 
   /**
-   * A group is removed only when it keeps no reply, so it has not served these. A locked command is
+   * A group is removed only when it keeps no reply, or would have dropped it. A locked command is
    * left to its deadline.
    */
   private void resendWaits(int removed) {

@@ -1,13 +1,19 @@
 package io.pontoon.tests.sim;
 
 import io.pontoon.common.env.Clock;
+import java.util.ArrayDeque;
 
 /** The clocks of one run of a process: their origin, their rate, their jumps. */
 final class SimClock implements Clock {
+  /** The clock had this rate for so many true nanoseconds. */
+  private record Period(double rate, long nanos) {}
+
   private final SimWorld world;
   private double rate;
-  private double rateBefore;
   private long since;
+
+  /** The rates before {@link #since} that a thread may still read, the newest first. */
+  private final ArrayDeque<Period> earlier = new ArrayDeque<>();
 
   /** Threads run ahead of the world while they work: the latest moment that one has looked at. */
   private long furthest;
@@ -22,7 +28,7 @@ final class SimClock implements Clock {
   SimClock(SimWorld world, double rate, long monotonic, long wallNanos) {
     this.world = world;
     this.rate = rate;
-    this.rateBefore = rate;
+
     this.since = world.now();
     this.furthest = since;
     this.monotonic = monotonic;
@@ -47,7 +53,19 @@ final class SimClock implements Clock {
   private long elapsed() {
     long now = world.now();
     furthest = Math.max(furthest, now);
-    return (long) ((now - since) * (now < since ? rateBefore : rate));
+    return now < since ? -shownBefore(since - now) : (long) ((now - since) * rate);
+  }
+
+  /** How far the clock has advanced in the last true nanoseconds before {@link #since}. */
+  private long shownBefore(long nanos) {
+    long shown = 0;
+    long left = nanos;
+    for (Period period : earlier) {
+      long part = Math.min(left, period.nanos);
+      shown += (long) (part * period.rate);
+      left -= part;
+    }
+    return shown;
   }
 
   /**
@@ -57,10 +75,14 @@ final class SimClock implements Clock {
   void rate(double changed) {
     long from = Math.max(world.now(), furthest);
     long gone = (long) ((from - since) * rate);
+    if (world.time() >= since) {
+      earlier.clear();
+    }
+    earlier.addFirst(new Period(rate, from - since));
     since = from;
     monotonic += gone;
     wallNanos += gone;
-    rateBefore = rate;
+
     rate = changed;
   }
 

@@ -82,6 +82,11 @@ final class OutagesTest extends Scenario {
     assertEquals(List.of(), KeptWaits.leftovers(world));
   }
 
+  private static void cutPower(SimNode node) {
+    node.downFor(3_600 * SECOND);
+    node.die(SimProcess.End.POWER_CUT);
+  }
+
   @Test
   void aGroupWithoutAMajorityDoesNotKeepTheWalFromBeingTruncated() {
     long bound = 128 << 10;
@@ -93,20 +98,21 @@ final class OutagesTest extends Scenario {
                 .with(NodeConfig.WAL_BYTES_MAX, bound));
     SimNode survivor = leader(1);
     List<SimNode> others = world.nodes().stream().filter(node -> !node.equals(survivor)).toList();
-    for (SimNode other : others) {
-      await(
-          "a group on one node",
-          () -> {
-            world.nemesis().request(new MapChange.Shrink(2, other.id()));
-            return survivor.core().map().group(2).replicaOn(other.id()) == null;
-          });
-    }
     String stuck = key(1);
     check("SET " + stuck + " 0", "+OK");
+    // The controller adds a replica on every live node, so the last one dies as it loses its own.
+    cutPower(others.getFirst());
+    pass(2 * SECOND);
     for (SimNode other : others) {
-      other.downFor(3_600 * SECOND);
-      other.die(SimProcess.End.POWER_CUT);
+      int replica = survivor.core().map().group(2).replicaOn(other.id()).id();
+      await(
+          "a group without a replica on " + other,
+          () -> {
+            world.nemesis().request(new MapChange.Shrink(2, other.id()));
+            return survivor.core().map().group(2).replica(replica) == null;
+          });
     }
+    cutPower(others.getLast());
     for (int i = 0; i < 3; i++) {
       ask(router(2), "INCR " + stuck, null);
       pass(5 * MILLI);

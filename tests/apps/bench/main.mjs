@@ -96,17 +96,29 @@ async function awaitColocation(name, server) {
   await sleep(Math.min(700, 1000 * seconds));
 }
 
+/**
+ * Runs a workload once on each server, and returns the results by server. Every second round reverses the order, because a cluster still compiles
+ * and writes snapshots after its turn, which slows the server that follows it.
+ */
+async function runRound(name, servers, round) {
+  const results = new Map();
+  for (const server of round % 2 === 0 ? servers : servers.toReversed()) {
+    results.set(server, await run(name, server, round === 0 && server !== redis ? { settle: () => awaitColocation(name, server) } : {}));
+  }
+  return results;
+}
+
 /** Returns the round with the median ratio. */
 async function compare(name) {
   const pairs = [];
+  const otherServers = [...besides, single, replicated].filter(Boolean);
   for (let round = 0; round < rounds; round++) {
-    const settled = (server) => run(name, server, round === 0 ? { settle: () => awaitColocation(name, server) } : {});
-    const ours = await settled(pontoon);
-    const theirs = ours && (await run(name, redis));
-    if (!theirs) return undefined;
+    const results = await runRound(name, [pontoon, redis, ...otherServers], round);
+    const [ours, theirs] = [results.get(pontoon), results.get(redis)];
+    if (!ours || !theirs) return undefined;
     const others = [];
-    for (const server of [...besides, single, replicated].filter(Boolean)) {
-      const its = await settled(server);
+    for (const server of otherServers) {
+      const its = results.get(server);
       others.push(its?.rate / theirs.rate);
       if (its?.errors.length) notes.push(`${name}: ${its.errors.length} errors on port ${server.port}; the first: ${its.errors[0]}`);
     }

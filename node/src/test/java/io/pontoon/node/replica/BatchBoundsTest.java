@@ -105,4 +105,50 @@ final class BatchBoundsTest {
     run.addAll(nCopies(20, flagged("GETEX big", CommandCodec.NO_WAIT | CommandCodec.FOLLOWS)));
     assertEquals(19, frequency(group.writeAll(run), TwoReplicas.NOT_TRIED));
   }
+
+  private static List<byte[]> reservedRun(String line, int count) {
+    List<byte[]> run = new ArrayList<>(List.of(flagged(line, CommandCodec.NO_WAIT)));
+    run.addAll(nCopies(count - 1, flagged(line, CommandCodec.NO_WAIT | CommandCodec.FOLLOWS)));
+    return run;
+  }
+
+  @Test
+  void aReservedRunExceedsTheBudgetAndTheRunBehindItDoesNot() {
+    group.atVersion8(true);
+    group.write("SETRANGE big 8000000 x");
+    List<byte[]> batch = reservedRun("COPY big copy REPLACE", 10);
+    batch.add(flagged("INCR other", 0));
+    batch.add(flagged("COPY big copy REPLACE", CommandCodec.NO_WAIT | CommandCodec.FOLLOWS));
+
+    List<String> expected = new ArrayList<>(nCopies(11, ":1"));
+    expected.add(TwoReplicas.NOT_TRIED);
+    assertEquals(expected, group.writeAll(batch));
+  }
+
+  @Test
+  void aReservedRunStopsWhenItHasStalledTheLane() {
+    group.atVersion8(true);
+    group.write("SETRANGE big 8000000 x");
+    List<String> replies = group.writeAll(reservedRun("COPY big copy REPLACE", 80));
+    assertEquals(":1", replies.get(60));
+    assertEquals(TwoReplicas.NOT_TRIED, replies.getLast());
+  }
+
+  @Test
+  void theLargeRepliesOfAReservedRunAreHeldForTheRouter() {
+    group.atVersion8(true);
+    group.limit(SizeLimits.of(1L << 30, 0));
+    group.write("SETRANGE big 2999999 x");
+    List<String> replies = group.writeAll(reservedRun("GETEX big", 20));
+    long carried = replies.stream().filter(reply -> reply.startsWith("$3000000")).count();
+    assertEquals(20 - carried, frequency(replies, TwoReplicas.LONG));
+  }
+
+  @Test
+  void anEntryBeforeClusterVersion8DefersAReservedRun() {
+    group.atVersion8(false);
+    group.write("SETRANGE big 8000000 x");
+    List<String> replies = group.writeAll(reservedRun("COPY big copy REPLACE", 10));
+    assertEquals(7, frequency(replies, TwoReplicas.NOT_TRIED));
+  }
 }

@@ -68,6 +68,20 @@ final class ReservationGapsTest extends Scenario {
     judge();
   }
 
+  /** The first line exceeds an entry's budget of work, the second that of kept replies. */
+  @ParameterizedTest
+  @ValueSource(strings = {"COPY #big #copy REPLACE; ", "GETEX #big; "})
+  void expensiveCommandsDoNotLetALaterWriteOvertakeTheirRun(String expensive) {
+    startApart(3_600_000);
+    check(tagged("SETRANGE #big 1999999 x"), ":2000000");
+    List<Supplier<String>> replies = sendDelayed(expensive.repeat(12) + "INCR #count");
+
+    assertEquals("$1", call(tagged("GET #count")));
+
+    assertEquals(":1", awaitAll(replies).getLast());
+    judge();
+  }
+
   @Test
   void aReadThatSeesARunSeesTheMoveThatItHasWoken() {
     startApart(3_600_000);

@@ -2,6 +2,7 @@ package io.pontoon.node.replica.machine;
 
 import io.pontoon.common.command.CommandCost;
 import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.command.wire.CommandCodec;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.NullMarked;
 
@@ -15,6 +16,9 @@ final class ApplyBudget {
   /** Some tens of milliseconds. */
   private static final long ENTRY_STEPS = 2_000_000;
 
+  /** The bound for reserved runs, whose order is lost when they are deferred. */
+  private static final long STALL_STEPS = 32 * ENTRY_STEPS;
+
   private static final long READS_NANOS = 10_000_000;
 
   /** A third of the default election timeout. */
@@ -24,6 +28,7 @@ final class ApplyBudget {
   private long steps;
   private boolean isLogged;
   private boolean hasExecuted;
+  private boolean isInReservedRun;
   private long readsSince;
 
   /** When the cycle began, or the lane last told its peers that it is busy. */
@@ -46,6 +51,17 @@ final class ApplyBudget {
   void beginBatch(boolean logged) {
     isLogged = logged;
     hasExecuted = false;
+    isInReservedRun = false;
+  }
+
+  /** Takes the next command's flags. A reserved run begins with {@code NO_WAIT} alone. */
+  void noteRun(int runFlags) {
+    boolean isContinued = isInReservedRun && (runFlags & CommandCodec.NO_WAIT) != 0;
+    isInReservedRun = isLogged && (runFlags == CommandCodec.NO_WAIT || isContinued);
+  }
+
+  boolean isInReservedRun() {
+    return isInReservedRun;
   }
 
   /** Whether this command should wait for a later batch. */
@@ -53,6 +69,11 @@ final class ApplyBudget {
     return hasExecuted
         && CommandCost.isVariable(spec)
         && (isLogged ? steps > ENTRY_STEPS : clock.getAsLong() - readsSince > READS_NANOS);
+  }
+
+  /** Whether the entry has taken so long that even a reserved run must stop. */
+  boolean hasStalled() {
+    return steps > STALL_STEPS;
   }
 
   /** Returns whether the lane has been silent for so long that it must tell its peers. */

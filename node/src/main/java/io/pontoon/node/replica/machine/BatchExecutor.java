@@ -601,11 +601,20 @@ final class BatchExecutor {
     return (mayBeStale || isRoutedEarlier(spec)) && isRedirected(spec, flags);
   }
 
-  /** Whether the current command is left for a later batch; its reply then says so. */
+  /**
+   * Whether the current command is left for a later batch; its reply then says so. The later
+   * commands of a reserved run execute in other groups and would overtake it, so only an entry that
+   * has stalled the lane defers it. Its large replies are held for the router instead.
+   */
   private boolean isDeferred(int runFlags, boolean isSpent) {
+    budget.noteRun(runFlags);
+    // Entries before cluster version 8 defer reserved runs like all others.
+    boolean isReserved = budget.isInReservedRun() && transactions.isStrict();
     boolean deferred =
         (runFlags & CommandCodec.DEFERRABLE) != 0
-            && (isSpent || replies.charge() > KEPT_REPLIES_ENOUGH);
+            && (isReserved
+                ? isSpent && budget.hasStalled()
+                : isSpent || replies.charge() > KEPT_REPLIES_ENOUGH);
     if (deferred) {
       reply.raw(RunReply.notTried());
     }

@@ -38,6 +38,12 @@ public final class BlockedClient {
 
   private Runnable whenNext;
 
+  /**
+   * Whether that action has yet to run. Earlier commands block and unblock the connection too, and
+   * must not let the next command pass it.
+   */
+  private boolean isActionPending;
+
   /** Whether the connection was blocked before that, and stays so. */
   private boolean heldBefore;
 
@@ -82,7 +88,7 @@ public final class BlockedClient {
   }
 
   public boolean isHeld() {
-    return held || waiting != null;
+    return held || waiting != null || isActionPending;
   }
 
   /** Blocks the connection while a command waits for its keys; its socket is read on. */
@@ -250,7 +256,12 @@ public final class BlockedClient {
       heldBefore = held;
       block(true);
       awaiting = pendingReply;
-      whenNext = then;
+      isActionPending = true;
+      whenNext =
+          () -> {
+            isActionPending = false;
+            then.run();
+          };
     }
   }
 

@@ -276,4 +276,19 @@ class BlockedClientTest {
     String reply = client.replies();
     assertTrue(reply.startsWith("-CLUSTERDOWN"), reply);
   }
+
+  /** An earlier command unblocks the connection, for example after it has waited for its slot. */
+  @Test
+  void noCommandJoinsATransactionWhoseExecWaitsForEarlierReplies() {
+    long id = Long.parseLong(client.send("CLIENT ID\r\n").replies().replaceAll("\\D", ""));
+    world.answering(false);
+    client.send("SET a 1\r\nSET b 2\r\nMULTI\r\nSET a 3\r\nPING\r\nEXEC\r\nECHO after\r\n");
+
+    world.loop().clients().find(world.loop(), id, found -> found.blocked().unblock());
+    world.run();
+    world.answering(true);
+    world.pass(1);
+
+    assertEquals("+OK|+OK|+OK|+QUEUED|+QUEUED|*2|+OK|+PONG|$5|after|", client.replies());
+  }
 }

@@ -20,6 +20,7 @@ import io.pontoon.router.command.search.SearchHandlers;
 import io.pontoon.router.pipeline.Pipelines;
 import io.pontoon.router.read.Consistency;
 import io.pontoon.router.read.Level;
+import io.pontoon.router.request.BlockedClient;
 import io.pontoon.router.request.CachedReads;
 import io.pontoon.router.request.ClientContext;
 import io.pontoon.router.request.ClientSession;
@@ -293,16 +294,8 @@ final class GroupRouting implements Routing {
 
   /** Holds the client until earlier commands for these slots are done at their former group. */
   private void awaitSlots(Request own) {
-    ClientContext client = own.client();
-    client.blocked().block(true);
-    loop.clusterClient()
-        .slotBarrier()
-        .await(
-            () -> {
-              client.blocked().block(false);
-              byKeys(own);
-              client.resume();
-            });
+    BlockedClient.Hold hold = own.client().blocked().hold();
+    loop.clusterClient().slotBarrier().await(() -> hold.release(() -> byKeys(own)));
   }
 
   @Override

@@ -4,6 +4,9 @@ import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.resp.Args;
 import io.pontoon.router.cluster.reply.Failure;
 import io.pontoon.router.cluster.reply.ReplySink;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 
@@ -31,21 +34,15 @@ public final class BlockedClient {
 
   private final RouterLoop loop;
   private final ClientContext client;
-  private boolean held;
 
-  /** The command that waits for the replies to all before it, and the action that then runs. */
-  private PendingReply awaiting;
+  /** How many holds have not been released. */
+  private int holds;
 
-  private Runnable whenNext;
+  /** The commands that wait for the replies to all before them; null while there is none. */
+  private List<Deferred> deferred;
 
-  /**
-   * Whether that action has yet to run. Earlier commands block and unblock the connection too, and
-   * must not let the next command pass it.
-   */
-  private boolean isActionPending;
-
-  /** Whether the connection was blocked before that, and stays so. */
-  private boolean heldBefore;
+  /** The hold of the command that waits for its keys; null for none. */
+  private Hold waitingHold;
 
   /** The command that waits for its keys; null for none. */
   private Waiting waiting;
@@ -67,18 +64,51 @@ public final class BlockedClient {
   private CommandSpec executedCommand;
   private boolean isStopped;
 
-  /** Passes on a reply, then runs {@code passed}. */
-  private record Barrier(ReplySink sink, Runnable passed) implements ReplySink {
+  /**
+   * One reason to block the connection. Several commands of a pipeline can have one at the same
+   * time, so each releases only its own.
+   */
+  public final class Hold {
+    private boolean isReleased;
+
+    private Hold() {}
+
+    /** Releases the hold, runs the action, and then executes what the client has sent meanwhile. */
+    public void release(Runnable action) {
+      if (!isReleased) {
+        isReleased = true;
+        holds--;
+      }
+      loop.wake();
+      action.run();
+      client.resume();
+    }
+
+    /** Releases the hold once the current task has finished with its buffers. */
+    public void releaseSoon() {
+      loop.scheduler().execute(this::releaseNow);
+    }
+
+    private void releaseNow() {
+      release(() -> {});
+      client.transport().resumeLater();
+    }
+  }
+
+  private record Deferred(PendingReply reply, Hold hold, Runnable action) {}
+
+  /** Passes on a reply, then releases the hold. */
+  private record Barrier(ReplySink sink, Hold hold) implements ReplySink {
     @Override
     public void onReply(byte[] from, int offset, int length) {
       sink.onReply(from, offset, length);
-      passed.run();
+      hold.releaseSoon();
     }
 
     @Override
     public void onError(Failure failure) {
       sink.onError(failure);
-      passed.run();
+      hold.releaseSoon();
     }
   }
 
@@ -88,13 +118,15 @@ public final class BlockedClient {
   }
 
   public boolean isHeld() {
-    return held || waiting != null || isActionPending;
+    return holds > 0;
   }
 
   /** Blocks the connection while a command waits for its keys; its socket is read on. */
   public void await(Waiting call) {
     waiting = call;
-    held = true;
+    if (waitingHold == null) {
+      waitingHold = hold();
+    }
   }
 
   /** Gives the waiting command its reply and unblocks the connection. */
@@ -102,7 +134,10 @@ public final class BlockedClient {
     client.answer(pendingReply, from, offset, length);
     waiting = null;
     ticket = 0;
-    loop.scheduler().execute(this::unblock);
+    if (waitingHold != null) {
+      waitingHold.releaseSoon();
+      waitingHold = null;
+    }
   }
 
   /**
@@ -211,68 +246,56 @@ public final class BlockedClient {
     return waiting;
   }
 
-  /** Blocks or unblocks the connection; {@link #unblock} also resumes it. */
-  public void block(boolean hold) {
-    held = hold;
+  /** Blocks the connection until the returned hold, and every other one, is released. */
+  public Hold hold() {
+    holds++;
     loop.wake();
-  }
-
-  /** Unblocks the connection and executes what it has sent meanwhile. */
-  public void unblock() {
-    block(false);
-    client.resume();
-    client.transport().resumeLater();
+    return new Hold();
   }
 
   /**
-   * Blocks the connection until the reply has come; whoever has blocked it before unblocks it
-   * himself. A queued command needs no block: all behind it wait for its reply anyway.
+   * Blocks the connection until the reply has come. A queued command needs no block: all behind it
+   * wait for its reply anyway.
    */
   public ReplySink until(ReplySink sink) {
-    if (held || (sink instanceof PendingReply reply && reply.whole().queued)) {
+    if (sink instanceof PendingReply reply && reply.whole().queued) {
       return sink;
     }
-    held = true;
-    return new Barrier(sink, () -> loop.scheduler().execute(this::unblock));
+    return new Barrier(sink, hold());
   }
 
   /** Blocks the connection for a time, then runs {@code then}. */
   public void during(long millis, Runnable then) {
-    held = true;
-    loop.scheduler().schedule(() -> resume(then, false), TimeUnit.MILLISECONDS.toNanos(millis));
-  }
-
-  private void resume(Runnable then, boolean stays) {
-    block(stays);
-    then.run();
-    client.resume();
+    Hold hold = hold();
+    loop.scheduler().schedule(() -> hold.release(then), TimeUnit.MILLISECONDS.toNanos(millis));
   }
 
   /** Runs {@code then} when all commands before this one have their replies; blocks until then. */
   void afterAll(PendingReply pendingReply, ReplyQueue replies, Runnable then) {
     if (replies.isNext(pendingReply)) {
       then.run();
-    } else {
-      heldBefore = held;
-      block(true);
-      awaiting = pendingReply;
-      isActionPending = true;
-      whenNext =
-          () -> {
-            isActionPending = false;
-            then.run();
-          };
+      return;
     }
+    if (deferred == null) {
+      deferred = new ArrayList<>(1);
+    }
+    deferred.add(new Deferred(pendingReply, hold(), then));
   }
 
   /** A command got its reply. */
   void answered(ReplyQueue replies) {
-    if (awaiting != null && replies.isNext(awaiting)) {
-      Runnable then = whenNext;
-      awaiting = null;
-      whenNext = null;
-      boolean stays = heldBefore;
-      loop.scheduler().execute(() -> resume(then, stays));
+    if (deferred == null) {
+      return;
+    }
+    for (Iterator<Deferred> all = deferred.iterator(); all.hasNext(); ) {
+      Deferred each = all.next();
+      if (replies.isNext(each.reply())) {
+        all.remove();
+        loop.scheduler().execute(() -> each.hold().release(each.action()));
+      }
+    }
+    if (deferred.isEmpty()) {
+      deferred = null;
     }
   }
 }

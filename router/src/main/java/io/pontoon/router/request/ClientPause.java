@@ -53,11 +53,9 @@ public final class ClientPause {
     held.clear();
     loop.counters().pausedClients(held.size());
     released.forEach(
-        (client, command) -> {
+        (client, release) -> {
           if (!client.isClosing()) {
-            client.blocked().block(false);
-            command.run();
-            client.resume();
+            release.run();
           }
         });
   }
@@ -73,8 +71,8 @@ public final class ClientPause {
 
   /** Stops a client until the pause ends; then {@code command} runs. */
   public void hold(ClientContext client, Runnable command) {
-    client.blocked().block(true);
-    held.put(client, command);
+    BlockedClient.Hold hold = client.blocked().hold();
+    held.put(client, () -> hold.release(command));
     loop.counters().pausedClients(held.size());
   }
 

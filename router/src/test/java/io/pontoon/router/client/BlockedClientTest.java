@@ -277,18 +277,33 @@ class BlockedClientTest {
     assertTrue(reply.startsWith("-CLUSTERDOWN"), reply);
   }
 
-  /** An earlier command unblocks the connection, for example after it has waited for its slot. */
   @Test
   void noCommandJoinsATransactionWhoseExecWaitsForEarlierReplies() {
     long id = Long.parseLong(client.send("CLIENT ID\r\n").replies().replaceAll("\\D", ""));
     world.answering(false);
     client.send("SET a 1\r\nSET b 2\r\nMULTI\r\nSET a 3\r\nPING\r\nEXEC\r\nECHO after\r\n");
 
-    world.loop().clients().find(world.loop(), id, found -> found.blocked().unblock());
+    releaseAnotherHoldThenAnswer(id);
+
+    assertEquals("+OK|+OK|+OK|+QUEUED|+QUEUED|*2|+OK|+PONG|$5|after|", client.replies());
+  }
+
+  @Test
+  void noCommandOvertakesTheRouterCommandsOfATransaction() {
+    long id = Long.parseLong(client.send("CLIENT ID\r\n").replies().replaceAll("\\D", ""));
+    world.answering(false);
+    client.send("MULTI\r\nSET a 3\r\nCLIENT SETNAME first\r\nEXEC\r\nCLIENT GETNAME\r\n");
+
+    releaseAnotherHoldThenAnswer(id);
+
+    assertEquals("+OK|+QUEUED|+QUEUED|*2|+OK|+OK|$5|first|", client.replies());
+  }
+
+  /** An earlier command releases its hold, for example after it has waited for its slot. */
+  private void releaseAnotherHoldThenAnswer(long id) {
+    world.loop().clients().find(world.loop(), id, found -> found.blocked().hold().releaseSoon());
     world.run();
     world.answering(true);
     world.pass(1);
-
-    assertEquals("+OK|+OK|+OK|+QUEUED|+QUEUED|*2|+OK|+PONG|$5|after|", client.replies());
   }
 }

@@ -18,6 +18,7 @@ import io.pontoon.router.cluster.reply.Failure;
 import io.pontoon.router.cluster.reply.ReplyScan;
 import io.pontoon.router.cluster.reply.ReplySink;
 import io.pontoon.router.command.retry.NumberedWrites;
+import io.pontoon.router.request.BlockedClient;
 import io.pontoon.router.request.ClientContext;
 import io.pontoon.router.request.ClientSession;
 import io.pontoon.router.request.Handlers;
@@ -388,6 +389,7 @@ public final class Transactions {
     private final List<Transaction.Beside> besides;
     private final Transaction.Watch watched;
     private final boolean ofSeveral;
+    private final BlockedClient.Hold hold;
     private final ByteWriter all = new ByteWriter(256);
     private byte[] ofGroup;
     private int at;
@@ -402,9 +404,7 @@ public final class Transactions {
       this.besides = List.copyOf(client.transaction().besides());
       this.watched = client.transaction().watch();
       this.ofSeveral = client.transaction().isWatchOfSeveral();
-      if (!besides.isEmpty()) {
-        client.blocked().block(true);
-      }
+      this.hold = besides.isEmpty() ? null : client.blocked().hold();
     }
 
     @Override
@@ -467,8 +467,8 @@ public final class Transactions {
 
     private void answer(byte[] from, int offset, int length) {
       client.answer(pendingReply, from, offset, length);
-      if (!besides.isEmpty()) {
-        client.loop().scheduler().execute(client.blocked()::unblock);
+      if (hold != null) {
+        hold.releaseSoon();
       }
     }
 

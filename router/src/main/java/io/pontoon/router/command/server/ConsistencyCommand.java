@@ -8,6 +8,7 @@ import io.pontoon.router.read.Consistency;
 import io.pontoon.router.read.ConsistencySyntax;
 import io.pontoon.router.read.Level;
 import io.pontoon.router.read.WaitSyntax;
+import io.pontoon.router.request.BlockedClient;
 import io.pontoon.router.request.ClientContext;
 import io.pontoon.router.request.Handlers;
 import io.pontoon.router.request.PendingReply;
@@ -92,22 +93,16 @@ public final class ConsistencyCommand {
 
   /** Waits for the id of a new cluster, which tokens contain. */
   private void whenKnown(ClientContext client, Args own, PendingReply pendingReply) {
-    client.blocked().block(true);
-    loop.clusterClient()
-        .later(
-            () -> {
-              kind = syntax.parse(own);
-              if (knowsCluster()) {
-                client.blocked().block(false);
-                run(client, own, pendingReply);
-                client.resume();
-              } else if (loop.now() - pendingReply.since < loop.clusterClient().deadline()) {
-                whenKnown(client, own, pendingReply);
-              } else {
-                client.fail(pendingReply, NO_ID);
-                client.blocked().unblock();
-              }
-            });
+    BlockedClient.Hold hold = client.blocked().hold();
+    loop.clusterClient().later(() -> hold.release(() -> retry(client, own, pendingReply)));
+  }
+
+  private void retry(ClientContext client, Args own, PendingReply pendingReply) {
+    if (knowsCluster() || loop.now() - pendingReply.since < loop.clusterClient().deadline()) {
+      run(client, own, pendingReply);
+    } else {
+      client.fail(pendingReply, NO_ID);
+    }
   }
 
   private void reply(

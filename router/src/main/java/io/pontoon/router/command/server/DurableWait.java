@@ -9,6 +9,7 @@ import io.pontoon.router.cluster.reply.Failure;
 import io.pontoon.router.cluster.reply.ReplyScan;
 import io.pontoon.router.cluster.reply.ReplySink;
 import io.pontoon.router.read.SessionIndexes;
+import io.pontoon.router.request.BlockedClient;
 import io.pontoon.router.request.ClientContext;
 import io.pontoon.router.request.PendingReply;
 import io.pontoon.router.scatter.ScatterGather;
@@ -35,6 +36,7 @@ final class DurableWait {
   private final long replicas;
   private final long until;
 
+  private BlockedClient.Hold hold;
   private long leastLocal;
   private long leastVoters;
 
@@ -62,7 +64,7 @@ final class DurableWait {
 
   /** Blocks the connection until the reply. */
   void begin() {
-    client.blocked().block(true);
+    hold = client.blocked().hold();
     ask();
   }
 
@@ -155,6 +157,6 @@ final class DurableWait {
     }
     byte[] bytes = reply.toBytes();
     client.answer(pendingReply, bytes, 0, bytes.length);
-    client.loop().scheduler().execute(client.blocked()::unblock);
+    hold.releaseSoon();
   }
 }

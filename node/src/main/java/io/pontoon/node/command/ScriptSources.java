@@ -3,9 +3,11 @@ package io.pontoon.node.command;
 import io.pontoon.common.codec.ByteReader;
 import io.pontoon.common.codec.ByteWriter;
 import io.pontoon.common.script.Script;
+import io.pontoon.node.store.index.DigestChain;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.zip.CRC32C;
 
 /**
  * The sources of scripts that a group keeps by SHA1, so that a long one need not stand in the log
@@ -91,6 +93,18 @@ public final class ScriptSources {
       tier.sources.values().forEach(source -> to.putSized(source, 0, source.length));
     }
     return bytes() == 0 ? new byte[0] : to.toBytes();
+  }
+
+  /** Adds the sources in their order, without copying them as {@link #write} does. */
+  public void digest(DigestChain chain) {
+    CRC32C checksum = new CRC32C();
+    for (Tier tier : List.of(evaluated, loaded)) {
+      chain.add(tier.sources.size());
+      for (byte[] source : tier.sources.values()) {
+        checksum.update(source);
+        chain.add(source.length).add(checksum.getValue());
+      }
+    }
   }
 
   /** Replaces everything by what {@link #write} encoded. */

@@ -8,6 +8,7 @@ import io.pontoon.node.store.index.Cell;
 import io.pontoon.node.store.index.DatabaseMap;
 import io.pontoon.node.store.index.Digest;
 import io.pontoon.node.store.index.EntryListener;
+import io.pontoon.node.store.index.EntryVisitor;
 import io.pontoon.node.store.index.HiddenSlots;
 import io.pontoon.node.store.index.KeyIndex;
 import io.pontoon.node.store.index.KeyObserver;
@@ -19,6 +20,7 @@ import io.pontoon.node.store.memory.NativeBytes;
 import io.pontoon.node.store.memory.NativeMemory;
 import io.pontoon.node.store.memory.ReusedBuffers;
 import io.pontoon.node.store.memory.SizeClasses;
+import java.util.function.LongUnaryOperator;
 
 /**
  * The keys of one group. Entries are named by handles ({@code long}), so that a look-up allocates
@@ -596,11 +598,17 @@ public final class Keyspace implements AutoCloseable {
    * goes by a {@link Views#digestWalk}.
    */
   public Digest digest() {
+    return digest(Digest::hash);
+  }
+
+  /** The same with another hash function, which is given the address of each entry's cell. */
+  public Digest digest(LongUnaryOperator hash) {
     byte[] swaps = databaseMap.write();
     Digest[] sum = {
       swaps.length == 0 ? Digest.EMPTY : new Digest(KeyHash.of(swaps, 0, swaps.length, 0), 0)
     };
-    index.walk().scan(0, Integer.MAX_VALUE, entry -> sum[0] = sum[0].plus(arena.address(entry)));
+    EntryVisitor add = entry -> sum[0] = sum[0].plusHash(hash.applyAsLong(arena.address(entry)));
+    index.walk().scan(0, Integer.MAX_VALUE, add);
     return sum[0];
   }
 

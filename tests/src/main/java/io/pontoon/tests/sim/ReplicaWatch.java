@@ -3,7 +3,6 @@ package io.pontoon.tests.sim;
 import io.pontoon.node.raft.Entry;
 import io.pontoon.node.raft.Ready;
 import io.pontoon.node.replica.Replica;
-import io.pontoon.node.replica.machine.KeyspaceStateMachine;
 import io.pontoon.tests.sim.base.SimFailure;
 import java.util.Arrays;
 
@@ -165,11 +164,7 @@ final class ReplicaWatch {
   }
 
   void checkState() {
-    String digest = Watch.digest(replica);
-    if (replica.machine() instanceof KeyspaceStateMachine machine) {
-      digest += " " + machine.bookkeepingDigest();
-    }
-    truth.state(node, applied, digest);
+    truth.state(node, applied, StateDigest.of(replica));
   }
 
   private void lookAtStanding() {

@@ -166,16 +166,4 @@ public final class Watch {
       watched.forEach(ReplicaWatch::checkState);
     }
   }
-
-  static String digest(Replica shard) {
-    return shard.machine() instanceof KeyspaceStateMachine machine
-        ? machine.keyspace().digest()
-            + " "
-            + machine.slotsDigest()
-            + " "
-            + machine.stamp()
-            + " "
-            + machine.sessions()
-        : Long.toString(shard.machine().stamp());
-  }
 }

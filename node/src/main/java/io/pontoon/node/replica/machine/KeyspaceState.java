@@ -126,10 +126,10 @@ final class KeyspaceState {
    * @param replies whether late replies are included that may differ between replicas
    */
   private List<byte[]> parts(boolean replies) {
-    return parts(slots.table().write(), replies);
+    return parts(slots.table().write(), scripts.write(), replies);
   }
 
-  private List<byte[]> parts(byte[] ownership, boolean replies) {
+  private List<byte[]> parts(byte[] ownership, byte[] sources, boolean replies) {
     return KeyspaceSnapshot.parts(
         ownership,
         watches.write(),
@@ -137,7 +137,7 @@ final class KeyspaceState {
         transactions.isEmpty() ? new byte[0] : transactions.write(),
         settings.write(),
         mailboxes.write(),
-        scripts.write(),
+        sources,
         scriptClock.write(),
         slots.rules().write(),
         uploads.write(),
@@ -148,7 +148,8 @@ final class KeyspaceState {
   /** A digest of everything but the keys and slots. */
   Digest bookkeepingDigest() {
     DigestChain chain = new DigestChain();
-    parts(new byte[0], false).forEach(chain::add);
+    parts(new byte[0], new byte[0], false).forEach(chain::add);
+    scripts.digest(chain);
     sessions.digest(chain);
     return chain.digest();
   }

@@ -20,7 +20,11 @@ public record Digest(long high, long low) {
    * cancel each other.
    */
   public Digest plus(long cell) {
-    long hash = hash(cell);
+    return plusHash(hash(cell));
+  }
+
+  /** With one more entry, given by its hash. */
+  public Digest plusHash(long hash) {
     return new Digest(high + hash, low + other(hash));
   }
 

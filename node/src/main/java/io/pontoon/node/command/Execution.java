@@ -89,7 +89,7 @@ public final class Execution {
     this.transactions = transactions;
     this.settings = new GroupSettings(keyspace);
     this.parser = new ArgumentParser(args, reply);
-    this.result = new ReplyBuilder(reply, keyspace, args, limits, scratch);
+    this.result = new ReplyBuilder(reply, keyspace, args, limits, scratch, transactions::isStrict);
     this.changes = new KeyChanges(this);
     this.script = new ScriptState(this);
   }
@@ -111,6 +111,16 @@ public final class Execution {
     this.spec = spec;
     this.reads = spec.has(CommandSpec.Flag.READONLY);
     reset(now, seed, reply.length());
+  }
+
+  /**
+   * As {@link #begin}, for a command that is refused without being executed. Entries before cluster
+   * version 8 leave the previous command's state, which affects what the refusal counts for.
+   */
+  public void beginRefused(CommandSpec refused, long now, long seed) {
+    if (transactions.isStrict()) {
+      begin(refused, now, seed);
+    }
   }
 
   /** Sets time and random seed for work that is no command: expiry, commits, waking commands. */

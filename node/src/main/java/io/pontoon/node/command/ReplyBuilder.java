@@ -10,6 +10,7 @@ import io.pontoon.node.store.Keyspace;
 import io.pontoon.node.store.Lists;
 import io.pontoon.node.store.Sets;
 import io.pontoon.node.store.SortedSets;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +27,7 @@ public final class ReplyBuilder {
   private final Args args;
   private final Limits limits;
   private final Scratch scratch;
+  private final BooleanSupplier isStrict;
 
   private static final int KEPT_ALWAYS = 128;
   private static final int ELEMENT_FRAME = 64 << 10;
@@ -49,7 +51,14 @@ public final class ReplyBuilder {
   /** On another replica the reply may hold the same in another order. */
   private boolean inAnyOrder;
 
-  ReplyBuilder(RespWriter reply, Keyspace keyspace, Args args, Limits limits, Scratch scratch) {
+  ReplyBuilder(
+      RespWriter reply,
+      Keyspace keyspace,
+      Args args,
+      Limits limits,
+      Scratch scratch,
+      BooleanSupplier isStrict) {
+    this.isStrict = isStrict;
     this.reply = reply;
     this.keyspace = keyspace;
     this.args = args;
@@ -112,6 +121,7 @@ public final class ReplyBuilder {
 
   /** Bytes of the reply that tell what only this replica knows: on others there may be more. */
   public int ownBytes() {
+    assert ownBytes <= reply.length() || !isStrict.getAsBoolean() : "a removed reply is counted";
     return ownBytes;
   }
 
@@ -338,9 +348,21 @@ public final class ReplyBuilder {
     inAnyOrder = false;
   }
 
+  /**
+   * Removes the reply that begins at {@code start}, to make room for another. Its own bytes differ
+   * between replicas, so from cluster version 8 they do not reduce what the new reply counts for.
+   */
+  public void replaceFrom(int start) {
+    reply.truncate(start);
+    if (isStrict.getAsBoolean()) {
+      inAnyOrder = !isAlike();
+      ownBytes = 0;
+    }
+  }
+
   /** Replaces whatever this command has answered so far by an error. */
   public void fail(String error) {
-    reply.truncate(replyStart);
+    replaceFrom(replyStart);
     reply.error(error);
   }
 

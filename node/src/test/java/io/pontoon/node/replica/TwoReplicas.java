@@ -65,6 +65,9 @@ public final class TwoReplicas implements AutoCloseable {
   /** How far Unix time is ahead for plain reads, which the first replica alone serves. */
   long unixAhead;
 
+  /** Whether the following entries are proposed above {@code maxmemory}. */
+  boolean overMemory;
+
   /** The id of the last command that had to wait for a transaction. */
   long waiting;
 
@@ -175,7 +178,7 @@ public final class TwoReplicas implements AutoCloseable {
   }
 
   private void apply() {
-    byte[] payload = builder.take(false, now, seed);
+    byte[] payload = builder.take(overMemory, now, seed);
     machine.apply(++index, payload, new BatchOrigin[] {origin()});
     follower.apply(index, payload, null);
     assertEquals(digest(machine), digest(follower), "the replicas differ");

@@ -334,6 +334,7 @@ public final class LockedKeys {
       x.result.limit(x.blocked.room());
       commands.run(x);
     } else {
+      x.beginRefused(spec, now, seed);
       x.reply.raw(moved);
     }
     byte[] reply = x.reply.toBytes();

@@ -198,12 +198,10 @@ public final class PreparedTransactions {
   }
 
   private void grant(Execution x, PartHeader header, Id id, Part held) {
-    int begin = x.reply.length();
     boolean isTried = !header.has(PartHeader.ALL_KEYS) || header.has(PartHeader.HOLDS);
     String error = isTried ? tried(x, id) : DatabaseCommands.refusal(x, compound);
     if (error != null && (!isTried || header.has(PartHeader.NO_ERRORS))) {
-      x.reply.truncate(begin);
-      x.reply.error(error);
+      x.result.fail(error);
       return;
     }
     if (!isTried) {
@@ -357,7 +355,7 @@ public final class PreparedTransactions {
     final byte[] replies =
         java.util.Arrays.copyOfRange(x.reply.array(), begin, same ? x.reply.length() : begin);
     if (isTried || wanted) {
-      x.reply.truncate(begin);
+      x.result.replaceFrom(begin);
     }
     x.watches.end(PartHeader.read(x.args).watch());
     x.transactions.end(part, true);

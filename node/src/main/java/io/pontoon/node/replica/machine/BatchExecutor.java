@@ -514,6 +514,7 @@ final class BatchExecutor {
     if (overMemory
         && BatchCheck.grows(compound, spec, execution.args())
         && !ScriptRequest.is(spec)) {
+      execution.beginRefused(spec, now, seed);
       reply.error(outOfMemory(spec));
     } else if (!spec.isWrite() && isFull && !fetches) {
       reply.error(TOO_MUCH);

@@ -9,7 +9,7 @@ public interface BatchOutcomes {
       new BatchOutcomes() {
         @Override
         public Answer ask(long session, long batch, int place, long known) {
-          return new Answer(Outcome.FORGOTTEN, null);
+          return new Answer(Outcome.FORGOTTEN);
         }
 
         @Override
@@ -23,8 +23,19 @@ public interface BatchOutcomes {
         }
       };
 
-  /** {@code reply}: null when it is not kept. */
-  record Answer(Outcome outcome, byte[] reply) {}
+  /**
+   * What is known of one command.
+   *
+   * @param reply null when it is not kept
+   * @param isAlike whether the reply is the same on all replicas
+   * @param charge what a copy of the reply counts for if it is not
+   */
+  record Answer(Outcome outcome, byte[] reply, boolean isAlike, int charge) {
+    /** Without a reply. */
+    public Answer(Outcome outcome) {
+      this(outcome, null, true, 0);
+    }
+  }
 
   /**
    * What became of a command; a batch that was not carried out never will be.

@@ -152,7 +152,12 @@ public final class ReplyBuilder {
    * It counts for as much as that did.
    */
   public void repliedAs(BlockedCommands.Command waited) {
-    ownBytes = reply.length() - replyStart - waited.charge();
+    countsFor(waited.charge());
+  }
+
+  /** The reply may be another one on another replica, and counts for so many bytes on all. */
+  public void countsFor(int bytes) {
+    ownBytes = reply.length() - replyStart - bytes;
     inAnyOrder = true;
   }
 

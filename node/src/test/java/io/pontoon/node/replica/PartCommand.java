@@ -5,6 +5,7 @@ import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.CompoundCommand;
 import io.pontoon.common.command.KeyCursor;
 import io.pontoon.common.command.wire.CommandCodec;
+import io.pontoon.common.command.wire.Conditions;
 import io.pontoon.common.command.wire.PartHeader;
 import io.pontoon.common.command.wire.WriteNumber;
 import io.pontoon.common.resp.Args;
@@ -93,6 +94,21 @@ final class PartCommand {
         new byte[0],
         List.of(),
         Arrays.stream(lines).map(CommandLine::encode).toList());
+  }
+
+  /** A blocking command that waits if its keys are empty. */
+  static byte[] block(long id, String line) {
+    byte[] ids = ByteBuffer.allocate(CompoundCommand.BLOCK_ID).putLong(id).putLong(LOOP).array();
+    return holding(COMPOUND.block(), ids, List.of(), List.of(CommandLine.encode(line)));
+  }
+
+  /** A trial of one command at a time of the log, when Unix time was so many ms ahead. */
+  static byte[] trial(long time, long unixAhead, String line) {
+    Conditions conditions = new Conditions(time, unixAhead, 1);
+    conditions.add(0, Conditions.ANY_REPLY);
+    List<byte[]> commands =
+        List.of(encode(COMPOUND.conditions(), conditions.encode()), CommandLine.encode(line));
+    return holding(COMPOUND.trial(), new byte[0], List.of(), commands);
   }
 
   static byte[] snapshotRead(String... lines) {

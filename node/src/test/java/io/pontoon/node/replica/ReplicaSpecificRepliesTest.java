@@ -5,9 +5,17 @@ import static io.pontoon.node.replica.PartCommand.prepare;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.pontoon.common.command.CommandTable;
+import io.pontoon.common.command.option.ClusterSettings;
+import io.pontoon.common.command.wire.CommandTrace;
 import io.pontoon.common.command.wire.PartHeader;
+import io.pontoon.node.command.Limits;
 import io.pontoon.node.migration.SlotChange;
 import java.nio.charset.StandardCharsets;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -65,6 +73,51 @@ class ReplicaSpecificRepliesTest {
     String reply = group.write(prepare(1, PartHeader.NO_ERRORS, differentIdleTime(), "incr {s}"));
 
     assertTrue(reply.startsWith("-ERR value is not an integer"), reply);
+  }
+
+  @Test
+  void theOutcomeOfATransactionWithAnIdleTimeIsAskedFor() {
+    group.write(PartCommand.exec("set a v", differentIdleTime()));
+    CommandTrace trace = new CommandTrace(group.session(), 1, 0, Long.MAX_VALUE, 0, false);
+    byte[] ask = PartCommand.encode(CommandTable.standard().internal("outcome"), trace.encode());
+
+    assertEquals("+DONE *2 +OK :0", group.write(ask));
+  }
+
+  @Test
+  void aWokenCommandHasTheSameReplyLimitOnAllReplicas() {
+    try (TwoReplicas limited = new TwoReplicas(new Limits(1 << 20, 1 << 20, 1_000))) {
+      limited.atVersion8(true);
+      limited.write("set k v");
+      Set<Character> lengthsLeft = new HashSet<>();
+      for (int length = 930; length < 990; length++) {
+        limited.now += 100_000;
+        limited.read("get k");
+        limited.write(PartCommand.block(length, "blpop l" + length + " 0"));
+        String push = "rpush l" + length + " " + "x".repeat(length);
+        limited.write(PartCommand.exec("object idletime k", push));
+        lengthsLeft.add(limited.read("llen l" + length).charAt(1));
+      }
+      assertEquals(Set.of('0', '1'), lengthsLeft, "the lengths must cross the limit");
+    }
+  }
+
+  @Test
+  void aTrialThatOneReplicaSkipsDoesNotEndAnExpiryPause() {
+    long planned = group.now;
+    group.write("set x 1 px 10");
+    group.write("set k 5 px 10");
+    group.now += 100;
+    group.write(PartCommand.watch(1, "x"));
+    String until = Long.toString(group.now + 10_000);
+    group.configure(ClusterSettings.DEFAULTS.with(Map.of("expiry-paused-until", until)));
+    group.restore();
+
+    List<String> replies =
+        group.writeAll(
+            List.of(PartCommand.trial(planned, 60_000, "get x"), CommandLine.encode("incr k")));
+
+    assertEquals(":6", replies.getLast());
   }
 
   private String differentIdleTime() {

@@ -254,7 +254,7 @@ public final class BlockingCommands {
     byte[] encoded = command.encoded();
     Execution held = x.nested();
     CommandCodec.readArgs(encoded, 0, encoded.length, held.args);
-    x.reply.truncate(0);
+    x.result.replaceFrom(0);
     x.reply.protocol((CommandCodec.flags(encoded, 0) & CommandCodec.RESP3) != 0);
     held.beginWithin(x, compound.command(encoded, 0), place);
     held.result.limit(x.blocked.room());

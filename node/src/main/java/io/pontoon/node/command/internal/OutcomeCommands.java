@@ -35,7 +35,7 @@ public final class OutcomeCommands {
         CommandTrace.read(ByteBuffer.wrap(args.array(), args.offset(0), args.length(0)));
     BatchOutcomes.Answer answer =
         trace.session() == 0
-            ? new BatchOutcomes.Answer(Outcome.FORGOTTEN, null)
+            ? new BatchOutcomes.Answer(Outcome.FORGOTTEN)
             : x.outcomes().ask(trace.session(), trace.batch(), trace.place(), trace.known());
     byte[] reply = answer.reply();
     if (reply == null) {
@@ -51,6 +51,9 @@ public final class OutcomeCommands {
       waiting(x, trace.waiting());
     } else {
       done(x, reply);
+      if (!answer.isAlike() && x.transactions.isStrict()) {
+        x.result.countsFor(answer.charge());
+      }
     }
   }
 

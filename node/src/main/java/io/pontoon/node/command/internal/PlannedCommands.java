@@ -89,6 +89,10 @@ public final class PlannedCommands {
     if (tryAll(x, begin)) {
       x.result.fits(0);
     }
+    if (x.transactions.isStrict()) {
+      // The plan's clock offset must not reach later writes: another replica may skip the trial.
+      x.unixAhead(x.unixAhead());
+    }
   }
 
   /** Whether a key of a trial is gone, or lacks fields, that the commands should still see. */

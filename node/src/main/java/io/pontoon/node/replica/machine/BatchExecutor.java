@@ -175,7 +175,11 @@ final class BatchExecutor {
       Outcome outcome = sessions.ask(id, batch, known, state.stamp, entry);
       Sessions.Recorded recorded = outcome == Outcome.DONE ? sessions.recorded(id, batch) : null;
       byte[] kept = recorded == null ? null : Replies.one(recorded, place);
-      return new Answer(outcome, kept == null || LongReply.is(kept, 0, kept.length) ? null : kept);
+      if (recorded == null || kept == null || LongReply.is(kept, 0, kept.length)) {
+        return new Answer(outcome);
+      }
+      int share = Math.max(0, recorded.charge()) / recorded.count();
+      return new Answer(outcome, kept, recorded.alike(), share);
     }
 
     @Override

@@ -20,6 +20,7 @@ package io.pontoon.common.topology;
  * 8  outages do not count as a router's silence, blocked commands wake in an order that snapshots
  *    preserve, long strings move by changed ranges, nodes share maxmemory by need, leaders are
  *    packed
+ * 9  leaders log the limits of sessions, and counted work follows the cost of a command
  * </pre>
  *
  * <p>A command that needs a number says so in its row of the command table.
@@ -36,7 +37,7 @@ public final class ClusterVersion {
   public static final int FLOOR = 5;
 
   /** The highest that this build knows. */
-  public static final int CURRENT = 8;
+  public static final int CURRENT = 9;
 
   /** From here on a script travels with its router's time, see {@code ScriptRequest.TIMED}. */
   public static final int TIMED_SCRIPTS = 6;

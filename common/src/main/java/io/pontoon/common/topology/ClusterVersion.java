@@ -125,16 +125,11 @@ public final class ClusterVersion {
 
   /**
    * From here on log entries are marked, and no effect of theirs on blocked commands, lock queues
-   * and watches depends on whether a replica was loaded from a snapshot.
+   * and watches depends on whether a replica was loaded from a snapshot. A SORT with patterns waits
+   * for the locks in its slot, commands wait for a locked key that has expired in any part, and a
+   * flush fails the watches of expired keys.
    */
   public static final int STABLE_WAITS = 8;
-
-  /**
-   * From here on a SORT with patterns waits for the locks in its slot, commands wait for a locked
-   * key that has expired in any part, and a flush fails the watches of expired keys. Entries have
-   * the mark of {@link #STABLE_WAITS}.
-   */
-  public static final int STRICT_LOCKS = 8;
 
   /** From here on a leader logs the time in which its group could not hear any router. */
   public static final int OUTAGES = 8;
@@ -165,6 +160,9 @@ public final class ClusterVersion {
 
   /** From here on keys can hold JSON documents and Bloom filters. */
   public static final int MODULE_TYPES = 8;
+
+  /** From here on leaders log the limits of sessions, and no replica applies its own. */
+  public static final int LOGGED_SESSION_LIMITS = 9;
 
   private ClusterVersion() {}
 

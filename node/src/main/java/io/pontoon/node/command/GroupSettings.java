@@ -3,6 +3,7 @@ package io.pontoon.node.command;
 import io.pontoon.common.codec.MessageCodec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.option.ClusterSettings;
+import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.node.store.Keyspace;
 import io.pontoon.node.transaction.Transactions;
 import java.util.ArrayList;
@@ -29,6 +30,7 @@ public final class GroupSettings {
   private ClusterSettings newest = ClusterSettings.DEFAULTS;
   private ClusterSettings current = newest;
   private long defaultExpiryMillis;
+  private int entryVersion = ClusterVersion.CURRENT;
   private boolean extendedCommands = true;
   private boolean moduleTypes = true;
 
@@ -48,6 +50,20 @@ public final class GroupSettings {
   /** When a string expires that is set at {@code now} without an expiry of its own. */
   public long defaultExpireAt(long now) {
     return defaultExpiryMillis == 0 ? Keyspace.NO_EXPIRY : now + defaultExpiryMillis;
+  }
+
+  /**
+   * The cluster version at which the current log entry was proposed. A read sees the value of the
+   * last applied entry, which a snapshot does not hold, so only writes may depend on it.
+   */
+  public int entryVersion() {
+    return entryVersion;
+  }
+
+  public void entryVersion(int version) {
+    entryVersion = version;
+    extendedCommands = version >= ClusterVersion.EXTENDED_COMMANDS;
+    moduleTypes = version >= ClusterVersion.MODULE_TYPES;
   }
 
   /**

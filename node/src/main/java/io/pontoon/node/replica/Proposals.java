@@ -351,8 +351,7 @@ final class Proposals {
     }
     LogPayload.Builder all = reads.isEmpty() ? builder : reads.followedBy(builder);
     all.unixAhead(replica.unixAhead());
-    all.extendedCommands(replica.clusterVersion() >= ClusterVersion.EXTENDED_COMMANDS);
-    all.stableWaits(replica.clusterVersion() >= ClusterVersion.STABLE_WAITS);
+    all.clusterVersion(replica.clusterVersion());
     byte[] payload = all.take(host.overMemory(), replica.stampNow(), seeds.getAsLong());
     long last = raft.lastIndex();
     raft.step(replica.now(), new Input.Propose(0, payload));

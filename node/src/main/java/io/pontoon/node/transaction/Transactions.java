@@ -725,7 +725,7 @@ public final class Transactions {
         from.nextVarint());
   }
 
-  /** Whether the current entry has the rules of {@code ClusterVersion.STRICT_LOCKS}. */
+  /** Whether the current entry has the rules of {@code ClusterVersion.STABLE_WAITS}. */
   public boolean isStrict() {
     return isStrict;
   }

@@ -133,7 +133,7 @@ public final class TwoReplicas implements AutoCloseable {
 
   /** Whether the entries that follow are proposed at cluster version 6. */
   public void extendedCommands(boolean allowed) {
-    builder.extendedCommands(allowed);
+    clusterVersion(allowed ? 6 : 5);
   }
 
   public String write(String line) {
@@ -162,7 +162,7 @@ public final class TwoReplicas implements AutoCloseable {
 
   /** Whether the following entries are proposed at cluster version 6. */
   void upgraded(boolean isUpgraded) {
-    builder.extendedCommands(isUpgraded);
+    extendedCommands(isUpgraded);
   }
 
   /** One entry with settings. */
@@ -301,7 +301,11 @@ public final class TwoReplicas implements AutoCloseable {
 
   /** Sets whether the next entries are of cluster version 8. */
   void atVersion8(boolean isVersion8) {
-    builder.extendedCommands(true);
-    builder.stableWaits(isVersion8);
+    clusterVersion(isVersion8 ? 8 : 7);
+  }
+
+  /** Sets the cluster version of the next entries. */
+  public void clusterVersion(int version) {
+    builder.clusterVersion(version);
   }
 }

@@ -5,6 +5,7 @@ import io.pontoon.common.codec.MessageCodec;
 import io.pontoon.common.command.option.ClusterSettings;
 import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.resp.Args;
+import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.node.command.SizeLimits;
 import io.pontoon.node.migration.RuleStep;
 import java.lang.invoke.MethodHandles;
@@ -76,6 +77,9 @@ public final class LogPayload {
   /** The entry was proposed at cluster version 8 or later. */
   private static final byte STABLE_WAITS = 8;
 
+  /** The entry was proposed at cluster version 9 or later. */
+  private static final byte VERSION_9 = 16;
+
   private static final byte VERSION = 1;
   private static final VarHandle LONG =
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
@@ -118,8 +122,7 @@ public final class LogPayload {
     private int length = HEADER;
     private int sections;
     private long unixAhead;
-    private boolean extendedCommands;
-    private boolean stableWaits;
+    private byte versionFlags;
 
     public boolean isEmpty() {
       return sections == 0;
@@ -256,13 +259,7 @@ public final class LogPayload {
     /** Returns the finished payload and resets the builder. */
     public byte[] take(boolean overMemory, long stamp, long seed) {
       buffer[0] = VERSION;
-      buffer[1] = overMemory ? OVER_MEMORY : 0;
-      if (extendedCommands) {
-        buffer[1] |= EXTENDED_COMMANDS;
-      }
-      if (stableWaits) {
-        buffer[1] |= STABLE_WAITS;
-      }
+      buffer[1] = (byte) (versionFlags | (overMemory ? OVER_MEMORY : 0));
       if (unixAhead != 0) {
         reserve(8);
         buffer[1] |= UNIX_AHEAD;
@@ -296,12 +293,13 @@ public final class LogPayload {
       unixAhead = millis;
     }
 
-    public void extendedCommands(boolean allowed) {
-      extendedCommands = allowed;
-    }
-
-    public void stableWaits(boolean stable) {
-      stableWaits = stable;
+    /** Sets the cluster version whose rules apply to the following entries. */
+    public void clusterVersion(int version) {
+      versionFlags =
+          (byte)
+              ((version >= ClusterVersion.EXTENDED_COMMANDS ? EXTENDED_COMMANDS : 0)
+                  | (version >= ClusterVersion.STABLE_WAITS ? STABLE_WAITS : 0)
+                  | (version >= ClusterVersion.LOGGED_SESSION_LIMITS ? VERSION_9 : 0));
     }
 
     /** Removes the section just added, which began at {@code begin}. */
@@ -384,12 +382,16 @@ public final class LogPayload {
       payload = null;
     }
 
-    public boolean extendedCommands() {
-      return (payload[1] & EXTENDED_COMMANDS) != 0;
-    }
-
-    public boolean stableWaits() {
-      return (payload[1] & STABLE_WAITS) != 0;
+    /** The cluster version whose rules apply. Version 7 has the rules of 6, and reads as 6. */
+    public int clusterVersion() {
+      if ((payload[1] & VERSION_9) != 0) {
+        return ClusterVersion.LOGGED_SESSION_LIMITS;
+      } else if ((payload[1] & STABLE_WAITS) != 0) {
+        return ClusterVersion.STABLE_WAITS;
+      }
+      return (payload[1] & EXTENDED_COMMANDS) != 0
+          ? ClusterVersion.EXTENDED_COMMANDS
+          : ClusterVersion.FLOOR;
     }
 
     public boolean overMemory() {

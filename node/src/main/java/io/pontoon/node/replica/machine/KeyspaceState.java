@@ -1,5 +1,6 @@
 package io.pontoon.node.replica.machine;
 
+import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.node.blocked.BlockedCommands;
 import io.pontoon.node.command.GroupSettings;
 import io.pontoon.node.command.ScriptClock;
@@ -38,7 +39,7 @@ final class KeyspaceState {
   /** The log's time, in ms. */
   long stamp;
 
-  /** See {@link LogPayload.Reader#stableWaits}. */
+  /** Whether the current entry has the rules of {@link ClusterVersion#STABLE_WAITS}. */
   private boolean stableWaits;
 
   private KeyspaceSnapshot.@Nullable Loader loader;
@@ -59,9 +60,8 @@ final class KeyspaceState {
   long beginEntry(LogPayload.Reader entry) {
     long elapsed = Math.max(0, entry.stamp() - stamp);
     stamp += elapsed;
-    stableWaits = entry.stableWaits();
-    settings.extendedCommands(entry.extendedCommands());
-    settings.moduleTypes(stableWaits); // one mark of the entry stands for cluster version 8
+    stableWaits = entry.clusterVersion() >= ClusterVersion.STABLE_WAITS;
+    settings.entryVersion(entry.clusterVersion());
     watches.stable(stableWaits);
     blocked.stable(stableWaits);
     transactions.strict(stableWaits);

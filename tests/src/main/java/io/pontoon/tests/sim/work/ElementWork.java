@@ -16,6 +16,14 @@ import java.util.List;
 final class ElementWork implements Work.OfSingleCommands {
   static final int CLIENTS = 2;
 
+  /** A filter gets 14 items on average, and never all of these. */
+  static final List<String> FILTER_ITEMS =
+      List.of(
+          ("aa ab ac ad ae af ag ah ai am ar as at aw ax ay az ba bb bd be bf bh bj bk bm bo bp bq"
+               + " br bs bt bu bv bw bx ca cb cc cd ce cf cg ch ci cj ck cl cm cn co cp cr cs ct cv"
+               + " cw cx cz da db dc dd de")
+              .split(" "));
+
   private static final String SET = "set";
   private static final String SORTED_SET = "zset";
   private static final String STREAM = "stream";
@@ -95,11 +103,8 @@ final class ElementWork implements Work.OfSingleCommands {
       return onDocument(key, "\"" + member + PADDING + "\"", action, value);
     }
     if (register.startsWith(BLOOM)) {
-      // The filter stays almost empty, because a false positive would count as a fault. A tiny one
-      // has them at any error rate, since its few bits allow few probe sequences.
-      return action == Action.GET
-          ? new String[] {"BF.EXISTS", key, member}
-          : new String[] {"BF.INSERT", key, "CAPACITY", "2000", "ERROR", "0.0001", "ITEMS", member};
+      String item = filterItem(Long.parseLong(register.substring(key.length() + 1)));
+      return action == Action.GET ? new String[] {"BF.EXISTS", key, item} : addition(key, item);
     }
     boolean sorted = register.startsWith(SORTED_SET);
     return switch (action) {
@@ -109,6 +114,19 @@ final class ElementWork implements Work.OfSingleCommands {
       case SETNX -> new String[] {"SADD", key, member};
       default -> throw new IllegalArgumentException(action + " of " + register);
     };
+  }
+
+  /**
+   * A false positive would count as a fault, and a small sub-filter has them at any error rate. So
+   * all filters use the same few items, among which {@code FilterItemsTest} finds none.
+   */
+  static String filterItem(long number) {
+    return FILTER_ITEMS.get(Math.floorMod(number, FILTER_ITEMS.size()));
+  }
+
+  /** The filter grows at its second item, by a sub-filter of several pages. */
+  static String[] addition(String key, String item) {
+    return ("BF.INSERT " + key + " CAPACITY 1 EXPANSION 200 ERROR 1e-30 ITEMS " + item).split(" ");
   }
 
   private static String[] onDocument(String key, String name, Action action, String value) {

@@ -20,6 +20,9 @@ final class Regex {
   private static final int STEPS_OF_INSTRUCTION = 16;
   private static final int MATCH_WORK_OF_STEP = 24;
 
+  /** Below so many instructions times characters, RE2/J's own matcher is done sooner. */
+  private static final int AUTOMATON_FROM = 4_000;
+
   /** A class such as {@code \pL} expands to hundreds of ranges, and folding visits each letter. */
   private static final int STEPS_OF_CLASS = 500;
 
@@ -44,6 +47,7 @@ final class Regex {
   private final JsonBudget budget;
   private @Nullable Slice source;
   private @Nullable Pattern compiled;
+  private @Nullable RegexProgram program;
 
   Regex(JsonBudget budget) {
     this.budget = budget;
@@ -57,6 +61,7 @@ final class Regex {
   boolean compile(Slice pattern) {
     if (source == null || !source.isSameAs(pattern)) {
       source = pattern;
+      program = null;
       if (pattern.length() > 4 * EXPANDED_MAX) {
         throw tooLong();
       }
@@ -80,8 +85,15 @@ final class Regex {
     if (!compile(pattern) || compiled == null) {
       return false;
     }
-    budget.step(1 + compiled.programSize() * (text.length() + 1L) / MATCH_WORK_OF_STEP);
-    return compiled.matcher(text.copy()).find();
+    long work = compiled.programSize() * (text.length() + 1L);
+    budget.step(1 + work / MATCH_WORK_OF_STEP);
+    if (work < AUTOMATON_FROM || !Automaton.canRead(text)) {
+      return compiled.matcher(text.copy()).find();
+    }
+    if (program == null) {
+      program = new RegexProgram(compiled);
+    }
+    return new Automaton(program).finds(text);
   }
 
   /**

@@ -1,6 +1,8 @@
 package io.pontoon.common.command;
 
+import io.pontoon.common.resp.Args;
 import java.nio.charset.StandardCharsets;
+import java.util.function.LongConsumer;
 
 /**
  * Redis's patterns ({@code ?}, {@code *}, {@code [a-z]}, {@code [^x]}, {@code \}) over bytes, as
@@ -9,6 +11,9 @@ import java.nio.charset.StandardCharsets;
  * Allocates nothing.
  */
 public final class Glob {
+  private static final int REPORTED_STEPS = 1 << 16;
+  private static final LongConsumer UNCOUNTED = steps -> {};
+
   private Glob() {}
 
   /** For strings with one character for each byte (ISO 8859-1); this one copies both. */
@@ -25,22 +30,59 @@ public final class Glob {
   public static boolean matches(
       byte[] pattern, int patternAt, int patternLength, byte[] text, int textAt, int textLength) {
     return matches(
-        pattern, patternAt, patternAt + patternLength, text, textAt, textAt + textLength, false);
+        pattern,
+        patternAt,
+        patternAt + patternLength,
+        text,
+        textAt,
+        textAt + textLength,
+        false,
+        UNCOUNTED);
+  }
+
+  /** Matches a pattern in an argument; {@code work} gets the bytes compared, as they add up. */
+  public static boolean matches(
+      Args args, int pattern, byte[] text, int textAt, int textLength, LongConsumer work) {
+    int at = args.offset(pattern);
+    return matches(
+        args.array(),
+        at,
+        at + args.length(pattern),
+        text,
+        textAt,
+        textAt + textLength,
+        false,
+        work);
   }
 
   public static boolean matchesIgnoringCase(
       byte[] pattern, int patternAt, int patternLength, byte[] text, int textAt, int textLength) {
     return matches(
-        pattern, patternAt, patternAt + patternLength, text, textAt, textAt + textLength, true);
+        pattern,
+        patternAt,
+        patternAt + patternLength,
+        text,
+        textAt,
+        textAt + textLength,
+        true,
+        UNCOUNTED);
   }
 
   private static boolean matches(
-      byte[] pattern, int p, int pEnd, byte[] text, int t, int tEnd, boolean ignoreCase) {
+      byte[] pattern,
+      int p,
+      int pEnd,
+      byte[] text,
+      int t,
+      int tEnd,
+      boolean ignoreCase,
+      LongConsumer work) {
     if (t == tEnd) {
       return p == pEnd; // as Redis: the empty text matches the empty pattern alone, not even a star
     }
     int star = -1;
     int starText = 0;
+    long steps = pEnd - p;
     while (t < tEnd) {
       if (p < pEnd && pattern[p] == '*') {
         star = ++p;
@@ -49,12 +91,19 @@ public final class Glob {
         p = behind(pattern, p, pEnd);
         t++;
       } else if (star >= 0) {
+        steps += 1 + (p < pEnd ? behind(pattern, p, pEnd) : p) - star;
+        if (steps >= REPORTED_STEPS) {
+          work.accept(steps);
+          steps = 0;
+        }
         p = star;
         t = ++starText;
       } else {
+        work.accept(steps);
         return false;
       }
     }
+    work.accept(steps);
     while (p < pEnd && pattern[p] == '*') {
       p++;
     }

@@ -164,6 +164,9 @@ public final class ClusterVersion {
   /** From here on leaders log the limits of sessions, and no replica applies its own. */
   public static final int LOGGED_SESSION_LIMITS = 9;
 
+  /** From here on the counted work of every command follows its cost, see {@code Work}. */
+  public static final int COUNTED_WORK = 9;
+
   private ClusterVersion() {}
 
   /** What a build says of itself: its own version, then the highest that it knows. */

@@ -11,10 +11,11 @@ public final class Doubles {
   /** A whole number so short is a double without loss. */
   private static final int SHORT = 15;
 
+  // The quantifiers are possessive, or a long run of digits before a mistake takes quadratic time.
   private static final Pattern DECIMAL =
-      Pattern.compile("[-+]?([0-9]+\\.?[0-9]*|\\.[0-9]+)(e[-+]?[0-9]+)?");
+      Pattern.compile("[-+]?([0-9]++\\.?[0-9]*+|\\.[0-9]++)(e[-+]?[0-9]++)?");
   private static final Pattern HEXADECIMAL =
-      Pattern.compile("[-+]?0x([0-9a-f]+\\.?[0-9a-f]*|\\.[0-9a-f]+)(p[-+]?[0-9]+)?");
+      Pattern.compile("[-+]?0x([0-9a-f]++\\.?[0-9a-f]*+|\\.[0-9a-f]++)(p[-+]?[0-9]++)?");
 
   private Doubles() {}
 
@@ -77,7 +78,11 @@ public final class Doubles {
 
   /** None in front. */
   private static String withoutBlanks(String text) {
-    return text.replaceFirst("^[ \\t-\\r]+", "");
+    int at = 0;
+    while (at < text.length() && " \t\n\013\f\r".indexOf(text.charAt(at)) >= 0) {
+      at++;
+    }
+    return text.substring(at);
   }
 
   private static double parse(String text) {

@@ -403,6 +403,16 @@ public final class Execution {
     return work;
   }
 
+  /** Counts work that neither the command's arguments nor the bytes that it touches show. */
+  public void spend(long steps) {
+    keyspace.effort().spend(steps);
+  }
+
+  /** Whether the command is no write, and outside any transaction or script. */
+  public boolean isReadOnItsOwn() {
+    return !spec.isWrite() && !isNested;
+  }
+
   /** What commands found, for metrics. */
   public KeyCounts counts() {
     return counts;
@@ -443,6 +453,7 @@ public final class Execution {
     lookedAt += more;
     if (lookedAt <= limits.elementsMax()) {
       announceElements(more);
+      keyspace.effort().report(Work.of(0, more));
       return true;
     }
     result.fail(

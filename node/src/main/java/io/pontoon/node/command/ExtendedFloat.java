@@ -23,6 +23,7 @@ public record ExtendedFloat(BigInteger mantissa, int exponent, boolean isInfinit
   private static final int EXPONENT_MAX = 16_384;
   private static final int DECIMAL_EXPONENT_BOUND = 5_000; // beyond it all is infinite or zero
   private static final int FRACTION_DIGITS = 17; // what "%.17Lf" prints
+  private static final int STEPS_OF_DIGIT = 10;
   private static final int SATURATED = 100_000_000;
 
   /**
@@ -50,6 +51,17 @@ public record ExtendedFloat(BigInteger mantissa, int exponent, boolean isInfinit
     return negative
         ? new ExtendedFloat(magnitude.mantissa.negate(), magnitude.exponent, false)
         : magnitude;
+  }
+
+  /**
+   * As {@link #parse(byte[], int, int)}, and counts the work of reading, adding and printing the
+   * number, which may have thousands of digits.
+   */
+  public static ExtendedFloat parse(Execution x, byte[] from, int offset, int length) {
+    ExtendedFloat number = parse(from, offset, length);
+    int exponent = number == null ? EXPONENT_MAX : Math.abs(number.exponent);
+    x.spend((long) STEPS_OF_DIGIT * (Math.min(length, TEXT_BOUND) + exponent / 3));
+    return number;
   }
 
   /** A thousand times the number, rounded up; {@link Long#MAX_VALUE} when it is that or more. */

@@ -88,6 +88,14 @@ public final class GroupSettings {
     moduleTypes = allowed;
   }
 
+  /**
+   * Whether all work of a command counts. That decides only which commands and scripts continue in
+   * a later entry, so a prepared transaction has the same result under either rule.
+   */
+  public boolean countsAllWork() {
+    return entryVersion >= ClusterVersion.COUNTED_WORK;
+  }
+
   public IndexDefinitions indexes() {
     return indexes;
   }

@@ -302,6 +302,7 @@ public final class ReplyBuilder {
 
   /** {@code isElement}: whether the bytes go straight from the keyspace into the reply. */
   private boolean fits(long more, boolean isElement) {
+    keyspace.effort().spend(Work.STEPS_OF_VISIT);
     long length = reply.length() - replyStart + more;
     if (length > keepMax) {
       fail(Errors.NOT_KEPT);

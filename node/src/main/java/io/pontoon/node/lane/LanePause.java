@@ -21,6 +21,9 @@ final class LanePause {
   /** The group whose command began the announced pause, and stands for this lane; else -1. */
   private int group = -1;
 
+  /** The most that was announced for this pause: a later announcement must not shorten it. */
+  private long longest;
+
   LanePause(LaneContext parts) {
     this.parts = parts;
   }
@@ -28,7 +31,8 @@ final class LanePause {
   /** A command of this group is about to work on so many bytes. */
   void begin(int of, long bytes) {
     group = group < 0 ? of : group;
-    announce(bytes);
+    longest = Math.max(longest, bytes);
+    announce(longest);
     if (bytes >= HEAP_TURN_FROM && !hasTurn) {
       HEAP_TURN.lock();
       hasTurn = true;
@@ -49,6 +53,7 @@ final class LanePause {
       endTurn();
       announce(0);
       group = -1;
+      longest = 0;
     }
   }
 

@@ -4,6 +4,7 @@ import io.pontoon.common.ring.PrefixRules;
 import io.pontoon.common.ring.Slots;
 import io.pontoon.node.store.index.Cell;
 import io.pontoon.node.store.index.DatabaseSizes;
+import io.pontoon.node.store.index.Effort;
 import io.pontoon.node.store.index.EntryListener;
 import io.pontoon.node.store.index.KeyIndex;
 import io.pontoon.node.store.index.KeyObserver;
@@ -59,12 +60,14 @@ public final class EntryWriter {
 
   private final Pages pages;
   private final DatabaseSizes databases = new DatabaseSizes();
-  private final Traffic traffic = new Traffic();
+  private final Traffic traffic;
 
   /** The capacity of each slot's cells, those of pages included. */
   private final SparseLongs slotBytes = new SparseLongs(Slots.COUNT, 0);
 
-  EntryWriter(CellArena arena, KeyIndex index, KeyUse use, Supplier<PrefixRules> rules) {
+  EntryWriter(
+      CellArena arena, KeyIndex index, KeyUse use, Supplier<PrefixRules> rules, Effort effort) {
+    this.traffic = new Traffic(effort);
     this.rules = rules;
     this.arena = arena;
     this.index = index;

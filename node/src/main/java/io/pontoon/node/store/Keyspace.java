@@ -7,6 +7,7 @@ import io.pontoon.node.store.encoding.EncodingLimits;
 import io.pontoon.node.store.index.Cell;
 import io.pontoon.node.store.index.DatabaseMap;
 import io.pontoon.node.store.index.Digest;
+import io.pontoon.node.store.index.Effort;
 import io.pontoon.node.store.index.EntryListener;
 import io.pontoon.node.store.index.EntryVisitor;
 import io.pontoon.node.store.index.HiddenSlots;
@@ -60,6 +61,7 @@ public final class Keyspace implements AutoCloseable {
   private EntryWriter writer;
   private EntryListener listener;
   private KeyObserver observer;
+  private final Effort effort = new Effort();
   final ReusedBuffers buffers = new ReusedBuffers();
   private final Hashes hashes = new Hashes(this, ValueType.HASH);
   private final Lists lists = new Lists(this);
@@ -141,6 +143,7 @@ public final class Keyspace implements AutoCloseable {
     Keyspace scratch = new Keyspace();
     scratch.encodings = encodings;
     scratch.rules = rules;
+    scratch.effort.onProgress(effort::report);
     scratch.expiry.pauseLike(expiry);
     return scratch;
   }
@@ -151,7 +154,7 @@ public final class Keyspace implements AutoCloseable {
 
   private void beginEmpty() {
     index = new KeyIndex(arena, seed);
-    writer = new EntryWriter(arena, index, use, this::rules);
+    writer = new EntryWriter(arena, index, use, this::rules, effort);
     writer.toldTo(listener);
     writer.observedBy(observer);
     views.begin(arena, index, writer);
@@ -438,6 +441,10 @@ public final class Keyspace implements AutoCloseable {
   /** Begins at zero again after {@link #clear}. */
   public Traffic traffic() {
     return writer.traffic();
+  }
+
+  public Effort effort() {
+    return effort;
   }
 
   // Entries as they lie in snapshots and travel between groups: keys and pages alike, each by

@@ -26,6 +26,9 @@ import java.util.Arrays;
  * Owned by one {@link Keyspace}.
  */
 public final class Lists {
+  /** The counted work of comparing an element in its page with an argument. */
+  public static final int STEPS_OF_COMPARISON = 2;
+
   private static final int IN_CELL = 0;
   private static final int PAGED = Pages.PAGED;
 
@@ -600,6 +603,7 @@ public final class Lists {
     long end = endOf(entry);
     long begin = keyspace.valueAddress(entry) + head;
     long equal = 0;
+    keyspace.effort().spend(elements * STEPS_OF_COMPARISON);
     for (long at = begin; at < end; ) {
       at = read(at, end);
       equal += is(bytes, offset, count) ? 1 : 0;

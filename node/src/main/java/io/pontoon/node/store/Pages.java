@@ -114,6 +114,11 @@ public final class Pages {
     return entry;
   }
 
+  /** Lets the current command change a page in place; returns its entry, which may be a new one. */
+  public long writable(long page) {
+    return writer.writable(page);
+  }
+
   /** Makes or replaces a page. */
   public void put(int slot, long id, int page, byte[] bytes, int length) {
     name(slot, id, page);

@@ -26,6 +26,9 @@ import java.util.function.BooleanSupplier;
  * visited, is read from here until the next change. Owned by one {@link Keyspace}.
  */
 public final class SortedSets {
+  /** About the work of sorting one member among a million. */
+  private static final int STEPS_OF_SORTED_MEMBER = 200;
+
   private static final int LISTPACK = Hashes.LISTPACK;
   private static final int SKIPLIST = Hashes.HASHTABLE;
   private static final int PAGED = Pages.PAGED;
@@ -204,6 +207,7 @@ public final class SortedSets {
     int count = all.added().size();
     if (bytes > CELL_BYTES
         && !keyspace.encodings().sortedSet().holds(count, longest, Math.toIntExact(bytes))) {
+      keyspace.effort().report((long) count * STEPS_OF_SORTED_MEMBER);
       return fillPages(empty, all.sorted(), seed);
     }
     long set = empty;

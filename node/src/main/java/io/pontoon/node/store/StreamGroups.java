@@ -232,6 +232,7 @@ public final class StreamGroups {
 
   /** The pending entry with this id; null when there is none. */
   public StreamPending pending(StreamGroup group, StreamId id) {
+    records.countSearch();
     return records.find(stream.handle(), StreamRecords.PENDING, of(group, id))
         ? readPending()
         : null;

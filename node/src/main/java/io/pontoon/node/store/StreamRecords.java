@@ -45,6 +45,8 @@ final class StreamRecords {
   /** By entry, producer and idempotent id: nothing more. */
   static final int BY_AGE = 9;
 
+  private static final int STEPS_OF_SEARCH = 100;
+
   private final Keyspace keyspace;
   private final ScoredMembers members = new ScoredMembers();
   private final ScoreTree tree;
@@ -238,5 +240,10 @@ final class StreamRecords {
   int firstLength(long page) {
     long begin = keyspace.valueAddress(page);
     return (int) (members.read(begin, endOf(page)) - begin);
+  }
+
+  /** Counts a search that a command repeats for every group, and that may touch no page. */
+  void countSearch() {
+    keyspace.effort().spend(STEPS_OF_SEARCH);
   }
 }

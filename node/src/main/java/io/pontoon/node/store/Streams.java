@@ -31,6 +31,9 @@ import java.util.Arrays;
  * <p>Owned by one {@link Keyspace}.
  */
 public final class Streams {
+  /** The counted work of decoding an entry in its page. */
+  private static final int STEPS_OF_ENTRY = 10;
+
   private static final int IN_CELL = 0;
   private static final int PAGED = Pages.PAGED;
 
@@ -481,6 +484,7 @@ public final class Streams {
         removed++;
       }
       cut(0, Math.max(0, from), to, !entries.next());
+      keyspace.effort().spend(removed * STEPS_OF_ENTRY);
       left -= removed;
     }
     if (count > 0) {
@@ -500,6 +504,7 @@ public final class Streams {
           count[0] += before ? 1 : 0;
           return before;
         });
+    keyspace.effort().spend(count[0] * STEPS_OF_ENTRY);
     return count[0];
   }
 

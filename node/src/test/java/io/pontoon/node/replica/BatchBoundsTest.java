@@ -2,15 +2,19 @@ package io.pontoon.node.replica;
 
 import static java.util.Collections.frequency;
 import static java.util.Collections.nCopies;
+import static java.util.stream.Collectors.joining;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.resp.Args;
+import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.node.command.SizeLimits;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -64,6 +68,42 @@ final class BatchBoundsTest {
         group.readAll(List.of(slow, slow, quick, pipelined, quick)));
     assertTrue(announced.getFirst() > 0);
     assertEquals(0, announced.getLast());
+  }
+
+  /** The announcements of a pause while one command runs, by a clock that races. */
+  private long announcementsDuring(String setup, String line) {
+    group.clusterVersion(ClusterVersion.COUNTED_WORK);
+    group.write(setup);
+    group.machine.begin(0);
+    AtomicLong clock = new AtomicLong();
+    List<Long> announced = new ArrayList<>();
+    group.machine.beforeLongWork(announced::add, () -> clock.addAndGet(200 * MILLI));
+    assertFalse(group.write(line).startsWith("-"), line);
+    return announced.stream().filter(bytes -> bytes > 0).count();
+  }
+
+  private static String numbers(int count) {
+    return IntStream.range(0, count).mapToObj(Integer::toString).collect(joining(" "));
+  }
+
+  @Test
+  void peersHearOfALongCommandAgainAndAgainWhileItRuns() {
+    String text = "a".repeat(3_000);
+    String pattern = "*" + "a".repeat(1_000) + "b";
+    assertTrue(announcementsDuring("SET " + text + " 1", "KEYS " + pattern) > 5);
+    assertTrue(announcementsDuring("SADD s " + text, "SSCAN s 0 MATCH " + pattern) > 5);
+    assertTrue(
+        announcementsDuring("BF.RESERVE f 0.001 9000000", "BF.MADD f " + numbers(9_000)) > 5);
+  }
+
+  @Test
+  void aSlowWriteThatRedisCallsFastDefersWhatFollowsFromClusterVersion9() {
+    byte[] follower = flagged("INCR n", CommandCodec.NO_WAIT | CommandCodec.FOLLOWS);
+    List<byte[]> batch = List.of(flagged("RPUSH list " + numbers(50_000), 0), follower);
+    group.clusterVersion(ClusterVersion.COUNTED_WORK - 1);
+    assertEquals(":1", group.writeAll(batch).getLast());
+    group.clusterVersion(ClusterVersion.COUNTED_WORK);
+    assertEquals(TwoReplicas.NOT_TRIED, group.writeAll(batch).getLast());
   }
 
   @Test

@@ -64,10 +64,9 @@ if (old == Keyspace.ABSENT || to.valueLength(old) != bytes.length) {
               .under("none", 3),
           Variant.of(
                   "the bits of a filter are not undone",
-                  COMMAND + "bloom/BloomFilter.java",
-                  "found = keyspace.writeValue(found, at % PAGE_BYTES, from, offset, count);",
-                  "NativeMemory.copyIn(from, offset, keyspace.valueAddress(found) + at %"
-                      + " PAGE_BYTES, count);",
+                  COMMAND + "bloom/BloomPages.java",
+                  "pages.writable(entries[place])",
+                  "entries[place]",
                   40,
                   "only one filter")
               .under("none", 3),

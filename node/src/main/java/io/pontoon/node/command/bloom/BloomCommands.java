@@ -84,6 +84,7 @@ final class BloomCommands {
     if (filter == null) {
       return;
     }
+    filter.expect(x, count);
     long itemsBefore = filter.layout().items();
     int start = x.reply.length();
     int done = 0;
@@ -150,6 +151,9 @@ final class BloomCommands {
     int count = x.args.count() - 1;
     if (!mayProbe(x, count, filter == null ? 0 : filter.layout().hashes())) {
       return;
+    }
+    if (filter != null) {
+      filter.expect(x, count);
     }
     if (asArray) {
       x.reply.array(count);

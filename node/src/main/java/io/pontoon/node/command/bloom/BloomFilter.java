@@ -1,16 +1,14 @@
 package io.pontoon.node.command.bloom;
 
-import static io.pontoon.node.store.Keyspace.ABSENT;
-
 import io.pontoon.common.rdb.BloomLayout;
 import io.pontoon.common.resp.Args;
 import io.pontoon.node.command.Execution;
+import io.pontoon.node.command.Work;
 import io.pontoon.node.command.string.MurmurHash;
 import io.pontoon.node.store.Keyspace;
 import io.pontoon.node.store.Pages;
 import io.pontoon.node.store.index.ValueType;
 import io.pontoon.node.store.memory.NativeMemory;
-import java.util.Arrays;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -20,10 +18,12 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class BloomFilter {
-  static final int PAGE_BYTES = 1024;
+  static final int PAGE_BYTES = BloomPages.PAGE_BYTES;
 
   private static final long HASH_SEED = 0xc6a4a7935bd1e995L;
-  private static final byte[] ZEROS = new byte[PAGE_BYTES];
+
+  /** With fewer probes than one for so many pages, looking each up is cheaper than a table. */
+  private static final int PAGES_OF_PROBE = 8;
 
   /** The outcome of {@link #add}. */
   enum Added {
@@ -38,16 +38,10 @@ final class BloomFilter {
   }
 
   private final Keyspace keyspace;
-  private final Pages pages;
-  private final int slot;
+  private final BloomPages pages;
   private final long id;
   private final long entry;
-  private final byte[] oneByte = new byte[1];
   private BloomLayout layout;
-
-  // The page that was found last, since all probes of a small layer hit the same one.
-  private int foundPage = -1;
-  private long found;
 
   // The two hashes of the current item. Probe i is bit (first + i * step) mod bits, unsigned.
   private long first;
@@ -56,9 +50,8 @@ final class BloomFilter {
   BloomFilter(Keyspace keyspace, long entry) {
     this.keyspace = keyspace;
     this.entry = entry;
-    pages = keyspace.writer().pages();
-    slot = keyspace.writer().slotOf(entry);
     id = NativeMemory.getLong(keyspace.valueAddress(entry) + Pages.ID);
+    pages = new BloomPages(keyspace, keyspace.writer().slotOf(entry), id);
     byte[] header = new byte[keyspace.valueLength(entry) - Pages.HEAD];
     keyspace.readValue(entry, Pages.HEAD, header, 0, header.length);
     layout = new BloomLayout(header);
@@ -71,7 +64,7 @@ final class BloomFilter {
     int slot = x.keyspace.rules().slot(args.array(), args.offset(0), args.length(0));
     Pages pages = x.keyspace.writer().pages();
     long id = pages.freeId(slot, x.seed);
-    pages.put(slot, id, 0, ZEROS, (int) Math.min(PAGE_BYTES, layout.bytes(0)));
+    pages.put(slot, id, 0, BloomPages.ZEROS, (int) Math.min(PAGE_BYTES, layout.bytes(0)));
     putCell(x, id, layout, Keyspace.NO_EXPIRY);
     return new BloomFilter(x.keyspace, x.find(0));
   }
@@ -104,6 +97,14 @@ final class BloomFilter {
 
   BloomLayout layout() {
     return layout;
+  }
+
+  /** Prepares for a command that tests or adds so many items. */
+  void expect(Execution x, int items) {
+    int count = firstPage(layout, layout.layers());
+    if (items > 1 && (long) items * layout.hashes() >= count / PAGES_OF_PROBE) {
+      pages.rememberAll(count, !x.settings().countsAllWork());
+    }
   }
 
   private static int firstPage(BloomLayout layout, int layer) {
@@ -152,6 +153,7 @@ final class BloomFilter {
   }
 
   private void hash(Args args, int item) {
+    keyspace.effort().report((long) layout.hashes(0) * layout.layers() * Work.STEPS_OF_VISIT);
     first = MurmurHash.of(args.array(), args.offset(item), args.length(item), HASH_SEED);
     step = MurmurHash.of(args.array(), args.offset(item), args.length(item), first);
   }
@@ -184,14 +186,15 @@ final class BloomFilter {
     int layer = layout.layers() - 1;
     int firstPage = firstPage(layout, layer);
     long bits = layout.bits(layer);
+    long bytes = layout.bytes(layer);
     boolean isNew = false;
     for (int i = 0, hashes = layout.hashes(layer); i < hashes; i++) {
       long bit = Long.remainderUnsigned(first + i * step, bits);
       int at = (int) (bit >>> 3);
       int old = readByte(firstPage, at);
       if ((old & mask(bit)) == 0) {
-        oneByte[0] = (byte) (old | mask(bit));
-        writeInPage(layer, firstPage, at, oneByte, 0, 1);
+        long page = pages.writableAddress(firstPage + at / PAGE_BYTES, pageLength(bytes, at));
+        NativeMemory.putByte(page + at % PAGE_BYTES, old | mask(bit));
         isNew = true;
       }
     }
@@ -203,29 +206,13 @@ final class BloomFilter {
   }
 
   private int readByte(int firstPage, int at) {
-    long page = find(firstPage + at / PAGE_BYTES);
-    return page == ABSENT ? 0 : NativeMemory.getByte(keyspace.valueAddress(page) + at % PAGE_BYTES);
+    long page = pages.address(firstPage + at / PAGE_BYTES);
+    return page == BloomPages.NONE ? 0 : NativeMemory.getByte(page + at % PAGE_BYTES);
   }
 
-  private long find(int page) {
-    if (page != foundPage) {
-      foundPage = page;
-      found = pages.find(slot, id, page);
-    }
-    return found;
-  }
-
-  private void writeInPage(int layer, int firstPage, int at, byte[] from, int offset, int count) {
-    int page = firstPage + at / PAGE_BYTES;
-    if (find(page) == ABSENT) {
-      if (Arrays.equals(from, offset, offset + count, ZEROS, 0, count)) {
-        return;
-      }
-      long rest = layout.bytes(layer) - (at - at % PAGE_BYTES);
-      pages.put(slot, id, page, ZEROS, (int) Math.min(PAGE_BYTES, rest));
-      found = pages.find(slot, id, page);
-    }
-    found = keyspace.writeValue(found, at % PAGE_BYTES, from, offset, count);
+  /** The length of the page that holds byte {@code at} of a layer of so many bytes. */
+  private static int pageLength(long bytes, int at) {
+    return (int) Math.min(PAGE_BYTES, bytes - (at - at % PAGE_BYTES));
   }
 
   /** Overwrites {@code count} bytes of a layer, from its byte {@code start} on. */
@@ -234,7 +221,8 @@ final class BloomFilter {
     for (int done = 0; done < count; ) {
       int at = start + done;
       int part = Math.min(count - done, PAGE_BYTES - at % PAGE_BYTES);
-      writeInPage(layer, firstPage, at, from, offset + done, part);
+      int length = pageLength(layout.bytes(layer), at);
+      pages.write(firstPage + at / PAGE_BYTES, length, at % PAGE_BYTES, from, offset + done, part);
       done += part;
     }
   }
@@ -245,12 +233,7 @@ final class BloomFilter {
     for (int done = 0; done < count; ) {
       int at = start + done;
       int part = Math.min(count - done, PAGE_BYTES - at % PAGE_BYTES);
-      long page = find(firstPage + at / PAGE_BYTES);
-      if (page == ABSENT) {
-        System.arraycopy(ZEROS, 0, to, offset + done, part);
-      } else {
-        keyspace.readValue(page, at % PAGE_BYTES, to, offset + done, part);
-      }
+      pages.read(firstPage + at / PAGE_BYTES, at % PAGE_BYTES, to, offset + done, part);
       done += part;
     }
   }

@@ -7,6 +7,7 @@ import io.pontoon.common.command.Glob;
 import io.pontoon.common.resp.Args;
 import io.pontoon.node.command.Errors;
 import io.pontoon.node.command.Execution;
+import io.pontoon.node.command.Work;
 import io.pontoon.node.store.index.ValueType;
 
 /** HSCAN, SSCAN and ZSCAN: the elements of a collection, some at each call. */
@@ -98,9 +99,8 @@ public final class CollectionScan {
 
   /** Whether an element of this name is wanted. */
   public boolean matches(byte[] name, int length) {
-    Args args = x.args;
-    return pattern < 0
-        || Glob.matches(args.array(), args.offset(pattern), args.length(pattern), name, 0, length);
+    x.spend(Work.STEPS_OF_VISIT);
+    return pattern < 0 || Glob.matches(x.args, pattern, name, 0, length, x::spend);
   }
 
   /** So many parts of an element have been written, or the error is the reply. */

@@ -231,7 +231,7 @@ public final class HashCommands {
   }
 
   private static void incrByFloat(Execution x) {
-    ExtendedFloat step = ExtendedFloat.parse(x.args.array(), x.args.offset(2), x.args.length(2));
+    ExtendedFloat step = ExtendedFloat.parse(x, x.args.array(), x.args.offset(2), x.args.length(2));
     if (step == null) {
       x.reply.error(Errors.NOT_A_FLOAT);
       return;
@@ -251,7 +251,7 @@ public final class HashCommands {
       byte[] text = x.scratch.bytes(Math.min(length, ExtendedFloat.TEXT_BOUND));
       if (length < ExtendedFloat.TEXT_BOUND) {
         x.keyspace.hashes().readValue(text, 0);
-        before = ExtendedFloat.parse(text, 0, length);
+        before = ExtendedFloat.parse(x, text, 0, length);
       }
       expireAt = x.keyspace.hashes().expireAt();
       if (length >= ExtendedFloat.TEXT_BOUND || before == null) {

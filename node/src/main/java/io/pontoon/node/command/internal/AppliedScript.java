@@ -19,6 +19,7 @@ import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.node.command.CommandRunner;
 import io.pontoon.node.command.Execution;
 import io.pontoon.node.command.ScriptEffects;
+import io.pontoon.node.command.Work;
 import io.pontoon.node.transaction.LockTable;
 import java.nio.ByteBuffer;
 import java.util.BitSet;
@@ -35,6 +36,10 @@ final class AppliedScript {
   /** Its calls may touch so many bytes of the keyspace for each step of its budget. */
   private static final int TOUCHED_OF_STEP = 128;
 
+  /** A step of a call's counted work uses up as much of that as so many bytes. */
+  private static final int TOUCHED_OF_WORK = 4;
+
+  private static final long REPORTED_STEPS = 250_000;
   private static final long STEPS_OF_CALL = 100;
   private static final long STEPS_OF_ELEMENT = 10;
   private static final int BYTES_OF_STEP = 16;
@@ -159,6 +164,7 @@ final class AppliedScript {
     if (sliced == null
         && (refusal == ScriptRefusal.OVER_BUDGET || refusal == ScriptRefusal.TOO_LONG)) {
       scope.group().overrun();
+      x.work().add(x.settings().countsAllWork() ? Work.of(touched, calls) : 0);
     }
     x.reply.protocol(resp3);
     if (refusal != null) {
@@ -182,7 +188,7 @@ final class AppliedScript {
     int begin = x.reply.length();
     while (true) {
       long left = scope.budget() - steps();
-      ScriptRun.State state = left > 0 ? run.run(left) : ScriptRun.State.PAUSED;
+      ScriptRun.State state = left > 0 ? runLua(left) : ScriptRun.State.PAUSED;
       if (state == ScriptRun.State.OUT_OF_MEMORY && sliced != null) {
         return ScriptRefusal.OVER_BUDGET;
       }
@@ -206,6 +212,19 @@ final class AppliedScript {
       run.reply(x.reply.array(), begin, x.reply.length() - begin);
       x.reply.truncate(begin);
     }
+  }
+
+  /** Runs Lua for at most so many steps, and reports its progress to the lane. */
+  private ScriptRun.State runLua(long steps) {
+    long piece = x.settings().countsAllWork() ? REPORTED_STEPS : steps;
+    long end = run.steps() + steps;
+    ScriptRun.State state;
+    do {
+      long before = run.steps();
+      state = run.run(Math.min(piece, end - before));
+      x.keyspace.effort().report(run.steps() - before + STEPS_OF_CALL);
+    } while (state == ScriptRun.State.PAUSED && run.steps() < end);
+    return state;
   }
 
   private ScriptRefusal overBudget() {
@@ -299,8 +318,12 @@ final class AppliedScript {
     }
     callsOnKeys++;
     long before = x.keyspace.traffic().touched();
+    long worked = x.work().steps();
     refusal = execute(spec, named);
     long its = x.keyspace.traffic().touched() - before;
+    if (x.settings().countsAllWork()) {
+      its = Math.max(its, (x.work().steps() - worked) * TOUCHED_OF_WORK);
+    }
     touched += its;
     touchedMost = Math.max(touchedMost, its);
     return refusal;

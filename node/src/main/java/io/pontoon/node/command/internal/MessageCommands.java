@@ -116,6 +116,8 @@ public final class MessageCommands {
     boolean can = subscriptions(x).canMatch(x.args.length(2));
     if (!can) {
       x.reply.error(TOO_LONG);
+    } else {
+      x.keyspace.effort().report(subscriptions(x).matchSteps(x.args.length(2)));
     }
     return can;
   }
@@ -154,6 +156,7 @@ public final class MessageCommands {
         x.reply.error(TOO_LONG);
         return;
       }
+      x.keyspace.effort().report(bytes * pattern.length());
       names = names.stream().filter(name -> Glob.matches(pattern, name)).toList();
     }
     x.reply.array(names.size());

@@ -154,6 +154,7 @@ final class ScriptScope {
     if (!subscriptions.canMatch(args.length(0))) {
       return MessageCommands.TOO_LONG;
     }
+    x.keyspace.effort().report(subscriptions.matchSteps(args.length(0)));
     spend(subscriptions.matchSteps(args.length(0)) / MATCH_STEPS_OF_STEP);
     ChannelKind kind = spec.hasShardChannels() ? ChannelKind.SHARD : ChannelKind.CHANNEL;
     x.reply.integer(x.events.publish(slot, kind, args.text(0), args.bytes(1)));

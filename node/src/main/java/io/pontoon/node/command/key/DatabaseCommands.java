@@ -14,6 +14,7 @@ import io.pontoon.common.ring.Slots;
 import io.pontoon.node.command.Binder;
 import io.pontoon.node.command.Errors;
 import io.pontoon.node.command.Execution;
+import io.pontoon.node.command.Work;
 import io.pontoon.node.store.Keyspace;
 import io.pontoon.node.store.PrivateKeyspaceSizes;
 import io.pontoon.node.store.index.EntryVisitor;
@@ -60,6 +61,7 @@ public final class DatabaseCommands {
     if (x.keyspace.journals().isUndoable()) {
       removeEach(x, x.scratch::addFound);
     } else {
+      count(x, x.keyspace.size());
       x.keyspace.clear();
     }
     if (catalog != null) {
@@ -129,6 +131,7 @@ public final class DatabaseCommands {
   /** Removes the entries that {@code finder} adds to those found. */
   private static void removeEach(Execution x, EntryVisitor finder) {
     x.announceElements(x.keyspace.size());
+    count(x, Work.of(0, x.keyspace.size()));
     x.scratch.forgetFound();
     for (long cursor = 0; ; ) {
       cursor = x.keyspace.walk().scan(cursor, FLUSHED_AT_ONCE, finder);
@@ -136,10 +139,18 @@ public final class DatabaseCommands {
         // Removing one entry moves no other: these handles stay good.
         x.keyspace.remove(x.scratch.found(i));
       }
+      x.keyspace.effort().report(Work.of(0, x.scratch.foundCount()));
       x.scratch.forgetFound();
       if (cursor == 0) {
         break;
       }
+    }
+  }
+
+  /** A write without keys counts only what it states: its path through the store may differ. */
+  private static void count(Execution x, long steps) {
+    if (x.settings().countsAllWork()) {
+      x.work().addExcess(steps);
     }
   }
 

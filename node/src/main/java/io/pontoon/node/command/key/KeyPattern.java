@@ -5,6 +5,7 @@ import static io.pontoon.node.store.Keyspace.ABSENT;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.ring.Database;
 import io.pontoon.node.command.Execution;
+import io.pontoon.node.command.Work;
 import io.pontoon.node.store.Hashes;
 import io.pontoon.node.store.index.ValueType;
 import java.util.Arrays;
@@ -66,6 +67,7 @@ final class KeyPattern {
     System.arraycopy(element, 0, key, before.length, element.length);
     System.arraycopy(behind, 0, key, before.length + element.length, behind.length);
     key = Database.named(database, key);
+    x.spend(Work.of(2L * key.length + (field == null ? 0 : field.length), 1));
     long entry = x.findOther(key);
     if (entry == ABSENT
         || x.keyspace.type(entry) != (field == null ? ValueType.STRING : ValueType.HASH)) {

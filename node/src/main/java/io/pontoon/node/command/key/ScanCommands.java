@@ -10,6 +10,7 @@ import io.pontoon.common.ring.Database;
 import io.pontoon.node.command.Binder;
 import io.pontoon.node.command.Errors;
 import io.pontoon.node.command.Execution;
+import io.pontoon.node.command.Work;
 import io.pontoon.node.command.collection.CollectionScan;
 import io.pontoon.node.store.encoding.Numbers;
 import java.util.Arrays;
@@ -123,6 +124,7 @@ public final class ScanCommands {
 
   /** {@code pattern}: the argument that holds it, or -1 for all keys. */
   private static void addIfWanted(Execution x, long entry, int pattern) {
+    x.spend(Work.STEPS_OF_VISIT);
     if (x.keyspace.databases().of(entry) != x.database()
         || !x.keyspace.expiry().isAlive(entry, x.now)) {
       return;
@@ -132,13 +134,7 @@ public final class ScanCommands {
       byte[] key = x.scratch.bytes(length);
       x.keyspace.readKey(entry, key, 0);
       int prefix = Database.prefixLength(key, 0, length);
-      if (!Glob.matches(
-          x.args.array(),
-          x.args.offset(pattern),
-          x.args.length(pattern),
-          key,
-          prefix,
-          length - prefix)) {
+      if (!Glob.matches(x.args, pattern, key, prefix, length - prefix, x::spend)) {
         return;
       }
     }

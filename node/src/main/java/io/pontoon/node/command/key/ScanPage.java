@@ -3,6 +3,7 @@ package io.pontoon.node.command.key;
 import io.pontoon.common.command.wire.GroupCursor;
 import io.pontoon.common.command.wire.ScanRange;
 import io.pontoon.node.command.Execution;
+import io.pontoon.node.command.Work;
 import io.pontoon.node.store.index.EntryVisitor;
 import org.jspecify.annotations.NullMarked;
 
@@ -65,6 +66,7 @@ final class ScanPage implements EntryVisitor {
 
   @Override
   public void visit(long entry) {
+    x.spend(Work.STEPS_OF_VISIT);
     if (x.keyspace.databases().of(entry) == x.database()) {
       examined++;
       visitor.visit(entry);

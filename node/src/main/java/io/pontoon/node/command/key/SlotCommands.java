@@ -3,6 +3,7 @@ package io.pontoon.node.command.key;
 import io.pontoon.common.ring.Slots;
 import io.pontoon.node.command.Binder;
 import io.pontoon.node.command.Execution;
+import io.pontoon.node.command.Work;
 
 /** What there is in one slot: the parts of CLUSTER that the group of the slot answers. */
 public final class SlotCommands {
@@ -57,6 +58,7 @@ public final class SlotCommands {
                     }
                   });
       looked += PAGE;
+      x.spend(PAGE * Work.STEPS_OF_VISIT);
     } while (cursor != 0 && left[0] > 0 && looked < LOOKED_AT_MAX);
     x.result.foundKeys();
     x.result.repliedAtRandom();

@@ -8,6 +8,7 @@ import io.pontoon.node.command.Binder;
 import io.pontoon.node.command.Doubles;
 import io.pontoon.node.command.Errors;
 import io.pontoon.node.command.Execution;
+import io.pontoon.node.command.Work;
 import io.pontoon.node.store.Lists;
 import io.pontoon.node.store.SortedSets;
 import io.pontoon.node.store.index.ValueType;
@@ -209,6 +210,7 @@ public final class SortCommand {
       if (by != null && text != null && !fits(text)) {
         return null;
       }
+      x.spend(Work.STEPS_OF_ELEMENT + (byBytes || text == null ? 0 : text.length));
       double weight = byBytes || text == null ? 0 : Doubles.parseWeight(text);
       // With STORE subnormal numbers pass, unlike in Redis: logs that hold such a command must
       // replay to the same list.
@@ -220,6 +222,7 @@ public final class SortCommand {
       return null;
     }
     Comparator<Element> order = byBytes ? SortCommand::compareTexts : SortCommand::compareWeights;
+    x.spend(Work.ofSorting(elements.size()) + taken);
     elements.sort(isDescending ? order.reversed() : order);
     all.clear();
     elements.forEach(element -> all.add(element.value));
@@ -276,6 +279,7 @@ public final class SortCommand {
     }
     Args args = x.args;
     x.changes.remove(destination);
+    x.spend(Work.of(0, values.size()));
     if (!values.isEmpty()) {
       Lists lists = x.keyspace.lists();
       long list = lists.create(args.array(), args.offset(destination), args.length(destination));

@@ -7,6 +7,7 @@ import static io.pontoon.node.store.index.ValueType.LIST;
 import io.pontoon.common.resp.Args;
 import io.pontoon.node.command.Errors;
 import io.pontoon.node.command.Execution;
+import io.pontoon.node.store.Lists;
 import io.pontoon.node.store.Lists.ElementVisitor;
 
 /** Where elements stand in lists: LPOS, and what LREM and LINSERT look for. */
@@ -34,6 +35,7 @@ final class ListPositions {
     } else {
       x.keyspace.lists().visit(list, from, looking);
     }
+    x.spend(Math.abs(found[1] - from) * Lists.STEPS_OF_COMPARISON);
     return found[0];
   }
 

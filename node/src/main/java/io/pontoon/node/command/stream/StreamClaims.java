@@ -4,6 +4,7 @@ import io.pontoon.common.resp.Args;
 import io.pontoon.node.command.Binder;
 import io.pontoon.node.command.Errors;
 import io.pontoon.node.command.Execution;
+import io.pontoon.node.command.Work;
 import io.pontoon.node.store.StreamGroups;
 import io.pontoon.node.store.Streams;
 import io.pontoon.node.store.encoding.StreamConsumer;
@@ -73,6 +74,7 @@ final class StreamClaims {
         group,
         StreamId.MIN,
         pending -> (minIdle > 0 && !pending.isIdleFor(minIdle, x.now)) || idle.add(pending));
+    x.spend(Work.ofSorting(idle.size()));
     idle.sort(
         Comparator.comparing((StreamPending pending) -> !pending.isReleased())
             .thenComparingLong(StreamPending::deliveredAt));

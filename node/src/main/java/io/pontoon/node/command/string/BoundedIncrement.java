@@ -157,7 +157,7 @@ final class BoundedIncrement {
           ? finite(BigInteger.valueOf(Numbers.parse(from, offset, length)), 0)
           : null;
     }
-    ExtendedFloat number = ExtendedFloat.parse(from, offset, length);
+    ExtendedFloat number = ExtendedFloat.parse(x, from, offset, length);
     return number == null ? null : signed(number, from[offset] == '-');
   }
 

@@ -93,9 +93,9 @@ public final class CounterCommands {
       }
       byte[] text = x.scratch.bytes(length);
       x.keyspace.readValue(entry, 0, text, 0, length);
-      before = ExtendedFloat.parse(text, 0, length);
+      before = ExtendedFloat.parse(x, text, 0, length);
     }
-    ExtendedFloat step = ExtendedFloat.parse(x.args.array(), x.args.offset(1), x.args.length(1));
+    ExtendedFloat step = ExtendedFloat.parse(x, x.args.array(), x.args.offset(1), x.args.length(1));
     if (before == null || step == null) {
       x.reply.error(Errors.NOT_A_FLOAT);
       return;

@@ -23,6 +23,9 @@ public final class HyperLogLogCommands {
   /** One is as much work as so many elements of a collection. */
   private static final int AS_ELEMENTS = 16;
 
+  /** Each element of PFADD scans the sparse form from its beginning. */
+  private static final int SPARSE_BYTES_OF_STEP = 2;
+
   private HyperLogLogCommands() {}
 
   public static void bind(Binder binder) {
@@ -82,6 +85,7 @@ public final class HyperLogLogCommands {
     boolean isChanged = entry == ABSENT;
     for (int i = 1; i < args.count() && value != null; i++) {
       long hash = HyperLogLog.hash(args.array(), args.offset(i), args.length(i));
+      x.spend(HyperLogLog.isDense(value.bytes()) ? 0 : value.length() / SPARSE_BYTES_OF_STEP);
       int raised = value.raise(HyperLogLog.register(hash), HyperLogLog.rank(hash));
       isChanged |= raised > 0;
       value = raised == HyperLogLog.CORRUPT ? null : value;

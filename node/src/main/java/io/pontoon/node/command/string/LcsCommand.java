@@ -49,6 +49,7 @@ public final class LcsCommand {
     if (x.script.isCalledByScript() && !x.mayLookAt(cells / CELLS_AN_ELEMENT)) {
       return;
     }
+    x.spend(cells);
     byte[] a = value(x, first);
     byte[] b = value(x, second);
     int[] table = table(a, b);

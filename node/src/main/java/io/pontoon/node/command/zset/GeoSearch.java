@@ -9,6 +9,7 @@ import io.pontoon.node.command.Binder;
 import io.pontoon.node.command.Doubles;
 import io.pontoon.node.command.Errors;
 import io.pontoon.node.command.Execution;
+import io.pontoon.node.command.Work;
 import io.pontoon.node.store.SortedSets;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -102,6 +103,7 @@ final class GeoSearch {
     }
     if (order != 0) {
       Comparator<Place> nearest = Comparator.comparingDouble(Place::distance);
+      x.spend(Work.ofSorting(places.size()));
       places.sort(order > 0 ? nearest : nearest.reversed());
     }
     if (count > 0 && count < places.size()) {
@@ -308,6 +310,8 @@ final class GeoSearch {
               }
               double distance = area.distanceOf(Geohash.longitude(score), Geohash.latitude(score));
               tested[0]++;
+              x.spend(Work.STEPS_OF_ELEMENT);
+              x.keyspace.effort().report(Work.of(0, edgeWork(1)));
               if (!Double.isNaN(distance) && isInPolygon(score)) {
                 byte[] name = new byte[member.length()];
                 member.read(name, 0);
@@ -344,6 +348,7 @@ final class GeoSearch {
         return;
       }
       if (parts > 1) {
+        x.spend(Work.of(0, parts));
         x.reply.array(parts);
       }
       x.reply.bulk(place.member);

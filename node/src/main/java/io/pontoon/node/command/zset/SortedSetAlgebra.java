@@ -9,6 +9,7 @@ import io.pontoon.node.command.Binder;
 import io.pontoon.node.command.Doubles;
 import io.pontoon.node.command.Errors;
 import io.pontoon.node.command.Execution;
+import io.pontoon.node.command.Work;
 import io.pontoon.node.command.collection.Exclusion;
 import io.pontoon.node.store.Sets;
 import io.pontoon.node.store.SortedSets;
@@ -354,6 +355,7 @@ public final class SortedSetAlgebra {
           "ERR the result is too large to be put in order, use '" + x.spec().name() + "store'");
       return;
     }
+    x.spend(Work.ofSorting(scores.added().size()));
     List<MemberScores.Member> result = scores.sorted();
     boolean pairs = algebra.withScores && x.reply.resp3();
     x.reply.array(algebra.withScores && !pairs ? 2 * result.size() : result.size());

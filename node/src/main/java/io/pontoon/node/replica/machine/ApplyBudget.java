@@ -24,12 +24,29 @@ final class ApplyBudget {
   /** A third of the default election timeout. */
   private static final long SILENT_NANOS = 100_000_000;
 
+  /** A command that has run so long may go on with work that reports no progress. */
+  private static final long RUNNING_NANOS = 20_000_000;
+
+  /** So much work in one piece is announced before it begins. */
+  private static final long ANNOUNCED_STEPS = 5 * ENTRY_STEPS;
+
+  /** Above this a command that is usually quick, such as LPOP, counts as slow. */
+  private static final long QUICK_STEPS = 20_000;
+
   private LongSupplier clock = () -> 0;
   private long steps;
   private boolean isLogged;
   private boolean hasExecuted;
   private boolean isInReservedRun;
   private long readsSince;
+
+  /** Whether a usually quick write of this entry was slow, so that any command may be deferred. */
+  private boolean defersAll;
+
+  /** Whether an entry or a batch of reads is being executed. */
+  private boolean isActive;
+
+  private boolean hasAnnounced;
 
   /** When the cycle began, or the lane last told its peers that it is busy. */
   private long heardAt;
@@ -41,15 +58,24 @@ final class ApplyBudget {
 
   void beginCycle(long nanos) {
     heardAt = nanos;
+    hasAnnounced = false;
   }
 
   void beginEntry() {
     steps = 0;
+    defersAll = false;
+    isActive = true;
+  }
+
+  /** The entry or the batch of reads is done. */
+  void end() {
+    isActive = false;
   }
 
   /** {@code logged}: whether every replica executes the batch. */
   void beginBatch(boolean logged) {
     isLogged = logged;
+    isActive = true;
     hasExecuted = false;
     isInReservedRun = false;
   }
@@ -67,7 +93,7 @@ final class ApplyBudget {
   /** Whether this command should wait for a later batch. */
   boolean isSpent(CommandSpec spec) {
     return hasExecuted
-        && CommandCost.isVariable(spec)
+        && (CommandCost.isVariable(spec) || (isLogged && defersAll && !isInReservedRun))
         && (isLogged ? steps > ENTRY_STEPS : clock.getAsLong() - readsSince > READS_NANOS);
   }
 
@@ -89,8 +115,27 @@ final class ApplyBudget {
     return isSilent;
   }
 
-  /** A write has taken so many steps. */
-  void spend(long more) {
+  /** As {@link #beginCommand}, in the middle of a command that reports so many steps. */
+  boolean progress(long more) {
+    if (!isActive) {
+      return false;
+    }
+    long now = clock.getAsLong();
+    boolean isSilent =
+        more >= ANNOUNCED_STEPS || now - heardAt > (hasAnnounced ? SILENT_NANOS : RUNNING_NANOS);
+    heardAt = isSilent ? now : heardAt;
+    hasAnnounced |= isSilent;
+    return isSilent;
+  }
+
+  /**
+   * A write has taken so many steps. {@code countsAll}: see {@code ClusterVersion.COUNTED_WORK}.
+   */
+  void spend(CommandSpec spec, long more, boolean countsAll) {
     steps += more;
+    if (more > QUICK_STEPS && countsAll && !CommandCost.isVariable(spec)) {
+      defersAll = true;
+      hasExecuted = true;
+    }
   }
 }

@@ -79,6 +79,11 @@ final class BatchExecutor {
   /** What is announced while a lane executes many slow commands: a pause of two seconds. */
   private static final int SLOW_BATCH_BYTES = 4 << 20;
 
+  /** The most that is announced for counted work: more would make other lanes wait for the heap. */
+  private static final int SLOW_BYTES_MAX = 15 << 20;
+
+  private static final int STEPS_OF_ANNOUNCED_BYTE = 10;
+
   /**
    * Once the replies of one batch of reads exceed this, the remaining reads are left for the router
    * to send again: little memory is held for a client that does not read its replies, and
@@ -269,6 +274,24 @@ final class BatchExecutor {
   void beforeLongWork(LongConsumer listener, LongSupplier monotonicNanos) {
     budget.clock(monotonicNanos);
     large.beforeLongWork(listener);
+    keyspace.effort().onProgress(this::progress);
+    keyspace.effort().onAnnouncement(this::announce);
+  }
+
+  private void progress(long steps) {
+    if (budget.progress(steps)) {
+      announce(steps);
+    }
+  }
+
+  private void announce(long steps) {
+    large.announce(Math.clamp(steps / STEPS_OF_ANNOUNCED_BYTE, SLOW_BATCH_BYTES, SLOW_BYTES_MAX));
+  }
+
+  /** The entry or the batch of reads is done. */
+  void end() {
+    execution.forgetArguments();
+    budget.end();
   }
 
   /** Gives back the heap that large commands and replies have taken. */
@@ -541,7 +564,7 @@ final class BatchExecutor {
       commands.run(execution);
       steps = execution.work().steps() - steps;
       slots.traffic().end(bytes + reply.length(), steps);
-      budget.spend(spec.isWrite() ? steps : 0);
+      budget.spend(spec, spec.isWrite() ? steps : 0, state.settings.countsAllWork());
       noteAllChanged();
       if (fetches && reply.length() - execution.result.ownBytes() > longFrom) {
         addLong();
@@ -748,7 +771,7 @@ final class BatchExecutor {
     // The keys of an open transaction no longer have their committed values.
     boolean waits = locks || transactions.open() != null;
     run(batch, READ_REPLIES_ENOUGH, 0, now, readSeed, false, waits);
-    execution.forgetArguments();
+    end();
     // A key looked expired by this machine's clock, though no entry of the log is that late yet: a
     // later leader with a slower clock could still show it. So the log's time must pass the expiry
     // before any reply is sent.

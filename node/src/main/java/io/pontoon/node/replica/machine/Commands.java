@@ -11,6 +11,7 @@ import io.pontoon.node.command.GroupSettings;
 import io.pontoon.node.command.IndexDefinitions;
 import io.pontoon.node.command.KeyspaceEvents;
 import io.pontoon.node.command.Uploads;
+import io.pontoon.node.command.Work;
 import io.pontoon.node.command.dump.DumpCommand;
 import io.pontoon.node.command.dump.RestoreCommand;
 import io.pontoon.node.command.hash.FieldExpiryCommands;
@@ -140,15 +141,39 @@ public final class Commands implements CommandRunner {
       x.reply.error("ERR " + spec.quoted() + " is not carried out by a node");
     } else if (!spec.accepts(x.args.count())) {
       x.reply.error(CommandErrors.wrongArity(spec));
-    } else if (spec.has(CommandSpec.Flag.FAST) || spec.isInternal() || !spec.hasKeys()) {
+    } else if (spec.isInternal()) {
       run(x, function);
     } else {
-      long touched = x.keyspace.traffic().touched();
-      long lookedAt = x.lookedAt();
-      run(x, function);
-      if (x.result.isAlike()) {
-        x.work().add(x.keyspace.traffic().touched() - touched, x.lookedAt() - lookedAt);
-      }
+      runCounted(x, spec, function);
+    }
+  }
+
+  /**
+   * Adds the command's work. What it did in the store counts only if all replicas did the same, or
+   * if the count decides nothing. Entries before cluster version 9 count only the touched bytes and
+   * examined elements of commands that Redis does not call fast.
+   */
+  private static void runCounted(Execution x, CommandSpec spec, CommandFunction function) {
+    long touched = x.keyspace.traffic().touched();
+    long lookedAt = x.lookedAt();
+    long spent = x.keyspace.effort().spent();
+    long steps = Work.of(x.args);
+    int replied = x.reply.length();
+    x.keyspace.effort().report(steps);
+    run(x, function);
+    boolean isShared = spec.hasKeys() && x.result.isAlike();
+    long stored =
+        isShared ? Work.of(x.keyspace.traffic().touched() - touched, x.lookedAt() - lookedAt) : 0;
+    if (spec.has(CommandSpec.Flag.FAST)) {
+      steps += stored;
+    } else {
+      x.work().add(stored);
+    }
+    if (isShared || x.isReadOnItsOwn()) {
+      steps += x.keyspace.effort().spent() - spent + Work.of(x.reply.length() - replied, 0);
+    }
+    if (x.settings().countsAllWork()) {
+      x.work().addExcess(steps);
     }
   }
 

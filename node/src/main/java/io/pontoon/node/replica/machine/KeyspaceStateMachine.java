@@ -189,7 +189,7 @@ public final class KeyspaceStateMachine implements StateMachine {
     state.allow(Allowance.UNLIMITED);
     executor.notices.send(null);
     executor.lateReplies.send();
-    executor.execution().forgetArguments();
+    executor.end();
     reader.forget();
     return asksDigest;
   }

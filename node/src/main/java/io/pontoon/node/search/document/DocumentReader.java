@@ -3,6 +3,7 @@ package io.pontoon.node.search.document;
 import io.pontoon.common.search.ByteStrings;
 import io.pontoon.common.search.SearchException;
 import io.pontoon.node.store.Keyspace;
+import io.pontoon.node.store.index.Effort;
 import io.pontoon.node.store.index.ValueType;
 import io.pontoon.node.store.json.JsonDocument;
 import io.pontoon.node.store.json.JsonNode;
@@ -20,6 +21,11 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 public final class DocumentReader {
   private static final long STEPS_MAX = 5_000_000;
+
+  /** A document is read in one piece, so the lane tells its peers when that may take long. */
+  private static final long ANNOUNCED_FROM = 100_000;
+
+  private static final int LANE_STEPS_OF_STEP = 50;
   private static final int UNITS_OF_STEP = 5;
   private static final int UNITS_OF_VALUE = 15;
   private static final int BYTES_OF_UNIT = 16;
@@ -31,6 +37,7 @@ public final class DocumentReader {
   private final Supplier<SearchException> tooLarge;
   private final JsonBudget budget = new JsonBudget(this::charge, Long.MAX_VALUE);
   private final Map<String, JsonPath> paths = new LinkedHashMap<>();
+  private @Nullable Effort effort;
   private long steps;
   private long work;
   private long bytesLeft;
@@ -47,6 +54,7 @@ public final class DocumentReader {
       return null;
     }
     steps = 0;
+    effort = keyspace.effort();
     bytesLeft = maxBytes;
     work += 2 * UNITS_OF_VALUE;
     long expireAt = keyspace.expiry().expireAt(entry);
@@ -102,6 +110,9 @@ public final class DocumentReader {
   }
 
   private void charge(long more) {
+    if (effort != null && steps < ANNOUNCED_FROM && steps + more >= ANNOUNCED_FROM) {
+      effort.announce(STEPS_MAX * LANE_STEPS_OF_STEP);
+    }
     steps += more;
     work += more * UNITS_OF_STEP;
     if (steps > STEPS_MAX) {

@@ -9,10 +9,15 @@ package io.pontoon.node.store.index;
  * <p>Not thread-safe: owned by the keyspace's lane.
  */
 public final class Traffic {
+  private static final int BYTES_OF_STEP = 16;
+
+  private final Effort effort;
   private long touched;
   private long grown;
 
-  public Traffic() {}
+  public Traffic(Effort effort) {
+    this.effort = effort;
+  }
 
   /** Bytes of strings that were read, of pages that were looked up, and {@link #grown}. */
   public long touched() {
@@ -26,9 +31,11 @@ public final class Traffic {
 
   public void touch(int bytes) {
     touched += bytes;
+    effort.report(bytes / BYTES_OF_STEP);
   }
 
   public void grow(int bytes) {
     grown += Math.max(0, bytes);
+    effort.report(Math.max(0, bytes) / BYTES_OF_STEP);
   }
 }

@@ -1,0 +1,57 @@
+package io.pontoon.node.store.index;
+
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * The steps of work on one keyspace that its {@link Traffic} does not show, such as comparisons and
+ * pattern matching. It also reports the progress of all work, so that a lane can tell its peers
+ * that it is busy in the middle of any long command. Owned by the keyspace's lane.
+ */
+@NullMarked
+public final class Effort {
+  /** About a millisecond of work. */
+  private static final long REPORTED_STEPS = 200_000;
+
+  private LongConsumer listener = steps -> {};
+  private LongConsumer announcer = steps -> {};
+  private long spent;
+  private long unreported;
+
+  public Effort() {}
+
+  /** The listener gets the steps since its last call, some of which may still lie ahead. */
+  public void onProgress(LongConsumer next) {
+    listener = next;
+  }
+
+  public void onAnnouncement(LongConsumer next) {
+    announcer = next;
+  }
+
+  /** Tells the lane that work outside any command may now take so many steps in one piece. */
+  public void announce(long steps) {
+    announcer.accept(steps);
+  }
+
+  /** A running total. As with {@link Traffic}, only one command's share may decide anything. */
+  public long spent() {
+    return spent;
+  }
+
+  /** Counts steps that are the same on every replica on which the command's reply is the same. */
+  public void spend(long steps) {
+    spent += steps;
+    report(steps);
+  }
+
+  /** Reports steps that are counted elsewhere, or that may differ between replicas. */
+  public void report(long steps) {
+    unreported += steps;
+    if (unreported >= REPORTED_STEPS) {
+      long all = unreported;
+      unreported = 0;
+      listener.accept(all);
+    }
+  }
+}

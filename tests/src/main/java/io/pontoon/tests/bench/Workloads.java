@@ -1,5 +1,7 @@
 package io.pontoon.tests.bench;
 
+import io.pontoon.tests.bench.cost.LaneWaits;
+import io.pontoon.tests.bench.cost.LaneWork;
 import io.pontoon.tests.bench.harness.Workload;
 import io.pontoon.tests.bench.harness.Writer;
 import java.util.List;
@@ -75,6 +77,8 @@ final class Workloads {
           PubSub.WORKLOAD,
           Fairness.WORKLOAD,
           LaneStops.WORKLOAD,
+          LaneWork.WORKLOAD,
+          LaneWaits.WORKLOAD,
           Recovery.WORKLOAD,
           SnapshotPause.WORKLOAD,
           Elastic.WORKLOAD,

@@ -5,6 +5,7 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.KeyCursor;
 import io.pontoon.common.resp.Args;
+import io.pontoon.common.ring.PrefixRules;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -19,12 +20,16 @@ public final class Permissions {
   /** The rule that gives a user a private keyspace begins so, and ends with that one's name. */
   static final String KEYSPACE = "keyspace=";
 
+  private static final String KEY_CHANNEL = "__keyspace@";
+  private static final String EVENT_CHANNEL = "__keyevent@";
+
   /** They come with each script of a restricted user. Nothing but time depends on this cache. */
   private static final Cache<String, Permissions> DECODED =
       Caffeine.newBuilder().maximumSize(1024).executor(Runnable::run).build();
 
   private final List<Selector> selectors;
   private final String keyspace;
+  private final String keyPrefix;
   private final boolean unrestricted;
   private final String encoded;
 
@@ -32,6 +37,7 @@ public final class Permissions {
   Permissions(List<Selector> selectors, String keyspace) {
     this.selectors = List.copyOf(selectors);
     this.keyspace = keyspace;
+    this.keyPrefix = PrefixRules.PRIVATE_KEYSPACE + keyspace + ":";
     this.unrestricted = keyspace.isEmpty() && selectors.stream().anyMatch(Selector::allowsAll);
     this.encoded = String.join(SEPARATOR, rules());
   }
@@ -69,8 +75,11 @@ public final class Permissions {
    * @param cursor any that the calling thread owns
    */
   public Denial check(CommandSpec spec, Args args, KeyCursor cursor) {
-    if (!keyspace.isEmpty() && leavesKeyspace(spec)) {
+    if (!keyspace.isEmpty() && leavesKeyspace(spec, args)) {
       return new Denial(Denial.Reason.COMMAND, spec.name(), 0);
+    }
+    if (!keyspace.isEmpty() && forgesEvent(spec, args)) {
+      return new Denial(Denial.Reason.CHANNEL, args.text(0), 0);
     }
     Denial furthest = null;
     for (int i = 0; i < selectors.size(); i++) {
@@ -83,17 +92,44 @@ public final class Permissions {
     return furthest;
   }
 
-  /** Whether the command shows or changes keys of others, whatever prefix its own get. */
-  private static boolean leavesKeyspace(CommandSpec spec) {
+  /** Whether the command shows or changes what belongs to others, whatever prefix its keys get. */
+  private static boolean leavesKeyspace(CommandSpec spec, Args args) {
     return switch (spec.name()) {
       case "keys", "scan" -> false;
+      // They are in @admin, but show nothing of other users, and Sentinel clients send ROLE.
+      case "role", "lastsave" -> false;
+      case "ft.config" -> args.count() == 0 || !(args.is(0, "GET") || args.is(0, "HELP"));
       case "client|tracking", "client|outcome" -> true;
       // Others would run its code, with their own permissions.
       case "function|load", "function|restore", "function|delete", "function|flush" -> true;
+      // These show the code and the key prefixes of others.
+      case "function|list", "function|dump", "locality", "locality|list", "locality|rules" -> true;
       default ->
           spec.has(CommandSpec.Flag.ADMIN)
+              || spec.aclCategories().contains("admin")
               || spec.route() != CommandSpec.Route.ROUTER && !spec.hasKeys();
     };
+  }
+
+  /** Whether subscribers would take the message for a keyspace event. */
+  private static boolean forgesEvent(CommandSpec spec, Args args) {
+    return spec.name().equals("publish")
+        && args.count() > 0
+        && (args.text(0).startsWith(KEY_CHANNEL) || args.text(0).startsWith(EVENT_CHANNEL));
+  }
+
+  /** Whether the user may learn of the key with this stored name, without its database. */
+  public boolean seesKey(String stored) {
+    return keyspace.isEmpty() || stored.startsWith(keyPrefix);
+  }
+
+  /** Whether PUBSUB may show this channel. As in Redis, users of the common keyspace see all. */
+  public boolean seesChannel(String name) {
+    if (keyspace.isEmpty()) {
+      return true;
+    }
+    return allowsChannel(name, false)
+        && (!name.startsWith(KEY_CHANNEL) || seesKey(name.substring(name.indexOf(':') + 1)));
   }
 
   /**

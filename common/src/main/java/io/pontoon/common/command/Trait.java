@@ -64,6 +64,10 @@ public enum Trait {
   SECRET_AUTH_OPTION,
   /** MONITOR and SLOWLOG redact the values of security settings. */
   SECRET_SETTINGS,
+  /** Can add memory although it lacks the flag {@code denyoom}, so a memory quota limits it. */
+  GROWS,
+  /** Stores data that it derives from existing values, so its arguments do not show its size. */
+  COPIES,
   /** Uses search indexes. In MULTI or a script the router plans it in its place. */
   SEARCH;
 

@@ -167,6 +167,9 @@ public final class ClusterVersion {
   /** From here on the counted work of every command follows its cost, see {@code Work}. */
   public static final int COUNTED_WORK = 9;
 
+  /** From here on private keyspaces keep their own scripts, and groups report expected growth. */
+  public static final int TENANT_ISOLATION = 9;
+
   private ClusterVersion() {}
 
   /** What a build says of itself: its own version, then the highest that it knows. */

@@ -2,6 +2,8 @@ package io.pontoon.node.command;
 
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.SearchKey;
+import java.util.Map;
+import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -16,6 +18,20 @@ public final class IndexDefinitions {
     void changed(boolean isFresh);
   }
 
+  /**
+   * What the indexes of one private keyspace take at this replica, which is not replicated state.
+   *
+   * @param pending the bytes that they are expected to add when they have read all keys
+   */
+  public record Usage(int count, long bytes, long pending) {
+    public static final Usage NONE = new Usage(0, 0, 0);
+
+    public Usage plus(Usage other) {
+      return new Usage(count + other.count, bytes + other.bytes, pending + other.pending);
+    }
+  }
+
+  private Supplier<Map<String, Usage>> usage = Map::of;
   private byte[] catalog = {};
   private Listener listener = isFresh -> {};
 
@@ -31,6 +47,15 @@ public final class IndexDefinitions {
 
   public void onChange(Listener changed) {
     listener = changed;
+  }
+
+  /** Sets the source of {@link #usageByKeyspace}. */
+  public void measureWith(Supplier<Map<String, Usage>> indexes) {
+    usage = indexes;
+  }
+
+  public Map<String, Usage> usageByKeyspace() {
+    return usage.get();
   }
 
   private void offer(byte[] value, boolean isFresh) {

@@ -1,5 +1,6 @@
 package io.pontoon.node.store;
 
+import io.pontoon.common.command.wire.KeyspaceSizes;
 import io.pontoon.common.ring.Database;
 import io.pontoon.common.ring.PrefixRules;
 import io.pontoon.common.ring.Slots;
@@ -30,7 +31,7 @@ public final class PrivateKeyspaceSizes {
   /** One call recounts about this many keys and pages, which takes a few milliseconds. */
   private static final int RECOUNTED_MAX = 30_000;
 
-  private static final int NAME_MAX = 128;
+  private static final int NAME_MAX = KeyspaceSizes.NAME_MAX;
   private static final byte[] PREFIX =
       PrefixRules.PRIVATE_KEYSPACE.getBytes(StandardCharsets.US_ASCII);
 
@@ -38,12 +39,16 @@ public final class PrivateKeyspaceSizes {
     final SparseLongs bySlot = new SparseLongs(Slots.COUNT, 0);
     long total;
 
+    /** The most bytes that one slot has had, which bounds the size of each value. */
+    long largest;
+
     /** The number of slots to recount until all were visited since this count began. */
     int uncounted = Slots.COUNT;
 
     void add(int slot, long bytes) {
       bySlot.add(slot, bytes);
       total += bytes;
+      largest = Math.max(largest, bySlot.get(slot));
     }
   }
 
@@ -82,15 +87,24 @@ public final class PrivateKeyspaceSizes {
     int length = Math.min(Cell.keyLength(cell), name.length);
     NativeMemory.copyOut(Cell.keyAt(cell), name, 0, length);
     int begin = Database.prefixLength(name, 0, length) + PREFIX.length;
-    if (begin >= length
-        || !Arrays.equals(name, begin - PREFIX.length, begin, PREFIX, 0, PREFIX.length)) {
+    if (begin < length
+        && Arrays.equals(name, begin - PREFIX.length, begin, PREFIX, 0, PREFIX.length)) {
+      return counts.get(word(begin, length, ':'));
+    }
+    if (Database.of(name, 0, length) != Database.SESSIONS) {
       return null;
     }
+    // A retry session counts under its user's identity, whose colon no keyspace's name has.
+    String user = word(Database.PREFIX, Math.min(length, Database.PREFIX + NAME_MAX), ' ');
+    return user.contains(":") ? counts.get(user) : null;
+  }
+
+  private String word(int begin, int limit, char separator) {
     int end = begin;
-    while (end < length && name[end] != ':') {
+    while (end < limit && name[end] != separator) {
       end++;
     }
-    return counts.get(new String(name, begin, end - begin, StandardCharsets.ISO_8859_1));
+    return new String(name, begin, end - begin, StandardCharsets.ISO_8859_1);
   }
 
   /** Counts these keyspaces from now on, and recounts some of the slots that have changed. */
@@ -144,6 +158,12 @@ public final class PrivateKeyspaceSizes {
   public long bytes(String keyspace) {
     Count count = counts.get(keyspace);
     return count == null ? 0 : Math.max(0, count.total);
+  }
+
+  /** An upper bound on the bytes of the keyspace's largest value. */
+  public long largest(String keyspace) {
+    Count count = counts.get(keyspace);
+    return count == null ? 0 : Math.min(count.largest, bytes(keyspace));
   }
 
   /** Whether {@link #bytes} includes all keys that were stored before counting began. */

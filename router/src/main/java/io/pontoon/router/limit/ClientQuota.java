@@ -173,7 +173,7 @@ public final class ClientQuota {
         + user
         + " exceeds its memory quota of "
         + memoryMax()
-        + " bytes; delete keys, or raise limit.user.memory";
+        + " bytes, or would with this command; delete keys or indexes, or raise limit.user.memory";
   }
 
   /** The connection has ended. */

@@ -74,20 +74,26 @@ final class Channels {
   /** Publishes a keyspace event to the subscribers of this loop. */
   void deliver(Notice.KeyEvent event) {
     if (EventClass.KEYSPACE.isIn(event.classes())) {
-      deliver("__keyspace@" + event.database() + "__:" + event.key(), event.event());
+      deliver("__keyspace@" + event.database() + "__:" + event.key(), event.event(), event.key());
     }
     if (EventClass.KEYEVENT.isIn(event.classes())) {
-      deliver("__keyevent@" + event.database() + "__:" + event.event(), event.key());
+      deliver("__keyevent@" + event.database() + "__:" + event.event(), event.key(), event.key());
     }
   }
 
-  private void deliver(String channel, String message) {
-    deliver(new Notice.Published(false, channel, message.getBytes(StandardCharsets.ISO_8859_1)));
+  private void deliver(String channel, String message, String key) {
+    deliver(
+        new Notice.Published(false, channel, message.getBytes(StandardCharsets.ISO_8859_1)), key);
   }
 
   void deliver(Notice.Published message) {
+    deliver(message, null);
+  }
+
+  /** {@code key}: the key of a keyspace event, which not every user may see; else null. */
+  private void deliver(Notice.Published message, String key) {
     ChannelKind kind = message.shard() ? ChannelKind.SHARD : ChannelKind.CHANNEL;
-    push(receivers.get(kind).getOrDefault(message.channel(), Set.of()), kind, null, message);
+    push(receivers.get(kind).getOrDefault(message.channel(), Set.of()), kind, null, message, key);
     if (message.shard()) {
       return;
     }
@@ -99,16 +105,21 @@ final class Channels {
                 one ->
                     one.recipient.disconnect("its pattern is too long to be matched with a key"));
       } else if (Glob.matches(pattern, message.channel())) {
-        push(each.getValue(), ChannelKind.PATTERN, pattern, message);
+        push(each.getValue(), ChannelKind.PATTERN, pattern, message, key);
       }
     }
   }
 
   /** The message is encoded once for each protocol. */
   private void push(
-      Set<Subscriber> to, ChannelKind kind, String pattern, Notice.Published message) {
+      Set<Subscriber> to, ChannelKind kind, String pattern, Notice.Published message, String key) {
     byte[][] encoded = new byte[2][];
+    int delivered = 0;
     for (Subscriber subscriber : to) {
+      if (key != null && !subscriber.recipient.seesKey(key)) {
+        continue;
+      }
+      delivered++;
       int protocol = subscriber.recipient.resp3() ? 1 : 0;
       if (encoded[protocol] == null) {
         encoded[protocol] = encode(protocol == 1, kind, pattern, message);
@@ -117,7 +128,7 @@ final class Channels {
         subscriber.recipient.push(encoded[protocol]);
       }
     }
-    meters.delivered.add(to.size());
+    meters.delivered.add(delivered);
   }
 
   private static byte[] encode(

@@ -4,6 +4,9 @@ package io.pontoon.router.message;
 public interface Recipient {
   boolean resp3();
 
+  /** Whether it may get the keyspace events of the key with this stored name. */
+  boolean seesKey(String key);
+
   /** Sends one whole value of RESP between replies. The array is shared and never changes. */
   void push(byte[] value);
 

@@ -12,6 +12,8 @@ public final class Subscriber {
   final Recipient recipient;
   private final Map<ChannelKind, Set<String>> names = new EnumMap<>(ChannelKind.class);
 
+  private final Map<ChannelKind, Long> bytes = new EnumMap<>(ChannelKind.class);
+
   /** Whether it has left, and is to get nothing more. */
   boolean removed;
 
@@ -24,6 +26,20 @@ public final class Subscriber {
 
   Set<String> names(ChannelKind kind) {
     return names.get(kind);
+  }
+
+  /** Adds or removes a subscription; returns whether that has changed anything. */
+  boolean change(ChannelKind kind, String name, boolean subscribes) {
+    boolean changes = subscribes ? names(kind).add(name) : names(kind).remove(name);
+    if (changes) {
+      bytes.merge(kind, (long) (subscribes ? name.length() : -name.length()), Long::sum);
+    }
+    return changes;
+  }
+
+  /** The bytes of the names of its subscriptions of one kind. */
+  public long bytes(ChannelKind kind) {
+    return removed ? 0 : bytes.getOrDefault(kind, 0L);
   }
 
   /** Whether the test holds for the name of each of its subscriptions of one kind. */

@@ -169,7 +169,6 @@ public final class Subscriptions {
   /** Counts the subscriber in or out; returns the confirmations. */
   private byte[] count(Change change) {
     Subscriber subscriber = change.subscriber;
-    Set<String> own = subscriber.names(change.kind);
     RespWriter reply = new RespWriter(128).protocol(subscriber.recipient.resp3());
     for (int i = 0; i < Math.max(1, change.names.size()); i++) {
       reply.push(3);
@@ -178,7 +177,7 @@ public final class Subscriptions {
         reply.nil();
       } else {
         String name = change.names.get(i);
-        if (change.subscribes ? own.add(name) : own.remove(name)) {
+        if (subscriber.change(change.kind, name, change.subscribes)) {
           count(change.kind, name, change.subscribes ? 1 : -1);
         }
         reply.bulk(name);

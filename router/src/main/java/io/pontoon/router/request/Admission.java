@@ -9,8 +9,10 @@ import io.pontoon.router.limit.Limiter;
 import io.pontoon.router.limit.LoadShedder;
 import io.pontoon.router.limit.RateLimitReply;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * Admission control of one loop: what the limits of {@code router.limit} need to know of commands
@@ -24,6 +26,11 @@ public final class Admission {
 
   private final CommandTable table;
   private final KeyspaceUsage keyspaces;
+
+  /** The connections that have something in the router's {@code Holdings}. */
+  private final Set<TenantAdmission> holders = new LinkedHashSet<>();
+
+  private boolean isMeasuringSoon;
 
   /** {@code connections}: the loop's own list. */
   Admission(Limiter.ForLoop limiter, CommandTable table, List<ClientContext> connections) {
@@ -42,6 +49,28 @@ public final class Admission {
     return keyspaces;
   }
 
+  /** Has the private keyspaces measured before that is due, and then runs {@code then}. */
+  void afterMeasurement(RouterLoop loop, Runnable then) {
+    keyspaces.await(then);
+    if (!isMeasuringSoon) {
+      isMeasuringSoon = true;
+      loop.later(0, () -> measureSoon(loop));
+    }
+  }
+
+  private void measureSoon(RouterLoop loop) {
+    keyspaces.measure(loop.clusterClient(), loop.now());
+    isMeasuringSoon = keyspaces.isAwaited() && !loop.isStopping();
+    if (isMeasuringSoon) {
+      loop.later(KeyspaceUsage.AWAITED_INTERVAL_NANOS / 2, () -> measureSoon(loop));
+    }
+  }
+
+  /** Recounts a connection's holdings at each timer, until it has none. */
+  void recount(TenantAdmission holder) {
+    holders.add(holder);
+  }
+
   public boolean hasQuotas() {
     return hasQuotas;
   }
@@ -52,6 +81,7 @@ public final class Admission {
 
   /** Every 100 ms. */
   void onTimer(long now) {
+    holders.removeIf(TenantAdmission::recount);
     LoadShedder shedder = limiter.shedder();
     shedder.endInterval(now);
     if (shedder.isOverloaded()) {

@@ -2,11 +2,14 @@ package io.pontoon.router.request;
 
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.Trait;
+import io.pontoon.common.command.WriteSize;
 import io.pontoon.common.resp.Args;
 import io.pontoon.router.auth.AccessControl;
 import io.pontoon.router.limit.ClientQuota;
 import io.pontoon.router.limit.ClientShare;
 import io.pontoon.router.limit.LoadShedder;
+import io.pontoon.router.limit.MemoryQuota;
+import io.pontoon.router.request.state.WriteSession;
 import io.pontoon.router.script.ScriptCatalog;
 import java.util.Map;
 
@@ -21,6 +24,7 @@ public final class ClientAdmission {
   private final ClientQuota quota;
   private final ClientShare share;
   private final LoadShedder shedder;
+  private TenantAdmission tenant;
 
   /** Whether it stands still behind a command that its rates did not allow. */
   private boolean delayed;
@@ -63,7 +67,32 @@ public final class ClientAdmission {
     // A backup that this process saves is not a client to be held back.
     return admission.hasQuotas() && !AccessControl.isOwn(client.state().account())
         ? charge(spec, args)
-        : null;
+        : tenantRefusal(spec, args);
+  }
+
+  private String tenantRefusal(CommandSpec spec, Args args) {
+    return client.state().keyspace() == null || isRepeated(spec)
+        ? null
+        : tenant().refusal(spec, args);
+  }
+
+  /** Whether the command belongs to a write whose kept reply it will get. */
+  private boolean isRepeated(CommandSpec spec) {
+    return client.numbers() != null
+        && client.numbers().isNextDone()
+        && (client.transaction().isOpen() || WriteSession.isWrite(spec));
+  }
+
+  public MemoryQuota memoryQuota() {
+    return client.state().keyspace() == null ? MemoryQuota.NONE : tenant();
+  }
+
+  /** Created at first use, since most connections have no private keyspace. */
+  public TenantAdmission tenant() {
+    if (tenant == null) {
+      tenant = new TenantAdmission(loop, client, quota);
+    }
+    return tenant;
   }
 
   /** A connection that has a place keeps it for its pipeline: that is left to back-pressure. */
@@ -84,11 +113,11 @@ public final class ClientAdmission {
       client.closeWhenWritten();
       return tooMany;
     }
-    String full = mayRepeat() ? null : memoryRefusal(spec, args);
+    String full = tenantRefusal(spec, args);
     if (full != null) {
       return full;
     }
-    long bytes = bytes(args);
+    long bytes = WriteSize.ofArguments(args);
     if (!spec.has(Trait.NEVER_RATE_LIMITED) && !mayRepeat()) {
       return quota.admit(bytes, loop.now()) ? null : ClientQuota.RATE_LIMITED;
     }
@@ -100,26 +129,6 @@ public final class ClientAdmission {
     return null;
   }
 
-  private static long bytes(Args args) {
-    long bytes = 0;
-    for (int i = 0; i < args.count(); i++) {
-      bytes += args.length(i);
-    }
-    return bytes;
-  }
-
-  /** The error for a command that needs memory while the user's keyspace is full; else null. */
-  public String memoryRefusal(CommandSpec spec, Args args) {
-    long limit = quota.memoryMax();
-    if (limit == 0 || !spec.has(CommandSpec.Flag.DENYOOM) || client.state().keyspace() == null) {
-      return null;
-    }
-    String keyspace = client.state().permissions().keyspace();
-    return admission.keyspaces().admit(keyspace, limit, bytes(args), loop.now())
-        ? null
-        : quota.memoryReached();
-  }
-
   /** A write that is sent again may have been executed: no error may say that it was not. */
   private boolean mayRepeat() {
     return client.numbers() != null && client.numbers().isCatchingUp();
@@ -127,12 +136,16 @@ public final class ClientAdmission {
 
   /** Behind each command: whether the next must wait, now that so many have no reply. */
   boolean mustPause(int underWay) {
-    return share.isUsedUp(underWay, loop.now()) || delayed;
+    return share.isUsedUp(underWay, loop.now())
+        || delayed
+        || (tenant != null && tenant.mustPause());
   }
 
   /** Whether it may go on after a pause, now that so many commands have no reply. */
   boolean mayResume(int underWay) {
-    return share.hasRoom(underWay, loop.now()) && !delayed;
+    return (tenant == null || tenant.mayResume(underWay))
+        && share.hasRoom(underWay, loop.now())
+        && !delayed;
   }
 
   /** A command has a reply of so many bytes that is no error, {@code took} nanoseconds after it. */

@@ -1,6 +1,7 @@
 package io.pontoon.router.request;
 
 import io.pontoon.common.command.option.ClusterSettings;
+import io.pontoon.router.limit.Holdings;
 import io.pontoon.router.locality.RuleSuggestions;
 import io.pontoon.router.message.MessageMeters;
 import io.pontoon.router.request.state.ClientState;
@@ -30,6 +31,7 @@ public final class Clients {
   private final MessageMeters messageMeters;
   private final RunningScripts scripts = new RunningScripts(Runtime.getRuntime().maxMemory());
   private final Cursors cursors = new Cursors(Runtime.getRuntime().maxMemory() / 16);
+  private final Holdings holdings = new Holdings();
   private volatile int max;
   private volatile int silenceMax;
   private volatile Runnable whenEmpty = () -> {};
@@ -60,6 +62,10 @@ public final class Clients {
 
   public MessageMeters messageMeters() {
     return messageMeters;
+  }
+
+  Holdings holdings() {
+    return holdings;
   }
 
   public Cursors cursors() {

@@ -78,6 +78,11 @@ public final class Pushes implements Recipient {
   }
 
   @Override
+  public boolean seesKey(String key) {
+    return client.state().permissions().seesKey(key);
+  }
+
+  @Override
   public void push(byte[] value) {
     if (doomed == null && !client.isClosing()) {
       queue.add(value);

@@ -31,6 +31,7 @@ import java.util.stream.Collectors;
 public final class CatalogCommand {
   private final ScriptCatalog catalog;
   private final RunningScripts running;
+  private final ScriptOwner owner;
   private final Submitter session;
   private final Args args;
   private final ReplySink sink;
@@ -39,9 +40,15 @@ public final class CatalogCommand {
 
   /** {@code args} are kept, and begin with the subcommand's name. */
   public CatalogCommand(
-      ScriptCatalog catalog, RunningScripts running, Submitter session, Args args, ReplySink sink) {
+      ScriptCatalog catalog,
+      RunningScripts running,
+      ScriptOwner owner,
+      Submitter session,
+      Args args,
+      ReplySink sink) {
     this.catalog = catalog;
     this.running = running;
+    this.owner = owner;
     this.session = session;
     this.args = args;
     this.sink = sink;
@@ -62,11 +69,11 @@ public final class CatalogCommand {
     try {
       switch (spec.name()) {
         case "script|load" ->
-            catalog.add(args.bytes(1), true, script -> bulk(script.sha1()), this::fail);
+            catalog.add(owner, args.bytes(1), true, script -> bulk(script.sha1()), this::fail);
         case "script|exists" -> exists();
         case "script|flush" -> {
           requireFlushMode("SCRIPT FLUSH only support SYNC|ASYNC option");
-          catalog.flush(session, this::ok, this::fail);
+          catalog.flush(owner, session, this::ok, this::fail);
         }
         case "script|debug" -> debug();
         case "script|kill" -> kill(false);
@@ -122,6 +129,7 @@ public final class CatalogCommand {
     for (int i = 0; i < found.length; i++) {
       int place = i;
       catalog.find(
+          owner,
           args.text(i + 1),
           script -> {
             found[place] = script == null ? 0 : 1;
@@ -139,7 +147,7 @@ public final class CatalogCommand {
   }
 
   private void kill(boolean functions) {
-    if (running.kill(functions)) {
+    if (running.kill(functions, owner)) {
       ok();
     } else {
       fail("NOTBUSY No scripts in execution right now.");
@@ -284,7 +292,7 @@ public final class CatalogCommand {
   private void stats(Libraries all, long now) {
     to.map(2);
     to.bulk("running_script");
-    running.anyFunction().ifPresentOrElse(run -> write(run, now), to::nil);
+    running.anyFunction(owner).ifPresentOrElse(run -> write(run, now), to::nil);
     to.bulk("engines");
     to.map(1);
     to.bulk("LUA");

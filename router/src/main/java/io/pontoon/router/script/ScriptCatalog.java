@@ -13,6 +13,7 @@ import io.pontoon.common.script.Script;
 import io.pontoon.common.script.ScriptCache;
 import io.pontoon.common.script.ScriptException;
 import io.pontoon.common.script.ScriptFunction;
+import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.router.cluster.Submitter;
 import io.pontoon.router.cluster.group.ClientReads;
 import io.pontoon.router.cluster.group.GroupLink;
@@ -56,6 +57,7 @@ public final class ScriptCatalog {
   private final TransactionLoop loop;
   private final RetryDriver<PlannedTransaction> planned;
   private final ScriptCache cache = new ScriptCache(CACHE_BYTES);
+  private final PrivateScripts privateScripts;
   private Libraries libraries = Libraries.NONE;
 
   /** When this loop learned of these libraries, monotonic nanoseconds. */
@@ -75,6 +77,7 @@ public final class ScriptCatalog {
     this.compound = new CompoundCommand(table);
     this.loop = loop;
     this.planned = planned;
+    this.privateScripts = new PrivateScripts(loop, this::askByKey);
     this.leaseEnd = loop.now();
     this.changedAt = loop.now();
   }
@@ -98,13 +101,18 @@ public final class ScriptCatalog {
   }
 
   /** What such a command runs, if that is known at once and may run; else null. */
-  public Invocation cached(CommandSpec spec, Args args) {
-    Script script =
-        !hasLease()
-            ? null
-            : isFunction(spec)
-                ? libraries.of(args.text(0))
-                : cache.get(isBySha1(spec) ? args.text(0) : Script.sha1(args.bytes(0)));
+  public Invocation cached(ScriptOwner owner, CommandSpec spec, Args args) {
+    Script script;
+    if (isFunction(spec)) {
+      script = hasLease() ? libraries.of(args.text(0)) : null;
+    } else {
+      String sha1 = isBySha1(spec) ? args.text(0) : Script.sha1(args.bytes(0));
+      boolean hasOwn = hasOwnScripts(owner);
+      script = hasOwn ? privateScripts.cached(owner, sha1) : null;
+      if (script == null && (!hasOwn || isBySha1(spec)) && hasLease()) {
+        script = cache.get(sha1);
+      }
+    }
     return script == null || refusal(script, spec, args) != null
         ? null
         : invocation(script, spec, args);
@@ -112,7 +120,11 @@ public final class ScriptCatalog {
 
   /** Finds what such a command runs, or Redis's error. {@code args} are kept. */
   public void resolve(
-      CommandSpec spec, Args args, Consumer<Invocation> then, Consumer<String> failed) {
+      ScriptOwner owner,
+      CommandSpec spec,
+      Args args,
+      Consumer<Invocation> then,
+      Consumer<String> failed) {
     Consumer<Script> found =
         script -> {
           String error =
@@ -133,19 +145,19 @@ public final class ScriptCatalog {
     } else if (numkeys != null) {
       failed.accept(numkeys);
     } else if (isBySha1(spec)) {
-      find(args.text(0), found);
+      findCallable(owner, args.text(0), found);
     } else {
-      add(args.bytes(0), false, found, failed);
+      add(owner, args.bytes(0), false, found, failed);
     }
   }
 
   /** What the scripts of a transaction run, if all are {@link #cached}; else null. */
-  public List<Invocation> cachedIn(Args exec) {
+  public List<Invocation> cachedIn(ScriptOwner owner, Args exec) {
     List<Invocation> scripts = new ArrayList<>();
     for (int i = compound.firstCommand(exec); i < exec.count(); i++) {
       CommandSpec spec = compound.command(exec, i);
       if (isInvocation(spec)) {
-        Invocation script = cached(spec, CompoundCommand.held(exec, i));
+        Invocation script = cached(owner, spec, CompoundCommand.held(exec, i));
         if (script == null) {
           return null;
         }
@@ -159,7 +171,8 @@ public final class ScriptCatalog {
    * Finds what the scripts of a transaction run. If one has an error, {@code failed} runs instead:
    * planning the transaction puts that error in its place. {@code exec} is kept.
    */
-  public void resolveIn(Args exec, Consumer<List<Invocation>> then, Runnable failed) {
+  public void resolveIn(
+      ScriptOwner owner, Args exec, Consumer<List<Invocation>> then, Runnable failed) {
     int first = compound.firstCommand(exec);
     int[] places =
         IntStream.range(first, exec.count())
@@ -179,6 +192,7 @@ public final class ScriptCatalog {
     for (int i = 0; i < places.length; i++) {
       int index = i;
       resolve(
+          owner,
           compound.command(exec, places[i]),
           CompoundCommand.held(exec, places[i]),
           script -> {
@@ -208,10 +222,42 @@ public final class ScriptCatalog {
         script, function(script, args), args, 1, spec.has(CommandSpec.Flag.READONLY));
   }
 
+  /** Older routers would not find the scripts that a private keyspace keeps for itself. */
+  private boolean hasOwnScripts(ScriptOwner owner) {
+    return owner.isPrivate()
+        && loop.clusterClient().table().map().version() >= ClusterVersion.TENANT_ISOLATION;
+  }
+
+  /** Every user can call the common keyspace's scripts by their SHA1, as it can call functions. */
+  private void findCallable(ScriptOwner owner, String name, Consumer<Script> then) {
+    if (!hasOwnScripts(owner)) {
+      findCommon(name, then);
+      return;
+    }
+    privateScripts.find(
+        owner,
+        name,
+        own -> {
+          if (own != null) {
+            then.accept(own);
+          } else {
+            findCommon(name, then);
+          }
+        });
+  }
+
   /**
    * Finds a script; null when there is none or nobody tells, since clients then send the source.
    */
-  void find(String name, Consumer<Script> then) {
+  void find(ScriptOwner owner, String name, Consumer<Script> then) {
+    if (hasOwnScripts(owner)) {
+      privateScripts.find(owner, name, then);
+    } else {
+      findCommon(name, then);
+    }
+  }
+
+  private void findCommon(String name, Consumer<Script> then) {
     String sha1 = name.toLowerCase(Locale.ROOT);
     withScripts(
         () -> {
@@ -243,7 +289,16 @@ public final class ScriptCatalog {
    *
    * @param isLoad for SCRIPT LOAD, which fails if the source cannot be stored; EVAL goes on then
    */
-  public void add(byte[] source, boolean isLoad, Consumer<Script> then, Consumer<String> failed) {
+  public void add(
+      ScriptOwner owner,
+      byte[] source,
+      boolean isLoad,
+      Consumer<Script> then,
+      Consumer<String> failed) {
+    if (hasOwnScripts(owner)) {
+      privateScripts.add(owner, source, isLoad, then, failed);
+      return;
+    }
     withScripts(
         () -> {
           Script known = cache.get(Script.sha1(source));
@@ -278,7 +333,11 @@ public final class ScriptCatalog {
   }
 
   /** SCRIPT FLUSH. */
-  void flush(Submitter session, Runnable then, Consumer<String> failed) {
+  void flush(ScriptOwner owner, Submitter session, Runnable then, Consumer<String> failed) {
+    if (owner.isPrivate()) {
+      privateScripts.flush(owner, then, failed);
+      return;
+    }
     cache.clear();
     ask(
         home(),
@@ -424,6 +483,16 @@ public final class ScriptCatalog {
 
   private boolean hasLeader(int group) {
     return loop.clusterClient().leader(group) != 0;
+  }
+
+  private void askByKey(
+      String command, List<byte[]> words, Consumer<byte[]> then, Consumer<String> failed) {
+    ask(
+        loop.clusterClient().table().groupOf(words.getFirst()),
+        table.find(command),
+        words,
+        reply -> then.accept(reply[0] == '$' ? bulk(reply) : reply),
+        failed);
   }
 
   private void ask(

@@ -99,7 +99,8 @@ public final class ScriptProcedure implements Procedure {
       planner.cancel(CommandErrors.OUT_OF_MEMORY);
       return;
     }
-    RunningScripts.Run permit = running.begin(invocation, isLarge, caller.now());
+    RunningScripts.Run permit =
+        running.begin(invocation, caller.permissions().keyspace(), isLarge, caller.now());
     if (permit == null) {
       waitForMemory(planner);
     } else {

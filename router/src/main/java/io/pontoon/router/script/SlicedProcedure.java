@@ -68,7 +68,8 @@ public final class SlicedProcedure implements Procedure {
     private final Planner planner;
     private final GroupRequest request;
     private final Consumer<byte[]> result;
-    private final RunningScripts.Run run = running.inGroup(invocation, caller.now());
+    private final RunningScripts.Run run =
+        running.inGroup(invocation, caller.permissions().keyspace(), caller.now());
     private int slices;
     private int stalls;
 

@@ -45,7 +45,8 @@ final class AggregateCommand {
 
   /** An account that is released when the command ends. */
   static MemoryAccount account(SearchCall call) {
-    MemoryAccount memory = call.context().cursors.newAccount();
+    MemoryAccount memory =
+        call.context().cursors.newAccount(call.caller().permissions().keyspace());
     call.atEnd(memory::release);
     return memory;
   }

@@ -1,6 +1,7 @@
 package io.pontoon.router.search;
 
 import io.pontoon.common.acl.Permissions;
+import io.pontoon.router.limit.MemoryQuota;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -9,4 +10,5 @@ import org.jspecify.annotations.NullMarked;
  * @param user the user's name
  */
 @NullMarked
-public record Caller(String user, Permissions permissions, int database, boolean resp3) {}
+public record Caller(
+    String user, Permissions permissions, MemoryQuota quota, int database, boolean resp3) {}

@@ -15,8 +15,8 @@ final class Cursor {
   /** The position of a cursor that was read to its end or deleted. */
   static final ResultRows.Position CLOSED = new ResultRows.Position(Long.MAX_VALUE, 0, 0);
 
-  /** Who may read a cursor: a user, through the index with this qualified name. */
-  record Owner(String user, String index) {}
+  /** Who may read a cursor: a user of a keyspace, through the index with this qualified name. */
+  record Owner(String user, String keyspace, String index) {}
 
   final Owner owner;
   final long indexId;

@@ -27,6 +27,11 @@ final class CursorCommand {
 
   static void open(
       SearchCall call, KnownIndex index, ResultRows rows, AggregateRequest.CursorOptions options) {
+    String refusal = call.caller().quota().keep(rows.bytes());
+    if (refusal != null) {
+      call.fail(refusal);
+      return;
+    }
     Cursors cursors = call.context().cursors;
     Cursor cursor =
         new Cursor(
@@ -34,7 +39,7 @@ final class CursorCommand {
             index.entry().id(),
             rows,
             options,
-            cursors.newAccount(),
+            cursors.newAccount(call.caller().permissions().keyspace()),
             call.now());
     long id = cursors.open(cursor, call.context().randomness::nextLong, call.now());
     // Nobody knows the ID if the first reply fails or its transaction aborts.
@@ -121,7 +126,10 @@ final class CursorCommand {
   }
 
   private static Cursor.Owner owner(SearchCall call, KnownIndex index) {
-    return new Cursor.Owner(call.caller().user(), index.entry().qualified(index.entry().name()));
+    return new Cursor.Owner(
+        call.caller().user(),
+        call.caller().permissions().keyspace(),
+        index.entry().qualified(index.entry().name()));
   }
 
   private static long count(String word) {

@@ -17,7 +17,11 @@ public final class Cursors {
 
   private static final long SWEEP_NANOS = 1_000_000_000;
 
+  /** One private keyspace may use this fraction of the heap. */
+  private static final int SHARE_DIVISOR = 4;
+
   private final MemoryPool pool;
+  private final Map<String, MemoryPool> shares = new ConcurrentHashMap<>();
   private final Map<Long, Cursor> byId = new ConcurrentHashMap<>();
   private final Map<Long, Integer> countByIndex = new ConcurrentHashMap<>();
   private final AtomicLong sweptSecond = new AtomicLong();
@@ -26,8 +30,18 @@ public final class Cursors {
     this.pool = new MemoryPool(bytesMax);
   }
 
-  MemoryAccount newAccount() {
-    return new MemoryAccount(pool);
+  /** An account for a user of this private keyspace, or of the common one if it is empty. */
+  MemoryAccount newAccount(String keyspace) {
+    return new MemoryAccount(
+        keyspace.isEmpty()
+            ? pool
+            : shares.computeIfAbsent(keyspace, _ -> pool.share(SHARE_DIVISOR)));
+  }
+
+  /** The heap that the cursors and aggregations of a private keyspace hold. */
+  public long bytes(String keyspace) {
+    MemoryPool share = shares.get(keyspace);
+    return share == null ? 0 : share.used();
   }
 
   /** Registers a cursor and returns its ID, which fits the integers of every client library. */
@@ -66,8 +80,21 @@ public final class Cursors {
     return removed;
   }
 
-  int count() {
-    return byId.size();
+  /** The cursors that users of this keyspace may know of; the common keyspace knows of all. */
+  long countVisibleTo(String keyspace) {
+    return keyspace.isEmpty()
+        ? byId.size()
+        : byId.values().stream().filter(cursor -> cursor.owner.keyspace().equals(keyspace)).count();
+  }
+
+  /** Frees the cursors of a dropped index, which no command could delete any more. */
+  void removeAll(String qualifiedIndex) {
+    byId.forEach(
+        (id, cursor) -> {
+          if (cursor.owner.index().equals(qualifiedIndex)) {
+            remove(id, cursor);
+          }
+        });
   }
 
   int count(long indexId) {
@@ -77,8 +104,9 @@ public final class Cursors {
   /** Every loop calls this often; one of them sweeps in each second. */
   void onTimer(long now) {
     long second = now / SWEEP_NANOS;
-    if (!byId.isEmpty() && sweptSecond.getAndSet(second) != second) {
+    if (!(byId.isEmpty() && shares.isEmpty()) && sweptSecond.getAndSet(second) != second) {
       sweep(now);
+      shares.values().removeIf(share -> share.used() == 0);
     }
   }
 

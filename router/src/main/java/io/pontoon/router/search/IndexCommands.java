@@ -30,6 +30,10 @@ final class IndexCommands {
     }
     List<String> words = new ArrayList<>(call.words());
     words.set(0, call.enter(words.getFirst()));
+    if (!call.keyspace().equals(call.caller().permissions().keyspace())) {
+      // Otherwise the error for a duplicate would reveal the names in a private keyspace.
+      call.checkAccess(IndexDefinition.parse(words), false);
+    }
     refuseTaken(call, call.catalog(), words.getFirst());
     IndexDefinition definition = IndexDefinition.parse(words);
     call.checkAccess(definition, false);
@@ -96,11 +100,17 @@ final class IndexCommands {
 
   private static void drop(SearchCall call, boolean withDocuments) {
     String name = call.words().getFirst();
+    String local = call.enter(name);
+    List<String> dropped =
+        Stream.ofNullable(call.catalog().find(call.keyspace(), local))
+            .map(index -> index.qualified(index.name()))
+            .toList();
     Runnable remove =
         () ->
             call.change(
                 catalog ->
-                    catalog.without(call.index(catalog, name, SearchCall.UNKNOWN_INDEX).entry()));
+                    catalog.without(call.index(catalog, name, SearchCall.UNKNOWN_INDEX).entry()),
+                () -> dropped.forEach(call.context().cursors::removeAll));
     if (withDocuments) {
       KnownIndex index = call.index(call.catalog(), name, SearchCall.UNKNOWN_INDEX);
       call.checkAccess(index.definition(), true);
@@ -151,6 +161,7 @@ final class IndexCommands {
     String alias = call.enter(call.words().getFirst());
     IndexEntry index = catalog.aliased(call.keyspace(), alias);
     if (index == null) {
+      call.checkMayLearnOfAbsence();
       return catalog;
     }
     call.checkAccess(call.context().catalog.definition(index), false);
@@ -162,7 +173,7 @@ final class IndexCommands {
     String own = call.keyspace();
     List<String> names =
         call.catalog().indexes().stream()
-            .filter(index -> own.isEmpty() || index.keyspace().equals(own))
+            .filter(call::sees)
             .map(index -> own.isEmpty() ? index.qualified(index.name()) : index.name())
             .toList();
     RespWriter out = call.writer();

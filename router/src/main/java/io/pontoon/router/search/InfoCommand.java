@@ -79,13 +79,15 @@ final class InfoCommand {
   }
 
   /** Only the cursors of this router are known. */
-  private static void writeCursors(Cursors cursors, KnownIndex index, RespWriter out) {
+  private static void writeCursors(SearchCall call, KnownIndex index, RespWriter out) {
+    Cursors cursors = call.context().cursors;
+    long visible = cursors.countVisibleTo(call.caller().permissions().keyspace());
     out.simple("cursor_stats");
     out.map(4);
     out.simple("global_idle");
-    out.integer(cursors.count());
+    out.integer(visible);
     out.simple("global_total");
-    out.integer(cursors.count());
+    out.integer(visible);
     out.simple("index_capacity");
     out.integer(Cursors.PER_INDEX_MAX);
     out.simple("index_total");
@@ -113,7 +115,7 @@ final class InfoCommand {
     out.simple("percent_indexed");
     out.number(DoubleText.of(1 - (double) unindexedSlots / Slots.COUNT));
     writeUnmeasured(out);
-    writeCursors(call.context().cursors, index, out);
+    writeCursors(call, index, out);
     DefinitionInfo.writeStopWords(index.definition(), out);
     figures.writeErrors(out);
     out.simple("pending_vectors");

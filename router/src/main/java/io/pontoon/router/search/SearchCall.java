@@ -206,6 +206,7 @@ public final class SearchCall {
     String local = enter(name);
     IndexEntry entry = caller.database() == 0 ? in.find(keyspace, local) : null;
     if (entry == null) {
+      checkMayLearnOfAbsence();
       throw new SearchException(missing);
     }
     IndexDefinition definition = context.catalog.definition(entry);
@@ -229,14 +230,38 @@ public final class SearchCall {
   }
 
   void checkAccess(IndexDefinition definition, boolean writes) {
-    String outer =
-        keyspace.equals(caller.permissions().keyspace())
-            ? ""
-            : PrefixRules.PRIVATE_KEYSPACE + keyspace + ":";
-    List<String> prefixes = definition.prefixes().stream().map(each -> outer + each).toList();
-    if (!caller.permissions().coversPrefixes(spec, args, prefixes, writes)) {
+    if (!covers(keyspace, definition.prefixes(), writes)) {
       throw new SearchException(DENIED);
     }
+  }
+
+  /**
+   * Called for a name that does not exist. In a private keyspace that the user may not read, it
+   * gets the same error as a name that does, so that names cannot be probed.
+   */
+  void checkMayLearnOfAbsence() {
+    if (!keyspace.equals(caller.permissions().keyspace())
+        && !covers(keyspace, List.of(""), false)) {
+      throw new SearchException(DENIED);
+    }
+  }
+
+  /** Whether the user may know of this index, which is so if it may read all its keys. */
+  boolean sees(IndexEntry index) {
+    String own = caller.permissions().keyspace();
+    return caller.permissions().isUnrestricted()
+        || ((own.isEmpty() || own.equals(index.keyspace()))
+            && covers(index.keyspace(), context.catalog.definition(index).prefixes(), false));
+  }
+
+  private boolean covers(String inKeyspace, List<String> prefixes, boolean writes) {
+    String outer =
+        inKeyspace.equals(caller.permissions().keyspace())
+            ? ""
+            : PrefixRules.PRIVATE_KEYSPACE + inKeyspace + ":";
+    return caller
+        .permissions()
+        .coversPrefixes(spec, args, prefixes.stream().map(each -> outer + each).toList(), writes);
   }
 
   /**
@@ -364,13 +389,24 @@ public final class SearchCall {
 
   /** Changes the catalog in a transaction, and replies OK. {@code change} may throw. */
   void change(UnaryOperator<SearchCatalog> change) {
+    change(change, () -> {});
+  }
+
+  /** The same, with an action that runs once the change is committed. */
+  void change(UnaryOperator<SearchCatalog> change, Runnable committed) {
     CatalogChange.run(
         context,
         port,
-        change,
+        before ->
+            CatalogShare.checked(before, change.apply(before), caller.permissions().keyspace()),
         reply -> {
           isConfirmed = true;
-          unlessError(reply, this::replyOk);
+          unlessError(
+              reply,
+              () -> {
+                port.afterCommit(committed);
+                replyOk();
+              });
         });
   }
 

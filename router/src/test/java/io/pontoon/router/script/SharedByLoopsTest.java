@@ -19,7 +19,7 @@ class SharedByLoopsTest {
   void longScripts() {
     for (int round = 0; round < 500; round++) {
       RunningScripts scripts = new RunningScripts(1 << 30);
-      assertEquals(16, granted(64, i -> scripts.begin(null, false, 0).becomeLong()));
+      assertEquals(16, granted(64, i -> scripts.begin(null, "", false, 0).becomeLong()));
     }
   }
 

@@ -8,12 +8,14 @@ import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.CompoundCommand;
 import io.pontoon.common.command.SearchKey;
 import io.pontoon.common.command.wire.CommandCodec;
+import io.pontoon.common.command.wire.KeyspaceSizes;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.ring.Database;
 import io.pontoon.common.ring.Slots;
 import io.pontoon.node.command.Binder;
 import io.pontoon.node.command.Errors;
 import io.pontoon.node.command.Execution;
+import io.pontoon.node.command.IndexDefinitions;
 import io.pontoon.node.command.Work;
 import io.pontoon.node.store.Keyspace;
 import io.pontoon.node.store.PrivateKeyspaceSizes;
@@ -22,6 +24,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
 
@@ -297,15 +300,25 @@ public final class DatabaseCommands {
     x.keyspace.copies().rename(find(x, name), to, 0, to.length, x.seed);
   }
 
-  /** Replies for each keyspace with its bytes, and with 1 if some keys are not counted yet. */
+  /** Replies as {@link KeyspaceSizes} describes. */
   private static void privateSizes(Execution x) {
-    List<String> names = IntStream.range(0, x.args.count()).mapToObj(x.args::text).toList();
+    boolean isDetailed = x.args.text(0).equals(KeyspaceSizes.DETAILED);
+    List<String> names =
+        IntStream.range(isDetailed ? 1 : 0, x.args.count()).mapToObj(x.args::text).toList();
     PrivateKeyspaceSizes sizes = x.keyspace.privateSizes();
     sizes.refresh(x.keyspace, names);
-    x.reply.array(2 * names.size());
+    Map<String, IndexDefinitions.Usage> indexes = x.settings().indexes().usageByKeyspace();
+    x.reply.array(
+        (isDetailed ? KeyspaceSizes.ALL_FIGURES : KeyspaceSizes.BASIC_FIGURES) * names.size());
     for (String name : names) {
-      x.reply.integer(sizes.bytes(name));
+      IndexDefinitions.Usage ofIndexes = indexes.getOrDefault(name, IndexDefinitions.Usage.NONE);
+      x.reply.integer(sizes.bytes(name) + ofIndexes.bytes());
       x.reply.integer(sizes.isComplete(name) ? 0 : 1);
+      if (isDetailed) {
+        x.reply.integer(ofIndexes.pending());
+        x.reply.integer(sizes.largest(name));
+        x.reply.integer(ofIndexes.count());
+      }
     }
   }
 }

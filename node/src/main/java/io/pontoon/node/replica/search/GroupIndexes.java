@@ -4,6 +4,7 @@ import io.pontoon.common.ring.Database;
 import io.pontoon.common.search.SearchException;
 import io.pontoon.common.search.catalog.IndexEntry;
 import io.pontoon.common.search.catalog.SearchCatalog;
+import io.pontoon.node.command.IndexDefinitions;
 import io.pontoon.node.search.SearchIndex;
 import io.pontoon.node.search.task.Budget;
 import io.pontoon.node.search.vector.VectorIndex;
@@ -76,6 +77,7 @@ public final class GroupIndexes implements KeyObserver {
     follow(false);
     restored = new ArrayList<>(indexes.values());
     group.definitions().onChange(this::follow);
+    group.definitions().measureWith(this::usageByKeyspace);
   }
 
   private void follow(boolean isFresh) {
@@ -328,6 +330,16 @@ public final class GroupIndexes implements KeyObserver {
     return deletedBytes;
   }
 
+  private Map<String, IndexDefinitions.Usage> usageByKeyspace() {
+    Map<String, IndexDefinitions.Usage> usage = new TreeMap<>();
+    for (LiveIndex index : indexes.values()) {
+      if (!index.entry().keyspace().isEmpty()) {
+        usage.merge(index.entry().keyspace(), index.usage(), IndexDefinitions.Usage::plus);
+      }
+    }
+    return usage;
+  }
+
   /** How many indexes the next cycle looks at. */
   int activeCount() {
     return active.size();
@@ -352,6 +364,7 @@ public final class GroupIndexes implements KeyObserver {
   /** Frees all indexes at once, and leaves the group's state alone from now on. */
   public void close(SearchUsage usage) {
     group.definitions().onChange(isFresh -> {});
+    group.definitions().measureWith(Map::of);
     List.copyOf(indexes.values()).forEach(this::drop);
     closing.forEach(SearchIndex::close);
     closing.clear();

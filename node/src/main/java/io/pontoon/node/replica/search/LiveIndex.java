@@ -5,6 +5,7 @@ import io.pontoon.common.ring.Slots;
 import io.pontoon.common.search.IndexDefinition;
 import io.pontoon.common.search.SearchException;
 import io.pontoon.common.search.catalog.IndexEntry;
+import io.pontoon.node.command.IndexDefinitions;
 import io.pontoon.node.search.SearchIndex;
 import io.pontoon.node.search.task.Budget;
 import io.pontoon.node.store.Keyspace;
@@ -33,6 +34,9 @@ final class LiveIndex {
   /** The backfill goes on only while fewer keys than these wait. */
   private static final int SCAN_AHEAD = 1024;
 
+  /** The size of a backfill is extrapolated once this many slots are scanned. */
+  private static final int SAMPLED_SLOTS = 64;
+
   private static final int DUE_AT_ONCE = 256;
   private static final int AWAITING_KEYS = 20_000;
 
@@ -49,6 +53,7 @@ final class LiveIndex {
   private final int storedDatabase;
 
   private IndexEntry entry;
+  private int definitionBytes;
 
   /** The slot that is being scanned, the position in it, and the order of keys that this means. */
   private int scannedSlot = -1;
@@ -92,6 +97,7 @@ final class LiveIndex {
       Consumer<LiveIndex> wake) {
     this.group = group;
     this.entry = entry;
+    this.definitionBytes = entry.encode().length;
     this.definition = IndexDefinition.parse(entry.words());
     this.index = new SearchIndex(definition);
     this.graphs =
@@ -124,6 +130,7 @@ final class LiveIndex {
   /** Takes a later entry with the same ID. */
   void entry(IndexEntry newer) {
     entry = newer;
+    definitionBytes = newer.encode().length;
   }
 
   IndexDefinition definition() {
@@ -262,6 +269,26 @@ final class LiveIndex {
             unscannedSlots(),
             index.pendingVectors());
     return figures;
+  }
+
+  /**
+   * What it takes of its keyspace's memory quota. The rest of a backfill is extrapolated; until
+   * there is enough to extrapolate from, it is taken to be as large as the keyspace's keys.
+   */
+  IndexDefinitions.Usage usage() {
+    long bytes = index.bytes();
+    int left = unscannedSlots();
+    int scanned = Slots.COUNT - left;
+    long pending;
+    if (failure != null || (left == 0 && dirty.size() == 0)) {
+      pending = 0;
+    } else if (scanned < SAMPLED_SLOTS || (index.size() == 0 && dirty.size() > 0)) {
+      pending = group.keyspace().privateSizes().bytes(entry.keyspace());
+    } else {
+      long waiting = bytes / Math.max(1, index.size()) * dirty.size();
+      pending = waiting + (bytes + waiting) * left / scanned;
+    }
+    return new IndexDefinitions.Usage(1, bytes + definitionBytes, pending);
   }
 
   /** Whether it has nothing to do or to wait for, until a key changes or a query comes. */

@@ -123,6 +123,9 @@ public final class RaftCommands {
         write.accepts(own.count())
             ? loop.authorization().refusal(client, write, own)
             : CommandErrors.wrongArity(write);
+    if (refusal == null && client.state().keyspace() != null) {
+      refusal = client.admission().tenant().memoryRefusal(write, own);
+    }
     if (refusal != null) {
       request.fail(refusal);
       return;

@@ -7,6 +7,7 @@ import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.CompoundCommand;
 import io.pontoon.common.command.Publications;
 import io.pontoon.common.command.Trait;
+import io.pontoon.common.command.WriteSize;
 import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.env.Randomness;
 import io.pontoon.common.resp.Args;
@@ -18,6 +19,7 @@ import io.pontoon.router.cluster.reply.Failure;
 import io.pontoon.router.cluster.reply.ReplyScan;
 import io.pontoon.router.cluster.reply.ReplySink;
 import io.pontoon.router.command.retry.NumberedWrites;
+import io.pontoon.router.limit.Holdings;
 import io.pontoon.router.request.BlockedClient;
 import io.pontoon.router.request.ClientContext;
 import io.pontoon.router.request.ClientSession;
@@ -204,6 +206,9 @@ public final class Transactions {
       request.fail(table == null ? Routing.NO_MAP : "ERR WATCH inside MULTI is not allowed");
       return;
     }
+    if (client.state().keyspace() != null && !holdsWatch(request)) {
+      return;
+    }
     int before = transaction.watch() == null ? 0 : transaction.watch().keys().size();
     transaction.watch(randomness.nextLong(), request.args());
     Transaction.Watch watched = transaction.watch();
@@ -236,6 +241,20 @@ public final class Transactions {
           transaction.watchFailed(watched);
           reply.onError(failure);
         });
+  }
+
+  /** A refused WATCH makes the next EXEC return nil, which may be in the same pipeline. */
+  private boolean holdsWatch(Request request) {
+    Args keys = request.args();
+    long size = Holdings.Kind.WATCHED.size(keys.count(), WriteSize.ofArguments(keys));
+    String refusal = request.client().admission().tenant().hold(Holdings.Kind.WATCHED, size);
+    if (refusal != null) {
+      Transaction transaction = request.client().transaction();
+      transaction.watch(randomness.nextLong(), new Args());
+      transaction.watchFailed(transaction.watch());
+      request.fail(refusal);
+    }
+    return refusal == null;
   }
 
   /** {@code before}: how many keys the watch has already; -1 to leave that out. */

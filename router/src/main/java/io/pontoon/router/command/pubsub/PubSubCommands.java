@@ -9,6 +9,7 @@ import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.router.cluster.group.RouteTable;
 import io.pontoon.router.cluster.reply.Failure;
 import io.pontoon.router.cluster.reply.ReplySink;
+import io.pontoon.router.limit.Holdings;
 import io.pontoon.router.message.MessageBus;
 import io.pontoon.router.message.Subscriber;
 import io.pontoon.router.message.Subscriptions;
@@ -19,6 +20,7 @@ import io.pontoon.router.request.Handlers;
 import io.pontoon.router.request.PendingReply;
 import io.pontoon.router.request.Pushes;
 import io.pontoon.router.request.Request;
+import io.pontoon.router.request.TenantAdmission;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -86,7 +88,12 @@ public final class PubSubCommands {
   private void ask(Request request, String command, ChannelKind kind) {
     List<String> words = words(request.args());
     request.afterEarlier(
-        own -> bus.ask(command, kind, words.subList(1, words.size()), own.holdUntilReply()));
+        own ->
+            bus.ask(
+                command,
+                kind,
+                words.subList(1, words.size()),
+                VisibleChannels.of(own.client().state().permissions(), own.holdUntilReply())));
   }
 
   /** A script or a transaction that publishes is in its place already. */
@@ -257,10 +264,27 @@ public final class PubSubCommands {
       sink.onError(Failure.of("ERR the connection is closed"));
       return;
     }
+    String refusal =
+        subscribes && client.state().keyspace() != null ? hold(client, kind, names) : null;
+    if (refusal != null) {
+      sink.onError(Failure.of(refusal));
+      return;
+    }
     if (pushes.subscriber == null) {
       pushes.subscriber = new Subscriber(pushes);
     }
     bus.subscriptions().change(pushes.subscriber, kind, subscribes, names, sink);
+  }
+
+  /** Counts new subscriptions for a private keyspace; returns the error if it has too many. */
+  private static String hold(ClientContext client, ChannelKind kind, List<String> names) {
+    TenantAdmission tenant = client.admission().tenant();
+    long bytes = names.stream().mapToLong(String::length).sum();
+    String refusal =
+        kind == ChannelKind.PATTERN ? tenant.hold(Holdings.Kind.PATTERNS, bytes) : null;
+    return refusal != null
+        ? refusal
+        : tenant.hold(Holdings.Kind.SUBSCRIBED, Holdings.Kind.SUBSCRIBED.size(names.size(), bytes));
   }
 
   /** Puts the confirmations of a change in their place among the messages. */

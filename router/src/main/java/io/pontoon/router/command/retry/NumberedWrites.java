@@ -13,6 +13,7 @@ import io.pontoon.router.cluster.reply.Failure;
 import io.pontoon.router.cluster.reply.ReplyScan;
 import io.pontoon.router.cluster.reply.ReplySink;
 import io.pontoon.router.command.blocking.BlockingCommands;
+import io.pontoon.router.read.Consistency;
 import io.pontoon.router.request.ClientContext;
 import io.pontoon.router.request.ClientSession;
 import io.pontoon.router.request.Handlers;
@@ -50,6 +51,7 @@ public final class NumberedWrites {
   private final CompoundCommand compound;
   private final CommandSpec openSession;
   private final CommandSpec expire;
+  private final CommandSpec exists;
   private final Args args = new Args();
 
   /** The connections that have a session. */
@@ -68,6 +70,7 @@ public final class NumberedWrites {
     this.compound = new CompoundCommand(table);
     this.openSession = table.internal("open_session");
     this.expire = table.find("expire");
+    this.exists = table.find("exists");
   }
 
   public void register(Handlers handlers) {
@@ -112,9 +115,42 @@ public final class NumberedWrites {
     connections.add(client);
     byte[] header = new WriteNumber(session.connection(), from, 0).encode();
     ReplySink opened = new Opened(client, session, from, pendingReply);
-    PendingReply part = client.partOf(pendingReply, client.blocked().until(opened));
+    ReplySink sink = client.blocked().until(opened);
+    Runnable open = () -> send(client, pendingReply, openSession, List.of(key, header), sink);
+    String full = client.admission().memoryQuota().keep(key.length);
+    if (full == null) {
+      open.run();
+    } else {
+      send(client, pendingReply, exists, List.of(key), new IfExists(open, full, sink));
+    }
+  }
+
+  private void send(
+      ClientContext client,
+      PendingReply whole,
+      CommandSpec spec,
+      List<byte[]> words,
+      ReplySink sink) {
+    ClientSession session = spec.isWrite() ? client.session() : client.session(Consistency.STRONG);
     routing.runInstead(
-        new Request(client, client.session(), openSession, Args.of(List.of(key, header)), part));
+        new Request(client, session, spec, Args.of(words), client.partOf(whole, sink)));
+  }
+
+  /** A full keyspace gets no new session, but its clients must learn what their writes did. */
+  private record IfExists(Runnable open, String refusal, ReplySink sink) implements ReplySink {
+    @Override
+    public void onReply(byte[] reply, int offset, int length) {
+      if (reply[offset] == ':' && ReplyScan.number(reply, offset) > 0) {
+        open.run();
+      } else {
+        sink.onError(Failure.of(refusal));
+      }
+    }
+
+    @Override
+    public void onError(Failure failure) {
+      sink.onError(failure);
+    }
   }
 
   /** What the session's group answers: the last number, then what it has kept of some writes. */

@@ -30,7 +30,10 @@ final class CallStep extends ScriptStep {
   @Override
   int group(ScriptContext context) {
     if (invocation == null) {
-      invocation = scripts.catalog().cached(request.spec(), request.args());
+      invocation =
+          scripts
+              .catalog()
+              .cached(ScriptCommands.owner(request.client()), request.spec(), request.args());
     }
     if (invocation == null) {
       return ALONE;
@@ -62,6 +65,7 @@ final class CallStep extends ScriptStep {
     scripts
         .catalog()
         .resolve(
+            ScriptCommands.owner(request.client()),
             request.spec(),
             request.args(),
             found -> {

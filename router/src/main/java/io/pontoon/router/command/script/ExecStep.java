@@ -30,7 +30,8 @@ final class ExecStep extends ScriptStep {
   @Override
   int group(ScriptContext context) {
     if (invocations == null) {
-      invocations = scripts.catalog().cachedIn(request.args());
+      invocations =
+          scripts.catalog().cachedIn(ScriptCommands.owner(request.client()), request.args());
     }
     if (invocations != null && routedBy != context.routes()) {
       routedBy = context.routes();
@@ -61,6 +62,7 @@ final class ExecStep extends ScriptStep {
     scripts
         .catalog()
         .resolveIn(
+            ScriptCommands.owner(request.client()),
             request.args(),
             all -> {
               invocations = all;

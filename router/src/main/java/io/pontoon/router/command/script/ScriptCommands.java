@@ -16,6 +16,7 @@ import io.pontoon.router.cluster.reply.Failure;
 import io.pontoon.router.cluster.reply.ReplySink;
 import io.pontoon.router.command.search.SearchHandlers;
 import io.pontoon.router.pipeline.Pipelines;
+import io.pontoon.router.request.ClientContext;
 import io.pontoon.router.request.ClientSession;
 import io.pontoon.router.request.Handlers;
 import io.pontoon.router.request.Request;
@@ -26,6 +27,7 @@ import io.pontoon.router.script.CatalogCommand;
 import io.pontoon.router.script.ExecRouting;
 import io.pontoon.router.script.ScriptCatalog;
 import io.pontoon.router.script.ScriptContext;
+import io.pontoon.router.script.ScriptOwner;
 import io.pontoon.router.script.ScriptProcedure;
 import io.pontoon.router.script.ScriptRouting;
 import io.pontoon.router.script.SlicedProcedure;
@@ -99,13 +101,24 @@ public final class ScriptCommands {
     // SCRIPT LOAD runs after the commands for groups, but an EVALSHA queued behind it must find it.
     handlers.onQueued(
         "script|load",
-        request -> catalog.add(request.args().bytes(1), false, script -> {}, error -> {}));
+        request ->
+            catalog.add(
+                owner(request.client()),
+                request.args().bytes(1),
+                false,
+                script -> {},
+                error -> {}));
   }
 
   /** SCRIPT and FUNCTION. */
   private void manage(Request own) {
     new CatalogCommand(
-            catalog, loop.clients().scripts(), own.session(), own.args(), own.holdUntilReply())
+            catalog,
+            loop.clients().scripts(),
+            owner(own.client()),
+            own.session(),
+            own.args(),
+            own.holdUntilReply())
         .repeatable(isNodePort)
         .run(own.spec(), loop.now());
   }
@@ -113,6 +126,13 @@ public final class ScriptCommands {
   /** Queues a transaction with scripts or PUBLISH. */
   public void exec(Request request) {
     pipelines.add(new ExecStep(this, request));
+  }
+
+  static ScriptOwner owner(ClientContext client) {
+    return client.state().keyspace() == null
+        ? ScriptOwner.COMMON
+        : new ScriptOwner(
+            client.state().permissions().keyspace(), client.admission().memoryQuota());
   }
 
   ScriptCatalog catalog() {
@@ -275,6 +295,7 @@ public final class ScriptCommands {
       CommandSpec spec, int database, Args args, ScriptResult result, Consumer<Procedure> then) {
     if (ScriptCatalog.isInvocation(spec)) {
       catalog.resolve(
+          result.owner(),
           spec,
           args,
           found -> then.accept(procedure(found, database, result)),

@@ -20,6 +20,7 @@ import io.pontoon.router.request.Routing;
 import io.pontoon.router.scatter.Countdown;
 import io.pontoon.router.script.PublishingReply;
 import io.pontoon.router.script.ScriptCaller;
+import io.pontoon.router.script.ScriptOwner;
 import io.pontoon.router.transaction.plan.PlannedTransaction;
 import io.pontoon.router.transaction.plan.Planner;
 import io.pontoon.router.transaction.plan.Procedure;
@@ -107,7 +108,9 @@ final class ScriptResult implements ScriptCaller, ReplySink {
   @Override
   public String denial(CommandSpec spec, Args args) {
     String denied = client.loop().authorization().refusalInScript(client, spec, args);
-    return denied != null ? denied : client.admission().memoryRefusal(spec, args);
+    return denied != null || client.state().keyspace() == null
+        ? denied
+        : client.admission().tenant().memoryRefusal(spec, args);
   }
 
   @Override
@@ -182,6 +185,10 @@ final class ScriptResult implements ScriptCaller, ReplySink {
       return;
     }
     publish(publications.messages(table), new PublishingReply(from, offset, length));
+  }
+
+  ScriptOwner owner() {
+    return ScriptCommands.owner(client);
   }
 
   boolean hasUnsentMessages() {

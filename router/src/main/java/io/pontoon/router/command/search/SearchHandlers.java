@@ -90,7 +90,12 @@ public final class SearchHandlers {
   }
 
   public static Caller caller(ClientContext client, int database, boolean resp3) {
-    return new Caller(client.state().userName(), client.state().permissions(), database, resp3);
+    return new Caller(
+        client.state().userName(),
+        client.state().permissions(),
+        client.admission().memoryQuota(),
+        database,
+        resp3);
   }
 
   /** Every 100 ms. */

@@ -300,7 +300,7 @@ final class AdminCommands {
         .admin()
         .askTotals(
             cluster -> {
-              long[] keys = cluster.keys();
+              long[] keys = client.state().keyspace() == null ? cluster.keys() : null;
               if (keys == null && sections.contains("keyspace")) {
                 keyspace(client, asked -> then.accept(asked, cluster));
               } else {
@@ -311,10 +311,10 @@ final class AdminCommands {
 
   /**
    * Passes on, for each database, how many keys it has in all groups and how many of them expire;
-   * null when a group did not reply.
+   * null when a group did not reply, and for a private keyspace, since most keys are of others.
    */
   private void keyspace(ClientContext client, Consumer<long[]> then) {
-    if (client.clusterClient().table() == null) {
+    if (client.clusterClient().table() == null || client.state().keyspace() != null) {
       then.accept(null);
     } else {
       fanOut.keyspace(client.session(Consistency.STRONG), then);

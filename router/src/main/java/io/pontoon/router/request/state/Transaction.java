@@ -71,6 +71,8 @@ public final class Transaction {
   /** The watched keys as a set; empty without a watch. */
   private final Set<ByteBuffer> watchedKeys = new HashSet<>(0);
 
+  private long watchedBytes;
+
   /** Whether a WATCH has failed since the watch began. */
   private boolean watchFailed;
 
@@ -279,6 +281,7 @@ public final class Transaction {
       byte[] key = args.bytes(i);
       if (watchedKeys.add(ByteBuffer.wrap(key))) {
         watch.keys.add(key);
+        watchedBytes += key.length;
       }
     }
   }
@@ -291,6 +294,15 @@ public final class Transaction {
   /** A WATCH of this watch has failed. Its keys may be watched only later, or never. */
   public void watchFailed(Watch failed) {
     watchFailed |= watch != null && watch.id == failed.id;
+  }
+
+  public int watchedCount() {
+    return watchedKeys.size();
+  }
+
+  /** The bytes of the watched keys' names. */
+  public long watchedBytes() {
+    return watchedBytes;
   }
 
   public boolean isWatchFailed() {
@@ -335,6 +347,7 @@ public final class Transaction {
     watchOfSeveral = false;
     watchFailed = false;
     watchedKeys.clear();
+    watchedBytes = 0;
     watch = null;
   }
 }

@@ -63,6 +63,11 @@ public final class WriteSession {
     return done.ceilingKey(next) != null;
   }
 
+  /** Whether the next write itself was executed before, so that it will not be executed now. */
+  public boolean isNextDone() {
+    return done.containsKey(next);
+  }
+
   /** Whether a command that has arrived is a write with a number of its own. */
   public static boolean counts(CommandSpec spec, boolean queued) {
     return spec.has(Trait.EXECUTES_QUEUE) || isWrite(spec) && !queued;

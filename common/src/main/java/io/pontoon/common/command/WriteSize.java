@@ -1,0 +1,119 @@
+package io.pontoon.common.command;
+
+import io.pontoon.common.resp.Args;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.NullMarked;
+
+/** Estimates the memory that a write adds from its arguments alone, for memory quotas. */
+@NullMarked
+public final class WriteSize {
+  /** Sorted sets and streams store a name up to three times, to find it in different orders. */
+  private static final int MORE_COPIES = 2;
+
+  /** The header of a key or an element, and its place in a table. */
+  private static final int ELEMENT_BYTES = 64;
+
+  /** An item sets about this many bytes of new pages in a large, sparse Bloom filter. */
+  private static final int BLOOM_ITEM_BYTES = 8 << 10;
+
+  /** A RESTORE payload can be compressed by this factor and more. */
+  private static final int COMPRESSION = 16;
+
+  private static final double DEFAULT_ERROR_RATE = 0.01;
+
+  /** No value can be larger, and the command itself reports a size beyond its limit. */
+  private static final double EXTENT_MAX = 1L << 40;
+
+  private WriteSize() {}
+
+  public static long ofArguments(Args args) {
+    long bytes = 0;
+    for (int i = 0; i < args.count(); i++) {
+      bytes += args.length(i);
+    }
+    return bytes;
+  }
+
+  /**
+   * The size that an offset or a capacity gives the value of the first key, which may have that
+   * size already; 0 for other commands.
+   */
+  public static long extent(CommandSpec spec, Args args) {
+    double bytes =
+        switch (spec.name()) {
+          case "setrange" -> args.length(2) == 0 ? 0 : number(args.text(1));
+          case "setbit" -> number(args.text(1)) / Byte.SIZE;
+          case "bitfield" -> lastBit(args) / Byte.SIZE;
+          case "bf.reserve" -> filterBytes(number(args.text(1)), number(args.text(2)));
+          case "bf.insert" ->
+              filterBytes(option(args, "ERROR", DEFAULT_ERROR_RATE), option(args, "CAPACITY", 0));
+          default -> 0;
+        };
+    return bytes > 0 && bytes < EXTENT_MAX ? (long) bytes : 0;
+  }
+
+  /**
+   * What the write may add beyond its arguments and its {@link #extent}, unless it copies values.
+   *
+   * @param indexes the number of search indexes that may cover its keys
+   */
+  public static long expansion(CommandSpec spec, Args args, long indexes) {
+    List<String> categories = spec.aclCategories();
+    boolean isRestore = spec.name().equals("restore");
+    boolean isDocument =
+        indexes > 0 && (isRestore || categories.contains("hash") || categories.contains("json"));
+    long copies = (isRestore ? COMPRESSION : MORE_COPIES) + (isDocument ? indexes : 0);
+    long perArgument = categories.contains("bloom") ? BLOOM_ITEM_BYTES : ELEMENT_BYTES;
+    return copies * ofArguments(args) + perArgument * args.count();
+  }
+
+  /** The greatest number of attributes that an index's schema makes of one field. */
+  public static int attributesOfOneField(Args schema) {
+    Map<String, Integer> uses = new HashMap<>();
+    int most = 1;
+    for (int i = 1; i < schema.count(); i++) {
+      if (schema.is(i, "AS")) {
+        most = Math.max(most, uses.merge(schema.text(i - 1), 1, Integer::sum));
+      }
+    }
+    return most;
+  }
+
+  private static double lastBit(Args args) {
+    double last = 0;
+    for (int i = 1; i + 2 < args.count(); i++) {
+      if ((args.is(i, "SET") || args.is(i, "INCRBY")) && args.length(i + 1) > 0) {
+        String offset = args.text(i + 2);
+        double width = number(args.text(i + 1).substring(1));
+        last =
+            Math.max(
+                last,
+                offset.startsWith("#") ? width * number(offset.substring(1)) : number(offset));
+      }
+    }
+    return last;
+  }
+
+  private static double filterBytes(double errorRate, double capacity) {
+    return capacity * -Math.log(errorRate) / (Math.log(2) * Math.log(2)) / Byte.SIZE;
+  }
+
+  private static double option(Args args, String name, double absent) {
+    double value = absent;
+    for (int i = 1; i + 1 < args.count() && !args.is(i, "ITEMS"); i++) {
+      value = args.is(i, name) ? number(args.text(i + 1)) : value;
+    }
+    return value;
+  }
+
+  /** Returns 0 for anything else, which the command itself rejects. */
+  private static double number(String text) {
+    try {
+      return Double.parseDouble(text);
+    } catch (NumberFormatException notANumber) {
+      return 0;
+    }
+  }
+}

@@ -101,16 +101,14 @@ final class IndexCommands {
   private static void drop(SearchCall call, boolean withDocuments) {
     String name = call.words().getFirst();
     String local = call.enter(name);
-    List<String> dropped =
-        Stream.ofNullable(call.catalog().find(call.keyspace(), local))
-            .map(index -> index.qualified(index.name()))
-            .toList();
+    IndexEntry known = call.catalog().find(call.keyspace(), local);
+    String dropped = known == null ? name : known.qualified(known.name());
     Runnable remove =
         () ->
             call.change(
                 catalog ->
                     catalog.without(call.index(catalog, name, SearchCall.UNKNOWN_INDEX).entry()),
-                () -> dropped.forEach(call.context().cursors::removeAll));
+                () -> call.context().cursors.removeAll(dropped));
     if (withDocuments) {
       KnownIndex index = call.index(call.catalog(), name, SearchCall.UNKNOWN_INDEX);
       call.checkAccess(index.definition(), true);

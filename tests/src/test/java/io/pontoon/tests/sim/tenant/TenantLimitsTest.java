@@ -67,6 +67,19 @@ class TenantLimitsTest extends TenantScenario {
   }
 
   @Test
+  void plainWritesCanUseTheWholeQuota() {
+    startWithTenants(11, 2);
+    Connection ann = connect("ann");
+    int pushed = 0;
+    while (ann.call("RPUSH l" + pushed % 7 + " " + "e".repeat(10_000)).startsWith(":")) {
+      assertTrue(++pushed < 110);
+    }
+    assertTrue(pushed > 90, pushed + " elements of 10 kB");
+    empty(ann);
+    assertEquals(":5000001", ann.call("SETRANGE sparse 5000000 x"));
+  }
+
+  @Test
   void shortCommandsCannotStoreFarMoreThanTheQuota() {
     startWithTenants(2, 2);
     Connection ann = connect("ann");

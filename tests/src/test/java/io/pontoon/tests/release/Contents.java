@@ -4,10 +4,12 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.pontoon.ops.client.Reply;
 import io.pontoon.ops.client.RespConnection;
+import io.pontoon.tests.harness.Await;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import java.util.zip.CRC32;
 
 /** What a client reads from a cluster that {@link FixtureWorkload} has filled, as lines of text. */
@@ -47,12 +49,49 @@ final class Contents {
         lines.add("db" + database + " " + describe(key));
       }
     }
+    call("SELECT", "0");
+    indexes().forEach(index -> lines.add("index " + index + " " + search(index)));
     sorted(call("ACL", "LIST")).forEach(lines::add);
     for (Reply library : call("FUNCTION", "LIST", "WITHCODE").parts()) {
       lines.add("library " + text(library));
     }
     OPTIONS.forEach(option -> lines.add("option " + text(call("CONFIG", "GET", option))));
     return lines.stream().map(Contents::printable).sorted().toList();
+  }
+
+  /** The names and aliases of the indexes. A cluster below version 8 has none. */
+  private List<String> indexes() {
+    Reply list = client.call("FT._LIST");
+    if (list.isError()) {
+      return List.of();
+    }
+    return list.texts().stream()
+        .flatMap(name -> Stream.of(name, name.replace("-hashes", "-alias")))
+        .distinct()
+        .toList();
+  }
+
+  private String search(String index) {
+    Await.until(
+        index + " is complete",
+        Await.PATIENCE,
+        () -> text(client.call("FT.INFO", index)).contains(" indexing, 0,"));
+    String nearest = "*=>[KNN 2 @shape $v]";
+    return text(call("FT.SEARCH", index, "fold @price:[10 40]", "NOCONTENT", "SORTBY", "price"))
+        + text(
+            call(
+                "FT.SEARCH",
+                index,
+                nearest,
+                "NOCONTENT",
+                "SORTBY",
+                "price",
+                "PARAMS",
+                "2",
+                "v",
+                "\0".repeat(8),
+                "DIALECT",
+                "2"));
   }
 
   private String describe(String key) {

@@ -72,6 +72,7 @@ final class FixtureWorkload implements AutoCloseable {
     locality(p);
     version7(p);
     moduleTypes(p);
+    indexes(p);
     startWaits(p);
   }
 
@@ -249,6 +250,32 @@ final class FixtureWorkload implements AutoCloseable {
     run("JSON.DEL %s $.a[2:9]", key);
     run("JSON.NUMINCRBY %s:json:small $.a[*] 1", p);
     many("BF.MADD", p + ":bloom", 1_500, i -> "e" + i);
+  }
+
+  /** Indexes with every type of field, one that is altered and aliased, and one that is dropped. */
+  private void indexes(String p) {
+    String vector = "VECTOR %s 6 TYPE FLOAT32 DIM 2 DISTANCE_METRIC L2";
+    run(
+        "FT.CREATE %s-hashes PREFIX 1 %s:doc: STOPWORDS 1 the SCHEMA title TEXT WEIGHT 2 kind TAG"
+            + " SEPARATOR ; price NUMERIC SORTABLE place GEO shape %s",
+        p, p, vector.formatted("HNSW"));
+    run(
+        "FT.CREATE %s-documents ON JSON PREFIX 1 %s:item: SCHEMA $.title AS title TEXT $.price AS"
+            + " price NUMERIC $.shape AS shape %s",
+        p, p, vector.formatted("FLAT"));
+    run("FT.CREATE %s-dropped PREFIX 1 %s:doc: SCHEMA title TEXT", p, p);
+    for (int i = 0; i < 6; i++) {
+      String title = i % 2 == 0 ? "folding" : "racer";
+      run(
+          "HSET %s:doc:%s title %s kind a;k%s price %s place 13.%s,52.5 shape AAAAAA%sA note folds",
+          p, i, title, i, i * 10, i, i);
+      run(
+          "JSON.SET %s:item:%s $ {\"title\":\"%s\",\"price\":%s,\"shape\":[%s,1]}",
+          p, i, title, i * 10, i);
+    }
+    run("FT.ALTER %s-hashes SCHEMA ADD note TEXT", p);
+    run("FT.ALIASADD %s-alias %s-hashes", p, p);
+    run("FT.DROPINDEX %s-dropped", p);
   }
 
   private long groupOf(String key) {

@@ -3,12 +3,13 @@ package io.pontoon.tests.release;
 import io.pontoon.ops.client.RespConnection;
 import io.pontoon.tests.harness.Await;
 import io.pontoon.tests.harness.RedisServer;
-import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Writes a {@link ReleaseRecord}. {@code ops/record-release} runs it with the release's jars first
@@ -16,6 +17,9 @@ import java.util.List;
  */
 public final class Recorder {
   private static final int GROUPS = 2;
+
+  private static final Pattern RUNNING =
+      Pattern.compile("(?s)archive_state:running.*archive_lag_seconds:([0-9.]+)");
 
   private final Path launcher;
   private final Path work;
@@ -51,14 +55,29 @@ public final class Recorder {
         "--wal.segment-bytes=1mb");
     start("router", "--router.port=" + routerPort, "--cluster.nodes=1@127.0.0.1:" + nodePort);
     Await.until("the cluster answers; logs are in " + work, Await.PATIENCE, this::answers);
+    Path archive = work.resolve("archive");
+    // An encrypted archive would not compress; ArchiveFormatTest has a small one.
+    start(
+        "archive",
+        "run",
+        archive.toString(),
+        "--server=127.0.0.1:" + routerPort,
+        "--archive.encryption=none");
+    awaitArchived();
     try (FixtureWorkload workload = new FixtureWorkload(routerPort)) {
+      List<String> ofBase = snapshots();
       workload.run();
-      Await.until("each group has a snapshot", Await.PATIENCE, this::hasSnapshots);
+      Await.until(
+          "each group has a new snapshot",
+          Await.PATIENCE,
+          () -> snapshots().stream().filter(name -> !ofBase.contains(name)).count() >= GROUPS);
       workload.runAfterSnapshots();
       Files.write(release.contents(), Contents.read(routerPort));
+      awaitArchived();
       kill(); // before the blocked clients disconnect, so that their waits stay in the log
     }
-    release.pack(data);
+    ReleaseRecord.pack(data, release.data());
+    ReleaseRecord.pack(archive, release.archive());
     Files.write(release.checksums(), Checksums.replay(data));
     Files.write(release.surface(), Surface.names());
   }
@@ -82,10 +101,25 @@ public final class Recorder {
     }
   }
 
-  private boolean hasSnapshots() {
-    File[] files =
-        data.resolve("snapshots").toFile().listFiles((_, name) -> name.endsWith(".snapshot"));
-    return files != null && files.length >= GROUPS;
+  private List<String> snapshots() {
+    String[] names =
+        data.resolve("snapshots").toFile().list((_, each) -> each.endsWith(".snapshot"));
+    return names == null ? List.of() : List.of(names);
+  }
+
+  /** Waits until the archive has a point that is later than this call. */
+  private void awaitArchived() {
+    long began = System.nanoTime();
+    try (RespConnection client = RespConnection.open(routerPort)) {
+      Await.until(
+          "the writes are archived; logs are in " + work,
+          Await.PATIENCE,
+          () -> {
+            double waited = (System.nanoTime() - began) / 1e9;
+            Matcher lag = RUNNING.matcher(client.call("INFO", "archive").text());
+            return lag.find() && Double.parseDouble(lag.group(1)) + 0.2 < waited;
+          });
+    }
   }
 
   private void kill() throws InterruptedException {

@@ -9,7 +9,9 @@ import io.pontoon.common.config.RouterConfig;
 import io.pontoon.node.server.Node;
 import io.pontoon.router.Router;
 import io.pontoon.tests.harness.Await;
+import io.pontoon.tests.harness.Launcher;
 import io.pontoon.tests.harness.Places;
+import io.pontoon.tests.harness.Processes;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -18,6 +20,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.function.ThrowingConsumer;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -34,17 +37,57 @@ final class ReleaseCompatibilityTest {
     }
   }
 
+  static List<ReleaseRecord> archives() throws Exception {
+    return releases().stream().filter(release -> Files.exists(release.archive())).toList();
+  }
+
   @ParameterizedTest
   @MethodSource("releases")
   void snapshotsAndEveryLogEntryGiveTheSameState(ReleaseRecord release) throws Exception {
-    release.unpack(data);
+    ReleaseRecord.unpack(release.data(), data);
     assertIterableEquals(Files.readAllLines(release.checksums()), Checksums.replay(data));
   }
 
   @ParameterizedTest
   @MethodSource("releases")
-  void aNodeStartsOnTheDirectoryAndClientsReadTheSame(ReleaseRecord release) throws Exception {
-    release.unpack(data);
+  void aNodeStartsOnTheDirectoryAndClientsReadTheSame(ReleaseRecord release) throws Throwable {
+    ReleaseRecord.unpack(release.data(), data);
+    serve(
+        port -> assertIterableEquals(Files.readAllLines(release.contents()), Contents.read(port)));
+  }
+
+  @ParameterizedTest
+  @MethodSource("archives")
+  void theArchiveIsRestoredAndClientsReadTheSame(ReleaseRecord release) throws Throwable {
+    try (Launcher launcher = new Launcher("release")) {
+      Path archive = launcher.dir().resolve("archive");
+      ReleaseRecord.unpack(release.archive(), archive);
+      serve(
+          port -> {
+            Processes.Ended ended =
+                launcher.run(
+                    "restore",
+                    archive.toString(),
+                    "--to=127.0.0.1:" + port,
+                    "--archive.encryption=none");
+            assertEquals(0, ended.exit(), ended.text());
+            assertIterableEquals(
+                restorable(Files.readAllLines(release.contents())),
+                restorable(Contents.read(port)));
+          });
+    }
+  }
+
+  /** A restore brings no users and options, and the options decide the encodings. */
+  private static List<String> restorable(List<String> contents) {
+    return contents.stream()
+        .filter(line -> !line.startsWith("user ") && !line.startsWith("option "))
+        .map(line -> line.replaceFirst("^(db\\S+ \\S+ \\S+) \\S+", "$1"))
+        .toList();
+  }
+
+  /** Runs a node on {@link #data} and a router, whose port the client gets. */
+  private void serve(ThrowingConsumer<Integer> client) throws Throwable {
     int port = Places.freePort();
     Map<String, String> nodeFlags =
         Map.of("data-dir", data.toString(), "node.port", "" + port, "wal.segment-bytes", "1mb");
@@ -57,7 +100,7 @@ final class ReleaseCompatibilityTest {
           () -> node.isReady() && node.map().node(1).port() == port);
       try (Router router = Router.start(RouterConfig.read(null, Map.of(), routerFlags))) {
         Await.until("the router is ready", Await.PATIENCE, router::isReady);
-        assertIterableEquals(Files.readAllLines(release.contents()), Contents.read(router.port()));
+        client.accept(router.port());
       }
     }
   }

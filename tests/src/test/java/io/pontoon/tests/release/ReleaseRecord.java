@@ -23,21 +23,26 @@ record ReleaseRecord(Path directory) {
     return directory.resolve("checksums.txt");
   }
 
-  void pack(Path dataDirectory) throws IOException {
-    URI uri = URI.create("jar:" + archive().toUri());
-    try (FileSystem zip = FileSystems.newFileSystem(uri, Map.of("create", "true"))) {
-      copy(dataDirectory, zip.getPath("/"));
-    }
-  }
-
-  void unpack(Path dataDirectory) throws IOException {
-    try (FileSystem zip = FileSystems.newFileSystem(archive())) {
-      copy(zip.getPath("/"), dataDirectory);
-    }
-  }
-
-  private Path archive() {
+  Path data() {
     return directory.resolve("data.zip");
+  }
+
+  /** The continuous backup of the same data. Releases before 0.5.0 have none. */
+  Path archive() {
+    return directory.resolve("archive.zip");
+  }
+
+  static void pack(Path directory, Path file) throws IOException {
+    URI uri = URI.create("jar:" + file.toUri());
+    try (FileSystem zip = FileSystems.newFileSystem(uri, Map.of("create", "true"))) {
+      copy(directory, zip.getPath("/"));
+    }
+  }
+
+  static void unpack(Path file, Path directory) throws IOException {
+    try (FileSystem zip = FileSystems.newFileSystem(file)) {
+      copy(zip.getPath("/"), directory);
+    }
   }
 
   private static void copy(Path from, Path to) throws IOException {

@@ -164,7 +164,8 @@ public final class NodeConfig {
           "wal.max-record-bytes",
           size("16kb", "128mb"),
           "20mb",
-          "largest record of the log, and so the largest batch of commands");
+          "largest record that this node proposes as a leader, and so the largest batch of"
+              + " commands");
 
   public static final Setting<Long> WAL_BYTES_MAX =
       Setting.of(
@@ -306,10 +307,14 @@ public final class NodeConfig {
           "session.max",
           integer("sessions", 16, 1_000_000),
           "10000",
-          "maximum sessions per group; sessions deduplicate retried commands");
+          "maximum sessions per group; sessions deduplicate retried commands; the value of a"
+              + " group's leader applies");
   public static final Setting<Integer> SESSION_EXPIRY =
       Setting.of(
-          "session.expiry", duration("1s", "7d"), "1h", "idle time after which a session expires");
+          "session.expiry",
+          duration("1s", "7d"),
+          "1h",
+          "idle time after which a session expires; the value of a group's leader applies");
 
   public static final Setting<Path> BACKUP_DIR =
       Setting.of(

@@ -170,6 +170,12 @@ public final class ClusterVersion {
   /** From here on private keyspaces keep their own scripts, and groups report expected growth. */
   public static final int TENANT_ISOLATION = 9;
 
+  /** From here on a reply that may differ between replicas counts for a constant. */
+  public static final int CONSTANT_CHARGES = 9;
+
+  /** From here on a snapshot may consist of an earlier one and the log entries after it. */
+  public static final int SNAPSHOTS_FROM_LOG = 9;
+
   private ClusterVersion() {}
 
   /** What a build says of itself: its own version, then the highest that it knows. */

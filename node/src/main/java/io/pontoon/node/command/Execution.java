@@ -89,7 +89,15 @@ public final class Execution {
     this.transactions = transactions;
     this.settings = new GroupSettings(keyspace);
     this.parser = new ArgumentParser(args, reply);
-    this.result = new ReplyBuilder(reply, keyspace, args, limits, scratch, transactions::isStrict);
+    this.result =
+        new ReplyBuilder(
+            reply,
+            keyspace,
+            args,
+            limits,
+            scratch,
+            transactions::isStrict,
+            this::hasConstantCharges);
     this.changes = new KeyChanges(this);
     this.script = new ScriptState(this);
   }
@@ -123,12 +131,29 @@ public final class Execution {
     }
   }
 
+  /**
+   * Before blocked commands are woken by the current command. Entries before cluster version 9
+   * leave that command's state to them.
+   */
+  public void beginWaking() {
+    if (hasConstantCharges()) {
+      reply.truncate(0);
+      reset(now, seed, 0);
+    }
+  }
+
+  /** See {@link GroupSettings#hasConstantCharges}. */
+  public boolean hasConstantCharges() {
+    return settings.hasConstantCharges();
+  }
+
   /** Sets time and random seed for work that is no command: expiry, commits, waking commands. */
   public void at(long now, long seed) {
     beginBatch();
     reset(now, seed, 0);
   }
 
+  /** Clears what the previous command has left, which may have been a read of this replica only. */
   private void reset(long now, long seed, int replyStart) {
     this.now = now;
     this.seed = seed;
@@ -313,7 +338,9 @@ public final class Execution {
   public void endWithin(Execution inner) {
     result.endWithin(inner.result);
     changes.endWithin(inner.changes);
-    lookedAt = inner.lookedAt;
+    if (inner.result.isAlike() || !hasConstantCharges()) {
+      lookedAt = inner.lookedAt;
+    }
   }
 
   /**

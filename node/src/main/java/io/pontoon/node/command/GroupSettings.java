@@ -60,6 +60,11 @@ public final class GroupSettings {
     return entryVersion;
   }
 
+  /** See {@link ClusterVersion#CONSTANT_CHARGES}. */
+  public boolean hasConstantCharges() {
+    return entryVersion >= ClusterVersion.CONSTANT_CHARGES;
+  }
+
   public void entryVersion(int version) {
     entryVersion = version;
     extendedCommands = version >= ClusterVersion.EXTENDED_COMMANDS;

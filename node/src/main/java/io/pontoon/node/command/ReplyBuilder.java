@@ -28,6 +28,10 @@ public final class ReplyBuilder {
   private final Limits limits;
   private final Scratch scratch;
   private final BooleanSupplier isStrict;
+  private final BooleanSupplier hasConstantCharges;
+
+  /** What a reply counts for that may differ between replicas, from cluster version 9. */
+  public static final int UNLIKE_CHARGE = 256;
 
   private static final int KEPT_ALWAYS = 128;
   private static final int ELEMENT_FRAME = 64 << 10;
@@ -41,7 +45,15 @@ public final class ReplyBuilder {
 
   private long replyMax;
 
+  /** Bytes that differ between replicas. Only entries before cluster version 9 use their number. */
   private int ownBytes;
+
+  /** What the replies of the commands within this one count for. It only grows by their charges. */
+  private int innerCharges;
+
+  /** What the replies before this one count for, within the command that holds them. */
+  private int outerCharge;
+
   private boolean isRefusedForRoom;
   private LongConsumer beforeLongWork = bytes -> {};
   private long announced;
@@ -57,7 +69,9 @@ public final class ReplyBuilder {
       Args args,
       Limits limits,
       Scratch scratch,
-      BooleanSupplier isStrict) {
+      BooleanSupplier isStrict,
+      BooleanSupplier hasConstantCharges) {
+    this.hasConstantCharges = hasConstantCharges;
     this.isStrict = isStrict;
     this.reply = reply;
     this.keyspace = keyspace;
@@ -73,6 +87,8 @@ public final class ReplyBuilder {
     keepMax = Integer.MAX_VALUE;
     replyMax = limits.replyMax();
     ownBytes = 0;
+    innerCharges = 0;
+    outerCharge = 0;
     inAnyOrder = false;
     isRefusedForRoom = false;
     longStrings = null;
@@ -92,12 +108,14 @@ public final class ReplyBuilder {
 
   /** Limits this reply to what is left of the reply that contains it. */
   void beginWithin(ReplyBuilder outer) {
-    int used = outer.reply.length() - outer.replyStart - outer.ownBytes;
+    int used = outer.charge();
+    outerCharge = outer.outerCharge + used;
     keepMax = outer.keepMax == Integer.MAX_VALUE ? outer.keepMax : keepMax(outer.keepMax - used);
     replyMax = outer.replyMax - used;
   }
 
   void endWithin(ReplyBuilder inner) {
+    innerCharges += inner.charge();
     ownBytes += inner.ownBytes;
     inAnyOrder |= inner.inAnyOrder;
   }
@@ -119,10 +137,21 @@ public final class ReplyBuilder {
     return Math.max(room, KEPT_ALWAYS);
   }
 
-  /** Bytes of the reply that tell what only this replica knows: on others there may be more. */
-  public int ownBytes() {
+  /**
+   * What the reply counts for against replicated bounds, which is the same on all replicas. From
+   * cluster version 9 the length of a reply that is not {@link #isAlike} has no part in it.
+   */
+  public int charge() {
+    if (!isAlike() && hasConstantCharges.getAsBoolean()) {
+      return UNLIKE_CHARGE + innerCharges;
+    }
     assert ownBytes <= reply.length() || !isStrict.getAsBoolean() : "a removed reply is counted";
-    return ownBytes;
+    return reply.length() - replyStart - ownBytes;
+  }
+
+  /** As {@link #fits}, for the whole reply of a command that holds others. */
+  public boolean fitsCharge() {
+    return fits((long) charge() - (reply.length() - replyStart));
   }
 
   /** Whether the reply is the same on all replicas. */
@@ -328,7 +357,11 @@ public final class ReplyBuilder {
 
   /** Whether the reply is little else than one element: its buffer then grows only once. */
   private boolean isOneElement(long more) {
-    return more <= limits.elementMax() && more > replyMax / 2 && reply.length() < ELEMENT_FRAME;
+    int before =
+        hasConstantCharges.getAsBoolean()
+            ? outerCharge + reply.length() - replyStart
+            : reply.length();
+    return more <= limits.elementMax() && more > replyMax / 2 && before < ELEMENT_FRAME;
   }
 
   /**
@@ -351,6 +384,7 @@ public final class ReplyBuilder {
   public void discard() {
     reply.truncate(replyStart);
     ownBytes = 0;
+    innerCharges = 0;
     inAnyOrder = false;
   }
 
@@ -363,6 +397,7 @@ public final class ReplyBuilder {
     if (isStrict.getAsBoolean()) {
       inAnyOrder = !isAlike();
       ownBytes = 0;
+      innerCharges = 0;
     }
   }
 

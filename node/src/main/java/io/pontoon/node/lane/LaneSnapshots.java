@@ -108,6 +108,9 @@ final class LaneSnapshots {
       log.warn("group {}: no snapshot was taken: {}", id.group(), failure.getMessage());
       here.onFull();
       replica.snapshots().want();
+    } else if (failure instanceof SnapshotCopy.UnreadableException) {
+      log.warn("group {}: no snapshot was taken: {}", id.group(), failure.getMessage());
+      replica.snapshots().onUnreadable();
     } else {
       parts.fatal().accept(failure);
     }

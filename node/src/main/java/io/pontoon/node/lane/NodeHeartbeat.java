@@ -75,6 +75,7 @@ public final class NodeHeartbeat {
    * @param samples of the groups that the sender leads and the receiver hosts
    * @param token see {@link HeartbeatLeases}
    * @param logged the latest timestamp in the sender's logs; 0 from older builds
+   * @param promise the sender's {@link Settings#promise}; 0 from older builds
    */
   private record Message(
       Heartbeat heartbeat,
@@ -87,7 +88,8 @@ public final class NodeHeartbeat {
       EvictionDemand demand,
       List<EvictionBoard.Sample> samples,
       long token,
-      long logged) {}
+      long logged,
+      long promise) {}
 
   /** {@code message} is null when the connection broke. */
   private record Arrival(int node, Message message, long at) {}
@@ -122,6 +124,10 @@ public final class NodeHeartbeat {
   private final ArrayBlockingQueue<GroupChecksum> taken = new ArrayBlockingQueue<>(WAITING_MAX);
 
   private TreeSet<Integer> peers = new TreeSet<>();
+
+  /** Peers with a shorter election timeout. They could vote while a lease of this node lasts. */
+  private final TreeSet<Integer> shorterPromises = new TreeSet<>();
+
   private long sentAt = Long.MIN_VALUE;
   private Runnable onLoss = () -> {};
   private @Nullable NodeFitness fitness;
@@ -206,6 +212,7 @@ public final class NodeHeartbeat {
       if (!changed.contains(node)) {
         failureDetector.forget(node);
         guard.forget(node);
+        shorterPromises.remove(node);
         leases.lost(node);
         forgetFitness(node);
         time.forget(node);
@@ -360,6 +367,7 @@ public final class NodeHeartbeat {
     if (guard.onHeartbeat(node, heartbeat, at)) {
       judged(node, guard.trusts(node));
     }
+    comparePromise(node, message.promise);
     long way = heartbeat.echoes(settings.run()) ? heartbeat.roundTrip(at) : -1;
     if (way >= 0) {
       roundTrip.record(way);
@@ -375,6 +383,25 @@ public final class NodeHeartbeat {
     for (GroupChecksum told : message.checksums) {
       compare(node, told);
     }
+  }
+
+  private void comparePromise(int node, long promise) {
+    boolean isShorter = promise != 0 && promise < settings.promise();
+    if (isShorter ? shorterPromises.add(node) : shorterPromises.remove(node)) {
+      view = view.clockTrusted(node, isTrusted(node));
+      judgeLease();
+      if (isShorter) {
+        log.warn(
+            "node {} has a shorter raft.election-timeout than this node: leases do not rely on it"
+                + " until both have the same",
+            node);
+      }
+    }
+  }
+
+  /** Whether leases may rely on this node's promises. */
+  private boolean isTrusted(int node) {
+    return guard.trusts(node) && !shorterPromises.contains(node);
   }
 
   private void compare(int node, GroupChecksum told) {
@@ -432,7 +459,8 @@ public final class NodeHeartbeat {
               evictions.own(),
               samples.stream().filter(each -> isHostedBy(node, each.group())).toList(),
               leases.give(node, heartbeat, view.isHeard(node)),
-              logged.get());
+              logged.get(),
+              settings.promise());
       links.send(node, Frame.of(allocator, Frame.HEARTBEAT, message));
     }
   }
@@ -458,7 +486,7 @@ public final class NodeHeartbeat {
   }
 
   private void judged(int node, boolean trusted) {
-    view = view.clockTrusted(node, trusted);
+    view = view.clockTrusted(node, isTrusted(node));
     judgeLease();
     String leases =
         leaseTrusted
@@ -478,7 +506,7 @@ public final class NodeHeartbeat {
   private void judgeLease() {
     int trusted = 1;
     for (int node : peers) {
-      trusted += guard.trusts(node) ? 1 : 0;
+      trusted += isTrusted(node) ? 1 : 0;
     }
     leaseTrusted = trusted * 2 > peers.size() + 1;
   }

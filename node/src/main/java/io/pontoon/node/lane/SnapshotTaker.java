@@ -3,6 +3,7 @@ package io.pontoon.node.lane;
 import io.pontoon.common.env.Clock;
 import io.pontoon.node.lane.wire.SnapshotRateLimiter;
 import io.pontoon.node.replica.Replica;
+import io.pontoon.node.replica.machine.SnapshotFromLog;
 import io.pontoon.node.replica.machine.StateMachine;
 import io.pontoon.node.snapshot.SnapshotId;
 import io.pontoon.node.snapshot.SnapshotStore;
@@ -40,6 +41,7 @@ final class SnapshotTaker {
    */
   private static final long LARGE_BYTES = 8L << 20;
 
+  private final LaneContext parts;
   private final SnapshotStore store;
   private final Executor disk;
   private final Clock clock;
@@ -58,6 +60,7 @@ final class SnapshotTaker {
     final StateMachine.SnapshotSource source;
     final boolean large;
     final long begun;
+    SnapshotCopy copy; // null unless the blocks come from the disk; used by the disk thread
     SnapshotWriter writer; // used by the disk thread
     boolean failed; // used by the disk thread
     int ahead;
@@ -76,6 +79,7 @@ final class SnapshotTaker {
   }
 
   SnapshotTaker(LaneContext parts, Consumer<LaneMessage> tell) {
+    this.parts = parts;
     this.store = parts.snapshots();
     this.disk = parts.disk();
     this.clock = parts.clock();
@@ -85,7 +89,11 @@ final class SnapshotTaker {
   }
 
   void begin(Replica replica, SnapshotId id, StateMachine.SnapshotSource source) {
-    tasks.put(id, new Task(replica, id, source, clock.monotonicNanos()));
+    Task task = new Task(replica, id, source, clock.monotonicNanos());
+    if (source instanceof SnapshotFromLog(SnapshotId base)) {
+      task.copy = new SnapshotCopy(parts, base, id.index(), replica.machine()::fresh);
+    }
+    tasks.put(id, task);
   }
 
   boolean isWriting(SnapshotId id) {
@@ -137,7 +145,9 @@ final class SnapshotTaker {
 
   private Task nextReady() {
     for (Task task : tasks.values()) {
-      if (!task.allMade && task.ahead < AHEAD_MAX) {
+      // A leader can apply an entry before its own WAL has it.
+      boolean isReadable = task.copy == null || task.replica.isDurable(task.id.index());
+      if (!task.allMade && task.ahead < AHEAD_MAX && isReadable) {
         return task;
       }
     }
@@ -145,6 +155,11 @@ final class SnapshotTaker {
   }
 
   private void make(Task task) {
+    if (task.copy != null) {
+      List<Long> graphs = task.replica.search().graphKeys();
+      handOver(task, AHEAD_MAX, () -> copy(task, graphs));
+      return;
+    }
     task.heldMost = Math.max(task.heldMost, task.source.heldBytes());
     byte[] block = task.source.next();
     if (block == null) {
@@ -153,10 +168,15 @@ final class SnapshotTaker {
       disk.execute(() -> finish(task, graphs));
       return;
     }
-    task.ahead += block.length;
-    task.bytes += block.length;
-    share.draw(block.length);
-    disk.execute(() -> write(task, block));
+    handOver(task, block.length, () -> write(task, block));
+  }
+
+  /** Gives the disk thread work of so many bytes. */
+  private void handOver(Task task, int bytes, Runnable work) {
+    task.ahead += bytes;
+    task.bytes += bytes;
+    share.draw(bytes);
+    disk.execute(work);
     tasks.remove(task.id);
     tasks.put(task.id, task); // after the others
   }
@@ -166,18 +186,45 @@ final class SnapshotTaker {
       return; // a file with a block missing must not be taken for a whole snapshot
     }
     Exception failure = null;
-    long before = clock.monotonicNanos();
     try {
-      if (task.writer == null) {
-        task.writer = store.write(task.id, task.metadata);
-      }
-      task.writer.block(block, 0, block.length);
+      append(task, List.of(block));
     } catch (IOException failed) {
       task.failed = true;
       failure = failed;
     }
-    share.wrote(block.length, clock.monotonicNanos() - before);
     tell.accept(new LaneMessage.BlockWritten(task.id, block.length, failure));
+  }
+
+  /** Copies the next blocks from the disk, and finishes the snapshot after the last. */
+  private void copy(Task task, List<Long> graphs) {
+    Exception failure = null;
+    try {
+      append(task, task.copy.next(AHEAD_MAX));
+    } catch (IOException failed) {
+      task.failed = true;
+      failure = failed;
+    }
+    if (failure == null && task.copy.isComplete()) {
+      finish(task, graphs);
+    } else {
+      tell.accept(new LaneMessage.BlockWritten(task.id, AHEAD_MAX, failure));
+    }
+  }
+
+  private void append(Task task, List<byte[]> blocks) throws IOException {
+    long before = clock.monotonicNanos();
+    int bytes = 0;
+    try {
+      if (task.writer == null) {
+        task.writer = store.write(task.id, task.metadata);
+      }
+      for (byte[] block : blocks) {
+        bytes += block.length;
+        task.writer.block(block, 0, block.length);
+      }
+    } finally {
+      share.wrote(bytes, clock.monotonicNanos() - before);
+    }
   }
 
   private void finish(Task task, List<Long> graphs) {
@@ -225,6 +272,9 @@ final class SnapshotTaker {
     try {
       if (task.writer != null) {
         task.writer.close();
+      }
+      if (task.copy != null) {
+        task.copy.close();
       }
     } catch (IOException failed) {
       log.warn(

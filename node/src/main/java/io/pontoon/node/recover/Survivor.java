@@ -41,7 +41,7 @@ final class Survivor {
   /**
    * @throws IOException when it is no member's directory, or is damaged
    */
-  Survivor(Disk disk, int maxRecordBytes) throws IOException {
+  Survivor(Disk disk) throws IOException {
     this.disk = disk;
     NodeFiles files = new NodeFiles(disk);
     identity = files.identity();
@@ -50,11 +50,9 @@ final class Survivor {
     if (identity == null || map == null) {
       throw new IOException(disk.describe() + " is not the data directory of a cluster member");
     }
-    WalConfig usual = WalConfig.of(identity.clusterId(), identity.node());
     wal =
         ReadOnlyWal.open(
-            disk.directory("wal"),
-            usual.withSizes(usual.segmentBytes(), maxRecordBytes, usual.bufferBytes()));
+            disk.directory("wal"), WalConfig.of(identity.clusterId(), identity.node()));
     snapshots = SnapshotStore.openReadOnly(disk.directory("snapshots"), identity.clusterId());
     wal.replay().run(group -> true, (group, entry) -> reaches(group, entry.term(), entry.index()));
     Map<Integer, List<SnapshotId>> held = snapshots.list();

@@ -20,14 +20,12 @@ import java.util.List;
  * Owned by one thread.
  */
 public final class Survivors implements AutoCloseable {
-  private final NodeConfig config;
   private final KeyspaceStateMachines machines;
   private final List<Disk> disks = new ArrayList<>();
   private final List<Survivor> all = new ArrayList<>();
 
-  /** {@code config}: the settings by which the nodes wrote and applied their logs. */
+  /** {@code config}: the settings by which the nodes applied logs from before cluster version 9. */
   public Survivors(NodeConfig config) {
-    this.config = config;
     this.machines = new KeyspaceStateMachines(config);
   }
 
@@ -39,8 +37,7 @@ public final class Survivors implements AutoCloseable {
    */
   public void add(Path directory) throws IOException {
     disks.add(Disk.readOnly(directory));
-    Survivor added =
-        new Survivor(disks.getLast(), Math.toIntExact(config.get(NodeConfig.WAL_MAX_RECORD_BYTES)));
+    Survivor added = new Survivor(disks.getLast());
     for (Survivor other : all) {
       if (!other.map().cluster().equals(added.map().cluster())
           || !other.fork().equals(added.fork())

@@ -332,6 +332,7 @@ final class Proposals {
     if (!isEmpty()) {
       addLimits();
     }
+    addSessionLimits();
     if (hasSettings()) {
       before = replica.stampNow();
       reads.addSettings(settings);
@@ -392,6 +393,15 @@ final class Proposals {
         && replica.group() != GroupInfo.META
         && replica.clusterVersion() >= ClusterVersion.ALLOWANCES) {
       reads.addAllowance(allowance);
+      readers.add(null);
+    }
+  }
+
+  /** Every entry expires sessions, so even one without commands must bring the limits. */
+  private void addSessionLimits() {
+    if (replica.clusterVersion() >= ClusterVersion.LOGGED_SESSION_LIMITS
+        && replica.machine().lacks(config.sessionLimits())) {
+      reads.addSessionLimits(config.sessionLimits());
       readers.add(null);
     }
   }

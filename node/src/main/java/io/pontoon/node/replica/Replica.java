@@ -595,6 +595,11 @@ public final class Replica {
     return backlog.size();
   }
 
+  /** Whether this replica's own disk has the log up to this index. */
+  public boolean isDurable(long index) {
+    return raft.isDurable(index);
+  }
+
   /** Whether clients wait for entries that this replica has proposed. */
   public boolean awaitsCommit() {
     return !closed && proposals.anyUnderWay();

@@ -1,5 +1,7 @@
 package io.pontoon.node.replica;
 
+import io.pontoon.node.replica.batch.SessionLimits;
+
 /**
  * Settings of a replica.
  *
@@ -15,8 +17,7 @@ package io.pontoon.node.replica;
  *     it is also more than the state itself
  * @param snapshotAfterMillis age of the oldest entry that no snapshot covers after which one is
  *     taken; 0: never
- * @param sessionMax sessions remembered
- * @param sessionExpiryMillis log time after which an unused session is forgotten
+ * @param sessionLimits what the replica logs for all replicas while it leads
  * @param checksumEveryMillis log time between two checksums of a state that changes; 0: only on
  *     request
  */
@@ -28,6 +29,5 @@ public record ReplicaConfig(
     long tailBytes,
     long snapshotAfterBytes,
     long snapshotAfterMillis,
-    int sessionMax,
-    long sessionExpiryMillis,
+    SessionLimits sessionLimits,
     long checksumEveryMillis) {}

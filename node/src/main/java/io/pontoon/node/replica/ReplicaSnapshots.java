@@ -2,11 +2,13 @@ package io.pontoon.node.replica;
 
 import io.pontoon.common.protocol.BackupPart;
 import io.pontoon.common.ring.Slots;
+import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.node.migration.SlotOwnership;
 import io.pontoon.node.raft.RaftCore;
 import io.pontoon.node.raft.Ready;
 import io.pontoon.node.replica.machine.KeyspaceStateMachine;
 import io.pontoon.node.replica.machine.ReplayCost;
+import io.pontoon.node.replica.machine.SnapshotFromLog;
 import io.pontoon.node.replica.machine.StateMachine;
 import io.pontoon.node.snapshot.SnapshotId;
 import io.pontoon.node.transaction.Transactions;
@@ -26,6 +28,12 @@ public final class ReplicaSnapshots {
   /** A smaller state is mostly its index, so its size says little about its snapshot's. */
   private static final long SMALL_BYTES = 4 << 20;
 
+  /** Most long scripts end within this time, and a plain snapshot is quicker to load. */
+  private static final long FROM_LOG_AFTER_NANOS = 250_000_000;
+
+  /** The pause before a snapshot is made again from files that could not be read. */
+  private static final long UNREADABLE_NANOS = 10_000_000_000L;
+
   private final Replica replica;
   private final ReplicaConfig config;
   private final ReplicaHost host;
@@ -43,6 +51,9 @@ public final class ReplicaSnapshots {
 
   /** Whether the state allowed no snapshot at the last tick. */
   private boolean postponed;
+
+  /** When a postponed snapshot that is required is made from the log instead. */
+  private long fromLogAt;
 
   /**
    * The newest snapshot cannot be read any more: it is not sent to followers, and a new one must
@@ -140,8 +151,13 @@ public final class ReplicaSnapshots {
 
   /** Called at every tick. */
   void tick() {
+    if (!postponed) {
+      fromLogAt = replica.now() + FROM_LOG_AFTER_NANOS;
+    }
     postponed = !replica.machine().maySnapshot();
-    if (underWay == null
+    if (underWay == null && postponed && isDueFromLog()) {
+      beginFromLog();
+    } else if (underWay == null
         && !postponed
         && areDue()
         && host.mayWriteSnapshot(replica.machine().storedBytes())
@@ -195,6 +211,34 @@ public final class ReplicaSnapshots {
     underWay = replica.machine().snapshot();
     begun = present();
     host.writeSnapshot(replica, begun, underWay);
+  }
+
+  /** A script may run for hours, or never end while its group has no majority. */
+  private boolean isDueFromLog() {
+    long bytes = replica.machine().storedBytes() + cost.bytes();
+    return wanted
+        && !rotten
+        && replica.now() - fromLogAt >= 0
+        && replica.appliedIndex() > newest.index()
+        && replica.clusterVersion() >= ClusterVersion.SNAPSHOTS_FROM_LOG
+        && host.mayWriteSnapshot(bytes)
+        && host.takeSnapshotTurn(bytes, true);
+  }
+
+  /** A restart still replays the same entries, so a plain snapshot follows when the script ends. */
+  private void beginFromLog() {
+    wanted = false;
+    worthwhile = true;
+    coveredCost = cost.relative(state());
+    underWay = new SnapshotFromLog(newest);
+    begun = present();
+    host.writeSnapshot(replica, begun, underWay);
+  }
+
+  /** A snapshot was given up because the earlier one or the log could not be read. */
+  public void onUnreadable() {
+    fromLogAt = replica.now() + UNREADABLE_NANOS;
+    wanted = true;
   }
 
   private SnapshotId present() {

@@ -127,7 +127,8 @@ public final class RunOrder {
       return Status.BUSY;
     }
     if (request.sessionIsOpen()
-        && !machine.keepsSession(request.session(), replica.stampNow(), OPEN_MILLIS)) {
+        && !machine.keepsSession(
+            request.session(), replica.stampNow(), OPEN_MILLIS, config.sessionLimits())) {
       return Status.NO_SESSION;
     }
 

@@ -9,7 +9,10 @@ import io.pontoon.node.replica.machine.Commands;
 import io.pontoon.node.replica.machine.KeyspaceStateMachine;
 import io.pontoon.node.store.Keyspace;
 
-/** Makes the empty states of data groups by a node's settings. Any thread. */
+/**
+ * Makes the empty states of data groups. A node's settings reach them only as {@link
+ * ReplaySettings}, which decide nothing that is replicated from cluster version 9 on. Any thread.
+ */
 public final class KeyspaceStateMachines {
   /**
    * A string and the reply that carries it fit a log entry and a frame. The same on every node of a

@@ -18,6 +18,7 @@ import io.pontoon.node.placement.PlacementOptions;
 import io.pontoon.node.raft.RaftConfig;
 import io.pontoon.node.raft.timing.Leases;
 import io.pontoon.node.replica.ReplicaConfig;
+import io.pontoon.node.replica.batch.SessionLimits;
 import io.pontoon.node.server.directory.NodeFiles;
 import io.pontoon.node.wal.Fsync;
 import io.pontoon.node.wal.WalConfig;
@@ -166,7 +167,7 @@ final class NodeSettings {
         config.get(NodeConfig.NODE_ID),
         fsync,
         segmentBytes(config, diskBytes),
-        Math.toIntExact(config.get(NodeConfig.WAL_MAX_RECORD_BYTES)),
+        WalConfig.RECORD_BYTES_MAX,
         Math.min(WAL_BUFFER_BYTES, segmentBytes(config, diskBytes)),
         WAL_QUEUE_BATCHES);
   }
@@ -182,8 +183,8 @@ final class NodeSettings {
         logMax / 4,
         config.get(NodeConfig.SNAPSHOT_AFTER_BYTES),
         config.get(NodeConfig.SNAPSHOT_AFTER_AGE),
-        config.get(NodeConfig.SESSION_MAX),
-        config.get(NodeConfig.SESSION_EXPIRY),
+        new SessionLimits(
+            config.get(NodeConfig.SESSION_MAX), config.get(NodeConfig.SESSION_EXPIRY)),
         config.get(NodeConfig.RAFT_CHECKSUM_EVERY));
   }
 

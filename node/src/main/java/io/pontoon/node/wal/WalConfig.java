@@ -25,6 +25,12 @@ public record WalConfig(
   private static final int MIB = 1 << 20;
   private static final int GIB = 1 << 30;
 
+  /**
+   * The largest {@code wal.max-record-bytes}. A node reads and writes records up to this size
+   * whatever its own setting, because its leaders and its earlier runs may have had another.
+   */
+  public static final int RECORD_BYTES_MAX = 128 * MIB;
+
   public WalConfig {
     check("wal.segment-bytes", segmentBytes, 4 * KIB, GIB);
     check("wal.max-record-bytes", maxRecordBytes, KIB, GIB);
@@ -33,11 +39,11 @@ public record WalConfig(
   }
 
   /**
-   * The defaults: segments and records of 64 MiB, a buffer of 1 MiB, 1,024 waiting batches, {@link
-   * Fsync#ALWAYS}.
+   * The defaults: segments of 64 MiB, the largest records, a buffer of 1 MiB, 1,024 waiting
+   * batches, {@link Fsync#ALWAYS}.
    */
   public static WalConfig of(long clusterId, int nodeId) {
-    return new WalConfig(clusterId, nodeId, Fsync.ALWAYS, 64 * MIB, 64 * MIB, MIB, 1024);
+    return new WalConfig(clusterId, nodeId, Fsync.ALWAYS, 64 * MIB, RECORD_BYTES_MAX, MIB, 1024);
   }
 
   public WalConfig with(Fsync policy) {

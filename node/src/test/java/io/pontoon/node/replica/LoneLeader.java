@@ -13,6 +13,7 @@ import io.pontoon.common.topology.GroupInfo;
 import io.pontoon.node.command.Limits;
 import io.pontoon.node.raft.RaftConfig;
 import io.pontoon.node.replica.batch.BatchReply;
+import io.pontoon.node.replica.batch.SessionLimits;
 import io.pontoon.node.replica.machine.Commands;
 import io.pontoon.node.replica.machine.KeyspaceStateMachine;
 import io.pontoon.node.snapshot.SnapshotStore;
@@ -36,7 +37,16 @@ final class LoneLeader {
     this.host = host;
     GroupInfo info = new GroupInfo(1, List.of(new GroupInfo.ReplicaInfo(1, 1)), 1);
     ReplicaConfig config =
-        new ReplicaConfig(1_000, 100_000, 2, WAITING_MAX, 1 << 20, 1 << 20, 0, 100, 3_600_000, 0);
+        new ReplicaConfig(
+            1_000,
+            100_000,
+            2,
+            WAITING_MAX,
+            1 << 20,
+            1 << 20,
+            0,
+            new SessionLimits(100, 3_600_000),
+            0);
     RaftConfig raft =
         new RaftConfig(1, 10, 2, 1 << 20, 8, 8 << 20, 8 << 20, 100, 1_000, 2_000, false, 0, 0, 1);
     KeyspaceStateMachine machine =

@@ -69,7 +69,7 @@ final class PartCommand {
     return encode(COMPOUND.once(), args.toArray(byte[][]::new));
   }
 
-  private static List<byte[]> keys(byte[] command) {
+  static List<byte[]> keys(byte[] command) {
     List<byte[]> keys = new ArrayList<>();
     Args held = new Args();
     CommandCodec.readArgs(command, 0, command.length, held);
@@ -138,8 +138,7 @@ final class PartCommand {
     return encode(TABLE.internal("watch"), encoded, bytes("0"), bytes(key));
   }
 
-  private static byte[] holding(
-      CommandSpec spec, byte[] id, List<byte[]> more, List<byte[]> commands) {
+  static byte[] holding(CommandSpec spec, byte[] id, List<byte[]> more, List<byte[]> commands) {
     List<byte[]> keys = new ArrayList<>();
     commands.forEach(command -> keys.addAll(keys(command)));
     keys.addAll(more);

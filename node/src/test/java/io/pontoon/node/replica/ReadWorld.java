@@ -17,6 +17,7 @@ import io.pontoon.node.raft.HardState;
 import io.pontoon.node.raft.Message;
 import io.pontoon.node.raft.RaftConfig;
 import io.pontoon.node.raft.Ready;
+import io.pontoon.node.replica.batch.SessionLimits;
 import io.pontoon.node.replica.machine.Commands;
 import io.pontoon.node.replica.machine.KeyspaceStateMachine;
 import io.pontoon.node.snapshot.SnapshotStore;
@@ -93,7 +94,16 @@ public final class ReadWorld implements AutoCloseable {
       WalGroup found =
           new WalGroup(1, hardState.term(), hardState.votedFor(), 0, 0, new byte[0], 0, 0, entries);
       ReplicaConfig config =
-          new ReplicaConfig(1 << 20, 8 << 20, 2, 8 << 20, 1 << 20, 1 << 20, 0, 100, 3_600_000, 0);
+          new ReplicaConfig(
+              1 << 20,
+              8 << 20,
+              2,
+              8 << 20,
+              1 << 20,
+              1 << 20,
+              0,
+              new SessionLimits(100, 3_600_000),
+              0);
       RaftConfig raft =
           new RaftConfig(
               id,

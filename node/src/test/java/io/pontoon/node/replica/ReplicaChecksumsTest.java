@@ -8,6 +8,7 @@ import io.pontoon.common.command.CommandTable;
 import io.pontoon.node.command.Limits;
 import io.pontoon.node.replica.batch.EncodedCommands;
 import io.pontoon.node.replica.batch.LogPayload;
+import io.pontoon.node.replica.batch.SessionLimits;
 import io.pontoon.node.replica.machine.Checksum;
 import io.pontoon.node.replica.machine.Commands;
 import io.pontoon.node.replica.machine.KeyspaceStateMachine;
@@ -47,7 +48,10 @@ class ReplicaChecksumsTest {
                   return null;
                 });
     return new ReplicaChecksums(
-        null, new ReplicaConfig(1, 1, 1, 1, 1, 1, 0, 1, 1, every), host, machine);
+        null,
+        new ReplicaConfig(1, 1, 1, 1, 1, 1, 0, new SessionLimits(1, 1), every),
+        host,
+        machine);
   }
 
   @AfterEach

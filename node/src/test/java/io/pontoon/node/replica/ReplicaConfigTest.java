@@ -14,6 +14,7 @@ import io.pontoon.node.raft.config.ConfigChange;
 import io.pontoon.node.raft.config.ConfigChange.Change;
 import io.pontoon.node.raft.config.ConfigChange.Kind;
 import io.pontoon.node.raft.config.GroupConfig;
+import io.pontoon.node.replica.batch.SessionLimits;
 import io.pontoon.node.snapshot.SnapshotStore;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -48,7 +49,8 @@ class ReplicaConfigTest {
   void elect() throws IOException {
     GroupInfo info = new GroupInfo(GroupInfo.META, List.of(new GroupInfo.ReplicaInfo(1, 1)), 1);
     ReplicaConfig config =
-        new ReplicaConfig(1 << 20, 1 << 20, 2, 1 << 20, 1 << 20, 1 << 20, 0, 10, 1_000, 0);
+        new ReplicaConfig(
+            1 << 20, 1 << 20, 2, 1 << 20, 1 << 20, 1 << 20, 0, new SessionLimits(10, 1_000), 0);
     RaftConfig raft =
         new RaftConfig(1, 10, 2, 1 << 20, 8, 8 << 20, 8 << 20, 100, 1_000, 2_000, false, 0, 0, 1);
     replica =

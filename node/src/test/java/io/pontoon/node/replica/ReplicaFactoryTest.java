@@ -13,6 +13,7 @@ import io.pontoon.node.raft.Message;
 import io.pontoon.node.raft.RaftConfig;
 import io.pontoon.node.raft.Ready;
 import io.pontoon.node.raft.config.GroupConfig;
+import io.pontoon.node.replica.batch.SessionLimits;
 import io.pontoon.node.replica.machine.StateMachine;
 import io.pontoon.node.snapshot.SnapshotId;
 import io.pontoon.node.snapshot.SnapshotStore;
@@ -30,7 +31,8 @@ class ReplicaFactoryTest {
   private static final GroupInfo INFO =
       new GroupInfo(GroupInfo.META, List.of(new GroupInfo.ReplicaInfo(1, 1)), 1);
   private static final ReplicaConfig CONFIG =
-      new ReplicaConfig(1 << 20, 1 << 20, 2, 1 << 20, 1 << 20, 1 << 20, 0, 10, 1000, 0);
+      new ReplicaConfig(
+          1 << 20, 1 << 20, 2, 1 << 20, 1 << 20, 1 << 20, 0, new SessionLimits(10, 1000), 0);
 
   private SnapshotStore snapshots;
   private final Told told = new Told();

@@ -11,6 +11,7 @@ import io.pontoon.node.raft.Entry;
 import io.pontoon.node.replica.batch.BatchOrigin;
 import io.pontoon.node.replica.batch.EncodedCommands;
 import io.pontoon.node.replica.batch.LogPayload;
+import io.pontoon.node.replica.batch.SessionLimits;
 import io.pontoon.node.replica.machine.StateMachine;
 import io.pontoon.node.snapshot.SnapshotId;
 import io.pontoon.node.snapshot.SnapshotStore;
@@ -185,7 +186,8 @@ class ReplicaRecoveryTest {
   }
 
   private static ReplicaConfig config(long tailBytes) {
-    return new ReplicaConfig(1 << 20, 1 << 20, 2, 1 << 20, tailBytes, 1 << 20, 0, 10, 1000, 0);
+    return new ReplicaConfig(
+        1 << 20, 1 << 20, 2, 1 << 20, tailBytes, 1 << 20, 0, new SessionLimits(10, 1000), 0);
   }
 
   @Test

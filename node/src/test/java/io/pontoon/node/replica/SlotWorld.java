@@ -21,6 +21,7 @@ import io.pontoon.node.raft.Entry;
 import io.pontoon.node.raft.RaftConfig;
 import io.pontoon.node.raft.Ready;
 import io.pontoon.node.replica.batch.BatchReply;
+import io.pontoon.node.replica.batch.SessionLimits;
 import io.pontoon.node.replica.machine.Commands;
 import io.pontoon.node.replica.machine.KeyspaceStateMachine;
 import io.pontoon.node.replica.machine.StateMachine;
@@ -82,7 +83,16 @@ final class SlotWorld implements AutoCloseable {
       this.follower = machine(id * 1_000);
       GroupInfo info = map.group(id);
       ReplicaConfig config =
-          new ReplicaConfig(1 << 20, 8 << 20, 2, 8 << 20, 1 << 20, 1 << 20, 0, 100, 3_600_000, 0);
+          new ReplicaConfig(
+              1 << 20,
+              8 << 20,
+              2,
+              8 << 20,
+              1 << 20,
+              1 << 20,
+              0,
+              new SessionLimits(100, 3_600_000),
+              0);
       RaftConfig raft =
           new RaftConfig(1, 10, 2, 1 << 20, 8, 8 << 20, 8 << 20, 100, 1_000, 2_000, false, 0, 0, 1);
       try {

@@ -24,6 +24,7 @@ import io.pontoon.node.replica.batch.EncodedCommands;
 import io.pontoon.node.replica.batch.LogPayload;
 import io.pontoon.node.replica.machine.Commands;
 import io.pontoon.node.replica.machine.KeyspaceStateMachine;
+import io.pontoon.node.replica.machine.SnapshotEntries;
 import io.pontoon.node.replica.machine.StateMachine;
 import io.pontoon.node.replica.machine.TransactionEnd;
 import io.pontoon.node.store.Keyspace;
@@ -32,6 +33,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.LongFunction;
 
 /**
  * One group's state on two replicas that apply the same log, and must be alike after each entry.
@@ -47,10 +50,14 @@ public final class TwoReplicas implements AutoCloseable {
   private static final CommandTable TABLE = CommandTable.standard();
   private static final Commands COMMANDS = new Commands(TABLE);
 
-  private final Limits limits;
+  private final LongFunction<KeyspaceStateMachine> followers;
   public final KeyspaceStateMachine machine;
   private KeyspaceStateMachine follower;
   private byte[] lastReply;
+
+  /** The blocks of the last snapshot and of the entries after it; null before the first. */
+  private List<byte[]> lastSnapshot;
+
   private final LogPayload.Builder builder = new LogPayload.Builder();
   private final List<String> answers = new ArrayList<>();
   private final List<String> late = new ArrayList<>();
@@ -76,9 +83,14 @@ public final class TwoReplicas implements AutoCloseable {
   }
 
   TwoReplicas(Limits limits) {
-    this.limits = limits;
-    this.machine = machine(1);
-    this.follower = machine(99);
+    this(machine(limits, 1), seed -> machine(limits, seed));
+  }
+
+  /** {@code followers} makes the second replica's state for a hash seed. */
+  TwoReplicas(KeyspaceStateMachine first, LongFunction<KeyspaceStateMachine> followers) {
+    this.followers = followers;
+    this.machine = first;
+    this.follower = followers.apply(99);
   }
 
   /** As {@link #write(byte[])}, with the reply's bytes. */
@@ -87,7 +99,7 @@ public final class TwoReplicas implements AutoCloseable {
     return lastReply;
   }
 
-  private KeyspaceStateMachine machine(long seed) {
+  private static KeyspaceStateMachine machine(Limits limits, long seed) {
     return new KeyspaceStateMachine(
         TABLE, COMMANDS, new Keyspace(seed), limits, 100_000, 3_600_000, true);
   }
@@ -177,11 +189,40 @@ public final class TwoReplicas implements AutoCloseable {
     apply();
   }
 
+  /** One entry with the section that {@code section} adds. */
+  void entry(Consumer<LogPayload.Builder> section) {
+    section.accept(builder);
+    apply();
+  }
+
+  /** A plain read that the second replica alone serves. */
+  void readAtFollower(byte[] command) {
+    follower.read(new EncodedCommands(command, 0, command.length, 1), now, 0, false, origin());
+  }
+
+  /** The last reply that the first replica has sent. */
+  byte[] lastReply() {
+    return lastReply;
+  }
+
   private void apply() {
     byte[] payload = builder.take(overMemory, now, seed);
+    if (lastSnapshot != null) {
+      lastSnapshot.addAll(SnapshotEntries.blocks(index + 1, payload));
+    }
     machine.apply(++index, payload, new BatchOrigin[] {origin()});
     follower.apply(index, payload, null);
-    assertEquals(digest(machine), digest(follower), "the replicas differ");
+    assertEquals(digest(machine), digest(follower), () -> difference(payload));
+  }
+
+  private String difference(byte[] payload) {
+    boolean inKeys = machine.bookkeepingDigest().equals(follower.bookkeepingDigest());
+    return "the replicas differ in their %s after the entry %s, with the replies %s and %s"
+        .formatted(
+            inKeys ? "keys" : "bookkeeping",
+            new String(payload, StandardCharsets.ISO_8859_1).replaceAll("[^ -~]+", " "),
+            answers,
+            late);
   }
 
   /** A plain read; the reply is {@link #ORDER} when a transaction holds the key. */
@@ -213,13 +254,20 @@ public final class TwoReplicas implements AutoCloseable {
   }
 
   public void restore() {
-    follower.close();
-    follower = machine(++seed);
-    follower.reset();
+    lastSnapshot = new ArrayList<>();
     StateMachine.SnapshotSource source = machine.snapshot();
     for (byte[] block = source.next(); block != null; block = source.next()) {
-      follower.load(block);
+      lastSnapshot.add(block);
     }
+    restoreFromLog();
+  }
+
+  /** The second replica loads the snapshot of the last {@link #restore} and the entries since. */
+  void restoreFromLog() {
+    follower.close();
+    follower = followers.apply(++seed);
+    follower.reset();
+    lastSnapshot.forEach(follower::load);
     follower.loaded();
     assertEquals(digest(machine), digest(follower), "the snapshot is not all there is");
   }

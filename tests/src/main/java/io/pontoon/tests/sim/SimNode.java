@@ -16,11 +16,13 @@ import io.pontoon.node.server.thread.StartupWorkers;
 import io.pontoon.node.server.thread.WalDriver;
 import io.pontoon.node.wal.Wal;
 import io.pontoon.tests.sim.base.SimFailure;
+import io.pontoon.tests.sim.base.SimRandom;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 
 /** A machine with a disk that runs a node. */
 public final class SimNode extends SimProcess {
@@ -38,6 +40,7 @@ public final class SimNode extends SimProcess {
   /** What it was started with. */
   private NodeConfig told;
 
+  private final SimRandom settingDraws = chance.stream("settings");
   private int moves;
   private final SimDisk disk = new SimDisk();
   private final DiskTiming timing;
@@ -106,6 +109,13 @@ public final class SimNode extends SimProcess {
   /** Sets its {@code memory.max} from its next start on. */
   void memoryMax(long bytes) {
     config = config.with(NodeConfig.MEMORY_MAX, bytes);
+  }
+
+  /** Its operator restarts it with other settings. */
+  public void restartWith(UnaryOperator<NodeConfig> change) {
+    config = change.apply(config);
+    downFor(MILLI);
+    die(End.KILLED);
   }
 
   /** From its next start on it is at another address. */
@@ -312,7 +322,9 @@ public final class SimNode extends SimProcess {
     ProcessRun processRun = processRun();
     try {
       disk.lock();
-      told = configNow();
+      // A scenario has no faults in its plan, and sets what it needs itself.
+      boolean isScenario = world.plan().faults().isEmpty();
+      told = isScenario ? configNow() : SeparateSettings.draw(configNow(), settingDraws);
       NodeCore opened = new NodeCore(told, ports);
       core = opened;
       world.watch().begins(this);

@@ -37,6 +37,7 @@ public abstract class Scenario {
   public SimWorld world;
   public SimRandom chance;
   public UnaryOperator<RouterConfig> routerSettings = config -> config;
+  public int nodeCount = 3;
   int routerCount = 2;
 
   private final List<Asked> asked = new ArrayList<>();
@@ -55,7 +56,8 @@ public abstract class Scenario {
     Plan plan =
         Plan.draw(
             seed,
-            new Settings(3, routerCount, 1, shards + 1, SECOND, EnumSet.noneOf(FaultKind.class)));
+            new Settings(
+                nodeCount, routerCount, 1, shards + 1, SECOND, EnumSet.noneOf(FaultKind.class)));
     RouterConfig patient =
         routerSettings.apply(plan.routerConfig().with(RouterConfig.DEADLINE, 5_000));
     plan = plan.inAHurry(plan.latency(), plan.thinkNanos(), plan.lookers(), patient);

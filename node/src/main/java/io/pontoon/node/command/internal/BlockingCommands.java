@@ -203,6 +203,7 @@ public final class BlockingCommands {
 
   /** Carries out what waits for keys that have changed; {@code x} is at the time of the entry. */
   public void wake(Execution x) {
+    x.beginWaking();
     int place = 1;
     for (ByteBuffer key = x.blocked.nextChanged(); key != null; key = x.blocked.nextChanged()) {
       place = wakeReaders(x, key, place);

@@ -338,7 +338,7 @@ public final class LockedKeys {
       x.reply.raw(moved);
     }
     byte[] reply = x.reply.toBytes();
-    x.blocked.reply(command, reply, spec.isWrite() ? reply.length - x.result.ownBytes() : 64, now);
+    x.blocked.reply(command, reply, spec.isWrite() ? x.result.charge() : 64, now);
     x.blocked.takeHeard(); // it was heard by another connection than this entry's
     heard.forEach(x.blocked::hear);
   }

@@ -55,6 +55,9 @@ public final class OutcomeCommands {
         x.result.countsFor(answer.charge());
       }
     }
+    if (!answer.isAlike() && x.hasConstantCharges()) {
+      x.result.repliedInAnyOrder(); // Another replica may have kept the reply, or not.
+    }
   }
 
   private static void done(Execution x, byte[] reply) {

@@ -212,6 +212,6 @@ final class ScriptScope {
     x.reply.truncate(replyStart);
     deferred.write(x.reply);
     x.reply.raw(reply);
-    return x.result.fits(-x.result.ownBytes());
+    return x.result.fitsCharge();
   }
 }

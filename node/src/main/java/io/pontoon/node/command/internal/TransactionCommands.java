@@ -101,7 +101,9 @@ public final class TransactionCommands {
       each.beginWithin(x, compound.command(args, i), i - first);
       commands.run(each);
       x.endWithin(each);
-      if (error == null && x.reply.array()[begin] == '-') {
+      // An error that another replica may not have must not decide the vote of a part.
+      boolean isReplicated = each.result.isAlike() || !x.hasConstantCharges();
+      if (error == null && isReplicated && x.reply.array()[begin] == '-') {
         int length = x.reply.length() - begin - 3;
         error = new String(x.reply.array(), begin + 1, length, StandardCharsets.ISO_8859_1);
       }

@@ -37,6 +37,7 @@ import java.util.Arrays;
  *   section CONVERTED: 21 | length 4 | see ConvertedEntry
  *   section ALLOWANCE: 22 | length 4 | Allowance, for the rest of this entry
  *   section OUTAGE: 23 | length 4 | ms 8: how much of the time since the previous entry a leader was serving
+ *   section SESSION_LIMITS: 24 | length 4 | SessionLimits
  * </pre>
  *
  * The format is durable. Numbers are big-endian.
@@ -61,6 +62,7 @@ public final class LogPayload {
   public static final byte CONVERTED = 21;
   public static final byte ALLOWANCE = 22;
   public static final byte OUTAGE = 23;
+  public static final byte SESSION_LIMITS = 24;
 
   /**
    * The leader was above its memory bound: every replica alike replies {@code -OOM} to commands
@@ -221,6 +223,10 @@ public final class LogPayload {
 
     public void addSizes(SizeLimits sizes) {
       addBytes(SIZES, sizes.encode());
+    }
+
+    public void addSessionLimits(SessionLimits limits) {
+      addBytes(SESSION_LIMITS, limits.encode());
     }
 
     public void addAllowance(Allowance allowance) {
@@ -434,6 +440,7 @@ public final class LogPayload {
             SIZES,
             ALLOWANCE,
             OUTAGE,
+            SESSION_LIMITS,
             CONVERTED -> {
           start = at + 5;
           end = start + (int) INT.get(payload, at + 1);

@@ -56,17 +56,16 @@ public final class Replies {
   }
 
   public void add(RespWriter reply) {
-    add(reply, 0);
+    add(reply, reply.length());
   }
 
   /**
    * Adds the reply to a write.
    *
-   * @param ownBytes how many of its bytes may be more or fewer on other replicas
+   * @param length the length that it counts for, which is the same on all replicas
    */
-  public void add(RespWriter reply, int ownBytes) {
+  public void add(RespWriter reply, int length) {
     add(reply.array(), 0, reply.length());
-    int length = reply.length() - ownBytes;
     charge += Varint.size(length) + length;
   }
 

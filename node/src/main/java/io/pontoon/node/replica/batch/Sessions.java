@@ -17,12 +17,11 @@ import java.util.TreeSet;
  * applied, and the replies that the router may not have received yet. Part of the replicated state:
  * it changes only when entries are applied, and is part of snapshots.
  *
- * <p>Bounds: sessions unused for {@code expiryMillis} of log time are forgotten, and so are the
- * longest unused ones above {@code max}; a session keeps replies of at most {@link #REPLIES_MAX}
- * batches, and all together keep {@link #REPLY_BYTES_MAX} bytes: above that a write whose reply
- * contains a value is refused, see {@link #room}. Short replies are still accepted beyond that; at
- * twice as much the longest unused sessions lose theirs. So do sessions unused for {@link
- * #REPLY_MILLIS}, whose router has given up waiting.
+ * <p>Bounds: sessions are forgotten by the {@link SessionLimits}; a session keeps replies of at
+ * most {@link #REPLIES_MAX} batches, and all together keep {@link #REPLY_BYTES_MAX} bytes: above
+ * that a write whose reply contains a value is refused, see {@link #room}. Short replies are still
+ * accepted beyond that; at twice as much the longest unused sessions lose theirs. So do sessions
+ * unused for {@link #REPLY_MILLIS}, whose router has given up waiting.
  */
 public final class Sessions {
   /** A router has far fewer batches pending at one group. */
@@ -51,8 +50,11 @@ public final class Sessions {
   /** The approximate heap of a session without its replies. */
   private static final int SESSION_BYTES = 400;
 
-  private final int max;
-  private final long expiryMillis;
+  /** The node's own limits, which apply to logs from before cluster version 9. */
+  private final SessionLimits unlogged;
+
+  /** Null until the log has brought limits. */
+  private SessionLimits logged;
 
   /**
    * In order of last use, so that the first is the next to be forgotten. The order is that of the
@@ -112,8 +114,20 @@ public final class Sessions {
   private record Kept(long session, KeptReplies recorded, long since) {}
 
   public Sessions(int max, long expiryMillis) {
-    this.max = max;
-    this.expiryMillis = expiryMillis;
+    this.unlogged = new SessionLimits(max, expiryMillis);
+  }
+
+  /** The limits that the log has brought; null if it has none. */
+  public SessionLimits loggedLimits() {
+    return logged;
+  }
+
+  public void loggedLimits(SessionLimits limits) {
+    logged = limits;
+  }
+
+  private SessionLimits limits() {
+    return logged == null ? unlogged : logged;
   }
 
   public int size() {
@@ -173,8 +187,11 @@ public final class Sessions {
   /**
    * Whether a session exists, and {@link #expire} keeps it for so many ms, or half the expiry time
    * if that is less. It leaves the order of use unchanged, because that is replicated.
+   *
+   * @param proposed the limits that the leader's next entry may bring
    */
-  public boolean keeps(long id, long stamp, long millis) {
+  public boolean keeps(long id, long stamp, long millis, SessionLimits proposed) {
+    long expiryMillis = Math.min(limits().expiryMillis(), proposed.expiryMillis());
     long until = stamp + Math.min(millis, expiryMillis / 2);
     for (Map.Entry<Long, Session> oldest : sessions.entrySet()) {
       if (oldest.getValue().usedAt + expiryMillis > until) {
@@ -345,10 +362,11 @@ public final class Sessions {
   /** Forgets sessions that have expired or exceed the bound, as of the log's time. */
   public void expire(long stamp) {
     release(stamp);
+    long expiryMillis = limits().expiryMillis();
     Iterator<Map.Entry<Long, Session>> oldest = sessions.entrySet().iterator();
     while (oldest.hasNext()) {
       Session session = oldest.next().getValue();
-      if (session.usedAt + expiryMillis > stamp && sessions.size() <= max) {
+      if (session.usedAt + expiryMillis > stamp && sessions.size() <= limits().max()) {
         return;
       }
       forgetReplies(session);

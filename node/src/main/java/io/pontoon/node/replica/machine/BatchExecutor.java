@@ -24,7 +24,6 @@ import io.pontoon.node.command.BatchOutcomes;
 import io.pontoon.node.command.Execution;
 import io.pontoon.node.command.LargeCommand;
 import io.pontoon.node.command.Limits;
-import io.pontoon.node.command.ReplyBuilder;
 import io.pontoon.node.command.ScriptEffects;
 import io.pontoon.node.command.internal.LockedKeys;
 import io.pontoon.node.message.EventBuffer;
@@ -40,10 +39,8 @@ import io.pontoon.node.replica.batch.Replies;
 import io.pontoon.node.replica.batch.Sessions;
 import io.pontoon.node.store.KeyPrefetch;
 import io.pontoon.node.store.Keyspace;
-import io.pontoon.node.store.memory.NativeBytes;
 import io.pontoon.node.transaction.Transactions;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.NullMarked;
@@ -57,21 +54,6 @@ import org.jspecify.annotations.Nullable;
 final class BatchExecutor {
   private static final int REPLY_BYTES = 2 << 10;
   private static final int REPLY_KEEP_MAX = 1 << 20;
-
-  /**
-   * The bound on the replies of one batch that went through the log. They must fit a frame together
-   * with one more; routers fetch those beyond it. The replies of writes are bounded by what
-   * sessions keep.
-   */
-  private static final int ORDERED_REPLIES_MAX = 32 << 20;
-
-  /** A shorter reply travels with its batch even beyond these bounds. */
-  private static final int FETCHED_MIN = 1 << 10;
-
-  /** Once a batch carries so much, read replies above {@link #FETCHED_EARLY} are fetched. */
-  private static final int CARRIED_ENOUGH = 4 << 20;
-
-  private static final int FETCHED_EARLY = 64 << 10;
 
   /** Once a batch's kept replies exceed this, the commands that allow it are deferred. */
   private static final int KEPT_REPLIES_ENOUGH = 4 << 20;
@@ -95,9 +77,6 @@ final class BatchExecutor {
   private static final int PREFETCHED_MIN = 4;
 
   private static final int PREFETCHED_KEY_MAX = 128;
-
-  private static final String TOO_MUCH =
-      "BUSY the replies to this pipeline exceed 32 MiB at once; not executed";
 
   private static final String GIVEN_UP =
       "TRYAGAIN CLIENT OUTCOME already reported this command as not executed";
@@ -128,14 +107,11 @@ final class BatchExecutor {
   private final LockedKeys lockedKeys;
   private final LargeCommand large;
   private final Replies replies = new Replies();
+  private final ReplyAccounting accounting;
   private final ApplyBudget budget = new ApplyBudget();
   private final BatchOutcomes outcomes = new OwnOutcomes();
-  private final ReplyBuilder.LongStrings longStrings = this::addLongString;
   private RespWriter reply;
   private Execution execution;
-
-  /** Whether {@link #replies} must be the same on every replica. */
-  private boolean alike;
 
   /**
    * Whether a command whose order matters was redirected, so that all that follow it must be, too.
@@ -164,9 +140,6 @@ final class BatchExecutor {
   /** The replica's applied index when the current plain reads are served. */
   private long applied;
 
-  /** Whether a router waits for the current batch at this replica. */
-  private boolean awaited;
-
   /** Whether only the leader could serve the current batch. */
   private boolean asLeader;
 
@@ -180,8 +153,10 @@ final class BatchExecutor {
       Outcome outcome = sessions.ask(id, batch, known, state.stamp, entry);
       Sessions.Recorded recorded = outcome == Outcome.DONE ? sessions.recorded(id, batch) : null;
       byte[] kept = recorded == null ? null : Replies.one(recorded, place);
-      if (recorded == null || kept == null || LongReply.is(kept, 0, kept.length)) {
+      if (recorded == null) {
         return new Answer(outcome);
+      } else if (kept == null || LongReply.is(kept, 0, kept.length)) {
+        return new Answer(outcome, null, recorded.alike(), 0);
       }
       int share = Math.max(0, recorded.charge()) / recorded.count();
       return new Answer(outcome, kept, recorded.alike(), share);
@@ -215,6 +190,7 @@ final class BatchExecutor {
     this.events = new EventBuffer(state.mailboxes, slots.table()::movesEpoch);
     this.notices = new NoticeSender(events);
     this.lateReplies = new LateReplies(blocked);
+    this.accounting = new ReplyAccounting(replies, longReplies, state);
     freshReply();
   }
 
@@ -223,6 +199,7 @@ final class BatchExecutor {
     reply = new RespWriter(REPLY_BYTES);
     Limits current = limits.with(state.uploads.limits());
     execution = new Execution(keyspace, reply, current, state.watches, blocked, transactions);
+    accounting.use(execution);
     execution.large(large);
     execution.outcomes(outcomes);
     execution.settings(state.settings);
@@ -353,8 +330,8 @@ final class BatchExecutor {
     epoch = reader.epoch();
     session = inSession ? reader.session() : 0;
     seq = reader.seq();
-    awaited = batchOrigin != null;
-    asLeader = awaited;
+    asLeader = batchOrigin != null;
+    accounting.beginBatch(batchOrigin != null, inSession ? sessions.room() : 0);
     // A read that was moved into the log precedes the entry's writes, and so must not pass a
     // reservation.
     strong = !inSession && batchOrigin != null && batchOrigin.strong();
@@ -365,7 +342,6 @@ final class BatchExecutor {
       run(
           reader.commands(),
           Integer.MAX_VALUE,
-          inSession ? sessions.room() : 0,
           state.stamp,
           mix(reader.seed() + section),
           reader.overMemory(),
@@ -373,12 +349,7 @@ final class BatchExecutor {
     }
     if (inSession) {
       sessions.record(
-          reader.session(),
-          reader.acked(),
-          new Sessions.Recorded(
-              reader.seq(), replies.count(), alike, replies.charge(), replies.kept()),
-          state.stamp,
-          entry);
+          reader.session(), reader.acked(), accounting.recorded(reader.seq()), state.stamp, entry);
       if (redirected) {
         sessions.redirect(reader.session());
       }
@@ -393,8 +364,6 @@ final class BatchExecutor {
 
   /** Somebody has asked for these commands before they came, and was told that they never will. */
   private void refuse(int commands) {
-    replies.clear();
-    alike = true;
     reply.truncate(0);
     reply.error(state.settings.extendedCommands() ? GIVEN_UP : GIVEN_UP_VERSION_5);
     for (int i = 0; i < commands; i++) {
@@ -423,19 +392,10 @@ final class BatchExecutor {
   /**
    * Executes the commands until {@link #replies} has {@code enough} bytes.
    *
-   * @param room for replies that are kept
    * @param locks whether keys that transactions hold are awaited
    */
   private void run(
-      EncodedCommands batch,
-      int enough,
-      int room,
-      long now,
-      long seed,
-      boolean overMemory,
-      boolean locks) {
-    replies.clear();
-    alike = true;
+      EncodedCommands batch, int enough, long now, long seed, boolean overMemory, boolean locks) {
     execution.beginBatch();
     budget.beginBatch(session != 0);
     boolean looks = slots.table().mustCheck(epoch);
@@ -456,12 +416,11 @@ final class BatchExecutor {
       int began = at;
       at = CommandCodec.readArgs(bytes, at, batch.to(), execution.args());
       if (large.isReference(spec) && !redirected && session != 0) {
-        runUpload(flags, room, now, seed + i * 0x9e3779b97f4a7c15L, overMemory, i);
+        runUpload(flags, now, seed + i * 0x9e3779b97f4a7c15L, overMemory, i);
         stopped = true;
         continue;
       }
-      // Replies to reads may differ between replicas, as the order of a scan does.
-      alike &= spec.isWrite();
+      accounting.note(spec);
       boolean mustWait = budget.isSpent(spec);
       if (mustWait && runFlags == 0 && enough != Integer.MAX_VALUE) {
         events.endCommand();
@@ -479,7 +438,7 @@ final class BatchExecutor {
         continue;
       }
       execution.database(flags >>> CommandCodec.DATABASE_SHIFT);
-      execute(spec, at - began, room, now, seed + i * 0x9e3779b97f4a7c15L, overMemory);
+      execute(spec, at - began, now, seed + i * 0x9e3779b97f4a7c15L, overMemory);
       // The reply to a read may differ between replicas, so it must not decide what follows.
       stopped = spec.isWrite() && ScriptRefusal.of(reply.array(), 0, reply.length()) != null;
       afterCommand(now, seed + i);
@@ -511,7 +470,7 @@ final class BatchExecutor {
   }
 
   /** Executes the command that the current one stands for, as if it stood in the batch itself. */
-  private void runUpload(int flags, int room, long now, long seed, boolean overMemory, int place) {
+  private void runUpload(int flags, long now, long seed, boolean overMemory, int place) {
     long ofBatch = epoch;
     epoch = Math.min(epoch, LargeCommand.epoch(execution.args()));
     CommandSpec spec = large.begin(execution, flags);
@@ -524,39 +483,32 @@ final class BatchExecutor {
       events.endCommand();
       replies.add(reply);
     } else {
-      alike &= spec.isWrite();
+      accounting.note(spec);
       execution.database(flags >>> CommandCodec.DATABASE_SHIFT);
-      execute(spec, 0, room, now, seed, overMemory);
+      execute(spec, 0, now, seed, overMemory);
       large.end(execution); // a value that it has stored must not stay shared with its upload
       afterCommand(now, seed);
     }
   }
 
   /** Executes the current command, which has so many bytes in its batch, and adds its reply. */
-  private void execute(
-      CommandSpec spec, int bytes, int room, long now, long seed, boolean overMemory) {
+  private void execute(CommandSpec spec, int bytes, long now, long seed, boolean overMemory) {
     boolean changed = since >= 0 && runs.isChanged(spec, execution.args(), since, applied);
-    boolean isFull = replies.length() > ORDERED_REPLIES_MAX;
-    boolean fetches = !state.uploads.limits().isNone();
     if (overMemory
         && BatchCheck.grows(compound, spec, execution.args())
         && !ScriptRequest.is(spec)) {
       execution.beginRefused(spec, now, seed);
       reply.error(outOfMemory(spec));
-    } else if (!spec.isWrite() && isFull && !fetches) {
-      reply.error(TOO_MUCH);
+    } else if (!accounting.hasRoom(spec)) {
+      execution.beginRefused(spec, now, seed);
+      reply.error(ReplyAccounting.TOO_MUCH);
     } else {
       if (budget.beginCommand(spec)) {
         large.announce(SLOW_BATCH_BYTES);
       }
       execution.begin(spec, now, seed);
-      int left = spec.isWrite() ? room - replies.charge() : readRoom();
-      int longFrom = fetches ? Math.max(left, FETCHED_MIN) : left;
-      if (fetches) {
-        execution.result.longStrings(longFrom, longStrings);
-      }
+      accounting.beforeCommand();
       if (spec.isWrite()) {
-        execution.result.limit(fetches ? Integer.MAX_VALUE : longFrom);
         execution.script.overMemory(overMemory);
       }
       long steps = execution.work().steps();
@@ -566,53 +518,12 @@ final class BatchExecutor {
       slots.traffic().end(bytes + reply.length(), steps);
       budget.spend(spec, spec.isWrite() ? steps : 0, state.settings.countsAllWork());
       noteAllChanged();
-      if (fetches && reply.length() - execution.result.ownBytes() > longFrom) {
-        addLong();
-      }
+      accounting.afterCommand();
     }
     events.endCommand();
     // A key that has expired has changed, though no entry has removed it yet.
-    addReply(
-        spec, room, changed || (since >= 0 && keyspace.expiry().expirySeen() != Long.MIN_VALUE));
-  }
-
-  /** The longest reply to a read that still travels with the current batch. */
-  private int readRoom() {
-    if (replies.length() > ORDERED_REPLIES_MAX) {
-      return 0;
-    }
-    return replies.length() > CARRIED_ENOUGH ? FETCHED_EARLY : LongReply.FROM;
-  }
-
-  private boolean addLongString(long string, int from, int count) {
-    byte[] head = ("$" + count + "\r\n").getBytes(StandardCharsets.US_ASCII);
-    if (awaited) {
-      NativeBytes value = keyspace.lendValue(string, from, count);
-      longReplies.put(execution.seed, new LongReplies.Held(head, value));
-    }
-    replyLong(head.length + count + 2, true);
-    return true;
-  }
-
-  /** Moves the current reply off the heap. A read is refused when too many are held. */
-  private void addLong() {
-    if (!execution.spec().isWrite() && !LongReplies.hasRoom(reply.length())) {
-      execution.result.fail(LongReplies.NO_ROOM);
-      return;
-    }
-    if (awaited) {
-      NativeBytes bytes = new NativeBytes(reply.length());
-      bytes.write(0, reply.array(), 0, reply.length());
-      longReplies.put(execution.seed, new LongReplies.Held(new byte[0], bytes));
-    }
-    replyLong(reply.length(), reply.array()[0] == '$');
-  }
-
-  /** Has the router fetch the reply, which sessions do not keep. */
-  private void replyLong(int length, boolean isString) {
-    execution.result.discard();
-    execution.result.repliedInAnyOrder();
-    reply.raw(new LongReply(execution.seed, length, execution.spec().isWrite(), isString).encode());
+    accounting.add(
+        spec, changed || (since >= 0 && keyspace.expiry().expirySeen() != Long.MIN_VALUE));
   }
 
   /**
@@ -670,18 +581,6 @@ final class BatchExecutor {
     }
     reply.raw(LockWait.ORDER);
     return true;
-  }
-
-  private void addReply(CommandSpec spec, int room, boolean changed) {
-    if (changed) {
-      replies.addChanged(reply);
-    } else if (spec.isWrite()) {
-      alike &= execution.result.isAlike();
-      replies.add(reply, execution.result.ownBytes());
-    } else {
-      boolean keep = replies.charge() < room - Sessions.REPLY_BYTES_MAX / 2;
-      replies.addRead(reply, keep, sessions.longReadsRoom());
-    }
   }
 
   private String outOfMemory(CommandSpec spec) {
@@ -742,7 +641,7 @@ final class BatchExecutor {
     if (slot < 0) {
       return false;
     }
-    if (slot == Slots.COUNT && awaited && !redirected) {
+    if (slot == Slots.COUNT && accounting.isAwaited() && !redirected) {
       slots.refusedAllKeys();
     }
     if (compound.isPart(spec)) { // the transaction begins again, and nothing else need wait for it
@@ -765,12 +664,12 @@ final class BatchExecutor {
     applied = batchOrigin.position().appliedIndex();
     execution.unixAhead(unixAhead);
     session = 0;
-    awaited = true;
+    accounting.beginBatch(true, 0);
     asLeader = strong;
     readSeed = mix(readSeed + now);
     // The keys of an open transaction no longer have their committed values.
     boolean waits = locks || transactions.open() != null;
-    run(batch, READ_REPLIES_ENOUGH, 0, now, readSeed, false, waits);
+    run(batch, READ_REPLIES_ENOUGH, now, readSeed, false, waits);
     end();
     // A key looked expired by this machine's clock, though no entry of the log is that late yet: a
     // later leader with a slower clock could still show it. So the log's time must pass the expiry

@@ -20,15 +20,18 @@ public final class KeyspaceSnapshot implements StateMachine.SnapshotSource {
   static final byte KEYS = 3;
   public static final byte UPLOAD = 4;
 
+  /** See {@link SnapshotEntries}. */
+  static final byte ENTRY = 5;
+
   /** Version 1 has so many parts, and each later version one more. */
   private static final int PARTS_OF_FIRST = 3;
 
   /**
    * Version 2 adds transactions over several groups, 3 the cluster's settings, 4 mailboxes, 5
    * scripts, 6 their clock, 7 prefix rules, 8 size limits and uploads, 9 swapped databases, 10
-   * search indexes.
+   * search indexes, 11 the limits of sessions.
    */
-  private static final int VERSION_MAX = 10;
+  private static final int VERSION_MAX = 11;
 
   /** The number of the part that holds the prefix rules. */
   static final int RULES_PART = 8;
@@ -36,6 +39,7 @@ public final class KeyspaceSnapshot implements StateMachine.SnapshotSource {
   static final int UPLOADS_PART = 9;
   static final int DATABASES_PART = 10;
   static final int INDEXES_PART = 11;
+  static final int SESSION_LIMITS_PART = 12;
 
   private static final int PARTS_AT = 1 + 8;
   private static final int PIECE_BYTES = 4 << 20;

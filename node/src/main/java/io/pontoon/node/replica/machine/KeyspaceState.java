@@ -11,6 +11,7 @@ import io.pontoon.node.message.Mailboxes;
 import io.pontoon.node.migration.SlotStateMachine;
 import io.pontoon.node.replica.batch.Allowance;
 import io.pontoon.node.replica.batch.LogPayload;
+import io.pontoon.node.replica.batch.SessionLimits;
 import io.pontoon.node.replica.batch.Sessions;
 import io.pontoon.node.store.Keyspace;
 import io.pontoon.node.store.index.Digest;
@@ -142,7 +143,8 @@ final class KeyspaceState {
         slots.rules().write(),
         uploads.write(),
         keyspace.databases().write(),
-        settings.indexes().write());
+        settings.indexes().write(),
+        sessions.loggedLimits() == null ? new byte[0] : sessions.loggedLimits().encode());
   }
 
   /** A digest of everything but the keys and slots. */
@@ -205,6 +207,8 @@ final class KeyspaceState {
     uploads.read(loader.part(KeyspaceSnapshot.UPLOADS_PART));
     keyspace.databases().read(loader.part(KeyspaceSnapshot.DATABASES_PART));
     settings.indexes().read(loader.part(KeyspaceSnapshot.INDEXES_PART));
+    byte[] limits = loader.part(KeyspaceSnapshot.SESSION_LIMITS_PART);
+    sessions.loggedLimits(limits.length == 0 ? null : SessionLimits.read(ByteBuffer.wrap(limits)));
     sessions.read(loader.sessions());
   }
 

@@ -22,6 +22,7 @@ import io.pontoon.node.replica.batch.EncodedCommands;
 import io.pontoon.node.replica.batch.LateReplies;
 import io.pontoon.node.replica.batch.LogPayload;
 import io.pontoon.node.replica.batch.LongReplies;
+import io.pontoon.node.replica.batch.SessionLimits;
 import io.pontoon.node.replica.batch.Sessions;
 import io.pontoon.node.replica.search.GroupIndexes;
 import io.pontoon.node.replica.search.GroupState;
@@ -52,6 +53,9 @@ public final class KeyspaceStateMachine implements StateMachine {
   private final ExpirySweep sweep;
   private final Evictor evictor;
   private Consumer<SlotChange> slotChanged = change -> {};
+
+  /** Null unless the entries of a {@link SnapshotFromLog} are being loaded. */
+  private SnapshotEntries loadedEntries;
 
   /** Derived from the state; null unless a replica serves it. */
   private GroupIndexes indexes;
@@ -168,6 +172,8 @@ public final class KeyspaceStateMachine implements StateMachine {
             state.settings.change(
                 MessageCodec.decode(ClusterSettings.class, reader.content()), transactions);
         case LogPayload.SIZES -> change(SizeLimits.read(reader.content()));
+        case LogPayload.SESSION_LIMITS ->
+            state.sessions.loggedLimits(SessionLimits.read(reader.content()));
         case LogPayload.OUTAGE -> state.postpone(elapsed - reader.content().getLong());
         case LogPayload.ALLOWANCE -> state.allow(Allowance.read(reader.content()));
         case LogPayload.TRANSACTION ->
@@ -278,8 +284,8 @@ public final class KeyspaceStateMachine implements StateMachine {
   }
 
   /** Whether a session exists, and will not expire within so many ms of this log time. */
-  public boolean keepsSession(long id, long now, long millis) {
-    return state.sessions.keeps(id, now, millis);
+  public boolean keepsSession(long id, long now, long millis, SessionLimits proposed) {
+    return state.sessions.keeps(id, now, millis, proposed);
   }
 
   /** Transactions over several groups, as far as they concern this one. */
@@ -458,6 +464,11 @@ public final class KeyspaceStateMachine implements StateMachine {
   }
 
   @Override
+  public boolean lacks(SessionLimits proposed) {
+    return !proposed.equals(state.sessions.loggedLimits());
+  }
+
+  @Override
   public boolean maySnapshot() {
     return transactions.open() == null;
   }
@@ -486,19 +497,42 @@ public final class KeyspaceStateMachine implements StateMachine {
 
   @Override
   public void reset() {
+    Transactions.Open open = transactions.open();
+    if (open != null) { // A damaged snapshot has been applied in part.
+      commands.giveUp(executor.execution(), open.id());
+    }
+    loadedEntries = null;
     state.reset();
   }
 
   @Override
   public void load(byte[] block) {
-    if (state.load(block)) {
+    if (block[0] == KeyspaceSnapshot.ENTRY) {
+      loadEntry(block);
+    } else if (state.load(block)) {
       executor.freshReply();
+    }
+  }
+
+  private void loadEntry(byte[] block) {
+    if (loadedEntries == null) {
+      state.loaded();
+      loadedEntries = new SnapshotEntries();
+    }
+    byte[] payload = loadedEntries.take(block);
+    if (payload != null) {
+      apply(loadedEntries.index(), payload, null);
     }
   }
 
   @Override
   public void loaded() {
-    state.loaded();
+    if (loadedEntries == null) {
+      state.loaded();
+    } else if (loadedEntries.isPartial()) {
+      throw new IllegalArgumentException("a snapshot without the end of its last log entry");
+    }
+    loadedEntries = null;
   }
 
   @Override

@@ -7,6 +7,7 @@ import io.pontoon.node.command.SizeLimits;
 import io.pontoon.node.replica.batch.BatchOrigin;
 import io.pontoon.node.replica.batch.EncodedCommands;
 import io.pontoon.node.replica.batch.LogPayload;
+import io.pontoon.node.replica.batch.SessionLimits;
 import io.pontoon.node.store.index.Digest;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
@@ -150,6 +151,11 @@ public interface StateMachine {
     return false;
   }
 
+  /** As {@link #lacks(SizeLimits)}, for the limits of sessions. */
+  default boolean lacks(SessionLimits limits) {
+    return false;
+  }
+
   /** Whether {@link #beforeCommands} has anything to add. Cheap. */
   default boolean hasBeforeCommands(long now) {
     return false;
@@ -179,7 +185,7 @@ public interface StateMachine {
     return false;
   }
 
-  /** Whether a {@link #snapshot} may begin now. If not, it may after a later entry. */
+  /** Whether a {@link #snapshot} may begin now. If not, only a {@link SnapshotFromLog} may. */
   default boolean maySnapshot() {
     return true;
   }

@@ -1,0 +1,61 @@
+package io.pontoon.tests.sim;
+
+import io.pontoon.common.config.NodeConfig;
+import io.pontoon.common.config.Setting;
+import io.pontoon.common.topology.ClusterVersion;
+import io.pontoon.tests.sim.base.SimRandom;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Draws a node's own settings at each of its starts, as in a rolling change. Every number of the
+ * table of settings is drawn unless it is listed here, between the world's value and twice that.
+ */
+@NullMarked
+final class SeparateSettings {
+  /** The beginnings of the names of settings that keep the world's value. */
+  private static final List<String> SHARED =
+      List.of(
+          // They identify the node, or must be equal on all founders.
+          "node.id",
+          "node.port",
+          "client.port",
+          "metrics.port",
+          "cluster.",
+          "ring.",
+          // A fault sets them, or a checker's bound is derived from them.
+          "lanes",
+          "memory.max",
+          "placement.",
+          "rebalance.",
+          "raft.lease-drift");
+
+  private SeparateSettings() {}
+
+  static NodeConfig draw(NodeConfig world, SimRandom random) {
+    int version = world.get(NodeConfig.CLUSTER_VERSION);
+    boolean logsSessionLimits = version == 0 || version >= ClusterVersion.LOGGED_SESSION_LIMITS;
+    NodeConfig own = world;
+    for (Setting<?> setting : NodeConfig.SCHEMA.settings()) {
+      if (SHARED.stream().noneMatch(setting.name()::startsWith)
+          && (logsSessionLimits || !setting.name().startsWith("session."))) {
+        own = scaled(own, setting, 1 + random.unit());
+      }
+    }
+    return own;
+  }
+
+  @SuppressWarnings("unchecked") // The new value has the class of the old one.
+  private static <T> NodeConfig scaled(NodeConfig config, Setting<T> setting, double factor) {
+    if (!(config.get(setting) instanceof Number old) || old.longValue() <= 0) {
+      return config;
+    }
+    long max = Math.max(old.longValue(), setting.kind().syntax().max());
+    long value = Math.min(max, (long) (old.longValue() * factor));
+    return switch (old) {
+      case Integer _ -> config.with(setting, (T) Integer.valueOf((int) value));
+      case Long _ -> config.with(setting, (T) Long.valueOf(value));
+      default -> config;
+    };
+  }
+}

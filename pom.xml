@@ -348,6 +348,12 @@
             <configuration><executable>${project.basedir}/ops/find-jdk</executable></configuration>
           </execution>
           <execution>
+            <id>detach-jars</id>
+            <phase>validate</phase>
+            <goals><goal>exec</goal></goals>
+            <configuration><executable>${project.basedir}/ops/detach-jars</executable></configuration>
+          </execution>
+          <execution>
             <id>test-seed</id>
             <phase>validate</phase>
             <goals><goal>exec</goal></goals>

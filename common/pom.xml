@@ -100,7 +100,6 @@
                 <artifactItem>
                   <groupId>io.camunda</groupId>
                   <artifactId>zeebe-atomix-cluster</artifactId>
-                  <overWrite>true</overWrite>
                   <includes>
                     META-INF/maven/**,
                     io/atomix/cluster/BootstrapService.class,

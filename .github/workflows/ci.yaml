@@ -15,3 +15,4 @@ jobs:
         with: {distribution: temurin, java-version: 25, cache: maven}
       - uses: mamba-org/setup-micromamba@v3
       - run: .ci/run
+      - run: ops/skipped-tests --fail # A release runs this job too.

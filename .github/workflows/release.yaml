@@ -24,6 +24,7 @@ jobs:
       - run: ops/release "$RUNNER_TEMP/release" "$RELEASE_IMAGE"
       - name: Test the image that is published
         run: PONTOON_IMAGE=$RELEASE_IMAGE mvn -B -ntp -Plong -Dlint.skip=true -Dtests.of.units.left.out=true -Dtest=ImageTest integration-test
+      - run: ops/skipped-tests --fail
       - name: Publish the image that the chart names
         run: |
           docker login ghcr.io --username "$GITHUB_ACTOR" --password-stdin <<<"$TOKEN"

@@ -55,7 +55,7 @@ class SearchModelTest {
     RandomCorpus corpus = new RandomCorpus(random, 20_000);
     for (int round = 0; round < Math.max(2, ROUNDS / 20); round++) {
       write(corpus, 25_000, 60_000, round % 2 == 0 ? 0 : 60);
-      for (int query = 0; query < 15; query++) {
+      for (int query = 0; query < 25; query++) {
         one.slice = 1L + random.nextInt(20_000);
         check(corpus.condition(random.nextInt(3)));
       }

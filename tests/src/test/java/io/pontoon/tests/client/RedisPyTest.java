@@ -11,6 +11,7 @@ import io.pontoon.tests.harness.Target;
 import io.pontoon.tests.harness.TargetExtension;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.parallel.ResourceLock;
@@ -27,7 +28,9 @@ class RedisPyTest {
   @ParameterizedTest(name = "RESP{0}")
   @ValueSource(strings = {"2", "3"})
   void everyCommand(String protocol, Target target) {
-    String python = System.getProperty("python", Places.tool("python3"));
+    String python =
+        Optional.ofNullable(System.getProperty("python"))
+            .orElseGet(() -> Places.provided("redis-py", "python3").toString());
     String isRecent = "import redis; assert redis.VERSION >= (5, 2)";
     assumeTrue(run(python, "-c", isRecent).exit() == 0, "needs redis-py 5.2 or newer");
     Processes.Ended ended = run(python, "src/test/python/modules.py", "" + target.port(), protocol);

@@ -17,6 +17,7 @@ public final class DevServer implements Target {
   private final int groups;
   private final int clientPort;
   private final List<String> settings;
+  private final int nodes;
   private Process process;
 
   /** Started with six groups, and every group answers. */
@@ -25,7 +26,7 @@ public final class DevServer implements Target {
   }
 
   public DevServer(int groups) {
-    this(groups, 0, List.of());
+    this(groups, 0, List.of(), "");
   }
 
   /** The same with a client port at its node, and these settings, each {@code NAME=VALUE}. */
@@ -34,10 +35,20 @@ public final class DevServer implements Target {
   }
 
   public DevServer(int groups, String... settings) {
-    this(groups, Places.freePort(), List.of(settings));
+    this(groups, Places.freePort(), List.of(settings), "");
   }
 
-  private DevServer(int groups, int clientPort, List<String> settings) {
+  /** Three nodes with two groups, whose JVM gets one more option. */
+  public static DevServer withJavaOption(String option) {
+    return new DevServer(2, 0, List.of(), option);
+  }
+
+  private DevServer(int groups, int clientPort, List<String> settings, String javaOption) {
+    this.nodes = javaOption.isEmpty() ? 1 : 3;
+    if (!javaOption.isEmpty()) {
+      String usual = System.getenv().getOrDefault("PONTOON_JAVA_OPTS", "");
+      launcher.environment().put("PONTOON_JAVA_OPTS", usual + " " + javaOption);
+    }
     this.groups = groups;
     this.clientPort = clientPort;
     this.settings = settings;
@@ -52,7 +63,7 @@ public final class DevServer implements Target {
                 "--port=" + port,
                 "--client-port=" + clientPort,
                 "--data=" + data(),
-                "--nodes=1",
+                "--nodes=" + nodes,
                 "--shards=" + groups,
                 "--set=wal.fsync=os",
                 "--set=router.deadline=60s"));

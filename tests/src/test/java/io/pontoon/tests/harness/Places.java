@@ -49,6 +49,16 @@ public final class Places {
     System.setProperty("pontoon.home", launcher().getParent().getParent().toString());
   }
 
+  /** A program of a package that {@code .ci/install} provides. Skips the test if it is missing. */
+  public static Path provided(String name, String program) {
+    String home = System.getProperty("user.home") + "/.cache/pontoon/servers";
+    Path path =
+        Path.of(System.getenv().getOrDefault("PONTOON_TEST_SERVERS", home), name, "bin", program);
+    Assumptions.assumeTrue(
+        Files.isExecutable(path), "needs " + name + ", which .ci/install installs: " + path);
+    return path;
+  }
+
   /** A program's path. Skips the test, naming the program, where it is not installed. */
   public static String tool(String name) {
     Optional<String> found =

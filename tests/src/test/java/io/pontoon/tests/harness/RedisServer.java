@@ -9,7 +9,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.Assumptions;
 
 /**
  * A real redis-server: what ours is compared with, and the control that shows that the suites can
@@ -33,14 +32,7 @@ public final class RedisServer implements Target {
    * test where it is missing.
    */
   public static RedisServer ofRelease(String release, String... settings) {
-    String home = System.getProperty("user.home") + "/.cache/pontoon/servers";
-    Path program =
-        Path.of(
-            System.getenv().getOrDefault("PONTOON_TEST_SERVERS", home),
-            release,
-            "bin/redis-server");
-    Assumptions.assumeTrue(
-        Files.isExecutable(program), "needs " + release + ", which .ci/run installs: " + program);
+    Path program = Places.provided(release, "redis-server");
     return new RedisServer(program, settings);
   }
 

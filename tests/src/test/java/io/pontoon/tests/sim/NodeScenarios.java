@@ -25,27 +25,18 @@ import org.jspecify.annotations.Nullable;
  */
 public final class NodeScenarios extends Scenario {
   private static final Map<String, Consumer<NodeScenarios>> BY_NAME =
-      Map.of(
-          "snapshot-not-created",
-          NodeScenarios::snapshotNotCreated,
-          "unreachable-learners",
-          NodeScenarios::unreachableLearners,
-          "transfer-while-hibernating",
-          NodeScenarios::transferWhileHibernating,
-          "quick-rejoin",
-          NodeScenarios::quickRejoin,
-          "removed-while-wiped",
-          NodeScenarios::removedWhileWiped,
-          "log-of-former-replica",
-          NodeScenarios::logOfFormerReplica,
-          "stalled-start",
-          NodeScenarios::stalledStart,
-          "restart-at-snapshot",
-          NodeScenarios::restartAtSnapshot,
-          "eviction-by-another-lane",
-          NodeScenarios::evictionByAnotherLane,
-          "move-during-rule-change",
-          NodeScenarios::moveDuringRuleChange);
+      Map.ofEntries(
+          Map.entry("snapshot-not-created", NodeScenarios::snapshotNotCreated),
+          Map.entry("unreachable-learners", NodeScenarios::unreachableLearners),
+          Map.entry("transfer-while-hibernating", NodeScenarios::transferWhileHibernating),
+          Map.entry("quick-rejoin", NodeScenarios::quickRejoin),
+          Map.entry("removed-while-wiped", NodeScenarios::removedWhileWiped),
+          Map.entry("log-of-former-replica", NodeScenarios::logOfFormerReplica),
+          Map.entry("stalled-start", NodeScenarios::stalledStart),
+          Map.entry("restart-at-snapshot", NodeScenarios::restartAtSnapshot),
+          Map.entry("eviction-by-another-lane", NodeScenarios::evictionByAnotherLane),
+          Map.entry("move-during-rule-change", NodeScenarios::moveDuringRuleChange),
+          Map.entry("round-behind-refused", NodeScenarios::roundBehindRefused));
 
   private static final int GROUP = 1;
   private static final String MAP_FILE = "cluster-map";
@@ -73,6 +64,16 @@ public final class NodeScenarios extends Scenario {
       return failed.getMessage().lines().findFirst().orElse("");
     } finally {
       scenario.close();
+    }
+  }
+
+  /** A group's leadership leaves while two joint rounds of one connection are on their way. */
+  private void roundBehindRefused() {
+    JointRoundsTest rounds = new JointRoundsTest();
+    try {
+      rounds.aRunBehindARefusedOneIsRefusedToo();
+    } finally {
+      world = rounds.world;
     }
   }
 

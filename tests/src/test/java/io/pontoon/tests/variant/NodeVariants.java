@@ -19,6 +19,14 @@ final class NodeVariants {
                   "NullPointerException")
               .under("snapshot-not-created", 0),
           Variant.of(
+                  "a lane takes a joint round behind a refused one",
+                  NODE + "lane/JointReservation.java",
+                  "header.acked() == 0 || header.acked() == router.jointRound();",
+                  "true;",
+                  1,
+                  "MGET")
+              .under("round-behind-refused", 0),
+          Variant.of(
                   "unreachable learners count as catching up",
                   NODE + "lane/MembershipChanger.java",
                   "&& follower.answering()\n          && ConfigSteps.isWanted",

@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -146,20 +147,27 @@ final class TightMemory {
 
   /**
    * While the meta group has no majority, the limit cannot be raised, and the data may really
-   * exceed the one in force. Followers may append such an entry much later.
+   * exceed the one in force. The same holds at a leader that the new map cannot reach, but an old
+   * map at any other node excuses nothing. Followers may append such an entry much later.
    */
-  private boolean isExcused(byte[] payload) {
+  private boolean isExcused(int group, byte[] payload) {
     long needed = world.plan().replicas() * (dataBytes + SLACK_BYTES);
+    Stream<ClusterMap> ofLeaders =
+        world.nodes().stream().filter(node -> leads(node, group)).map(node -> node.core().map());
     boolean isExceeded =
-        world.nodes().stream()
-            .map(SimNode::core)
-            .filter(core -> core != null)
-            .mapToLong(core -> core.map().settings().number("maxmemory"))
+        Stream.concat(Stream.ofNullable(newestMap()), ofLeaders)
+            .mapToLong(map -> map.settings().number("maxmemory"))
             .anyMatch(inForce -> inForce > 0 && inForce < needed);
     if (isExceeded) {
       excused.add(Arrays.hashCode(payload));
     }
     return excused.contains(Arrays.hashCode(payload));
+  }
+
+  private boolean leads(SimNode node, int group) {
+    return node.core() != null
+        && world.watch().replicasOf(group).stream()
+            .anyMatch(each -> each.leads() && each.leaderNode() == node.id());
   }
 
   private void check(int group, byte[] payload) {
@@ -168,7 +176,7 @@ final class TightMemory {
     while (reader.next()) {
       evicts |= reader.kind() == LogPayload.EVICTION;
     }
-    if ((evicts || reader.overMemory()) && !isExcused(payload)) {
+    if ((evicts || reader.overMemory()) && !isExcused(group, payload)) {
       throw new SimFailure(
           evicts ? "eviction below the limit" : "out of memory below the limit",
           "group "

@@ -91,7 +91,7 @@ final class SlotWorld implements AutoCloseable {
               1 << 20,
               1 << 20,
               0,
-              new SessionLimits(100, 3_600_000),
+              new SessionLimits(100_000, 3_600_000),
               0);
       RaftConfig raft =
           new RaftConfig(1, 10, 2, 1 << 20, 8, 8 << 20, 8 << 20, 100, 1_000, 2_000, false, 0, 0, 1);

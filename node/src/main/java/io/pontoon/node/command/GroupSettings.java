@@ -94,8 +94,8 @@ public final class GroupSettings {
   }
 
   /**
-   * Whether all work of a command counts. That decides only which commands and scripts continue in
-   * a later entry, so a prepared transaction has the same result under either rule.
+   * Whether all work of a command counts. That decides only which commands are deferred to a later
+   * entry, so a prepared transaction has the same result under either rule.
    */
   public boolean countsAllWork() {
     return entryVersion >= ClusterVersion.COUNTED_WORK;

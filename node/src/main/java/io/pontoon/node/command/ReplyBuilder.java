@@ -318,6 +318,7 @@ public final class ReplyBuilder {
   }
 
   public void number(double value) {
+    keyspace.effort().spend(Work.STEPS_OF_ELEMENT);
     reply.number(Doubles.text(value));
   }
 

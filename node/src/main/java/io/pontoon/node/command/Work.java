@@ -58,7 +58,7 @@ public final class Work {
     for (int i = 0; i < args.count(); i++) {
       bytes += args.length(i);
     }
-    return of(2 * bytes, args.count());
+    return of(4 * bytes, args.count());
   }
 
   /** The steps for sorting so many elements. */

@@ -207,7 +207,7 @@ public final class SortedSets {
     int count = all.added().size();
     if (bytes > CELL_BYTES
         && !keyspace.encodings().sortedSet().holds(count, longest, Math.toIntExact(bytes))) {
-      keyspace.effort().report((long) count * STEPS_OF_SORTED_MEMBER);
+      keyspace.effort().spend((long) count * STEPS_OF_SORTED_MEMBER);
       return fillPages(empty, all.sorted(), seed);
     }
     long set = empty;

@@ -232,10 +232,15 @@ public final class StreamGroups {
 
   /** The pending entry with this id; null when there is none. */
   public StreamPending pending(StreamGroup group, StreamId id) {
-    records.countSearch();
+    records.countSearches(1);
     return records.find(stream.handle(), StreamRecords.PENDING, of(group, id))
         ? readPending()
         : null;
+  }
+
+  /** Counts the work of a command that has read so many groups without replying with them. */
+  public void countVisits(int groups) {
+    records.countSearches(groups);
   }
 
   private StreamPending readPending() {

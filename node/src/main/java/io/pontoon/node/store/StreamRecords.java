@@ -242,8 +242,8 @@ final class StreamRecords {
     return (int) (members.read(begin, endOf(page)) - begin);
   }
 
-  /** Counts a search that a command repeats for every group, and that may touch no page. */
-  void countSearch() {
-    keyspace.effort().spend(STEPS_OF_SEARCH);
+  /** Counts searches that a command repeats for every group, and that may touch no page. */
+  void countSearches(long count) {
+    keyspace.effort().spend(count * STEPS_OF_SEARCH);
   }
 }

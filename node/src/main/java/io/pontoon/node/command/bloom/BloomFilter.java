@@ -25,6 +25,9 @@ final class BloomFilter {
   /** With fewer probes than one for so many pages, looking each up is cheaper than a table. */
   private static final int PAGES_OF_PROBE = 8;
 
+  /** A larger layer does not stay in the processor's cache. */
+  private static final int CACHED_BYTES = 1 << 20;
+
   /** The outcome of {@link #add}. */
   enum Added {
     NEW,
@@ -187,6 +190,12 @@ final class BloomFilter {
     int firstPage = firstPage(layout, layer);
     long bits = layout.bits(layer);
     long bytes = layout.bytes(layer);
+    if (pages.remembersAll() && bytes > CACHED_BYTES) {
+      for (int i = 0, hashes = layout.hashes(layer); i < hashes; i++) {
+        int at = (int) (Long.remainderUnsigned(first + i * step, bits) >>> 3);
+        pages.prefetch(firstPage + at / PAGE_BYTES, at % PAGE_BYTES);
+      }
+    }
     boolean isNew = false;
     for (int i = 0, hashes = layout.hashes(layer); i < hashes; i++) {
       long bit = Long.remainderUnsigned(first + i * step, bits);

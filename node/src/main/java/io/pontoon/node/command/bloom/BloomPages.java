@@ -41,6 +41,10 @@ final class BloomPages {
   private boolean countsEveryVisit;
   private int lastPage = -1;
 
+  /** Keeps the compiler from removing the loads of {@link #prefetch}. */
+  @SuppressWarnings("UnusedVariable")
+  private int prefetched;
+
   BloomPages(Keyspace keyspace, int slot, long id) {
     this.keyspace = keyspace;
     this.pages = keyspace.writer().pages();
@@ -60,6 +64,21 @@ final class BloomPages {
     remembersAll = true;
     lastPage = -1;
     this.countsEveryVisit = countsEveryVisit;
+  }
+
+  boolean remembersAll() {
+    return remembersAll;
+  }
+
+  /**
+   * Loads a byte into the processor's cache if its page is remembered. A run of such loads
+   * overlaps, whereas each probe waits for the one before.
+   */
+  void prefetch(int page, int at) {
+    long address = page < states.length ? states[page] >>> FLAG_BITS : NONE;
+    if (address != NONE) {
+      prefetched += NativeMemory.getByte(address + at);
+    }
   }
 
   /** Where a page's bytes are, or {@link #NONE}. */

@@ -1,6 +1,7 @@
 package io.pontoon.node.command.collection;
 
 import java.nio.ByteBuffer;
+import java.util.BitSet;
 import java.util.LinkedHashSet;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
@@ -32,14 +33,16 @@ public final class RandomElements {
       few(from, wanted, random, writing);
       return;
     }
-    LinkedHashSet<Long> chosen = new LinkedHashSet<>();
+    BitSet chosen = new BitSet();
     boolean most = wanted > size / 2;
     long toChoose = most ? size - wanted : wanted;
-    while (chosen.size() < toChoose) {
-      chosen.add(random.nextLong(size));
+    while (toChoose > 0) {
+      int index = Math.toIntExact(random.nextLong(size));
+      toChoose -= chosen.get(index) ? 0 : 1;
+      chosen.set(index);
     }
-    long[] at = {0};
-    from.visit(() -> chosen.contains(at[0]++) == most || writing.getAsBoolean());
+    int[] at = {0};
+    from.visit(() -> chosen.get(at[0]++) == most || writing.getAsBoolean());
   }
 
   /** Without a look at all others. */

@@ -36,9 +36,6 @@ final class AppliedScript {
   /** Its calls may touch so many bytes of the keyspace for each step of its budget. */
   private static final int TOUCHED_OF_STEP = 128;
 
-  /** A step of a call's counted work uses up as much of that as so many bytes. */
-  private static final int TOUCHED_OF_WORK = 4;
-
   private static final long REPORTED_STEPS = 250_000;
   private static final long STEPS_OF_CALL = 100;
   private static final long STEPS_OF_ELEMENT = 10;
@@ -318,12 +315,8 @@ final class AppliedScript {
     }
     callsOnKeys++;
     long before = x.keyspace.traffic().touched();
-    long worked = x.work().steps();
     refusal = execute(spec, named);
     long its = x.keyspace.traffic().touched() - before;
-    if (x.settings().countsAllWork()) {
-      its = Math.max(its, (x.work().steps() - worked) * TOUCHED_OF_WORK);
-    }
     touched += its;
     touchedMost = Math.max(touchedMost, its);
     return refusal;

@@ -31,9 +31,6 @@ final class JsonCall {
   /** The canonical copy of a value, its pages and their indexes take a multiple of its text. */
   private static final int ARGUMENT_COPIES = 6;
 
-  /** The rate for text that consists of numbers, which are the slowest to parse. */
-  static final int PARSED_BYTES_OF_STEP = 2;
-
   private static final int ANNOUNCED_STEPS = 1 << 18;
 
   /** Redis sends these words without a code, and applications look for either. */
@@ -128,7 +125,7 @@ final class JsonCall {
   }
 
   Parsed value(int i) {
-    x.spend(x.args.length(i) / PARSED_BYTES_OF_STEP);
+    x.spend(x.args.length(i)); // Numbers, the slowest text, take about a step for each byte.
     Parsed value = JsonParser.parse(argument(i), sizeMax(), x.seed, budget);
     x.work().add(x.args.length(i), 0);
     return value;

@@ -60,7 +60,7 @@ public final class JsonType implements ModuleDataType {
   public Runnable restore(Execution x, ModuleInput in) {
     byte[] dumped = in.readString();
     x.announce(dumped.length); // The payload may be compressed.
-    x.spend(dumped.length / JsonCall.PARSED_BYTES_OF_STEP);
+    x.spend(dumped.length);
     long[] steps = {0};
     LongConsumer charge =
         more -> {

@@ -223,7 +223,7 @@ public final class SortCommand {
     }
     Comparator<Element> order = byBytes ? SortCommand::compareTexts : SortCommand::compareWeights;
     x.spend(Work.ofSorting(elements.size()) + taken);
-    elements.sort(isDescending ? order.reversed() : order);
+    elements.sort(x.keyspace.effort().reporting(isDescending ? order.reversed() : order));
     all.clear();
     elements.forEach(element -> all.add(element.value));
     return all;

@@ -40,6 +40,7 @@ final class StreamReferences {
     this.policy = policy;
     if (policy != Policy.KEEPREF) {
       stream.groups().visit(groups::add);
+      stream.groups().countVisits(groups.size());
     }
     for (StreamGroup group : groups) {
       readByAll = readByAll.isAfter(group.lastId) ? group.lastId : readByAll;

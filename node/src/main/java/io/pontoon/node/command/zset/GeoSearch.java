@@ -104,7 +104,7 @@ final class GeoSearch {
     if (order != 0) {
       Comparator<Place> nearest = Comparator.comparingDouble(Place::distance);
       x.spend(Work.ofSorting(places.size()));
-      places.sort(order > 0 ? nearest : nearest.reversed());
+      places.sort(x.keyspace.effort().reporting(order > 0 ? nearest : nearest.reversed()));
     }
     if (count > 0 && count < places.size()) {
       places = places.subList(0, (int) count);

@@ -30,7 +30,10 @@ final class ApplyBudget {
   /** So much work in one piece is announced before it begins. */
   private static final long ANNOUNCED_STEPS = 5 * ENTRY_STEPS;
 
-  /** Above this a command that is usually quick, such as LPOP, counts as slow. */
+  /**
+   * A usually quick command, such as LPOP, is slow if it takes this many more steps than it has
+   * bytes.
+   */
   private static final long QUICK_STEPS = 20_000;
 
   private LongSupplier clock = () -> 0;
@@ -129,11 +132,12 @@ final class ApplyBudget {
   }
 
   /**
-   * A write has taken so many steps. {@code countsAll}: see {@code ClusterVersion.COUNTED_WORK}.
+   * A write of so many bytes has taken so many steps. {@code countsAll}: see {@code
+   * ClusterVersion.COUNTED_WORK}.
    */
-  void spend(CommandSpec spec, long more, boolean countsAll) {
+  void spend(CommandSpec spec, int bytes, long more, boolean countsAll) {
     steps += more;
-    if (more > QUICK_STEPS && countsAll && !CommandCost.isVariable(spec)) {
+    if (more > QUICK_STEPS + bytes && countsAll && !CommandCost.isVariable(spec)) {
       defersAll = true;
       hasExecuted = true;
     }

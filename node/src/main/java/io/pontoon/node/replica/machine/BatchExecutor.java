@@ -516,7 +516,7 @@ final class BatchExecutor {
       commands.run(execution);
       steps = execution.work().steps() - steps;
       slots.traffic().end(bytes + reply.length(), steps);
-      budget.spend(spec, spec.isWrite() ? steps : 0, state.settings.countsAllWork());
+      budget.spend(spec, bytes, spec.isWrite() ? steps : 0, state.settings.countsAllWork());
       noteAllChanged();
       accounting.afterCommand();
     }

@@ -1,5 +1,6 @@
 package io.pontoon.node.store.index;
 
+import java.util.Comparator;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.NullMarked;
 
@@ -12,6 +13,8 @@ import org.jspecify.annotations.NullMarked;
 public final class Effort {
   /** About a millisecond of work. */
   private static final long REPORTED_STEPS = 200_000;
+
+  private static final int STEPS_OF_COMPARISON = 10;
 
   private LongConsumer listener = steps -> {};
   private LongConsumer announcer = steps -> {};
@@ -43,6 +46,14 @@ public final class Effort {
   public void spend(long steps) {
     spent += steps;
     report(steps);
+  }
+
+  /** The same order, which reports each comparison, so that a long sort shows progress. */
+  public <T> Comparator<T> reporting(Comparator<T> order) {
+    return (one, other) -> {
+      report(STEPS_OF_COMPARISON);
+      return order.compare(one, other);
+    };
   }
 
   /** Reports steps that are counted elsewhere, or that may differ between replicas. */

@@ -10,6 +10,7 @@ package io.pontoon.node.store.index;
  */
 public final class Traffic {
   private static final int BYTES_OF_STEP = 16;
+  private static final int STEPS_OF_ACCESS = 10;
 
   private final Effort effort;
   private long touched;
@@ -31,11 +32,11 @@ public final class Traffic {
 
   public void touch(int bytes) {
     touched += bytes;
-    effort.report(bytes / BYTES_OF_STEP);
+    effort.report(STEPS_OF_ACCESS + bytes / BYTES_OF_STEP);
   }
 
   public void grow(int bytes) {
     grown += Math.max(0, bytes);
-    effort.report(Math.max(0, bytes) / BYTES_OF_STEP);
+    effort.report(STEPS_OF_ACCESS + Math.max(0, bytes) / BYTES_OF_STEP);
   }
 }

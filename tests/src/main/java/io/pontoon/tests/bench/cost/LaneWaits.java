@@ -7,6 +7,7 @@ import io.pontoon.tests.bench.harness.RedisServer;
 import io.pontoon.tests.bench.harness.Run;
 import io.pontoon.tests.bench.harness.Workload;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -30,11 +31,13 @@ public final class LaneWaits {
           Three nodes and a router with default settings execute the cases of expensive-inputs.txt
           that are marked for a cluster, or those that the regular expression --only selects. Another
           client sends a SET and a GET to the same group every 5 ms, until half a second after the
-          reply. An error of either client, or an election, fails the run. --redis names the server
-          to compare with, which runs without persistence, or is "none".
+          reply. An error of either client, or an election that is no transfer of leadership, fails
+          the run. --redis names the server to compare with, which runs without persistence, or
+          is "none".
           """,
           LaneWaits::measure);
 
+  private static final String TRANSFER = "transferring leadership";
   private static final int NODES = 3;
   private static final int PIPELINE = 1_000;
   private static final int PAUSE_MILLIS = 5;
@@ -81,14 +84,24 @@ public final class LaneWaits {
       Stage stage = new Stage(new Client(connection), run.number("elements"));
       connection.ask("SET", Template.TAG + "other", "1");
       Run.pause(3_000);
-      long elections = cluster.sum(NODES, "raft_elections_total");
+      long elections = elections(cluster);
       for (ExpensiveInput input : inputs) {
         Result result = execute(cluster.port, connection, stage, input);
-        long more = cluster.sum(NODES, "raft_elections_total") - elections;
+        long more = elections(cluster) - elections;
         elections += more;
         print(run, input, result, ofRedis.getOrDefault(input, new Result(0, 0, "not run")), more);
       }
     }
+  }
+
+  /** Without those of transfers, by which a new cluster packs its leaders in its first minute. */
+  private static long elections(Cluster cluster) throws IOException {
+    long elections = cluster.sum(NODES, "raft_elections_total");
+    for (int node = 1; node <= NODES; node++) {
+      elections -=
+          cluster.log("node" + node).lines().filter(line -> line.contains(TRANSFER)).count();
+    }
+    return elections;
   }
 
   private static Map<ExpensiveInput, Result> onRedis(Run run, List<ExpensiveInput> inputs)

@@ -30,16 +30,21 @@ final class SeparateSettings {
           "rebalance.",
           "raft.lease-drift");
 
+  /** A node refuses some ratios of these, so they grow by the same factor. */
+  private static final List<Setting<?>> TIMERS =
+      List.of(NodeConfig.RAFT_TICK, NodeConfig.RAFT_HEARTBEAT, NodeConfig.RAFT_ELECTION_TIMEOUT);
+
   private SeparateSettings() {}
 
   static NodeConfig draw(NodeConfig world, SimRandom random) {
     int version = world.get(NodeConfig.CLUSTER_VERSION);
     boolean logsSessionLimits = version == 0 || version >= ClusterVersion.LOGGED_SESSION_LIMITS;
+    double ofTimers = 1 + random.unit();
     NodeConfig own = world;
     for (Setting<?> setting : NodeConfig.SCHEMA.settings()) {
       if (SHARED.stream().noneMatch(setting.name()::startsWith)
           && (logsSessionLimits || !setting.name().startsWith("session."))) {
-        own = scaled(own, setting, 1 + random.unit());
+        own = scaled(own, setting, TIMERS.contains(setting) ? ofTimers : 1 + random.unit());
       }
     }
     return own;

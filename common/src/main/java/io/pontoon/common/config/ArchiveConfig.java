@@ -12,6 +12,14 @@ import org.jspecify.annotations.Nullable;
 /** The settings of the commands that write or read an archive or an S3 bucket. Immutable. */
 @NullMarked
 public final class ArchiveConfig {
+  /** The kinds of server-side encryption in S3. */
+  public enum Sse {
+    AUTO,
+    AES256,
+    KMS,
+    KMS_DSSE
+  }
+
   public static final Setting<String> URL =
       Setting.of(
           "archive.url",
@@ -71,6 +79,19 @@ public final class ArchiveConfig {
           "the master keys, one a line, as 'openssl rand -hex 32' prints them, each after an"
               + " optional name; the first encrypts and all decrypt. Required unless encryption is"
               + " none");
+  public static final Setting<Sse> SSE =
+      Setting.of(
+          "archive.sse",
+          ValueKind.choice(Sse.class, Map.of("aws:kms", Sse.KMS, "aws:kms:dsse", Sse.KMS_DSSE)),
+          "auto",
+          "the server-side encryption that uploads ask for, if the bucket's policy requires that"
+              + " header; auto: kms if archive.sse-kms-key is set, else the bucket's default");
+  public static final Setting<String> SSE_KMS_KEY =
+      Setting.of(
+          "archive.sse-kms-key",
+          new ValueKind<>("", "the ID or ARN of a KMS key", text -> text, false),
+          "",
+          "the KMS key for server-side encryption; none: the bucket's");
   public static final Setting<Integer> INTERVAL =
       Setting.of(
           "archive.interval",
@@ -86,7 +107,7 @@ public final class ArchiveConfig {
   public static final Setting<Long> RETENTION =
       Setting.of(
           "archive.retention",
-          ValueKind.longDuration("0s", "3650d"),
+          ValueKind.durationWithUnit("0s", "3650d"),
           "7d",
           "how far back the archive stays restorable; older objects are deleted");
 
@@ -102,6 +123,8 @@ public final class ArchiveConfig {
               INSTANCE_METADATA,
               ENCRYPTION,
               KEY_FILE,
+              SSE,
+              SSE_KMS_KEY,
               INTERVAL,
               BASE_EVERY,
               RETENTION));

@@ -142,6 +142,26 @@ public record ValueKind<T>(
         Syntax.scaled(DURATIONS, least, most));
   }
 
+  /** As {@link #longDuration}, where a wrong guess of the unit would delete data. */
+  static ValueKind<Long> durationWithUnit(String min, String max) {
+    ValueKind<Long> any = longDuration(min, max);
+    Map<String, Long> units = new TreeMap<>(DURATIONS);
+    units.remove("");
+    return new ValueKind<>(
+        "",
+        any.allowed + ", with its unit",
+        text -> {
+          if (text.strip().matches("[0-9.]+")) {
+            throw new Refused(
+                "'%1$s' has no unit, and a wrong guess would delete data; write %1$sd, %1$sh or %1$ss"
+                    .formatted(text.strip()));
+          }
+          return any.reader.apply(text);
+        },
+        false,
+        Syntax.scaled(units, any.syntax.min, any.syntax.max));
+  }
+
   /**
    * One word of an enum, in lower case with dashes. {@code synonyms} are accepted too, and not told
    * of.

@@ -38,8 +38,21 @@ public final class ArchiveException extends IOException {
   }
 
   /** Whether an object is missing, damaged, foreign, or encrypted with another key. */
-  static boolean isUnusable(IOException failure) {
+  public static boolean isUnusable(IOException failure) {
     return isDamage(failure) || failure instanceof SealException;
+  }
+
+  /** Whether one object cannot be used, although the store may serve others. */
+  public static boolean isUnreadable(IOException failure) {
+    return isUnusable(failure)
+        || (failure instanceof StoreException store
+            && (store.kind() == StoreException.Kind.DENIED
+                || store.kind() == StoreException.Kind.INVALID));
+  }
+
+  /** {@code what} names the branches and the remedy. */
+  static ArchiveException branched(String what) {
+    return new ArchiveException(what, true, null);
   }
 
   /** Whether an object is missing, damaged or foreign, as opposed to unreachable or locked. */

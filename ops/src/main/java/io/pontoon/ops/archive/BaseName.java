@@ -33,6 +33,11 @@ public record BaseName(long sequence, long time, String run) {
     }
   }
 
+  /** The log's order decides, because times stand still or fall after a clock was set back. */
+  boolean isBefore(BaseName other) {
+    return sequence == other.sequence ? time < other.time : sequence < other.sequence;
+  }
+
   public String manifest() {
     return this + "manifest";
   }

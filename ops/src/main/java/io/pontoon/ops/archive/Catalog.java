@@ -1,12 +1,22 @@
 package io.pontoon.ops.archive;
 
+import io.pontoon.ops.objectstore.ObjectStore;
+import io.pontoon.ops.objectstore.ObjectStore.Reads;
+import io.pontoon.ops.objectstore.StoreException;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a timeline holds, from its names and manifests. An archiver may be writing and pruning it.
@@ -15,11 +25,19 @@ import org.jspecify.annotations.NullMarked;
 public final class Catalog {
   private static final int TRIES = 5;
 
+  /** Only larger sizes are kept, because a week has 600,000 log objects. */
+  private static final long SMALL_BYTES = 256 << 10;
+
   private final Timeline timeline;
   private final List<LogName> logs = new ArrayList<>();
+  private final Map<LogName, Long> largeSizes = new HashMap<>();
   private final List<String> foreign = new ArrayList<>();
   private final List<Range> ranges = new ArrayList<>();
-  private final List<IOException> unusableBases = new ArrayList<>();
+  private final Map<BaseName, IOException> unusableBases = new LinkedHashMap<>();
+  private Marker marker = Marker.NONE;
+  private @Nullable LogName marked;
+  private @Nullable IOException markerDamage;
+  private @Nullable Branch branch;
   private boolean metPruning;
 
   private Catalog(Timeline timeline) {
@@ -28,8 +46,16 @@ public final class Catalog {
 
   public static Catalog read(Timeline timeline) throws IOException {
     for (int tries = 1; ; tries++) {
-      Catalog catalog = read(timeline, BaseName.finished(timeline.baseObjects()), "");
+      Catalog catalog = new Catalog(timeline);
+      catalog.readMarker();
+      List<BaseName> bases =
+          Stream.concat(timeline.finishedBases().stream(), catalog.marker.bases().stream())
+              .distinct()
+              .sorted(Comparator.comparing(BaseName::toString))
+              .toList();
+      catalog.read(bases, "");
       if (!catalog.metPruning || !catalog.bases().isEmpty() || tries == TRIES) {
+        catalog.branch = Branch.find(timeline, catalog.logs);
         return catalog;
       }
     }
@@ -37,10 +63,12 @@ public final class Catalog {
 
   /** The timeline from its newest base on. Its size does not depend on the retention. */
   public static Catalog readNewest(Timeline timeline) throws IOException {
-    List<BaseName> bases = BaseName.finished(timeline.baseObjects());
+    Catalog catalog = new Catalog(timeline);
+    catalog.readMarker();
+    List<BaseName> bases = timeline.finishedBases();
     if (!bases.isEmpty()) {
       BaseName newest = bases.getLast();
-      Catalog catalog = read(timeline, List.of(newest), LogName.prefix(newest.sequence()));
+      catalog.read(List.of(newest), LogName.prefix(newest.sequence()));
       if (!catalog.ranges.isEmpty()) {
         return catalog;
       }
@@ -48,20 +76,34 @@ public final class Catalog {
     return read(timeline);
   }
 
+  private void readMarker() throws IOException {
+    try {
+      marker = timeline.marker();
+      marked = LogName.parse(marker.log());
+    } catch (IOException failed) {
+      if (!ArchiveException.isUnreadable(failed)) {
+        throw failed;
+      }
+      markerDamage = failed;
+    }
+  }
+
   /**
    * The bases were listed before the log, and their manifests are read after it. So each base's log
    * had been stored, and had not been pruned, when it was listed.
    */
-  private static Catalog read(Timeline timeline, List<BaseName> bases, String after)
-      throws IOException {
-    Catalog catalog = new Catalog(timeline);
-    timeline.names("", after).forEachOrdered(catalog::add);
-    catalog.split(catalog.chain());
-    for (BaseName base : bases) {
-      catalog.addBase(base);
+  private void read(List<BaseName> names, String after) throws IOException {
+    timeline.entries(after).forEachOrdered(this::add);
+    List<Base> bases = new ArrayList<>();
+    for (BaseName name : names) {
+      readBase(name, bases);
     }
-    catalog.separateUnreachedBases();
-    return catalog;
+    long first = bases.isEmpty() ? Long.MAX_VALUE : bases.getFirst().name().sequence();
+    split(LogChain.of(timeline, logs, marked, first));
+    for (Base base : bases) {
+      addBase(base);
+    }
+    separateUnreachedBases();
   }
 
   /** If a gap began before the log had reached a base, that base is a point by itself. */
@@ -76,46 +118,24 @@ public final class Catalog {
     }
   }
 
-  private void add(String name) {
-    LogName log = LogName.parse(name);
-    if (log != null) {
+  private void add(ObjectStore.Entry object) {
+    LogName log = LogName.parse(object.name());
+    if (log != null && !isRenamed(log)) {
       logs.add(log);
-    } else if (BaseName.ofObject(name) == null) {
-      foreign.add(name);
+      if (object.size() > SMALL_BYTES) {
+        largeSizes.put(log, object.size());
+      }
+    } else if (BaseName.ofObject(object.name()) == null) {
+      foreign.add(object.name());
     }
   }
 
-  /**
-   * One object for each sequence number. A replaced archiver's late upload shares its number with
-   * another object; the successor names the one that counts.
-   */
-  private List<LogName> chain() throws IOException {
-    List<LogName> newestFirst = new ArrayList<>();
-    for (int end = logs.size(); end > 0; ) {
-      int begin = end - 1;
-      while (begin > 0 && logs.get(begin - 1).sequence() == logs.get(end - 1).sequence()) {
-        begin--;
-      }
-      List<LogName> rivals = logs.subList(begin, end);
-      newestFirst.add(
-          rivals.size() == 1 || newestFirst.isEmpty()
-              ? rivals.getLast()
-              : predecessor(newestFirst.getLast(), rivals));
-      end = begin;
-    }
-    return newestFirst.reversed();
-  }
-
-  private LogName predecessor(LogName successor, List<LogName> rivals) throws IOException {
-    try {
-      LogName named = LogName.parse(timeline.log(successor).header().previous());
-      return named != null && rivals.contains(named) ? named : rivals.getLast();
-    } catch (IOException failed) {
-      if (ArchiveException.isUnusable(failed)) {
-        return rivals.getLast(); // Whoever needs the successor gets this error again.
-      }
-      throw failed;
-    }
+  /** A run stores one object under each number, so the marker's has no other name. */
+  private boolean isRenamed(LogName log) {
+    return marked != null
+        && log.sequence() == marked.sequence()
+        && log.run().equals(marked.run())
+        && !log.equals(marked);
   }
 
   private void split(List<LogName> chain) {
@@ -131,33 +151,57 @@ public final class Catalog {
     }
   }
 
-  private void addBase(BaseName name) throws IOException {
-    Base base;
+  private void readBase(BaseName name, List<Base> to) throws IOException {
     try {
-      base = timeline.base(name);
+      to.add(timeline.base(name));
     } catch (IOException failed) {
-      if (!ArchiveException.isUnusable(failed)) {
+      if (!ArchiveException.isUnreadable(failed)) {
         throw failed;
       }
-      if (timeline.isPruned(name)) {
+      if (failed instanceof StoreException store
+          && store.kind() == StoreException.Kind.MISSING
+          && wasPruned(name)) {
         metPruning = true;
       } else {
-        unusableBases.add(failed);
+        unusableBases.put(name, failed);
       }
-      return;
     }
+  }
+
+  /** Pruning says what it deletes, unless the store is full. Then its result shows it. */
+  private boolean wasPruned(BaseName missing) throws IOException {
+    return !marker.bases().contains(missing)
+        || logs.stream().noneMatch(log -> log.sequence() <= missing.sequence())
+        || isMarkedPruned(missing);
+  }
+
+  private boolean isMarkedPruned(BaseName base) throws IOException {
+    try {
+      return timeline.isMarkedPruned(base);
+    } catch (IOException failed) {
+      if (!ArchiveException.isUnreadable(failed)) {
+        throw failed;
+      }
+      return false;
+    }
+  }
+
+  private void addBase(Base base) throws IOException {
     LogName anchor = LogName.parse(base.manifest().anchor());
-    if (!logs.contains(anchor)) {
-      unusableBases.add(
+    List<Range> found = ranges.stream().filter(range -> range.logs().contains(anchor)).toList();
+    found.forEach(range -> range.bases().add(base));
+    if (found.isEmpty()
+        && !logs.contains(anchor)
+        && !timeline.isPruned(base.name())
+        && !isMarkedPruned(base.name())) {
+      unusableBases.put(
+          base.name(),
           ArchiveException.damaged(
               timeline.url(base.manifest().anchor())
                   + " is missing, and the base of "
-                  + Times.shown(name.time())
+                  + Times.shown(base.name().time())
                   + " needs it"));
     }
-    ranges.stream()
-        .filter(range -> range.logs().contains(anchor))
-        .forEach(range -> range.bases().add(base));
   }
 
   public Timeline timeline() {
@@ -176,7 +220,75 @@ public final class Catalog {
 
   /** Why the other bases with a manifest cannot be used. */
   public List<IOException> unusableBases() {
+    return List.copyOf(unusableBases.values());
+  }
+
+  /** The same, by base. */
+  public Map<BaseName, IOException> unusableByName() {
     return unusableBases;
+  }
+
+  public Marker marker() {
+    return marker;
+  }
+
+  /** Null unless two clusters have continued this timeline. */
+  public @Nullable Branch branch() {
+    return branch;
+  }
+
+  /** Null unless the end of the log is missing. */
+  public @Nullable ArchiveException missingEnd() {
+    if (marked == null
+        || ranges.isEmpty()
+        || marked.sequence() <= ranges.getLast().logs().getLast().sequence()) {
+      return null;
+    }
+    return ArchiveException.damaged(
+        "%s is missing, so the log ends early (--at %s is the last point that is left)"
+            .formatted(timeline.url(marked), Times.shown(ranges.getLast().end())));
+  }
+
+  /** What is wrong, as far as names, markers and manifests show it. */
+  public List<IOException> problems() {
+    List<IOException> problems = new ArrayList<>(unusableBases.values());
+    Stream.of(branch == null ? null : branch.failure(timeline), missingEnd(), markerDamage)
+        .filter(Objects::nonNull)
+        .forEach(problems::add);
+    return problems;
+  }
+
+  /** Begins to download log objects, which {@link Timeline#log(LogName, Reads)} takes in order. */
+  public Reads download(List<LogName> names) {
+    return timeline.logs(names, name -> largeSizes.getOrDefault(name, SMALL_BYTES));
+  }
+
+  /**
+   * The pauses of a range that has a base, the oldest first. The marker has the newest ones. Others
+   * are looked for where the names show a restart or a long time.
+   */
+  public List<Pause> pauses(Range range) throws IOException {
+    Set<Pause> pauses = new HashSet<>(marker.pausesOf(range));
+    List<LogName> names = range.logsFrom(range.bases().getFirst());
+    for (int i = 1; i < names.size(); i++) {
+      LogName before = names.get(i - 1);
+      LogName name = names.get(i);
+      try {
+        if (!name.run().equals(before.run())
+            || name.time() - before.time() > Pause.LONGEST_IDLE_MILLIS) {
+          pauses.addAll(Pause.in(timeline.log(name), timeline.log(before)));
+        }
+      } catch (IOException failed) {
+        if (!ArchiveException.isUnreadable(failed)) {
+          throw failed;
+        }
+      }
+    }
+    return pauses.stream()
+        .filter(each -> each.to() > range.bases().getFirst().name().time())
+        .filter(each -> each.from() < range.end())
+        .sorted(Comparator.comparingLong(Pause::from).thenComparingLong(Pause::to))
+        .toList();
   }
 
   /** The objects whose names are not of this format. */
@@ -201,7 +313,7 @@ public final class Catalog {
               timeline.url("")
                   + " has no base: its manifest is missing, or the archiver has not finished the"
                   + " first one; let 'pontoon archive run' take one")
-          : unusableBases.getLast();
+          : unusableBases().getLast();
     }
   }
 
@@ -212,20 +324,23 @@ public final class Catalog {
       return;
     }
     Set<String> seen = new HashSet<>();
-    for (LogName name : range.logsFrom(range.bases().getFirst())) {
-      try {
-        for (Flush flush :
-            name.hasFlushes() ? timeline.log(name).header().flushes() : List.<Flush>of()) {
-          if (seen.add(flush.id()) && range.baseFor(flush).isPresent()) {
-            then.accept(flush);
+    List<LogName> names =
+        range.logsFrom(range.bases().getFirst()).stream().filter(LogName::hasFlushes).toList();
+    try (Reads reads = download(names)) {
+      for (LogName name : names) {
+        try {
+          for (Flush flush : timeline.log(name, reads).header().flushes()) {
+            if (seen.add(flush.id()) && range.baseFor(flush).isPresent()) {
+              then.accept(flush);
+            }
           }
-        }
-      } catch (IOException failed) {
-        if (!ArchiveException.isUnusable(failed)) {
-          throw failed;
-        }
-        if (!timeline.isPruned(baseOf(name).name())) {
-          onDamage.accept(failed);
+        } catch (IOException failed) {
+          if (!ArchiveException.isUnusable(failed)) {
+            throw failed;
+          }
+          if (!timeline.isPruned(baseOf(name).name())) {
+            onDamage.accept(failed);
+          }
         }
       }
     }

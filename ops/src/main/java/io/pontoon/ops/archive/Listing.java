@@ -17,7 +17,7 @@ public final class Listing {
   private Listing(Catalog catalog, Consumer<String> out) {
     this.catalog = catalog;
     this.out = out;
-    this.problems = new ArrayList<>(catalog.unusableBases());
+    this.problems = new ArrayList<>(catalog.problems());
   }
 
   /** Prints a timeline, and returns what is wrong with the objects that it has read. */
@@ -79,6 +79,11 @@ public final class Listing {
               Times.shown(base.name().time()),
               base.manifest().keys(),
               base.manifest().bytes()));
+    }
+    for (Pause pause : catalog.pauses(range)) {
+      out.accept(
+          "    pause  %s to %s: no points were taken; its writes are in the point at its end"
+              .formatted(Times.shown(pause.from()), Times.shown(pause.to())));
     }
     catalog.flushes(
         range,

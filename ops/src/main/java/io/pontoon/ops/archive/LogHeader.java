@@ -14,6 +14,8 @@ import org.jspecify.annotations.NullMarked;
  * @param positions the last whole entry of each group, up to the end of this object
  * @param cuts whose entries are all in this object or before it, the oldest first
  * @param pending lets another archiver continue the index of flushes
+ * @param recordsPauses false in the objects of release 0.5.0
+ * @param pauses those that end at one of the cuts
  */
 @NullMarked
 @SuppressWarnings("ArrayRecordComponent") // These records are never compared.
@@ -24,7 +26,17 @@ public record LogHeader(
     List<Position> positions,
     List<Cut> cuts,
     List<Flush> flushes,
-    List<Flush.Pending> pending) {
+    List<Flush.Pending> pending,
+    boolean recordsPauses,
+    List<Pause> pauses) {
+  /** The last consistent cut; one without marks, at the given time, if this object has none. */
+  public Cut lastPoint(long time) {
+    return cuts.reversed().stream()
+        .filter(Cut::consistent)
+        .findFirst()
+        .orElse(new Cut(time, true, List.of()));
+  }
+
   /**
    * A group's last archived entry.
    *

@@ -39,7 +39,7 @@ public record LogName(long sequence, long time, String run, int range, boolean h
   }
 
   /** The prefix of the names with this sequence number. */
-  static String prefix(long sequence) {
+  public static String prefix(long sequence) {
     return String.format(Locale.ROOT, "log/%012d-", sequence);
   }
 

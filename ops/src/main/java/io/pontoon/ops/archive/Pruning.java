@@ -1,5 +1,6 @@
 package io.pontoon.ops.archive;
 
+import io.pontoon.ops.objectstore.StoreException;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -17,42 +18,90 @@ public final class Pruning {
   /** The manifest of a replaced archiver's base may still arrive this long after the next base. */
   private static final long LATE_UPLOAD_MILLIS = 3_600_000;
 
+  /** The greatest sequence number that a name can hold. */
+  private static final long SEQUENCE_END = 999_999_999_999L;
+
   private final Timeline timeline;
   private final Map<BaseName, List<String>> objects;
   private final List<BaseName> finished;
   private final Consumer<String> progress;
+  private final boolean deletes;
   private int deleted;
+  private @Nullable BaseName oldestKept;
 
-  private Pruning(Timeline timeline, Consumer<String> progress) throws IOException {
+  /**
+   * What was deleted, or would be.
+   *
+   * @param kept the base that is now the oldest; null if no point is lost
+   */
+  public record Result(int objects, @Nullable BaseName kept) {}
+
+  private Pruning(Timeline timeline, boolean deletes, Consumer<String> progress)
+      throws IOException {
     this.timeline = timeline;
     this.objects = timeline.baseObjects();
     this.finished = BaseName.finished(objects);
+    this.deletes = deletes;
     this.progress = progress;
   }
 
-  /** Keeps every point from the time {@code keptFrom} on; returns how many objects it deleted. */
-  public static int run(Timeline timeline, long keptFrom, Consumer<String> progress)
+  /** Returns how many objects it deleted. */
+  public static int run(Timeline timeline, Retention retention, Consumer<String> progress)
       throws IOException {
-    Pruning pruning = new Pruning(timeline, progress);
-    pruning.run(keptFrom);
+    return run(timeline, retention, true, progress).objects();
+  }
+
+  /** Without {@code deletes}, it only counts. */
+  public static Result run(
+      Timeline timeline, Retention retention, boolean deletes, Consumer<String> progress)
+      throws IOException {
+    Pruning pruning = new Pruning(timeline, deletes, progress);
+    pruning.run(retention);
+    return new Result(pruning.deleted, pruning.oldestKept);
+  }
+
+  /** Deletes a whole timeline, or only counts its objects. Foreign objects stay. */
+  public static int deleteTimeline(Timeline timeline, boolean deletes, Consumer<String> progress)
+      throws IOException {
+    Pruning pruning = new Pruning(timeline, deletes, progress);
+    if (deletes) {
+      timeline.deleteMarkers();
+    }
+    BaseName end = new BaseName(SEQUENCE_END, 0, "");
+    pruning.deleteUnfinishedBefore(end);
+    pruning.deleteBefore(end);
     return pruning.deleted;
   }
 
-  private void run(long keptFrom) throws IOException {
+  private void run(Retention retention) throws IOException {
     for (BaseName name : finished.reversed()) {
       boolean isSettled =
-          name.time() <= Math.max(keptFrom, finished.getLast().time() - LATE_UPLOAD_MILLIS);
+          name.time()
+              <= Math.max(retention.keptFrom(), finished.getLast().time() - LATE_UPLOAD_MILLIS);
       if (isSettled && read(name) != null) {
         deleteUnfinishedBefore(name);
         break;
       }
     }
-    for (BaseName name : finished.reversed()) {
-      Base base = name.time() <= keptFrom && hasOlder(name) ? read(name) : null;
+    for (BaseName name : retention.expired(timeline, finished).reversed()) {
+      Base base = hasOlder(name) ? read(name) : null;
       if (base != null && isIntact(base)) {
+        oldestKept = name;
+        announce(name);
         deleteBefore(name);
         return;
       }
+    }
+  }
+
+  /** Tells readers that the manifests before this one are not lost. */
+  private void announce(BaseName oldest) {
+    try {
+      if (deletes) {
+        timeline.markPruned(oldest);
+      }
+    } catch (StoreException failed) {
+      // A full store must still be pruned. Readers then report a loss until pruning has ended.
     }
   }
 
@@ -68,24 +117,22 @@ public final class Pruning {
     }
   }
 
-  /** The log's order decides, because times stand still after a clock was set back. */
-  private static boolean isBefore(BaseName one, BaseName other) {
-    return one.sequence() == other.sequence()
-        ? one.time() < other.time()
-        : one.sequence() < other.sequence();
-  }
-
-  /** An archiver takes one base at a time, so these will never be finished. */
+  /**
+   * An archiver takes one base at a time, so these will never be finished. A listing may have left
+   * out a manifest, so each is asked for.
+   */
   private void deleteUnfinishedBefore(BaseName later) throws IOException {
     for (Map.Entry<BaseName, List<String>> base : objects.entrySet()) {
-      if (base.getKey().sequence() < later.sequence() && !finished.contains(base.getKey())) {
+      if (base.getKey().sequence() < later.sequence()
+          && !finished.contains(base.getKey())
+          && timeline.isPruned(base.getKey())) {
         deleteAll(base.getValue());
       }
     }
   }
 
   private List<BaseName> finishedBefore(BaseName kept) {
-    return finished.stream().filter(base -> isBefore(base, kept)).toList();
+    return finished.stream().filter(base -> base.isBefore(kept)).toList();
   }
 
   /** One page of the log objects that a base does not need; a long log does not fit in memory. */
@@ -141,8 +188,10 @@ public final class Pruning {
 
   private void deleteAll(List<String> names) throws IOException {
     for (String name : names) {
-      timeline.delete(name);
-      progress.accept("deleted " + ++deleted + " objects");
+      if (deletes) {
+        timeline.delete(name);
+      }
+      progress.accept((deletes ? "deleted " : "counted ") + ++deleted + " objects");
     }
   }
 }

@@ -8,7 +8,7 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * Log objects that follow one another without a gap or a missing one, and the bases among them.
- * Every cut from the first base on can be restored.
+ * Every cut from the first base on can be restored. Its times never fall.
  *
  * @param logs at least one
  * @param bases the oldest first
@@ -21,6 +21,17 @@ public record Range(List<LogName> logs, List<Base> bases) {
     return bases.isEmpty() ? logged : Math.max(logged, bases.getLast().name().time());
   }
 
+  /** Whether the log objects around a time are further apart than an archiver leaves them. */
+  public boolean leapsOver(long time) {
+    for (int i = 1; i < logs.size(); i++) {
+      Pause between = new Pause(logs.get(i - 1).time(), logs.get(i).time());
+      if (between.contains(time)) {
+        return between.to() - between.from() > Pause.LONGEST_IDLE_MILLIS;
+      }
+    }
+    return false;
+  }
+
   /** The anchor of a base, and the log objects after it. */
   public List<LogName> logsFrom(Base base) {
     return logs.subList((int) (base.name().sequence() - logs.getFirst().sequence()), logs.size());
@@ -31,6 +42,11 @@ public record Range(List<LogName> logs, List<Base> bases) {
    * the flush's groups, only its time tells whether that group had been removed.
    */
   public Optional<Base> baseFor(Flush flush) {
+    return basesFor(flush).stream().findFirst();
+  }
+
+  /** All such bases, the newest first. */
+  public List<Base> basesFor(Flush flush) {
     Cut cut = flush.cut();
     return bases.reversed().stream()
         .filter(base -> base.precedes(cut))
@@ -38,7 +54,7 @@ public record Range(List<LogName> logs, List<Base> bases) {
             base ->
                 base.name().time() <= cut.time()
                     || base.cut().indexes().keySet().containsAll(cut.indexes().keySet()))
-        .findFirst();
+        .toList();
   }
 
   /** The log objects that are absent between this range and the next; empty if there are none. */

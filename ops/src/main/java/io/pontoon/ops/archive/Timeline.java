@@ -4,6 +4,7 @@ import io.pontoon.common.codec.ByteWriter;
 import io.pontoon.common.codec.MessageCodec;
 import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.ops.objectstore.ObjectStore;
+import io.pontoon.ops.objectstore.ObjectStore.Reads;
 import io.pontoon.ops.objectstore.Sealer;
 import io.pontoon.ops.objectstore.StoreException;
 import java.io.IOException;
@@ -15,6 +16,9 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -30,11 +34,30 @@ import org.jspecify.annotations.Nullable;
 public record Timeline(ObjectStore store, Sealer sealer, String id) {
   private static final int FORMAT = 1;
   private static final String ROOT = "v" + FORMAT + "/";
+
+  /** Markers lie outside their timelines, where release 0.5.0 would report them as foreign. */
+  private static final String MARKERS = "markers/";
+
+  private static final String PRUNED = "-pruned";
+
+  /** The size of the pieces of a snapshot, but for the last. */
+  public static final int PIECE_BYTES = 8 << 20;
+
   private static final int PREFIX_BYTES = 3 * Integer.BYTES;
 
   /** All timelines in the store, in the order of their IDs. */
   public static List<Timeline> all(ObjectStore store, Sealer sealer) throws IOException {
-    return store.directories(ROOT).stream()
+    Set<String> ids = new TreeSet<>(store.directories(ROOT));
+    // If a listing left one out, another cluster's timeline would pass for the only one.
+    for (ObjectStore.Entry marker : store.listAll(MARKERS)) {
+      String id = marker.name().substring(MARKERS.length());
+      if (!id.endsWith(PRUNED)
+          && !ids.contains(id)
+          && !store.list(ROOT + id + "/", "").entries().isEmpty()) {
+        ids.add(id);
+      }
+    }
+    return ids.stream()
         .filter(id -> id.matches("[0-9a-f]{16}"))
         .map(id -> new Timeline(store, sealer, id))
         .toList();
@@ -96,12 +119,19 @@ public record Timeline(ObjectStore store, Sealer sealer, String id) {
   }
 
   /** The names that have a prefix and are greater than {@code after}, relative to the timeline. */
-  Stream<String> names(String prefix, String after) throws StoreException {
+  public Stream<String> names(String prefix, String after) throws StoreException {
     return relative(store.listAll(path(prefix), after.isEmpty() ? "" : path(after)));
   }
 
+  /** All objects above {@code after}, with their names relative to the timeline. */
+  Stream<ObjectStore.Entry> entries(String after) throws StoreException {
+    int prefix = path("").length();
+    return store.listAll(path(""), after.isEmpty() ? "" : path(after)).stream()
+        .map(entry -> new ObjectStore.Entry(entry.name().substring(prefix), entry.size()));
+  }
+
   /** The first page of {@link #names}. */
-  List<String> firstNames(String prefix, String after) throws StoreException {
+  public List<String> firstNames(String prefix, String after) throws StoreException {
     return relative(store.list(path(prefix), after.isEmpty() ? "" : path(after)).entries())
         .toList();
   }
@@ -127,7 +157,61 @@ public record Timeline(ObjectStore store, Sealer sealer, String id) {
    * Whether a base that was listed is gone. Pruning deletes a manifest before all that it needs.
    */
   public boolean isPruned(BaseName base) throws StoreException {
-    return firstNames(base.manifest(), "").isEmpty();
+    try {
+      store.get(path(base.manifest()));
+      return false;
+    } catch (StoreException failed) {
+      if (!ArchiveException.isUnreadable(failed)) {
+        throw failed;
+      }
+      return failed.kind() == StoreException.Kind.MISSING;
+    }
+  }
+
+  /** The bases that have a manifest, the oldest first. */
+  public List<BaseName> finishedBases() throws StoreException {
+    return BaseName.finished(baseObjects());
+  }
+
+  /** {@link Marker#NONE} if there is none. */
+  public Marker marker() throws IOException {
+    return readMarker(MARKERS + id);
+  }
+
+  public void mark(Marker marker) throws StoreException {
+    writeMarker(MARKERS + id, marker);
+  }
+
+  /** Records that the bases before this one are deleted on purpose. */
+  void markPruned(BaseName kept) throws StoreException {
+    writeMarker(MARKERS + id + PRUNED, new Marker("", List.of(kept.manifest()), List.of()));
+  }
+
+  /** Whether pruning has begun to delete this base. */
+  boolean isMarkedPruned(BaseName base) throws IOException {
+    return readMarker(MARKERS + id + PRUNED).bases().stream().anyMatch(base::isBefore);
+  }
+
+  void deleteMarkers() throws StoreException {
+    store.delete(MARKERS + id);
+    store.delete(MARKERS + id + PRUNED);
+  }
+
+  private void writeMarker(String name, Marker marker) throws StoreException {
+    store.put(name, sealer.seal(name, MessageCodec.encode(marker)));
+  }
+
+  private Marker readMarker(String name) throws IOException {
+    try {
+      return MessageCodec.decode(Marker.class, sealer.open(name, store.get(name)));
+    } catch (StoreException failed) {
+      if (failed.kind() != StoreException.Kind.MISSING) {
+        throw failed;
+      }
+      return Marker.NONE;
+    } catch (IllegalArgumentException unreadable) {
+      throw ArchiveException.damaged(store.url(name) + " is damaged", unreadable);
+    }
   }
 
   public void put(String name, byte[] content) throws StoreException {
@@ -173,7 +257,19 @@ public record Timeline(ObjectStore store, Sealer sealer, String id) {
   }
 
   public LogObject log(LogName name) throws IOException {
-    ByteBuffer content = ByteBuffer.wrap(get(name.toString()));
+    return log(name, () -> store.get(path(name)));
+  }
+
+  /** Begins to download log objects, which {@link #log(LogName, Reads)} then takes in order. */
+  Reads logs(List<LogName> names, ToLongFunction<LogName> sizes) {
+    return store.getAll(
+        names.stream()
+            .map(name -> new ObjectStore.Entry(path(name), sizes.applyAsLong(name)))
+            .iterator());
+  }
+
+  public LogObject log(LogName name, Reads from) throws IOException {
+    ByteBuffer content = ByteBuffer.wrap(sealer.open(path(name), from.next()));
     try {
       LogHeader header = MessageCodec.decode(LogHeader.class, header(name.toString(), content));
       return new LogObject(name, header, content.slice(), hash(content.array()));
@@ -183,7 +279,7 @@ public record Timeline(ObjectStore store, Sealer sealer, String id) {
     }
   }
 
-  Base base(BaseName name) throws IOException {
+  public Base base(BaseName name) throws IOException {
     ByteBuffer content = ByteBuffer.wrap(get(name.manifest()));
     try {
       return new Base(name, MessageCodec.decode(Manifest.class, header(name.manifest(), content)));
@@ -195,8 +291,26 @@ public record Timeline(ObjectStore store, Sealer sealer, String id) {
 
   /** A piece of a snapshot, checked against the manifest. */
   public byte[] piece(Base base, Manifest.Part part, int number) throws IOException {
+    return piece(
+        base, part, number, () -> store.get(path(base.name().piece(part.group(), number))));
+  }
+
+  /** Begins to download all pieces of a base, in the order of its manifest. */
+  public Reads pieces(Base base) {
+    List<ObjectStore.Entry> pieces = new ArrayList<>();
+    for (Manifest.Part part : base.manifest().parts()) {
+      for (int number = 0; number < part.hashes().size(); number++) {
+        pieces.add(
+            new ObjectStore.Entry(
+                path(base.name().piece(part.group(), number)), Math.min(part.size(), PIECE_BYTES)));
+      }
+    }
+    return store.getAll(pieces.iterator());
+  }
+
+  public byte[] piece(Base base, Manifest.Part part, int number, Reads from) throws IOException {
     String name = base.name().piece(part.group(), number);
-    byte[] piece = get(name);
+    byte[] piece = sealer.open(path(name), from.next());
     if (!Arrays.equals(hash(piece), part.hashes().get(number))) {
       throw ArchiveException.damaged(
           url(name) + " is damaged: its hash is not the one in the manifest");

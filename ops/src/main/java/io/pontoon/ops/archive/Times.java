@@ -1,6 +1,7 @@
 package io.pontoon.ops.archive;
 
 import java.time.Instant;
+import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.Locale;
@@ -22,6 +23,24 @@ public final class Times {
   /** In the form that {@code --at} takes. */
   public static String shown(long time) {
     return SHOWN.format(Instant.ofEpochMilli(time));
+  }
+
+  /**
+   * Reads a time with a zone, as ISO 8601, {@code date} and most logs write it.
+   *
+   * @throws java.time.format.DateTimeParseException if the text is none
+   */
+  public static long parse(String text) {
+    String iso =
+        text.strip()
+            .toUpperCase(Locale.ROOT)
+            .replaceFirst("^(\\S{10}) +", "$1T")
+            .replace(',', '.')
+            .replaceFirst("([+-]00:?00) +(UTC|GMT)$", "$1")
+            .replaceFirst(" *(UTC|GMT|Z)$", "Z")
+            .replaceFirst(" *([+-]\\d\\d):?(\\d\\d)$", "$1:$2")
+            .replaceFirst("(:[\\d.]+) *([+-]\\d\\d)$", "$1$2:00");
+    return OffsetDateTime.parse(iso).toInstant().toEpochMilli();
   }
 
   static String inName(long time) {

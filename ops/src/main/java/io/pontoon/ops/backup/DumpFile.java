@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
 
 /**
  * A dump of a cluster's keys that is to be written. Until all of it is synced and was read again it
@@ -57,6 +58,15 @@ public record DumpFile(Path file, String cluster, long time, int groups, RdbTarg
     } finally {
       Files.deleteIfExists(unfinished);
     }
+  }
+
+  /** As {@link #save}, for the keys of an encrypted archive: only the owner may read the file. */
+  public long savePrivately(Keys keys) throws IOException {
+    Files.deleteIfExists(unfinished(file));
+    Files.createFile(
+        unfinished(file),
+        PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+    return save(keys);
   }
 
   private void write(Path unfinished, Keys keys) throws IOException {

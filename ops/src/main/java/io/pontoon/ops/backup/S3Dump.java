@@ -61,6 +61,7 @@ public final class S3Dump implements AutoCloseable {
   /** Returns the temporary copy, which {@link #close} deletes. */
   public Path download(Path tempDirectory) throws IOException {
     Path staged = stage(tempDirectory);
+    files.store().retryOutages(text -> progress = text);
     files.download(name, staged, (bytes, total) -> note("downloaded", bytes, total));
     return staged;
   }

@@ -1,5 +1,8 @@
 package io.pontoon.ops.backup;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.pontoon.common.env.Clock;
 import io.pontoon.common.rdb.ModuleInput;
 import io.pontoon.common.rdb.ModuleType;
@@ -11,6 +14,7 @@ import io.pontoon.common.script.ScriptException;
 import io.pontoon.ops.client.Endpoint;
 import io.pontoon.ops.client.Reply;
 import io.pontoon.ops.source.SourceServer;
+import io.pontoon.ops.transfer.index.IndexWriter;
 import io.pontoon.ops.transfer.key.DumpInput;
 import io.pontoon.ops.transfer.key.Functions;
 import io.pontoon.ops.transfer.key.IgnoredStream;
@@ -49,7 +53,7 @@ public final class TargetFit implements Snapshots.Keys {
    * Reads a dump that is known to be intact.
    *
    * @throws TransferException if the cluster lacks the memory or a type, or has conflicting
-   *     functions
+   *     functions or indexes
    */
   public static void require(Path file, Endpoint target) throws IOException {
     TargetFit fit;
@@ -119,7 +123,20 @@ public final class TargetFit implements Snapshots.Keys {
   /** Search indexes need the same cluster version as module types. */
   @Override
   public void about(String name, String value) {
-    size.hasModuleValues |= name.equals(RdbWriter.SEARCH_CATALOG);
+    if (!name.equals(RdbWriter.SEARCH_CATALOG)) {
+      return;
+    }
+    size.hasModuleValues = true;
+    try (SourceServer server = new SourceServer(target)) {
+      IndexWriter.conflict(
+              value, index -> server.call("FT.INFO", new String(index.getBytes(ISO_8859_1), UTF_8)))
+          .ifPresent(
+              index -> {
+                throw refusal(
+                    "has the search index or alias '%s', which conflicts with one in the backup; remove it with FT.DROPINDEX, FT.ALIASDEL or FLUSHALL"
+                        .formatted(index));
+              });
+    }
   }
 
   /** {@code FLUSHALL} keeps the libraries, so a cluster without keys may still have some. */

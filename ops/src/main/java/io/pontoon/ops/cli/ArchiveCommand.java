@@ -7,9 +7,12 @@ import io.pontoon.common.env.Disk;
 import io.pontoon.common.env.ErrorText;
 import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.ops.archive.ArchiveException;
+import io.pontoon.ops.archive.BaseName;
 import io.pontoon.ops.archive.Catalog;
 import io.pontoon.ops.archive.Listing;
 import io.pontoon.ops.archive.Pruning;
+import io.pontoon.ops.archive.Range;
+import io.pontoon.ops.archive.Retention;
 import io.pontoon.ops.archive.Timeline;
 import io.pontoon.ops.archive.Times;
 import io.pontoon.ops.archive.restore.Verification;
@@ -25,6 +28,7 @@ import io.pontoon.ops.client.ServerUrl;
 import io.pontoon.ops.objectstore.ArchiveOptions;
 import io.pontoon.ops.objectstore.ObjectStore;
 import io.pontoon.ops.objectstore.Sealer;
+import io.pontoon.ops.objectstore.StoreException;
 import io.pontoon.ops.process.Components;
 import io.pontoon.ops.process.Shutdown;
 import java.io.IOException;
@@ -44,6 +48,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
@@ -60,6 +65,7 @@ import picocli.CommandLine.Spec;
       ArchiveCommand.Show.class,
       ArchiveCommand.Verify.class,
       ArchiveCommand.Prune.class,
+      ArchiveCommand.Delete.class,
       ArchiveCommand.Stop.class
     })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields.
@@ -67,6 +73,7 @@ final class ArchiveCommand implements Runnable {
   private static final String URL =
       "The archive: s3://bucket/prefix or file:///path (default: archive.url).";
   private static final String SERVER = AccessOptions.SERVER + " Default: ${DEFAULT-VALUE}.";
+  private static final String DRY_RUN = "Only show what would be deleted.";
   private static final String CODES = "%nExit codes:%n";
 
   @Spec private CommandSpec spec;
@@ -76,10 +83,15 @@ final class ArchiveCommand implements Runnable {
     spec.commandLine().usage(spec.commandLine().getOut());
   }
 
-  /** Exit code 1 if an intact archive lacks what was asked for, and 10 if it cannot be read. */
+  /**
+   * Exit code 1 if an intact archive lacks what was asked for or its store stays away, and 10 if it
+   * cannot be read.
+   */
   static StartupException failure(String verb, IOException failed) {
     String message = verb + ": " + ErrorText.of(failed);
-    return failed instanceof ArchiveException && !ArchiveException.isDamage(failed)
+    return (failed instanceof ArchiveException && !ArchiveException.isDamage(failed))
+            || (failed instanceof StoreException store
+                && store.kind() == StoreException.Kind.OUTAGE)
         ? new StartupException(message, failed)
         : StartupException.storage(message, failed);
   }
@@ -215,7 +227,7 @@ final class ArchiveCommand implements Runnable {
     private @Nullable String url;
 
     @Option(names = "--timeline", paramLabel = "ID", description = "Only this timeline.")
-    private @Nullable String timeline;
+    @Nullable String timeline;
 
     @Mixin ArchiveOptions archive;
 
@@ -234,6 +246,7 @@ final class ArchiveCommand implements Runnable {
       CountDownLatch done = new CountDownLatch(1);
       try (ObjectStore store = archive.open(url)) {
         Sealer sealer = archive.reader();
+        store.retryOutages(this::progress);
         Thread.ofVirtual()
             .start(() -> Progress.showUntil(done, () -> progress, spec.commandLine().getErr()));
         run(Timeline.named(store, sealer, timeline), out);
@@ -249,7 +262,7 @@ final class ArchiveCommand implements Runnable {
 
   @Command(
       name = "list",
-      description = "Show the timelines, restorable ranges, gaps and flushes.",
+      description = "Show the timelines, restorable ranges, pauses, gaps and flushes.",
       mixinStandardHelpOptions = true,
       sortOptions = false,
       abbreviateSynopsis = true)
@@ -275,7 +288,7 @@ final class ArchiveCommand implements Runnable {
       exitCodeListHeading = CODES,
       exitCodeList = {
         "0:the archive is intact",
-        "1:there is no such archive or timeline",
+        "1:there is no such archive or timeline, or the store stayed unavailable for minutes",
         "10:it is damaged or cannot be read"
       })
   static final class Verify extends OfStore {
@@ -341,14 +354,87 @@ final class ArchiveCommand implements Runnable {
       sortOptions = false,
       abbreviateSynopsis = true)
   static final class Prune extends OfStore {
+    @Option(names = "--dry-run", description = DRY_RUN)
+    private boolean isDryRun;
+
     @Override
     void run(List<Timeline> timelines, PrintWriter out) throws IOException, StartupException {
       Catalog catalog = Catalog.read(Timeline.only(timelines));
       catalog.checkHasBase();
-      long keptFrom = Clock.system().wallMillis() - archive.config().get(ArchiveConfig.RETENTION);
-      int deleted = Pruning.run(catalog.timeline(), keptFrom, this::progress);
+      if (catalog.branch() != null) {
+        throw catalog.branch().failure(catalog.timeline());
+      }
+      Retention retention =
+          new Retention(
+              archive.config().get(ArchiveConfig.RETENTION), Clock.system().wallMillis(), 0);
+      Pruning.Result result = Pruning.run(catalog.timeline(), retention, !isDryRun, this::progress);
+      printDeleted(out, isDryRun, result.objects(), catalog.timeline());
+      BaseName oldest = result.kept() != null ? result.kept() : catalog.bases().getFirst().name();
       out.printf(
-          Locale.ROOT, "deleted %,d objects of timeline %s%n", deleted, catalog.timeline().id());
+          "the first point %s %s%n", isDryRun ? "would be" : "is", Times.shown(oldest.time()));
+    }
+  }
+
+  private static void printDeleted(PrintWriter out, boolean isDryRun, int objects, Timeline of) {
+    out.printf(
+        Locale.ROOT,
+        "%s %,d objects of timeline %s%n",
+        isDryRun ? "would delete" : "deleted",
+        objects,
+        of.id());
+  }
+
+  @Command(
+      name = "delete",
+      description = "Delete the timeline that --timeline names, with all its points.",
+      mixinStandardHelpOptions = true,
+      sortOptions = false,
+      abbreviateSynopsis = true)
+  static final class Delete extends OfStore {
+    @Option(names = "--dry-run", description = DRY_RUN)
+    private boolean isDryRun;
+
+    @Option(
+        names = "--force",
+        description = "Delete it even if no other timeline has a later point.")
+    private boolean isForced;
+
+    @Override
+    public Integer call() throws StartupException {
+      if (timeline == null) {
+        throw new ParameterException(
+            spec.commandLine(),
+            "Missing required option: '--timeline=ID'; 'pontoon archive list' shows the IDs");
+      }
+      return super.call();
+    }
+
+    @Override
+    void run(List<Timeline> timelines, PrintWriter out) throws IOException {
+      Timeline doomed = Timeline.only(timelines);
+      if (!isForced && !isSuperseded(doomed)) {
+        throw ArchiveException.refused(
+            "no other timeline has a later point than %s, so it may be in use; stop its archiver, and add --force"
+                .formatted(doomed.id()));
+      }
+      printDeleted(
+          out, isDryRun, Pruning.deleteTimeline(doomed, !isDryRun, this::progress), doomed);
+    }
+
+    /** The others are read first, so that a timeline that is being written has the latest point. */
+    private static boolean isSuperseded(Timeline doomed) throws IOException {
+      long latest = 0;
+      for (Timeline other : Timeline.all(doomed.store(), doomed.sealer())) {
+        latest = other.equals(doomed) ? latest : Math.max(latest, lastPoint(other));
+      }
+      return latest > lastPoint(doomed);
+    }
+
+    private static long lastPoint(Timeline of) throws IOException {
+      return Catalog.readNewest(of).ranges().stream()
+          .filter(range -> !range.bases().isEmpty())
+          .mapToLong(Range::end)
+          .reduce(0, (_, later) -> later);
     }
   }
 

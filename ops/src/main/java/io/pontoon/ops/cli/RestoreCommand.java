@@ -2,6 +2,7 @@ package io.pontoon.ops.cli;
 
 import io.pontoon.common.config.ArchiveConfig;
 import io.pontoon.common.config.StartupException;
+import io.pontoon.common.env.Clock;
 import io.pontoon.ops.backup.BackupSummary;
 import io.pontoon.ops.backup.S3Dump;
 import io.pontoon.ops.backup.Scratch;
@@ -18,10 +19,12 @@ import io.pontoon.ops.transfer.ImportOptions;
 import io.pontoon.ops.transfer.key.TransferReport;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -44,11 +47,15 @@ import picocli.CommandLine.Spec;
     exitCodeListHeading = "%nExit codes:%n",
     exitCodeList = {
       "0:all keys that have not expired were restored",
-      "1:the archive has no such point, or the cluster is not empty or rejected some keys",
+      "1:the archive has no such point, its store stayed unavailable for minutes, or the cluster is"
+          + " not empty or rejected some keys",
       "2:asked wrongly",
       "10:the backup is damaged or cannot be read"
     })
 final class RestoreCommand implements Callable<Integer> {
+  private static final long RETRY_NANOS = 1_000_000_000;
+  private static final String AGAIN = "run FLUSHALL there and restore again";
+
   @Spec private CommandSpec spec;
 
   @Parameters(
@@ -86,12 +93,18 @@ final class RestoreCommand implements Callable<Integer> {
       description = "Write the point of an archive to this new dump file, and use no cluster.")
   private Path dump;
 
+  @Option(
+      names = "--wait",
+      paramLabel = "DURATION",
+      description = "Wait this long for a cluster that is still starting, such as 30m.")
+  private String wait;
+
   @Mixin private RestorePoint point;
 
   @Mixin private AccessOptions access;
   @Mixin private ArchiveOptions archive;
 
-  private volatile Supplier<String> progress = () -> "verifying the file";
+  private volatile Supplier<String> progress = () -> "verifying the backup";
 
   @Override
   public Integer call() throws StartupException {
@@ -107,7 +120,7 @@ final class RestoreCommand implements Callable<Integer> {
         writeDump(out);
         return 0;
       }
-      checkEmpty(router);
+      awaitEmpty(router);
       if (isArchive()) {
         restoreArchive(router, report, out);
       } else {
@@ -115,16 +128,54 @@ final class RestoreCommand implements Callable<Integer> {
       }
     } catch (IllegalStateException | ServerException refused) {
       if (report.keys() > 0) {
-        report.print(out); // what is there already
+        print(report, out); // what is there already
       }
-      throw new StartupException("restore: " + refused.getMessage(), refused);
+      throw new StartupException(
+          "restore: "
+              + reworded(String.valueOf(refused.getMessage()))
+              + (report.keys() > 0 ? "; " + AGAIN : ""),
+          refused);
     } catch (IOException damaged) {
       throw ArchiveCommand.failure("restore", damaged);
     } finally {
       done.countDown();
     }
-    report.print(out);
+    print(report, out);
     return report.isWhole() ? 0 : 1;
+  }
+
+  private static void print(TransferReport report, PrintWriter out) {
+    StringWriter text = new StringWriter();
+    report.print(new PrintWriter(text));
+    out.print(reworded(text.toString()));
+    out.flush();
+  }
+
+  /** An import loads the keys, but its words would mislead the user of a restore. */
+  static String reworded(String text) {
+    return text.replace("nothing was imported", "nothing was restored")
+        .replace("imported strings", "restored strings")
+        .replaceAll("\\bthe import\\b", "the restore")
+        .replaceAll("\\bthe file\\b", "the backup");
+  }
+
+  private void awaitEmpty(Endpoint router) throws StartupException {
+    long patience = wait == null ? 0 : FlagValues.millis("--wait", wait) * 1_000_000L;
+    long began = Clock.system().monotonicNanos();
+    while (true) {
+      try {
+        checkEmpty(router);
+        progress = () -> "verifying the backup";
+        return;
+      } catch (ServerException failed) {
+        if (Clock.system().monotonicNanos() - began >= patience
+            || !failed.error().matches("|(CLUSTERDOWN|LOADING|TRYAGAIN|BUSY) .*")) {
+          throw failed;
+        }
+        progress = () -> "waiting for the cluster: " + failed.getMessage();
+        LockSupport.parkNanos(RETRY_NANOS);
+      }
+    }
   }
 
   private void checkUsage() throws StartupException {
@@ -157,7 +208,9 @@ final class RestoreCommand implements Callable<Integer> {
               + router.place()
               + " holds "
               + there
-              + " keys already; restore needs an empty cluster ('pontoon import' adds keys)");
+              + " keys already; restore needs an empty cluster. If they are from an interrupted"
+              + " restore, "
+              + AGAIN);
     }
   }
 
@@ -167,6 +220,7 @@ final class RestoreCommand implements Callable<Integer> {
       return point.isChosen() || Files.isDirectory(ObjectStores.path(source));
     }
     try (ObjectStore store = archive.open(source)) {
+      store.retryOutages(text -> progress = () -> text);
       return !source.endsWith(".rdb")
           && store.directories("").stream().anyMatch(name -> name.matches("v\\d+"));
     }
@@ -187,6 +241,7 @@ final class RestoreCommand implements Callable<Integer> {
   private long replay(Scratch scratch, Path file, PrintWriter out)
       throws IOException, StartupException {
     try (ObjectStore store = archive.open(source)) {
+      store.retryOutages(text -> progress = () -> text);
       return point.writeDump(
           store, archive.reader(), scratch, file, text -> progress = () -> text, out);
     }
@@ -221,7 +276,7 @@ final class RestoreCommand implements Callable<Integer> {
     progress = () -> "checking that the cluster can take the keys";
     TargetFit.require(file, router);
     FileImport reading = new FileImport(file, report);
-    progress = reading::progress;
+    progress = () -> reworded(reading.progress());
     ImportOptions options =
         ImportOptions.of().withTempDirectory(TempDirectory.choose(tempDirectory));
     reading.run(new Destination(router, connections), options, line -> {});
@@ -230,7 +285,7 @@ final class RestoreCommand implements Callable<Integer> {
   private Path download(S3Dump remote) throws IOException {
     progress = remote::progress;
     Path file = remote.download(TempDirectory.choose(tempDirectory));
-    progress = () -> "verifying the file";
+    progress = () -> "verifying the backup";
     return file;
   }
 }

@@ -18,7 +18,6 @@ import io.pontoon.ops.objectstore.Sealer;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
-import java.time.OffsetDateTime;
 import java.time.format.DateTimeParseException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
@@ -56,8 +55,8 @@ final class RestorePoint {
   @Option(
       names = "--accept-loss",
       description =
-          "Include the writes after the last consistent point. Transactions among them may be"
-              + " incomplete.")
+          "Restore a time for which writes may be missing, and include the writes after the last"
+              + " consistent point. Transactions among them may be incomplete.")
   private boolean acceptsLoss;
 
   @Option(
@@ -82,9 +81,7 @@ final class RestorePoint {
               + (at != null ? "--at" : "--accept-loss"));
     }
     try {
-      return at == null || at.equals("latest")
-          ? Restore.LATEST
-          : OffsetDateTime.parse(at.replace(' ', 'T')).toInstant().toEpochMilli();
+      return at == null || at.equals("latest") ? Restore.LATEST : Times.parse(at);
     } catch (DateTimeParseException | ArithmeticException unclear) {
       throw new IllegalArgumentException(
           "--at: '"
@@ -140,7 +137,7 @@ final class RestorePoint {
         warn(cut, replay.plan(), out);
         long shift = shiftsTtls ? Math.max(0, Clock.system().wallMillis() - cut.time()) : 0;
         return new DumpFile(file, replay.cluster(), cut.time(), cut.marks().size())
-            .save(to -> replay.export(to, shift));
+            .savePrivately(to -> replay.export(to, shift));
       }
     } finally {
       scratch.delete(LOGS);

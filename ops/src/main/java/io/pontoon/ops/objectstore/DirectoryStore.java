@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -99,6 +100,11 @@ public final class DirectoryStore implements ObjectStore {
       throw failure("read", name, failed);
     }
     throw StoreException.tooLarge(url(name));
+  }
+
+  @Override
+  public Reads getAll(Iterator<Entry> objects) {
+    return new ReadAhead(this, objects);
   }
 
   @Override

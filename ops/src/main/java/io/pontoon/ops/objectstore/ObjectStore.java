@@ -1,12 +1,14 @@
 package io.pontoon.ops.objectstore;
 
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Named, immutable byte arrays. Names are relative to the store's URL, with {@code /} between their
- * parts. All calls block, and any thread may make them.
+ * Named byte arrays. Names are relative to the store's URL, with {@code /} between their parts. All
+ * calls block, and any thread may make them.
  */
 @NullMarked
 public interface ObjectStore extends AutoCloseable {
@@ -69,6 +71,26 @@ public interface ObjectStore extends AutoCloseable {
         .sorted()
         .toList();
   }
+
+  /** The objects that {@link #getAll} was asked for. Used by one thread. */
+  interface Reads extends AutoCloseable {
+    /** The next object. After a failure, the next call returns the one behind it. */
+    byte[] next() throws StoreException;
+
+    @Override
+    default void close() {}
+  }
+
+  /** Reads objects in order. A store may fetch ahead, as far as their stated sizes allow. */
+  default Reads getAll(Iterator<Entry> objects) {
+    return () -> get(objects.next().name());
+  }
+
+  /**
+   * From here on, calls wait for minutes while a remote store is unavailable. This suits commands
+   * that would have to begin again; the archiver repeats its own calls.
+   */
+  default void retryOutages(Consumer<String> progress) {}
 
   @Override
   default void close() {}

@@ -3,16 +3,26 @@ package io.pontoon.ops.objectstore;
 import io.pontoon.common.config.ArchiveConfig;
 import io.pontoon.common.config.StartupException;
 import io.pontoon.common.config.UserPath;
+import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /** Opens an object store by its URL. */
 @NullMarked
 public final class ObjectStores {
   private static final Pattern URL = Pattern.compile("[A-Za-z][A-Za-z0-9+]*://.*", Pattern.DOTALL);
+
+  /** A known scheme with wrong punctuation, a URL behind stray characters, or a store's host. */
+  private static final Pattern ALMOST_URL =
+      Pattern.compile(
+          "[\\s'\"<]*(s3[an]?|gcs|gs|https?|file|arn|minio)\\s*(:|;|//|\\\\).*|[^/]*:/.*"
+              + "|[^/]*\\.(amazonaws|googleapis)\\.com(/.*)?",
+          Pattern.DOTALL | Pattern.CASE_INSENSITIVE);
+
   private static final String FILE = "file://";
 
   private ObjectStores() {}
@@ -34,9 +44,26 @@ public final class ObjectStores {
    */
   public static ObjectStore open(String url, ArchiveConfig config, Map<String, String> environment)
       throws StartupException {
-    return isS3(url)
-        ? S3Store.open(S3Location.parse(url), config, environment)
-        : new DirectoryStore(path(url));
+    if (isS3(url)) {
+      return S3Store.open(S3Location.parse(url), config, environment);
+    }
+    Path directory = path(url);
+    boolean isBare = !isUrl(url) && !url.matches("(?s)(/|\\.\\.?/|~).*|\\.\\.?");
+    boolean expectsS3 =
+        config.has(ArchiveConfig.ENDPOINT)
+            || Stream.of("AWS_ENDPOINT_URL", "AWS_ENDPOINT_URL_S3")
+                .anyMatch(environment::containsKey);
+    if (isBare && (url.matches("(?s)[^/]*:.*") || (expectsS3 && !Files.isDirectory(directory)))) {
+      throw mistyped(url);
+    }
+    return new DirectoryStore(directory);
+  }
+
+  /** Taking such a text for a path would put the backup on the local disk, and report success. */
+  private static StartupException mistyped(String url) {
+    return StartupException.configuration(
+        "'%s' looks like a mistyped URL; write s3://bucket/prefix or file:///absolute/path, or begin a relative path with ./"
+            .formatted(url.replaceFirst("(?s)^(\\W*\\w*\\W*).*@", "$1")));
   }
 
   /** The path that a {@code file://} URL or a plain path names. */
@@ -45,6 +72,9 @@ public final class ObjectStores {
       throw StartupException.configuration(
           "'%s' is not supported; write s3://bucket/prefix, with --archive.endpoint for a store other than Amazon's, or file:///absolute/path"
               .formatted(url.replaceFirst("//.*@", "//")));
+    }
+    if (!isUrl(url) && ALMOST_URL.matcher(url).matches()) {
+      throw mistyped(url);
     }
     try {
       return UserPath.of(isUrl(url) ? url.substring(FILE.length()) : url);

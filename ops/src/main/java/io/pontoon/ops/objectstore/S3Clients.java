@@ -59,6 +59,9 @@ final class S3Clients {
     if (LoggerFactory.getLogger("software.amazon") instanceof Logger sdk) {
       sdk.setLevel(Level.OFF);
     }
+    // The JDK keeps five idle connections, so most parallel downloads would open a new one.
+    System.getProperties()
+        .putIfAbsent("http.maxConnections", Integer.toString(ReadAhead.REQUESTS_MAX));
   }
 
   private final ArchiveConfig config;
@@ -80,12 +83,9 @@ final class S3Clients {
   }
 
   S3Client s3() throws StartupException {
-    UrlConnectionHttpClient.Builder http = http();
-    if (config.has(ArchiveConfig.CA_FILE)) {
-      TrustManager[] trusted = trust(config.get(ArchiveConfig.CA_FILE));
-      http.tlsTrustManagersProvider(() -> trusted);
-    }
-    URI stsEndpoint = uri(variable("AWS_ENDPOINT_URL_STS", "AWS_ENDPOINT_URL"));
+    UrlConnectionHttpClient.Builder http = trustingHttp();
+    URI stsEndpoint = stsEndpoint();
+    UrlConnectionHttpClient.Builder stsHttp = stsEndpoint == null ? http() : trustingHttp();
     PathStyle style = config.get(ArchiveConfig.PATH_STYLE);
     S3ClientBuilder builder =
         S3Client.builder()
@@ -94,8 +94,10 @@ final class S3Clients {
             .httpClientBuilder(http)
             .overrideConfiguration(overrides())
             .credentialsProvider(
-                new S3Credentials(environment).choose(config, () -> sts(stsEndpoint)))
+                new S3Credentials(environment).choose(config, () -> sts(stsEndpoint, stsHttp)))
             .forcePathStyle(style == PathStyle.ON || (style == PathStyle.AUTO && endpoint != null))
+            // The sessions of directory buckets are Amazon's own.
+            .disableS3ExpressSessionAuth(endpoint != null)
             // Many compatible stores reject the SDK's trailing checksums and chunked signatures.
             .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
             .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
@@ -103,12 +105,37 @@ final class S3Clients {
     return (endpoint == null ? builder : builder.endpointOverride(endpoint)).build();
   }
 
-  private StsClient sts(@Nullable URI address) {
+  /**
+   * Where a web identity token is exchanged; null for Amazon's service. A compatible store has its
+   * own at its endpoint, and a token that is meant for it must not reach Amazon.
+   */
+  @Nullable URI stsEndpoint() throws StartupException {
+    String own = variable("AWS_ENDPOINT_URL_STS");
+    String general = config.has(ArchiveConfig.ENDPOINT) ? "" : variable("AWS_ENDPOINT_URL");
+    if (!own.isEmpty() || !general.isEmpty()) {
+      return uri(own.isEmpty() ? general : own);
+    }
+    return endpoint != null
+            && endpoint.getHost().matches(".*\\.(amazonaws\\.com(\\.cn)?|api\\.aws)")
+        ? uri(variable("AWS_ENDPOINT_URL"))
+        : endpoint;
+  }
+
+  private UrlConnectionHttpClient.Builder trustingHttp() throws StartupException {
+    UrlConnectionHttpClient.Builder http = http();
+    if (config.has(ArchiveConfig.CA_FILE)) {
+      TrustManager[] trusted = trust(config.get(ArchiveConfig.CA_FILE));
+      http.tlsTrustManagersProvider(() -> trusted);
+    }
+    return http;
+  }
+
+  private StsClient sts(@Nullable URI address, UrlConnectionHttpClient.Builder http) {
     StsClientBuilder builder =
         StsClient.builder()
             .region(region)
             .defaultsMode(DefaultsMode.STANDARD)
-            .httpClientBuilder(http())
+            .httpClientBuilder(http)
             .overrideConfiguration(overrides())
             .credentialsProvider(AnonymousCredentialsProvider.create());
     return (address == null ? builder : builder.endpointOverride(address)).build();

@@ -3,6 +3,8 @@ package io.pontoon.ops.objectstore;
 import io.pontoon.ops.objectstore.StoreException.Kind;
 import java.net.UnknownHostException;
 import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import javax.net.ssl.SSLHandshakeException;
 import org.jspecify.annotations.NullMarked;
 import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
@@ -15,6 +17,9 @@ import software.amazon.awssdk.awscore.exception.AwsServiceException;
  */
 @NullMarked
 record S3Failures(String bucket, String address) {
+  private static final int QUOTE_MAX = 600;
+  private static final Pattern RIGHT = Pattern.compile("\\b(kms|s3|s3express|sts):[A-Z]\\w+");
+
   /** A kind of request, and the right that it needs. */
   enum Action {
     READ("read", "s3:GetObject"),
@@ -48,7 +53,8 @@ record S3Failures(String bucket, String address) {
     AwsErrorDetails details = refusal.awsErrorDetails();
     String code = details == null ? "" : Objects.toString(details.errorCode(), "");
     int status = refusal.statusCode();
-    String reply = " (" + ("HTTP " + status + " " + code).strip() + "); ";
+    String message = details == null ? "" : Objects.toString(details.errorMessage(), "");
+    String reply = " (" + ("HTTP " + status + " " + code).strip() + quoted(message) + "); ";
     if (code.equals("NoSuchBucket")) {
       return new Diagnosis(
           Kind.INVALID,
@@ -76,9 +82,7 @@ record S3Failures(String bucket, String address) {
               + reply
               + "check AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or archive.credentials-file");
     } else if (status == 401 || status == 403) {
-      return new Diagnosis(
-          Kind.DENIED,
-          "access denied" + reply + "give these credentials the permission " + action.right);
+      return new Diagnosis(Kind.DENIED, "access denied" + reply + remedyOfDenial(action, message));
     } else if (status >= 500
         || status == 408
         || status == 429
@@ -94,6 +98,23 @@ record S3Failures(String bucket, String address) {
     return new Diagnosis(
         Kind.INVALID,
         address + " rejects the request" + reply + "check archive.endpoint and archive.path-style");
+  }
+
+  private static String quoted(String message) {
+    String line = message.replaceAll("\\p{Cntrl}+", " ").strip();
+    return line.isEmpty()
+        ? ""
+        : ": \"" + line.substring(0, Math.min(QUOTE_MAX, line.length())) + '"';
+  }
+
+  /** A request can need more rights than its own, so one that the store names comes first. */
+  private static String remedyOfDenial(Action action, String message) {
+    Matcher named = RIGHT.matcher(message);
+    String right = named.find() ? named.group() : action.right;
+    String remedy = "give these credentials the permission " + right;
+    return action == Action.WRITE && right.equals(action.right)
+        ? remedy + "; if the bucket's policy requires an encryption header, set archive.sse"
+        : remedy;
   }
 
   private Diagnosis ofConnection(Exception failure) {

@@ -68,7 +68,16 @@ public final class S3Files implements AutoCloseable {
         store.call(
             Action.WRITE,
             name,
-            () -> client.createMultipartUpload(start -> start.bucket(bucket).key(key)).uploadId());
+            () ->
+                client
+                    .createMultipartUpload(
+                        start ->
+                            start
+                                .bucket(bucket)
+                                .key(key)
+                                .serverSideEncryption(store.encryption().algorithm())
+                                .ssekmsKeyId(store.encryption().kmsKey()))
+                    .uploadId());
     Thread onInterrupt = new Thread(() -> abort(key, id));
     Runtime.getRuntime().addShutdownHook(onInterrupt);
     try {
@@ -105,7 +114,7 @@ public final class S3Files implements AutoCloseable {
                 .key(location.key(name))
                 .uploadId(id)
                 .partNumber(parts.size() + 1)
-                .contentMD5(S3Store.md5(part))
+                .contentMD5(store.checksum(part))
                 .build();
         String tag =
             store.call(

@@ -33,6 +33,11 @@ public record S3Location(String bucket, String path) {
     return new S3Location(halves[0], String.join("/", parts));
   }
 
+  /** Whether the bucket is one of S3 Express, by Amazon's rule for their names. */
+  boolean isDirectoryBucket() {
+    return bucket.endsWith("--x-s3");
+  }
+
   /** The key of the object {@code name} below this location. */
   String key(String name) {
     return path.isEmpty() ? name : path + "/" + name;

@@ -11,12 +11,18 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.Base64;
-import java.util.Comparator;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.core.exception.NonRetryableException;
 import software.amazon.awssdk.core.exception.RetryableException;
 import software.amazon.awssdk.core.exception.SdkException;
@@ -27,6 +33,7 @@ import software.amazon.awssdk.services.s3.model.CommonPrefix;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Request;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
 import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
+import software.amazon.awssdk.services.s3.model.PutObjectRequest;
 
 /**
  * An object store below a prefix of an S3 bucket. It uses only requests that compatible stores
@@ -39,29 +46,50 @@ final class S3Store implements ObjectStore {
   private final S3Location location;
   private final S3Failures failures;
 
-  private S3Store(S3Client client, S3Location location, S3Failures failures) {
+  private final S3Encryption encryption;
+
+  /** A directory bucket lists in no order, and takes only prefixes that end with a slash. */
+  private volatile boolean listsWholeDirectories;
+
+  private volatile @Nullable S3Outages outages;
+
+  private S3Store(
+      S3Client client, S3Location location, S3Failures failures, S3Encryption encryption) {
     this.client = client;
     this.location = location;
     this.failures = failures;
+    this.encryption = encryption;
+    this.listsWholeDirectories = location.isDirectoryBucket();
   }
 
   static S3Store open(S3Location location, ArchiveConfig config, Map<String, String> environment)
       throws StartupException {
+    S3Encryption encryption = S3Encryption.of(config);
     S3Clients clients = new S3Clients(config, environment);
     return new S3Store(
-        clients.s3(), location, new S3Failures(location.bucket(), clients.address()));
+        clients.s3(), location, new S3Failures(location.bucket(), clients.address()), encryption);
   }
 
   @Override
   public void put(String name, byte[] content) throws StoreException {
-    String md5 = md5(content);
-    call(
-        Action.WRITE,
-        name,
-        () ->
-            client.putObject(
-                put -> put.bucket(location.bucket()).key(location.key(name)).contentMD5(md5),
-                body(content)));
+    PutObjectRequest request =
+        PutObjectRequest.builder()
+            .bucket(location.bucket())
+            .key(location.key(name))
+            .contentMD5(checksum(content))
+            .serverSideEncryption(encryption.algorithm())
+            .ssekmsKeyId(encryption.kmsKey())
+            .build();
+    call(Action.WRITE, name, () -> client.putObject(request, body(content)));
+  }
+
+  /** The value of Content-MD5; null for a directory bucket, which does not take that header. */
+  @Nullable String checksum(byte[] content) {
+    return location.isDirectoryBucket() ? null : md5(content);
+  }
+
+  S3Encryption encryption() {
+    return encryption;
   }
 
   /** Unlike {@link RequestBody#fromBytes}, this does not copy the array. */
@@ -70,7 +98,7 @@ final class S3Store implements ObjectStore {
         () -> new ByteArrayInputStream(content), content.length, "application/octet-stream");
   }
 
-  static String md5(byte[] content) {
+  private static String md5(byte[] content) {
     try {
       return Base64.getEncoder().encodeToString(MessageDigest.getInstance("MD5").digest(content));
     } catch (NoSuchAlgorithmException impossible) {
@@ -118,54 +146,72 @@ final class S3Store implements ObjectStore {
   }
 
   @Override
+  public Reads getAll(Iterator<Entry> objects) {
+    return new ReadAhead(this, objects);
+  }
+
+  @Override
   public Page list(String prefix, String after) throws StoreException {
-    ListObjectsV2Request request = listing(prefix, after).build();
-    return call(
-        Action.LIST,
-        prefix,
-        () -> {
-          // A page can be empty and still have a successor, as after many deletions.
-          for (ListObjectsV2Response page : client.listObjectsV2Paginator(request)) {
-            List<Entry> entries = entries(page);
-            if (!entries.isEmpty()) {
-              return new Page(entries, Boolean.TRUE.equals(page.isTruncated()));
-            }
-          }
-          return new Page(List.of(), false);
-        });
+    return find(prefix, after, PAGE_ENTRIES_MAX);
   }
 
   @Override
   public List<Entry> listAll(String prefix, String after) throws StoreException {
-    return call(
-        Action.LIST,
-        prefix,
-        () -> {
-          List<Entry> all = new ArrayList<>();
-          client
-              .listObjectsV2Paginator(listing(prefix, after).build())
-              .forEach(page -> all.addAll(entries(page)));
-          all.sort(Comparator.comparing(Entry::name));
-          return all;
-        });
+    return find(prefix, after, Integer.MAX_VALUE).entries();
+  }
+
+  private Page find(String prefix, String after, int limit) throws StoreException {
+    boolean wholeDirectory = listsWholeDirectories;
+    try {
+      return find(prefix, after, limit, wholeDirectory);
+    } catch (StoreException failed) {
+      if (wholeDirectory
+          || (prefix.endsWith("/") && after.isEmpty())
+          || !(failed.getCause() instanceof AwsServiceException refusal)
+          || (refusal.statusCode() != 400 && refusal.statusCode() != 501)) {
+        throw failed;
+      }
+      Page page = find(prefix, after, limit, true);
+      listsWholeDirectories = true;
+      return page;
+    }
+  }
+
+  /** The names are filtered and sorted here, because stores repeat pages or ignore parameters. */
+  private Page find(String prefix, String after, int limit, boolean wholeDirectory)
+      throws StoreException {
+    ListObjectsV2Request.Builder request =
+        wholeDirectory
+            ? listing(prefix.substring(0, prefix.lastIndexOf('/') + 1), "")
+            : listing(prefix, after);
+    S3Listing pages = new S3Listing(this, prefix, request.build());
+    NavigableMap<String, Entry> found = new TreeMap<>();
+    boolean hasMore = false;
+    // A page can be empty and still have a successor, as after many deletions.
+    while (pages.hasNext() && (wholeDirectory || limit > PAGE_ENTRIES_MAX || found.isEmpty())) {
+      for (Entry entry : entries(pages.next())) {
+        if (entry.name().startsWith(prefix) && entry.name().compareTo(after) > 0) {
+          found.put(entry.name(), entry);
+        }
+        if (found.size() > limit) {
+          found.pollLastEntry();
+          hasMore = true;
+        }
+      }
+    }
+    return new Page(List.copyOf(found.values()), hasMore || pages.hasNext());
   }
 
   @Override
   public List<String> directories(String prefix) throws StoreException {
     int start = location.key(prefix).length();
-    List<String> found =
-        call(
-            Action.LIST,
-            prefix,
-            () ->
-                client
-                    .listObjectsV2Paginator(listing(prefix, "").delimiter("/").build())
-                    .commonPrefixes()
-                    .stream()
-                    .map(CommonPrefix::prefix)
-                    .map(key -> key.substring(start, key.length() - 1))
-                    .sorted()
-                    .toList());
+    Set<String> found = new TreeSet<>();
+    S3Listing pages = new S3Listing(this, prefix, listing(prefix, "").delimiter("/").build());
+    while (pages.hasNext()) {
+      for (CommonPrefix each : pages.next().commonPrefixes()) {
+        found.add(each.prefix().substring(start, each.prefix().length() - 1));
+      }
+    }
     // Stores that are built on a file system also list directories that have become empty.
     List<String> used = new ArrayList<>();
     for (String directory : found) {
@@ -217,7 +263,19 @@ final class S3Store implements ObjectStore {
     return client;
   }
 
+  @Override
+  public void retryOutages(Consumer<String> progress) {
+    outages = new S3Outages(progress);
+  }
+
   <T> T call(Action action, String name, Supplier<T> request) throws StoreException {
+    S3Outages patient = outages;
+    return patient == null
+        ? callOnce(action, name, request)
+        : patient.outlast(() -> callOnce(action, name, request));
+  }
+
+  private <T> T callOnce(Action action, String name, Supplier<T> request) throws StoreException {
     try {
       return request.get();
     } catch (SdkException | UncheckedIOException | S3Credentials.UnobtainableException failed) {

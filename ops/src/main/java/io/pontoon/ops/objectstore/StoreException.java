@@ -17,6 +17,8 @@ public final class StoreException extends IOException {
     DENIED,
     /** The store is down, slow or overloaded. */
     UNAVAILABLE,
+    /** The store has stayed unavailable although the call was repeated for minutes. */
+    OUTAGE,
     /** The store's disk or quota is exhausted. */
     FULL,
     /** The request cannot succeed as it is: for example, the bucket does not exist. */

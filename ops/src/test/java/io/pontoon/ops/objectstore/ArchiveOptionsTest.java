@@ -17,6 +17,8 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -76,6 +78,33 @@ class ArchiveOptionsTest {
     assertRefused("AWS_ACCESS_KEY_ID", () -> open("s3://id:hunter2@b/p", Map.of()));
     assertRefused("https://", () -> open("s3://b", Map.of("AWS_ENDPOINT_URL", "localhost:9000")));
     assertRefused("--archive.instance-metadata", () -> open("s3://b/p", Map.of()));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"30", "0", "1.5", " 604800 "})
+  void aRetentionNeedsItsUnit(String number) {
+    assertRefused("has no unit", () -> parse("--archive.retention", number).archive.config());
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "s3:bucket/prod",
+        "s3:/bucket",
+        "s3//bucket",
+        "s3;//bucket",
+        "S3:bucket",
+        " s3://bucket",
+        "://bucket",
+        "s3:id:hunter2@bucket",
+        "file:archive",
+        "store:9000/bucket",
+        "bucket/prod"
+      })
+  void aMistypedUrlIsNoDirectory(String url) throws StartupException {
+    Map<String, String> environment = Map.of("AWS_ENDPOINT_URL", "http://127.0.0.1:1");
+    assertRefused("s3://bucket/prefix", () -> open(url, environment));
+    open("./" + url, environment);
   }
 
   private static void open(String url, Map<String, String> environment) throws StartupException {

@@ -17,8 +17,11 @@ import io.pontoon.ops.objectstore.StoreException.Kind;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -42,7 +45,7 @@ class S3FaultsTest {
     }
   }
 
-  private record Request(String authorization, String md5, String body) {}
+  private record Request(String authorization, String md5, String encryption, String body) {}
 
   private final Queue<Answer> answers = new ConcurrentLinkedQueue<>();
   private final List<Request> requests = new CopyOnWriteArrayList<>();
@@ -66,6 +69,11 @@ class S3FaultsTest {
         new Request(
             exchange.getRequestHeaders().getFirst("Authorization"),
             exchange.getRequestHeaders().getFirst("Content-MD5"),
+            exchange.getRequestHeaders().getFirst("x-amz-server-side-encryption")
+                + " "
+                + exchange
+                    .getRequestHeaders()
+                    .getFirst("x-amz-server-side-encryption-aws-kms-key-id"),
             new String(exchange.getRequestBody().readAllBytes(), UTF_8)));
     Answer answer = answers.size() > 1 ? answers.remove() : answers.element();
     exchange.sendResponseHeaders(answer.status(), answer.length() == 0 ? -1 : answer.length());
@@ -77,7 +85,8 @@ class S3FaultsTest {
   private ObjectStore open(Map<String, String> credentials) throws StartupException {
     Map<String, String> environment = new HashMap<>(credentials);
     environment.put("AWS_ENDPOINT_URL", "http://127.0.0.1:" + server.getAddress().getPort());
-    return ObjectStores.open("s3://bucket/p", ArchiveConfig.defaults(), environment);
+    return ObjectStores.open(
+        "s3://bucket/p", ArchiveConfig.read(null, environment, Map.of()), environment);
   }
 
   private ObjectStore open() throws StartupException {
@@ -108,6 +117,63 @@ class S3FaultsTest {
       assertTrue(failure.getMessage().contains(remedy), failure.getMessage());
       assertEquals(attempts, requests.size());
     }
+  }
+
+  @Test
+  void aRefusalIsQuotedAndTheRightThatItNamesIsAdvised() throws StartupException {
+    String words = "User x is not authorized to perform: kms:GenerateDataKey on key y";
+    answers.add(
+        new Answer(
+            403, "<Error><Code>AccessDenied</Code><Message>" + words + "</Message></Error>"));
+    try (ObjectStore store = open()) {
+      String message =
+          assertThrows(StoreException.class, () -> store.put("a", new byte[1])).getMessage();
+      assertTrue(message.contains(words), message);
+      assertTrue(message.endsWith("the permission kms:GenerateDataKey"), message);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"auto, '', null null", "AES256, '', AES256 null", "auto, k, aws:kms k"})
+  void anUploadAsksForServerSideEncryption(String sse, String key, String headers)
+      throws Exception {
+    answers.add(new Answer(200, ""));
+    try (ObjectStore store =
+        open(
+            Map.of(
+                "AWS_ACCESS_KEY_ID",
+                "id",
+                "AWS_SECRET_ACCESS_KEY",
+                "secret",
+                "PONTOON_ARCHIVE_SSE",
+                sse,
+                "PONTOON_ARCHIVE_SSE_KMS_KEY",
+                key))) {
+      store.put("a", new byte[1]);
+    }
+    assertEquals(headers, requests.getLast().encryption());
+  }
+
+  @Test
+  void aReaderOutlastsAnOutage() throws Exception {
+    answers.addAll(Collections.nCopies(3, error(503, "ServiceUnavailable")));
+    answers.add(new Answer(200, "abc"));
+    List<String> progress = new ArrayList<>();
+    try (ObjectStore store = open()) {
+      store.retryOutages(progress::add);
+      assertArrayEquals("abc".getBytes(UTF_8), store.get("a"));
+    }
+    assertTrue(progress.getFirst().contains("HTTP 503"), progress::toString);
+  }
+
+  @Test
+  void aTokenForACompatibleStoreIsExchangedThere() throws StartupException {
+    String endpoint = "http://127.0.0.1:" + server.getAddress().getPort();
+    ArchiveConfig config = ArchiveConfig.read(null, Map.of(), Map.of("archive.endpoint", endpoint));
+    assertEquals(URI.create(endpoint), new S3Clients(config, Map.of()).stsEndpoint());
+    assertEquals(
+        URI.create(endpoint + "/sts"),
+        new S3Clients(config, Map.of("AWS_ENDPOINT_URL_STS", endpoint + "/sts")).stsEndpoint());
   }
 
   @Test

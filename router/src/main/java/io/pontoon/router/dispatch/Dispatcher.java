@@ -6,6 +6,7 @@ import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.CompoundCommand;
 import io.pontoon.common.command.KeyNames;
 import io.pontoon.common.command.Trait;
+import io.pontoon.common.config.RouterConfig;
 import io.pontoon.common.env.Randomness;
 import io.pontoon.common.resp.Args;
 import io.pontoon.router.auth.PrivateKeyspace;
@@ -101,7 +102,9 @@ public final class Dispatcher implements CommandDispatcher {
     this.transactions = new Transactions(table, routing, numberedWrites, randomness);
 
     backups.register(handlers);
-    new ArchiveCommands(loop, facts.clock(), randomness).register(handlers);
+    new ArchiveCommands(
+            loop, facts.clock(), randomness, facts.config().get(RouterConfig.CLUSTER_FORK))
+        .register(handlers);
     outcomes.register(handlers);
     levels.register(handlers);
     blocking.register(handlers);

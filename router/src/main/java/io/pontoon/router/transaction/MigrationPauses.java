@@ -11,7 +11,7 @@ import org.jspecify.annotations.NullMarked;
  * waits long for its locks, could otherwise meet a new move in every attempt. Owned by one loop.
  */
 @NullMarked
-final class MigrationPauses {
+public final class MigrationPauses {
   /**
    * A transaction asks when it has tried for this long; the leaders' pause lasts four times that.
    */
@@ -77,6 +77,11 @@ final class MigrationPauses {
     }
     hasAsked = true;
     askedAt = now;
+    pauseAll(cluster);
+  }
+
+  /** Asks the leaders of all groups to freeze no slot for two seconds. */
+  public static void pauseAll(ClusterClient cluster) {
     for (int group : cluster.table().groups()) {
       int leader = cluster.link(group) == null ? 0 : cluster.leader(group);
       cluster

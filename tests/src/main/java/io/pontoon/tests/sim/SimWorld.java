@@ -22,7 +22,7 @@ public final class SimWorld {
   static final String NAMED = "named";
 
   /** When the world begins: some day in 2026. */
-  static final long EPOCH_NANOS = 1_790_000_000_000_000_000L;
+  public static final long EPOCH_NANOS = 1_790_000_000_000_000_000L;
 
   private static final long MILLI = 1_000_000;
   private static final long SECOND = 1_000 * MILLI;

@@ -6,15 +6,26 @@ import io.pontoon.ops.archive.Catalog;
 import io.pontoon.ops.archive.Flush;
 import io.pontoon.ops.archive.Timeline;
 import io.pontoon.ops.archive.restore.Restore;
+import io.pontoon.ops.backup.DumpFile;
 import io.pontoon.ops.objectstore.DirectoryStore;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** A failure here means that an existing archive cannot be restored. Never rewrite the records. */
 final class ArchiveFormatTest {
+  @Test
+  void theDumpOfAnArchiveIsPrivate(@TempDir Path directory) throws Exception {
+    Path file = directory.resolve("point.rdb");
+    new DumpFile(file, "cluster", 0, 1).savePrivately(_ -> 0);
+    assertEquals("rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(file)));
+  }
+
   @Test
   void anArchiveOfTheFirstFormatIsRestored() throws Exception {
     Path root = Path.of(ArchiveFormatTest.class.getResource("/archives/0.5.0").toURI());

@@ -12,6 +12,7 @@ import io.pontoon.ops.archive.Catalog;
 import io.pontoon.ops.archive.Flush;
 import io.pontoon.ops.archive.LogName;
 import io.pontoon.ops.archive.Pruning;
+import io.pontoon.ops.archive.Retention;
 import io.pontoon.ops.archive.Timeline;
 import io.pontoon.ops.archive.restore.Restore;
 import io.pontoon.ops.archive.restore.Verification;
@@ -216,7 +217,7 @@ final class ArchiveObjectsTest {
     BaseName first = bases.getFirst().name();
     BaseName same = new BaseName(first.sequence(), bases.getLast().name().time(), first.run());
     Files.move(archive.file(first), archive.file(same));
-    Pruning.run(archive.catalog().timeline(), Long.MAX_VALUE, _ -> {});
+    Pruning.run(archive.catalog().timeline(), Retention.NONE, _ -> {});
     assertFalse(Files.exists(archive.file(same.manifest())), "a base has outlived its log");
     assertEquals(List.of(), SteppedArchive.problems(archive.catalog()));
   }
@@ -228,7 +229,7 @@ final class ArchiveObjectsTest {
     Files.delete(manifest);
     archive.start();
     archive.base();
-    Pruning.run(archive.catalog().timeline(), 0, _ -> {});
+    Pruning.run(archive.catalog().timeline(), new Retention(0, 0, 0), _ -> {});
     Files.write(manifest, late);
     assertEquals(List.of(), SteppedArchive.problems(archive.catalog()));
 
@@ -263,7 +264,7 @@ final class ArchiveObjectsTest {
     archive.store.forgetLongestListing();
     Archiver restarted = archive.begin(archive.sealer);
     restarted.close();
-    assertTrue(Pruning.run(restarted.timeline(), Long.MAX_VALUE, _ -> {}) > 2_000);
+    assertTrue(Pruning.run(restarted.timeline(), Retention.NONE, _ -> {}) > 2_000);
     assertEquals(ObjectStore.PAGE_ENTRIES_MAX, archive.store.longestListing());
     assertEquals(List.of(), SteppedArchive.problems(archive.catalog()));
   }
@@ -293,7 +294,7 @@ final class ArchiveObjectsTest {
         done =
             Pruning.run(
                     archive.catalog().timeline(),
-                    Long.MAX_VALUE,
+                    Retention.NONE,
                     step -> {
                       if (step.startsWith("deleted")) {
                         throw new IllegalStateException("killed");

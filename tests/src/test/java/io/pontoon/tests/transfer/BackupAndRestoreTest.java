@@ -92,6 +92,10 @@ final class BackupAndRestoreTest {
       }
       client.ask("HSET", "keyspace:t:one", "name", "Mary");
       new BackupFile(at(cluster.port()), file).save();
+      TargetFit.require(file, at(cluster.port()));
+      client.ask("FLUSHALL");
+      client.ask("FT.CREATE idx SCHEMA other TAG".split(" "));
+      assertRefused("index or alias 'idx'", file, cluster);
       client.ask("FLUSHALL");
 
       Processes.Ended restored = restore(cluster, file);

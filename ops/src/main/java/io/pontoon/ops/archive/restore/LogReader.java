@@ -37,13 +37,6 @@ final class LogReader {
     start.header().positions().forEach(position -> indexes.put(position.group(), position.index()));
   }
 
-  /** Begins after the anchor of a base. */
-  static LogReader after(Timeline timeline, Base base, LogName anchor) throws IOException {
-    LogObject start = timeline.log(anchor);
-    checkAnchor(timeline, base, start);
-    return new LogReader(timeline, start);
-  }
-
   static void checkAnchor(Timeline timeline, Base base, LogObject anchor) throws ArchiveException {
     if (!Arrays.equals(anchor.hash(), base.manifest().anchorHash())) {
       throw ArchiveException.damaged(
@@ -51,9 +44,9 @@ final class LogReader {
     }
   }
 
-  /** Reads the next object, and passes on its whole entries. */
-  LogObject read(LogName name, Consumer<LogEntry> entries) throws IOException {
-    LogObject object = timeline.log(name);
+  /** Takes the next object, and passes on its whole entries. */
+  void read(LogObject object, Consumer<LogEntry> entries) throws IOException {
+    LogName name = object.name();
     if (!object.header().previous().equals(previous)) {
       throw ArchiveException.damaged(
           timeline.url(object.header().previous()) + " is missing, and " + name + " follows it");
@@ -71,7 +64,6 @@ final class LogReader {
     }
     previous = name.toString();
     previousHash = object.hash();
-    return object;
   }
 
   private void split(ByteBuffer fragments, Consumer<LogEntry> entries) {

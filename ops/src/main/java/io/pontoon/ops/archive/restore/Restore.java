@@ -1,26 +1,33 @@
 package io.pontoon.ops.archive.restore;
 
 import io.pontoon.common.env.Disk;
+import io.pontoon.common.env.ErrorText;
 import io.pontoon.common.protocol.archive.Cut;
 import io.pontoon.ops.archive.ArchiveException;
 import io.pontoon.ops.archive.Base;
+import io.pontoon.ops.archive.BaseName;
+import io.pontoon.ops.archive.Branch;
 import io.pontoon.ops.archive.Catalog;
 import io.pontoon.ops.archive.Flush;
 import io.pontoon.ops.archive.LogHeader;
 import io.pontoon.ops.archive.LogName;
+import io.pontoon.ops.archive.LogObject;
+import io.pontoon.ops.archive.Pause;
 import io.pontoon.ops.archive.Range;
 import io.pontoon.ops.archive.Timeline;
 import io.pontoon.ops.archive.Times;
+import io.pontoon.ops.objectstore.ObjectStore.Reads;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -30,8 +37,8 @@ public final class Restore {
   /** The time of {@code --at latest}. */
   public static final long LATEST = Long.MAX_VALUE;
 
-  /** An idle cluster has a point each minute; a longer pause means that no cut was taken. */
-  private static final long POINTS_APART_MILLIS = 90_000;
+  /** Release 0.5.0 recorded no pauses; cuts that failed for this long show one. */
+  private static final long VOID_MILLIS = 3_000;
 
   private final Catalog catalog;
   private final Timeline timeline;
@@ -54,44 +61,112 @@ public final class Restore {
   /**
    * The last cut up to a time.
    *
-   * @param takesLogEnds whether to go on to the ends of the logs, where no later cut could be taken
+   * @param acceptsLoss whether a point will do that may lack writes before that time. It then goes
+   *     on to the ends of the logs, where no later cut could be taken
    */
-  public Replay at(long time, boolean takesLogEnds) throws IOException {
-    Range range = rangeAt(time);
-    Base base =
-        range.bases().reversed().stream()
-            .filter(each -> each.name().time() <= time)
-            .findFirst()
-            .orElseThrow();
-    Spool spool = new Spool(timeline, base, scratch, progress);
-    Choice choice = new Choice(base, time);
-    List<LogName> logs = range.logsFrom(base);
+  public Replay at(long time, boolean acceptsLoss) throws IOException {
+    return within(new PointSearch(catalog, time).range(), time, acceptsLoss);
+  }
+
+  Replay within(Range range, long time, boolean acceptsLoss) throws IOException {
+    List<Base> bases =
+        range.bases().reversed().stream().filter(each -> each.name().time() <= time).toList();
+    Spool spool = firstReadable(bases, Math.min(time, range.logs().getLast().time()));
+    Choice choice = new Choice(spool.base(), time);
+    List<LogName> logs = range.logsFrom(spool.base());
     int needed = 1;
     while (needed < logs.size() && logs.get(needed - 1).time() < time) {
       needed++;
     }
+    List<Pause> pauses = new ArrayList<>(catalog.marker().pausesOf(range));
     download(
         spool,
         logs.subList(0, needed),
-        header -> {
-          header.cuts().forEach(choice::offer);
+        (object, previous) -> {
+          object.header().cuts().forEach(choice::offer);
+          Pause.in(object, previous).stream()
+              .filter(each -> each.contains(time))
+              .forEach(pauses::add);
           return true;
         });
-    boolean isPastLog = time > Math.max(logs.getLast().time(), base.name().time());
-    if (time != LATEST && (isPastLog || time - choice.cut.time() > POINTS_APART_MILLIS)) {
-      notes.add(
-          "the archive has no later point up to "
-              + Times.shown(time)
-              + "; any writes in between are not restored");
+    String doubt = time == LATEST || time == choice.cut.time() ? "" : doubt(range, choice, pauses);
+    if (!doubt.isEmpty() && !acceptsLoss) {
+      throw ArchiveException.refused(doubt + "; --accept-loss restores what there is before it");
+    } else if (!doubt.isEmpty()) {
+      notes.add(doubt);
     }
-    if (choice.ends != null && !takesLogEnds) {
+    if (choice.ends != null && !acceptsLoss) {
       notes.add(
           "writes up to "
               + Times.shown(choice.ends.time())
               + " are archived without a consistent cut; --accept-loss includes them");
     }
     return new Replay(
-        spool, takesLogEnds && choice.ends != null ? choice.ends : choice.cut, null, progress);
+        spool, acceptsLoss && choice.ends != null ? choice.ends : choice.cut, null, progress);
+  }
+
+  /** Why the chosen cut may lack writes from before the time; empty if it is the right one. */
+  private static String doubt(Range range, Choice choice, List<Pause> pauses) {
+    long time = choice.time;
+    if (time > range.end()) {
+      return "%s is after the last point, so writes before it may be missing: --at latest, or --at %s, is that point"
+          .formatted(Times.shown(time), Times.shown(range.end()));
+    }
+    long next =
+        range.logs().stream()
+            .mapToLong(LogName::time)
+            .filter(each -> each > time)
+            .findFirst()
+            .orElse(range.end());
+    if (time > range.logs().getLast().time()
+        || (choice.ends != null && choice.ends.time() - choice.cut.time() > VOID_MILLIS)) {
+      pauses.add(new Pause(choice.cut.time(), Math.max(next, time + 1)));
+    }
+    return pauses.stream()
+        .filter(pause -> pause.contains(time))
+        .findFirst()
+        .map(
+            pause ->
+                "%s is inside a pause, in which no points were taken, so writes before it may be missing: --at %s is the last point before it, and --at %s the first after it"
+                    .formatted(
+                        Times.shown(time), Times.shown(pause.from()), Times.shown(pause.to())))
+        .orElse("");
+  }
+
+  /**
+   * Downloads the first of these bases that can be read.
+   *
+   * @param logged a base from after this time is a point that an older one and the log do not reach
+   */
+  private Spool firstReadable(List<Base> bases, long logged) throws IOException {
+    IOException first = null;
+    for (Base base : bases) {
+      try {
+        Spool spool = new Spool(timeline, base, Spool.emptied(scratch, "base"), progress);
+        catalog
+            .unusableByName()
+            .forEach(
+                (name, why) -> {
+                  if (base.name().time() < name.time() && name.time() <= logged) {
+                    noteFallback(name, why);
+                  }
+                });
+        return spool;
+      } catch (IOException failed) {
+        if (!ArchiveException.isUnreadable(failed) || base.name().time() > logged) {
+          throw failed;
+        }
+        first = first == null ? failed : first;
+        noteFallback(base.name(), failed);
+      }
+    }
+    throw Objects.requireNonNull(first);
+  }
+
+  private void noteFallback(BaseName skipped, IOException why) {
+    notes.add(
+        "falling back to an older base, because that of %s cannot be used: %s"
+            .formatted(Times.shown(skipped.time()), ErrorText.of(why).replaceFirst("; .*", "")));
   }
 
   /** The last consistent cut up to a time, and the log ends after it. */
@@ -123,55 +198,9 @@ public final class Restore {
     }
   }
 
-  private Range rangeAt(long time) throws IOException {
-    catalog.checkHasBase();
-    List<Range> ranges = catalog.ranges();
-    int at = ranges.size() - 1;
-    while (at >= 0 && !hasBaseBy(ranges.get(at), time)) {
-      at--;
-    }
-    if (at < 0 && !catalog.unusableBases().isEmpty()) {
-      throw catalog.unusableBases().getLast();
-    } else if (at < 0) {
-      throw ArchiveException.refused(
-          "%s is before the first restorable point, %s; choose a later time ('pontoon archive list' shows the ranges)"
-              .formatted(Times.shown(time), Times.shown(catalog.bases().getFirst().name().time())));
-    }
-    Range range = ranges.get(at);
-    if (at < ranges.size() - 1 && time > range.end()) {
-      throw inGap(time, range, ranges.subList(at + 1, ranges.size()));
-    }
-    return range;
-  }
-
-  private static boolean hasBaseBy(Range range, long time) {
-    return !range.bases().isEmpty() && range.bases().getFirst().name().time() <= time;
-  }
-
-  private ArchiveException inGap(long time, Range before, List<Range> later) {
-    String point = time == LATEST ? "the latest point" : Times.shown(time);
-    String choices =
-        "--at "
-            + Times.shown(before.end())
-            + " is the last point before it"
-            + later.stream()
-                .flatMap(range -> range.bases().stream())
-                .findFirst()
-                .map(
-                    base -> ", and --at " + Times.shown(base.name().time()) + " the first after it")
-                .orElse("");
-    String missing = before.missingBefore(later.getFirst());
-    return missing.isEmpty()
-        ? ArchiveException.refused(
-            point + " is inside a gap, for which the log was not archived; " + choices)
-        : ArchiveException.damaged(
-            "%s is inside a gap, because %s from %s (%s)"
-                .formatted(point, missing, timeline.url(""), choices));
-  }
-
   /** The point before a flush; empty if this timeline has none with that ID. */
   public Optional<Replay> beforeFlush(String id) throws IOException {
-    List<IOException> damage = new ArrayList<>(catalog.unusableBases());
+    List<IOException> damage = new ArrayList<>(catalog.problems());
     for (Range range : catalog.ranges()) {
       List<Flush> found = new ArrayList<>();
       progress.accept("searching for the flush");
@@ -198,13 +227,14 @@ public final class Restore {
   }
 
   private Replay before(Flush flush, Range range) throws IOException {
-    Base base = range.baseFor(flush).orElseThrow();
-    Spool spool = new Spool(timeline, base, scratch, progress);
+    Spool spool = firstReadable(range.basesFor(flush), LATEST);
+    Base base = spool.base();
     Choice earlier = new Choice(base, LATEST);
     download(
         spool,
         range.logsFrom(base),
-        header -> {
+        (object, _) -> {
+          LogHeader header = object.header();
           header.cuts().stream().filter(cut -> isBefore(cut, flush)).forEach(earlier::offer);
           return header.flushes().stream().noneMatch(each -> each.id().equals(flush.id()));
         });
@@ -239,8 +269,9 @@ public final class Restore {
     download(
         spool,
         range.logsFrom(base),
-        header -> {
-          header
+        (object, _) -> {
+          object
+              .header()
               .positions()
               .forEach(position -> reached.merge(position.group(), position.index(), Math::max));
           return lacks.getAsBoolean();
@@ -251,16 +282,32 @@ public final class Restore {
   }
 
   /** Spools the objects after the first, which is the anchor, while {@code goesOn} says so. */
-  private void download(Spool spool, List<LogName> logs, Predicate<LogHeader> goesOn)
+  private void download(Spool spool, List<LogName> logs, BiPredicate<LogObject, LogObject> goesOn)
       throws IOException {
-    LogReader reader = LogReader.after(timeline, spool.base(), logs.getFirst());
-    boolean more = true;
-    for (int i = 1; more && i < logs.size(); i++) {
-      progress.accept(
-          String.format(
-              Locale.ROOT, "downloading the log: %,d of %,d objects", i, logs.size() - 1));
-      more = goesOn.test(reader.read(logs.get(i), spool::add).header());
-      spool.write();
+    try (Reads reads = catalog.download(logs)) {
+      LogObject previous = read(logs.getFirst(), reads);
+      LogReader.checkAnchor(timeline, spool.base(), previous);
+      LogReader reader = new LogReader(timeline, previous);
+      boolean more = true;
+      for (int i = 1; more && i < logs.size(); i++) {
+        progress.accept(
+            String.format(
+                Locale.ROOT, "downloading the log: %,d of %,d objects", i, logs.size() - 1));
+        LogObject object = read(logs.get(i), reads);
+        reader.read(object, spool::add);
+        more = goesOn.test(object, previous);
+        previous = object;
+        spool.write();
+      }
     }
+  }
+
+  /** Behind a branch, nothing tells which of the two clusters was meant. */
+  private LogObject read(LogName name, Reads reads) throws IOException {
+    Branch branch = catalog.branch();
+    if (branch != null && name.sequence() >= branch.sequence()) {
+      throw branch.failure(timeline);
+    }
+    return timeline.log(name, reads);
   }
 }

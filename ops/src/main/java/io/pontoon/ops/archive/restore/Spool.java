@@ -12,6 +12,7 @@ import io.pontoon.ops.archive.Base;
 import io.pontoon.ops.archive.LogEntry;
 import io.pontoon.ops.archive.Manifest;
 import io.pontoon.ops.archive.Timeline;
+import io.pontoon.ops.objectstore.ObjectStore.Reads;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Locale;
@@ -43,6 +44,13 @@ final class Spool {
     this.base = base;
     this.baseIndexes = base.cut().indexes();
     this.snapshots = SnapshotStore.open(disk, NodeFiles.clusterId(base.manifest().cluster()));
+    try (Reads pieces = timeline.pieces(base)) {
+      download(timeline, pieces, progress);
+    }
+  }
+
+  private void download(Timeline timeline, Reads pieces, Consumer<String> progress)
+      throws IOException {
     long done = 0;
     for (Manifest.Part part : base.manifest().parts()) {
       try (SnapshotReceiver file = snapshots.receive(id(part), part.fingerprint(), part.size())) {
@@ -53,12 +61,21 @@ final class Spool {
                   "downloading the base: %,d of %,d bytes",
                   done + file.position(),
                   base.manifest().bytes()));
-          file.chunk(file.position(), timeline.piece(base, part, number));
+          file.chunk(file.position(), timeline.piece(base, part, number, pieces));
         }
         file.publish();
       }
       done += part.size();
     }
+  }
+
+  /** The directory of this name, without its files. */
+  static Disk emptied(Disk scratch, String name) throws IOException {
+    Disk directory = scratch.directory(name);
+    for (String file : directory.list()) {
+      directory.delete(file);
+    }
+    return directory;
   }
 
   private static SnapshotId id(Manifest.Part part) {

@@ -14,6 +14,7 @@ import io.pontoon.ops.archive.Manifest;
 import io.pontoon.ops.archive.Range;
 import io.pontoon.ops.archive.Timeline;
 import io.pontoon.ops.archive.Times;
+import io.pontoon.ops.objectstore.ObjectStore.Reads;
 import io.pontoon.ops.objectstore.SealException;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -93,7 +94,7 @@ public final class Verification {
    * Checks decryption, hashes, the chain and the indexes. What precedes the first base is unused.
    */
   public void checkObjects() throws IOException {
-    catalog.unusableBases().forEach(failure -> add(ErrorText.of(failure)));
+    catalog.problems().forEach(failure -> add(ErrorText.of(failure)));
     catalog
         .foreign()
         .forEach(
@@ -118,14 +119,20 @@ public final class Verification {
       }
     }
     for (Base base : catalog.bases()) {
+      checkPieces(base);
+      count();
+    }
+  }
+
+  private void checkPieces(Base base) throws IOException {
+    try (Reads pieces = timeline.pieces(base)) {
       for (Manifest.Part part : base.manifest().parts()) {
         for (int i = 0; i < part.hashes().size(); i++) {
           int number = i;
-          passes(base, () -> timeline.piece(base, part, number));
+          passes(base, () -> timeline.piece(base, part, number, pieces));
           count();
         }
       }
-      count();
     }
   }
 
@@ -135,21 +142,26 @@ public final class Verification {
 
   private void checkLogs(Range range, List<LogName> logs) throws IOException {
     AtomicReference<@Nullable LogReader> reader = new AtomicReference<>();
-    for (LogName name : logs) {
-      passes(
-          catalog.baseOf(name),
-          () -> {
-            // After a bad object, the chain is checked again from the next good one.
-            LogReader known = reader.getAndSet(null);
-            LogObject object = known == null ? timeline.log(name) : known.read(name, _ -> {});
-            reader.set(known == null ? new LogReader(timeline, object) : known);
-            for (Base base : range.bases()) {
-              if (base.name().sequence() == name.sequence()) {
-                LogReader.checkAnchor(timeline, base, object);
+    try (Reads reads = catalog.download(logs)) {
+      for (LogName name : logs) {
+        passes(
+            catalog.baseOf(name),
+            () -> {
+              // After a bad object, the chain is checked again from the next good one.
+              LogReader known = reader.getAndSet(null);
+              LogObject object = timeline.log(name, reads);
+              if (known != null) {
+                known.read(object, _ -> {});
               }
-            }
-          });
-      count();
+              reader.set(known == null ? new LogReader(timeline, object) : known);
+              for (Base base : range.bases()) {
+                if (base.name().sequence() == name.sequence()) {
+                  LogReader.checkAnchor(timeline, base, object);
+                }
+              }
+            });
+        count();
+      }
     }
   }
 
@@ -169,8 +181,8 @@ public final class Verification {
   }
 
   private void compare(Range range, Base base, Base next, Disk scratch) throws IOException {
-    Spool earlier = new Spool(timeline, base, emptied(scratch, "earlier"), progress);
-    Spool later = new Spool(timeline, next, emptied(scratch, "later"), progress);
+    Spool earlier = new Spool(timeline, base, Spool.emptied(scratch, "earlier"), progress);
+    Spool later = new Spool(timeline, next, Spool.emptied(scratch, "later"), progress);
     try (Replay replayed =
             new Restore(catalog, scratch, progress).between(range, base, next, earlier);
         Replay stored = new Replay(later, next.cut(), null, progress)) {
@@ -195,18 +207,11 @@ public final class Verification {
   }
 
   private void replayToEnd(Range range, Disk scratch) throws IOException {
-    emptied(scratch, "later");
+    Spool.emptied(scratch, "later");
+    Spool.emptied(scratch, "earlier");
     try (Replay replay =
-        new Restore(catalog, emptied(scratch, "earlier"), progress).at(range.end(), false)) {
+        new Restore(catalog, scratch, progress).within(range, Restore.LATEST, false)) {
       replay.plan();
     }
-  }
-
-  private static Disk emptied(Disk scratch, String name) throws IOException {
-    Disk directory = scratch.directory(name);
-    for (String file : directory.list()) {
-      directory.delete(file);
-    }
-    return directory;
   }
 }

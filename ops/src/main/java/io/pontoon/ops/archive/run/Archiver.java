@@ -151,13 +151,16 @@ public final class Archiver {
       return new RunState.Head(
           name,
           new byte[0],
-          new LogHeader("", new byte[0], 0, List.of(), List.of(), List.of(), List.of()));
+          new LogHeader(
+              "", new byte[0], 0, List.of(), List.of(), List.of(), List.of(), true, List.of()));
     }
   }
 
   private static void resume(RunState state, Catalog catalog) throws IOException {
     RunState.Head head = head(catalog);
     state.head = head;
+    catalog.marker().pauses().forEach(state.marker::add);
+    state.timeline.finishedBases().forEach(state.marker::add);
     for (Range range : catalog.ranges()) {
       if (!range.bases().isEmpty()) {
         state.base = range.bases().getLast();
@@ -168,6 +171,11 @@ public final class Archiver {
       return;
     }
     state.loggedTime = head.name().time();
+    LogName marked = LogName.parse(catalog.marker().log());
+    if (marked != null && marked.sequence() > head.name().sequence()) {
+      state.events.accept(
+          state.timeline.url(marked) + " is missing, so the log continues from " + head.name());
+    }
     if (head.header().positions().isEmpty()) {
       state.gaps.incrementAndGet();
       state.events.accept(
@@ -212,6 +220,12 @@ public final class Archiver {
     while (!log.isDone()) {
       log.step();
     }
+    log.finish();
+  }
+
+  /** Stores what is left after {@code ARCHIVE STOP}; after the first two tasks have stopped. */
+  void finish() throws IOException {
+    log.finish();
   }
 
   public void close() {

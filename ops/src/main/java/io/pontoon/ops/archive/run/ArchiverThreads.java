@@ -104,8 +104,10 @@ public final class ArchiverThreads {
       closed = await(closing, CHECK_MILLIS);
     }
     over.countDown();
-    if (closed && join(threads.get(0)) && join(threads.get(1))) {
-      drain(current);
+    Archiver.Ending ending = current.ending();
+    boolean isStopped = ending != null && ending.reason() == Archiver.Reason.STOPPED;
+    if ((closed || isStopped) && join(threads.get(0)) && join(threads.get(1))) {
+      drain(current, isStopped);
     }
     if (threads.stream().allMatch(ArchiverThreads::join)) {
       current.close();
@@ -132,9 +134,13 @@ public final class ArchiverThreads {
             });
   }
 
-  private void drain(Archiver current) {
+  private void drain(Archiver current, boolean isStopped) {
     try {
-      current.drain();
+      if (isStopped) {
+        current.finish();
+      } else {
+        current.drain();
+      }
     } catch (IOException | ServerException failed) {
       ports.events().accept("the last writes are left for the next start: " + failed.getMessage());
     }

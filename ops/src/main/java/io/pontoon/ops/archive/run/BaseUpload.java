@@ -22,7 +22,6 @@ import org.jspecify.annotations.Nullable;
 /** Copies the snapshots of one {@code BACKUP BEGIN} to the store, a piece in each step. */
 @NullMarked
 final class BaseUpload {
-  private static final int PIECE_BYTES = 8 << 20;
 
   /** Nodes forget snapshots that nobody has asked for in two minutes. */
   private static final long STILL_WANTED_MILLIS = 20_000;
@@ -59,7 +58,8 @@ final class BaseUpload {
         .get(3)
         .parts()
         .forEach(part -> left.add(MessageCodec.decode(BackupPart.class, part.bytes())));
-    long time = Math.max(state.report(cluster), anchor.name().time());
+    long asked = state.millis();
+    long time = Math.max(state.clock.checked(state.report(cluster), asked), anchor.name().time());
     if (previous != null && previous.sequence() == anchor.name().sequence()) {
       time = Math.max(time, previous.time() + 1); // The router's clock may have been set back.
     }
@@ -115,7 +115,7 @@ final class BaseUpload {
       return;
     }
     long size = known.get(0).number();
-    while (piece.length() < PIECE_BYTES && offset < size) {
+    while (piece.length() < Timeline.PIECE_BYTES && offset < size) {
       byte[] bytes = read(part, offset).bytes();
       if (bytes == null) {
         return;

@@ -1,18 +1,22 @@
 package io.pontoon.ops.archive.run;
 
+import io.pontoon.common.env.ErrorText;
 import io.pontoon.common.protocol.BackupReply;
 import io.pontoon.common.protocol.archive.ReplaySettings;
+import io.pontoon.ops.archive.ArchiveException;
 import io.pontoon.ops.archive.Base;
 import io.pontoon.ops.archive.BaseName;
 import io.pontoon.ops.archive.Pruning;
+import io.pontoon.ops.archive.Retention;
 import io.pontoon.ops.archive.Times;
 import io.pontoon.ops.client.ServerException;
 import java.io.IOException;
 import java.util.Locale;
+import java.util.Objects;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** Takes a base whenever one is due, and prunes the timeline. */
+/** Takes a base whenever one is due, checks that the store keeps it, and prunes the timeline. */
 @NullMarked
 final class BaseWriter implements Task {
   private static final long POLL_MILLIS = 50;
@@ -26,6 +30,9 @@ final class BaseWriter implements Task {
 
   private static final long RETRY_MILLIS_MAX = 60_000;
 
+  private static final long CHECK_MILLIS = 30_000;
+  private static final String CHECK = "archive";
+
   private final RunState state;
   private final ClusterPort cluster;
   private @Nullable BaseUpload upload;
@@ -33,6 +40,11 @@ final class BaseWriter implements Task {
   private long retryMillis = RETRY_MILLIS_MIN;
   private long notBefore;
   private long pruneAt;
+  private final StoreCheck check;
+  private long checkAt;
+
+  /** A loss stays on display until then, even if a new base has made up for it. */
+  private long lossShownUntil;
 
   /** Whether a base is given up when a gap begins. */
   private boolean mayGiveUp = true;
@@ -45,12 +57,22 @@ final class BaseWriter implements Task {
     this.cluster = cluster;
     this.notBefore = state.millis();
     this.pruneAt = notBefore + HOUR_MILLIS;
+    this.check = new StoreCheck(state.timeline);
+    this.checkAt = notBefore;
+    this.lossShownUntil = notBefore;
   }
 
   @Override
   public long step() throws IOException {
     RunState.Head head = state.head;
     if (head == null) {
+      return POLL_MILLIS;
+    }
+    Base newest = state.base;
+    if (state.millis() >= checkAt
+        && newest != null
+        && state.isRestorable()
+        && !check(newest, head)) {
       return POLL_MILLIS;
     }
     if (state.millis() >= pruneAt && (upload == null || isStalled)) {
@@ -74,6 +96,44 @@ final class BaseWriter implements Task {
     return POLL_MILLIS;
   }
 
+  /** Returns false if the store has lost something. A base is then due. */
+  private boolean check(Base newest, RunState.Head head) throws DivergedException {
+    checkAt = state.millis() + CHECK_MILLIS;
+    try {
+      check.round(newest, head.name());
+      retryMillis = RETRY_MILLIS_MIN;
+      if (state.millis() >= lossShownUntil) {
+        state.setError(CHECK, "");
+      }
+    } catch (DivergedException diverged) {
+      throw diverged;
+    } catch (IOException failed) {
+      state.storeErrors.incrementAndGet();
+      if (ArchiveException.isUnusable(failed)) {
+        onLoss(failed);
+        return false;
+      }
+      state.setError(CHECK, "the archive cannot be checked: " + ErrorText.of(failed));
+    }
+    return true;
+  }
+
+  private void onLoss(IOException cause) {
+    BaseUpload abandoned = upload;
+    upload = null;
+    state.onLoss(Objects.requireNonNull(state.head).name().sequence());
+    state.gaps.incrementAndGet();
+    state.marker.invalidate();
+    lossShownUntil = checkAt;
+    state.setError(
+        CHECK,
+        "the store has lost part of the archive: %s. The archiver takes a new base; find out what deletes or changes objects, and run 'pontoon archive verify'"
+            .formatted(ErrorText.of(cause).replaceFirst("; .*", "")));
+    if (abandoned != null) {
+      abandoned.end(false);
+    }
+  }
+
   /**
    * A run takes a base only behind an object of its own, which shows that the history is one, and
    * after a consistent cut, which brings the settings for a replay.
@@ -81,6 +141,7 @@ final class BaseWriter implements Task {
   private boolean isDue(RunState.Head head) {
     Base newest = state.base;
     if (!head.name().run().equals(state.run)
+        || head.name().sequence() <= state.lostUpTo
         || state.facts.settings().equals(ReplaySettings.NONE)) {
       return false;
     } else if (newest == null || !state.isRestorable()) {
@@ -132,7 +193,8 @@ final class BaseWriter implements Task {
     mayGiveUp = true;
     state.rangeWithBase = range;
     state.restorableAt(base.name().time());
-    retryMillis = RETRY_MILLIS_MIN;
+    state.marker.add(base.name());
+    checkAt = state.millis();
     pruneAt = state.millis();
     state.report(cluster);
     state.events.accept(
@@ -147,10 +209,15 @@ final class BaseWriter implements Task {
   private void prune() throws IOException {
     pruneAt =
         state.millis() + Math.clamp(state.schedule.retention(), RETRY_MILLIS_MAX, HOUR_MILLIS);
-    int deleted =
-        Pruning.run(state.timeline, state.clusterTime() - state.schedule.retention(), _ -> {});
-    if (deleted > 0) {
-      state.events.accept("pruned " + deleted + " objects");
+    Retention retention =
+        new Retention(
+            state.schedule.retention(), state.clusterTime(), state.millis() - state.storedAt);
+    Pruning.Result result = Pruning.run(state.timeline, retention, true, _ -> {});
+    if (result.kept() != null) {
+      state.marker.forgetBefore(result.kept());
+    }
+    if (result.objects() > 0) {
+      state.events.accept("pruned " + result.objects() + " objects");
     }
   }
 }

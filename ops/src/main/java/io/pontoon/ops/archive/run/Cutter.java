@@ -5,6 +5,7 @@ import io.pontoon.common.protocol.archive.Cut;
 import io.pontoon.common.protocol.archive.ReplaySettings;
 import io.pontoon.ops.client.Reply;
 import java.util.List;
+import java.util.OptionalLong;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -25,14 +26,12 @@ final class Cutter implements Task {
   private final ClusterPort cluster;
   private long dueAt;
   private long succeededAt;
-  private long lastTime;
 
   Cutter(RunState state, ClusterPort cluster) {
     this.state = state;
     this.cluster = cluster;
     this.dueAt = state.millis();
     this.succeededAt = dueAt;
-    this.lastTime = state.loggedTime;
   }
 
   @Override
@@ -50,24 +49,27 @@ final class Cutter implements Task {
 
   /** Returns whether the cut is consistent. */
   boolean cut() {
+    long asked = state.millis();
     List<Reply> reply = cluster.ask("ARCHIVE", "CUT", state.run).parts();
     Cut cut = MessageCodec.decode(Cut.class, reply.get(0).bytes());
+    OptionalLong time = state.clock.take(cut.time(), asked);
+    state.setError("clock", state.clock.trouble());
+    if (time.isEmpty()) {
+      return false;
+    }
     state.facts =
         new RunState.Facts(
             (int) reply.get(3).number(),
             cut.consistent()
                 ? MessageCodec.decode(ReplaySettings.class, reply.get(1).bytes())
-                : state.facts.settings(),
-            cut.time() - state.clock.wallMillis());
+                : state.facts.settings());
     if (cut.consistent()) {
       succeededAt = state.millis();
       state.errors.remove(TROUBLE);
     } else {
       onVoid("no cut can be taken: " + reply.get(2).utf8());
     }
-    // Times never fall, although routers' clocks differ or are set back.
-    lastTime = Math.max(lastTime, cut.time());
-    Cut queued = new Cut(lastTime, cut.consistent(), cut.marks());
+    Cut queued = new Cut(time.getAsLong(), cut.consistent(), cut.marks());
     while (!state.cuts.offer(queued)) {
       state.cuts.poll();
     }

@@ -1,5 +1,6 @@
 package io.pontoon.ops.archive.run;
 
+import io.pontoon.ops.archive.LogName;
 import java.io.IOException;
 import org.jspecify.annotations.NullMarked;
 
@@ -7,6 +8,10 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class DivergedException extends IOException {
   private static final long serialVersionUID = 1;
+
+  DivergedException(LogName foreign) {
+    super("another cluster has continued this timeline, at " + foreign);
+  }
 
   DivergedException(int group, long index) {
     super(

@@ -3,10 +3,12 @@ package io.pontoon.ops.archive.run;
 import io.pontoon.common.codec.ByteWriter;
 import io.pontoon.common.protocol.archive.Cut;
 import io.pontoon.common.protocol.archive.EntryFragment;
+import io.pontoon.common.protocol.archive.LogMark;
 import io.pontoon.ops.archive.LogEntry;
 import io.pontoon.ops.archive.LogHeader;
 import io.pontoon.ops.archive.LogHeader.Position;
 import io.pontoon.ops.archive.LogName;
+import io.pontoon.ops.archive.Pause;
 import io.pontoon.ops.archive.Timeline;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -25,6 +27,9 @@ final class LogBuffer {
   /** Keeps a header far below the limit of a message. */
   private static final int MARKS_MAX = 30_000;
 
+  /** A cut that is later than this beyond two intervals ends a pause. */
+  private static final long PAUSE_MILLIS = 1_000;
+
   /** A finished object that is not known to be stored. */
   @SuppressWarnings("ArrayRecordComponent") // These records are never compared.
   record Finished(RunState.Head head, byte[] content) {}
@@ -32,6 +37,7 @@ final class LogBuffer {
   private final RunState state;
   private final SortedMap<Integer, Position> positions = new TreeMap<>();
   private final List<Cut> cuts = new ArrayList<>();
+  private final List<Pause> pauses = new ArrayList<>();
   private final ArrayDeque<Finished> finished = new ArrayDeque<>();
   private final ByteWriter fragments = new ByteWriter(1 << 10);
   private FlushIndex flushes = new FlushIndex(List.of());
@@ -42,6 +48,12 @@ final class LogBuffer {
   private long cutTime;
   private int cutMarks;
 
+  /** The newest consistent cut, even if it was not added because nothing had changed. */
+  private Cut point = new Cut(0, true, List.of());
+
+  /** Whether that cut is of an earlier run. */
+  private boolean isResumed;
+
   /** Continues after the head, if the timeline has one. */
   LogBuffer(RunState state) {
     this.state = state;
@@ -51,6 +63,8 @@ final class LogBuffer {
       previousHash = head.hash();
       range = head.name().range();
       cutTime = head.name().time();
+      point = head.header().lastPoint(cutTime);
+      isResumed = true;
       loggedBytes = head.header().loggedBytes();
       head.header().positions().forEach(position -> positions.put(position.group(), position));
       flushes = new FlushIndex(head.header().pending());
@@ -67,8 +81,38 @@ final class LogBuffer {
     cut.marks()
         .forEach(mark -> positions.put(mark.group(), new Position(mark.group(), mark.index(), 0)));
     flushes = new FlushIndex(List.of());
+    point = cut;
     add(cut);
     finish();
+  }
+
+  /** Whether the entries so far are exactly those of a cut. */
+  boolean isAt(Cut cut) {
+    return cut.marks()
+        .equals(
+            positions.values().stream().map(at -> new LogMark(at.group(), at.index())).toList());
+  }
+
+  /** The time of the newest consistent cut. */
+  long time() {
+    return point.time();
+  }
+
+  /**
+   * Notes a consistent cut whose entries have all been added. Returns whether it ends a pause; it
+   * must then be added.
+   */
+  boolean reach(Cut cut) {
+    long apart = cut.time() - point.time();
+    long usual = isResumed ? 0 : 2 * state.schedule.interval() + PAUSE_MILLIS;
+    boolean endsPause =
+        apart > Pause.LONGEST_IDLE_MILLIS || (apart > usual && !cut.marks().equals(point.marks()));
+    if (endsPause) {
+      pauses.add(new Pause(point.time(), cut.time()));
+    }
+    point = cut;
+    isResumed = false;
+    return endsPause;
   }
 
   void endRange() {
@@ -137,7 +181,9 @@ final class LogBuffer {
             List.copyOf(positions.values()),
             List.copyOf(cuts),
             flushes.take(),
-            flushes.pending());
+            flushes.pending(),
+            true,
+            List.copyOf(pauses));
     byte[] content = Timeline.content(state.facts.clusterVersion(), header, fragments);
     previous =
         new LogName(
@@ -149,6 +195,7 @@ final class LogBuffer {
     previousHash = Timeline.hash(content);
     finished.add(new Finished(new RunState.Head(previous, previousHash, header), content));
     cuts.clear();
+    pauses.clear();
     cutMarks = 0;
     fragments.clear();
   }

@@ -6,6 +6,8 @@ import io.pontoon.common.protocol.archive.EntryFragment;
 import io.pontoon.common.protocol.archive.LogMark;
 import io.pontoon.ops.archive.LogEntry;
 import io.pontoon.ops.archive.LogHeader.Position;
+import io.pontoon.ops.archive.LogName;
+import io.pontoon.ops.archive.Times;
 import io.pontoon.ops.client.ServerException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -40,6 +42,9 @@ final class LogWriter implements Task {
   /** The last cut of an idle period that was stored; null after a change. */
   private @Nullable Cut idleCut;
 
+  /** The newest cut, if it was not stored because nothing had changed. */
+  private @Nullable Cut skipped;
+
   private List<LogMark> lastMarks = List.of();
   private int goneTries;
 
@@ -69,6 +74,10 @@ final class LogWriter implements Task {
     if (cut == null) {
       return POLL_MILLIS;
     }
+    RunState.Head head = state.head;
+    if (head != null && head.name().sequence() <= state.lostUpTo) {
+      keepNextCut();
+    }
     current = cut;
     if (state.disturbed.getAndSet(false)) {
       unverified.addAll(buffer.groups());
@@ -76,14 +85,47 @@ final class LogWriter implements Task {
     if (follow(cut)) {
       current = null;
       if (state.cuts.isEmpty() && !buffer.isEmpty()) {
-        buffer.finish();
+        finishObject();
       }
     }
     store();
     if (isDone()) {
       state.report(cluster);
     }
+    LogName own = ownHead();
+    if (own != null) {
+      state.marker.storeIfDue(own, state.millis(), idleCut != null);
+    }
     return 0;
+  }
+
+  /** An object that is stored anyway reaches the newest cut, unless entries have followed it. */
+  private void finishObject() {
+    if (skipped != null && buffer.isAt(skipped)) {
+      buffer.add(skipped);
+    }
+    skipped = null;
+    if (!buffer.isEmpty()) {
+      buffer.finish();
+    }
+  }
+
+  /** Until a run has stored an object, its cluster may have another history than the timeline. */
+  private @Nullable LogName ownHead() {
+    RunState.Head head = state.head;
+    return head != null && head.name().run().equals(state.run) ? head.name() : null;
+  }
+
+  /** Stores what needs no cluster: the last cut of an idle period, and the marker. */
+  void finish() throws IOException {
+    if (skipped != null && current == null && buffer.isEmpty()) {
+      finishObject();
+    }
+    store();
+    LogName own = ownHead();
+    if (own != null) {
+      state.marker.store(own, state.millis());
+    }
   }
 
   private void store() throws IOException {
@@ -92,7 +134,9 @@ final class LogWriter implements Task {
       state.timeline.put(next.head().name().toString(), next.content());
       buffer.finished().remove();
       state.head = next.head();
-      state.loggedTime = Math.max(state.loggedTime, next.head().name().time());
+      state.loggedTime = next.head().name().time();
+      state.storedAt = state.millis();
+      next.head().header().pauses().forEach(state.marker::add);
     }
   }
 
@@ -100,12 +144,20 @@ final class LogWriter implements Task {
   private boolean follow(Cut cut) throws DivergedException {
     if (!buffer.hasRange()) {
       if (cut.consistent()) {
-        buffer.beginRange(cut);
+        buffer.beginRange(clamped(cut));
+        skipped = null;
+        idleCut = null;
       }
       return true;
     }
     for (LogMark mark : cut.marks()) {
       compare(mark, cut.consistent());
+    }
+    if (cut.consistent() && isSetBack(cut)) {
+      beginGap(
+          "the archive ends at %s, which is in the future, so a clock was wrong"
+              .formatted(Times.shown(buffer.time())));
+      return true;
     }
     try {
       for (LogMark mark : cut.marks()) {
@@ -118,15 +170,26 @@ final class LogWriter implements Task {
           }
         }
       }
-      record(cut);
+      record(clamped(cut));
     } catch (ServerException failed) {
       if (failed.error().startsWith(ArchiveRun.LOG_GONE) && ++goneTries >= GONE_TRIES) {
-        beginGap(failed.error());
+        beginGap(failed.error().substring(failed.error().indexOf(' ') + 1));
       } else if (!failed.error().startsWith(ArchiveRun.GROUP_GONE)) {
         throw failed; // A cut with a removed group is skipped: later cuts do not need that group.
       }
     }
     return true;
+  }
+
+  private boolean isSetBack(Cut cut) {
+    return buffer.time() - cut.time() > 2 * ArchiveClock.TOLERANCE_MILLIS;
+  }
+
+  /** Times do not fall for a small correction of a clock. A large one begins a new range. */
+  private Cut clamped(Cut cut) {
+    return cut.consistent() && isSetBack(cut)
+        ? cut
+        : new Cut(Math.max(cut.time(), buffer.time()), cut.consistent(), cut.marks());
   }
 
   /** Of equal cuts it keeps the first two, which show where the writes ended, then one a minute. */
@@ -136,13 +199,16 @@ final class LogWriter implements Task {
       if (!buffer.isEmpty()) {
         buffer.add(cut);
       }
-    } else if (last != null
+    } else if (!buffer.reach(cut)
+        && last != null
         && last.marks().equals(cut.marks())
         && cut.time() - last.time() < IDLE_MILLIS) {
+      skipped = cut;
       if (buffer.isEmpty()) {
         state.loggedTime = cut.time();
       }
     } else {
+      skipped = null;
       buffer.add(cut);
       idleCut = cut.marks().equals(lastMarks) ? cut : null;
       lastMarks = cut.marks();
@@ -154,10 +220,7 @@ final class LogWriter implements Task {
     state.cuts.clear();
     state.gaps.incrementAndGet();
     goneTries = 0;
-    state.events.accept(
-        "gap: "
-            + cause.substring(cause.indexOf(' ') + 1)
-            + ". A new range begins, with a new base");
+    state.events.accept("gap: " + cause + ". A new range begins, with a new base");
   }
 
   private void compare(LogMark mark, boolean isCurrent) throws DivergedException {

@@ -1,7 +1,6 @@
 package io.pontoon.ops.archive.run;
 
 import io.pontoon.common.codec.MessageCodec;
-import io.pontoon.common.env.Clock;
 import io.pontoon.common.protocol.archive.ArchiveReport;
 import io.pontoon.common.protocol.archive.Cut;
 import io.pontoon.common.protocol.archive.LogMark;
@@ -35,15 +34,16 @@ final class RunState {
   @SuppressWarnings("ArrayRecordComponent") // These records are never compared.
   record Head(LogName name, byte[] hash, LogHeader header) {}
 
-  /** What the latest cut has told about the cluster. {@code clockAhead}: of the router, ms. */
-  record Facts(int clusterVersion, ReplaySettings settings, long clockAhead) {}
+  /** What the latest cut has told about the cluster. */
+  record Facts(int clusterVersion, ReplaySettings settings) {}
 
   final Timeline timeline;
   final String run;
   final byte[] map;
   final Schedule schedule;
   final Consumer<String> events;
-  final Clock clock;
+  final ArchiveClock clock;
+  final MarkerWriter marker;
 
   /** The cuts that wait for the log writer. */
   final BlockingQueue<Cut> cuts;
@@ -58,7 +58,7 @@ final class RunState {
   /** The failure that persists, by task. */
   final Map<String, String> errors = new ConcurrentSkipListMap<>();
 
-  volatile Facts facts = new Facts(ClusterVersion.ARCHIVE, ReplaySettings.NONE, 0);
+  volatile Facts facts = new Facts(ClusterVersion.ARCHIVE, ReplaySettings.NONE);
   volatile @Nullable Head head;
 
   /** The time of the newest cut whose entries are stored. */
@@ -68,6 +68,13 @@ final class RunState {
   volatile @Nullable Base base;
 
   volatile int rangeWithBase;
+
+  /** A new base must begin behind the log object with this number, which the store may lack. */
+  volatile long lostUpTo;
+
+  /** When the head was stored, or else when the run began; monotonic. */
+  volatile long storedAt;
+
   private final AtomicLong pointTime = new AtomicLong(NEVER);
   private volatile long reportedAt;
 
@@ -77,23 +84,46 @@ final class RunState {
     this.map = map;
     this.schedule = ports.schedule();
     this.events = ports.events();
-    this.clock = ports.clock();
+    this.marker = new MarkerWriter(timeline);
+    this.clock = new ArchiveClock(ports.clock(), marker::add);
     this.cuts = new LinkedBlockingQueue<>(cutsMax);
     this.reportedAt = millis();
+    this.storedAt = reportedAt;
   }
 
   /** Monotonic. */
   long millis() {
-    return clock.monotonicNanos() / 1_000_000;
+    return clock.monotonicMillis();
   }
 
-  /** The time by the router's clock, which is that of all times in the archive. */
+  /** The time by the clock that dates the archive. */
   long clusterTime() {
-    return clock.wallMillis() + facts.clockAhead();
+    return clock.now();
   }
 
   void restorableAt(long time) {
-    pointTime.accumulateAndGet(time, Math::max);
+    pointTime.updateAndGet(known -> isAhead(known) ? time : Math.max(known, time));
+  }
+
+  /** Whether a time lies in the future, because a wrong clock has given it. */
+  private boolean isAhead(long time) {
+    return time - clusterTime() > schedule.interval() + ArchiveClock.TOLERANCE_MILLIS;
+  }
+
+  /** The store has lost an object of the newest point, so only a new base makes a point again. */
+  void onLoss(long sequence) {
+    lostUpTo = sequence;
+    rangeWithBase = 0;
+    pointTime.set(NEVER);
+  }
+
+  /** Sets or clears a failure that persists, and tells the operator of a new one. */
+  void setError(String name, String error) {
+    if (error.isEmpty()) {
+      errors.remove(name);
+    } else if (!error.equals(errors.put(name, error))) {
+      events.accept(error);
+    }
   }
 
   boolean isRestorable() {
@@ -141,6 +171,6 @@ final class RunState {
   }
 
   private long age(long time) {
-    return time == NEVER ? ArchiveReport.NEVER : Math.max(0, clusterTime() - time);
+    return time == NEVER || isAhead(time) ? ArchiveReport.NEVER : Math.max(0, clusterTime() - time);
   }
 }

@@ -16,6 +16,7 @@ import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -40,12 +41,7 @@ public final class IndexWriter {
 
   /** Takes the value of a dump's field {@link RdbWriter#SEARCH_CATALOG}. */
   public void restore(String encoded) {
-    SearchCatalog catalog;
-    try {
-      catalog = SearchCatalog.decode(Base64.getDecoder().decode(encoded));
-    } catch (IllegalArgumentException damaged) {
-      throw new RdbException("the definitions of its search indexes are damaged");
-    }
+    SearchCatalog catalog = decode(encoded);
     to.select(0);
     for (IndexEntry index : catalog.indexes()) {
       List<String> words = new ArrayList<>(index.words());
@@ -62,6 +58,39 @@ public final class IndexWriter {
                     "FT.CONFIG SET " + name + " " + value + " was refused: " + reply.utf8());
               }
             });
+  }
+
+  private static SearchCatalog decode(String encoded) {
+    try {
+      return SearchCatalog.decode(Base64.getDecoder().decode(encoded));
+    } catch (IllegalArgumentException damaged) {
+      throw new RdbException("the definitions of its search indexes are damaged");
+    }
+  }
+
+  /**
+   * The first name of a dump's indexes or aliases that a cluster uses for something else.
+   *
+   * @param info executes FT.INFO there
+   */
+  public static Optional<String> conflict(String encoded, Function<String, Reply> info) {
+    for (IndexEntry index : decode(encoded).indexes()) {
+      List<String> words = new ArrayList<>(index.words());
+      words.set(0, index.qualified(index.name()));
+      Optional<String> taken =
+          Stream.concat(Stream.of(index.name()), index.aliases().stream())
+              .map(index::qualified)
+              .filter(
+                  name -> {
+                    Reply existing = info.apply(name);
+                    return !existing.isError() && !isSame(withScan(words), existing);
+                  })
+              .findFirst();
+      if (taken.isPresent()) {
+        return taken;
+      }
+    }
+    return Optional.empty();
   }
 
   /**
@@ -101,7 +130,7 @@ public final class IndexWriter {
     List<String> words = withScan(given);
     Reply reply = call("FT.CREATE", words);
     if (reply.isError() && isAlreadyDone(reply)) {
-      if (isSame(words) && !(isExact && replaces)) {
+      if (isSame(words, call("FT.INFO", List.of(name))) && !(isExact && replaces)) {
         reply = Reply.of('+', new byte[0]);
       } else if (replaces && !call("FT.DROPINDEX", List.of(name)).isError()) {
         reply = call("FT.CREATE", words);
@@ -149,14 +178,13 @@ public final class IndexWriter {
   }
 
   /** Whether Pontoon's index of this name has the same definition, as far as FT.INFO tells. */
-  private boolean isSame(List<String> words) {
+  private static boolean isSame(List<String> words, Reply info) {
     String name = words.getFirst();
     try {
       RespWriter described = new RespWriter(256);
       RespWriter ours = new RespWriter(256);
       DefinitionInfo.write(IndexDefinition.parse(words), described);
-      DefinitionInfo.write(
-          IndexDefinition.parse(new IndexInfo(call("FT.INFO", List.of(name))).words(name)), ours);
+      DefinitionInfo.write(IndexDefinition.parse(new IndexInfo(info).words(name)), ours);
       return Arrays.equals(described.toBytes(), ours.toBytes());
     } catch (SearchException refused) {
       return false;

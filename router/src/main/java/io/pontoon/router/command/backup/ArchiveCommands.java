@@ -19,6 +19,8 @@ import io.pontoon.router.cluster.reply.Failure;
 import io.pontoon.router.cluster.reply.ReplySink;
 import io.pontoon.router.request.Handlers;
 import io.pontoon.router.request.RouterLoop;
+import io.pontoon.router.transaction.MigrationPauses;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashMap;
@@ -28,6 +30,7 @@ import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.zip.CRC32C;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -36,17 +39,39 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class ArchiveCommands {
   private static final long HOLD_NANOS_MIN = 25_000_000;
+  private static final int VOIDS_BEFORE_PAUSE = 2;
+  private static final int VOIDS_WITH_PAUSE = 40;
+  private static final int VOIDS_OF_CYCLE = 80;
   private static final Failure SYNTAX = Failure.of("ERR syntax error");
 
   private final RouterLoop loop;
   private final Clock clock;
   private final Randomness randomness;
+  private final String timelinePrefix;
   private long holdNanos = HOLD_NANOS_MIN;
+  private int voidsInRow;
 
-  public ArchiveCommands(RouterLoop loop, Clock clock, Randomness randomness) {
+  /** {@code fork}: the value of {@code cluster.fork}. */
+  public ArchiveCommands(RouterLoop loop, Clock clock, Randomness randomness, String fork) {
+    this.timelinePrefix = timelinePrefix(fork);
     this.loop = loop;
     this.clock = clock;
     this.randomness = randomness;
+  }
+
+  /**
+   * A fork inherits the original's timeline and run with its data. Its own timelines begin with a
+   * hash of its name, which tells them from inherited ones.
+   */
+  private static String timelinePrefix(String fork) {
+    CRC32C hash = new CRC32C();
+    hash.update(fork.getBytes(StandardCharsets.UTF_8));
+    return fork.isEmpty() ? "" : HexFormat.of().toHexDigits((int) hash.getValue());
+  }
+
+  private boolean hasOwnTimeline(ClusterSettings settings) {
+    return !settings.archiveTimeline().isEmpty()
+        && settings.archiveTimeline().startsWith(timelinePrefix);
   }
 
   public void register(Handlers handlers) {
@@ -67,6 +92,9 @@ public final class ArchiveCommands {
               ArchiveRun.isId(run)
                   ? ArchiveRun.refusal(run, map().settings())
                   : "ERR invalid run ID; ARCHIVE START returns one";
+          if (refusal == null && !hasOwnTimeline(map().settings())) {
+            refusal = ArchiveRun.UNKNOWN + ", which was begun before this cluster was forked";
+          }
           if (refusal == null) {
             command.accept(request.args(), request.reply());
           } else {
@@ -88,8 +116,11 @@ public final class ArchiveCommands {
     Function<ClusterSettings, List<String>> ids =
         before ->
             List.of(
-                isNew || before.archiveTimeline().isEmpty()
-                    ? HexFormat.of().toHexDigits(randomness.nextLong())
+                isNew || !hasOwnTimeline(before)
+                    ? timelinePrefix
+                        + HexFormat.of()
+                            .toHexDigits(randomness.nextLong())
+                            .substring(timelinePrefix.length())
                     : before.archiveTimeline(),
                 ArchiveRun.newId(before, randomness.nextLong()));
     new RunChange(loop, ids, () -> reply(sink, this::writeRun), sink).request();
@@ -122,6 +153,7 @@ public final class ArchiveCommands {
                       result.holdExpired() ? 2 * holdNanos : holdNanos - holdNanos / 8,
                       HOLD_NANOS_MIN,
                       ArchiveRequest.HOLD_NANOS_MAX);
+              yieldMoves(result);
               reply(
                   sink,
                   to -> {
@@ -133,6 +165,17 @@ public final class ArchiveCommands {
                   });
             })
         .begin();
+  }
+
+  /**
+   * Slot moves load the leaders and change the map, and either can void a cut. So they pause while
+   * cuts keep failing. They get a turn now and then, since the cuts may fail for another reason.
+   */
+  private void yieldMoves(CutRound.Result result) {
+    voidsInRow = result.cut().consistent() ? 0 : voidsInRow + 1;
+    if (voidsInRow >= VOIDS_BEFORE_PAUSE && voidsInRow % VOIDS_OF_CYCLE < VOIDS_WITH_PAUSE) {
+      MigrationPauses.pauseAll(loop.clusterClient());
+    }
   }
 
   private void read(Args args, ReplySink sink) {

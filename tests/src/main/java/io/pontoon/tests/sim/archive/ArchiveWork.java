@@ -1,6 +1,5 @@
 package io.pontoon.tests.sim.archive;
 
-import io.pontoon.common.env.Clock;
 import io.pontoon.common.env.sim.SimDisk;
 import io.pontoon.common.protocol.archive.Cut;
 import io.pontoon.common.protocol.archive.LogMark;
@@ -8,6 +7,7 @@ import io.pontoon.common.rdb.RdbInput;
 import io.pontoon.common.rdb.RdbReader;
 import io.pontoon.common.rdb.RdbTarget;
 import io.pontoon.common.rdb.RdbWriter;
+import io.pontoon.ops.archive.ArchiveException;
 import io.pontoon.ops.archive.Base;
 import io.pontoon.ops.archive.Catalog;
 import io.pontoon.ops.archive.Flush;
@@ -54,6 +54,12 @@ public final class ArchiveWork {
   private static final int WRITERS = 8;
   private static final int RESTORED_CUTS = 60;
   private static final int RESTORED_FLUSHES = 4;
+  private static final double HOSTILE_WORLDS = 0.4;
+
+  /** The archiver checks its store this often, and reads at least so many objects each time. */
+  private static final long CHECK_MILLIS = 30_000;
+
+  private static final int OBJECTS_OF_CHECK = 40;
 
   /**
    * A longer world has fewer writes and cuts a second, and restores fewer points of its longer
@@ -64,6 +70,7 @@ public final class ArchiveWork {
   private final SimWorld world;
   private final SimRandom chance;
   private final SimStore store;
+  private final SimClocks clocks;
   private final int stretch;
   private final MarkedWrites writes;
   private final List<SimClient> clients;
@@ -75,11 +82,22 @@ public final class ArchiveWork {
   private long[] dueAt = {};
   private int nextClient = FIRST_CLIENT + WRITERS;
   private int restored;
+  private boolean isDamaged;
 
   public ArchiveWork(SimWorld world) {
     this.world = world;
     this.chance = world.chance().stream("archive");
     this.store = new SimStore(world);
+    this.clocks = new SimClocks(world);
+    SimRandom hostility = world.chance().stream("archive faults");
+    if (hostility.chance(HOSTILE_WORLDS)) {
+      store.turnHostile();
+    }
+    clocks.errors =
+        _ ->
+            world.time() < world.plan().safetyNanos() && hostility.chance(0.02)
+                ? hostility.pick(List.of(-SimClocks.MONTH_MILLIS, SimClocks.MONTH_MILLIS))
+                : 0;
     this.writes = new MarkedWrites(world);
     long seconds = world.plan().safetyNanos() / MILLI / 1_000;
     this.stretch = (int) Math.max(1, seconds / DENSE_SECONDS);
@@ -101,25 +119,13 @@ public final class ArchiveWork {
             this::connect,
             store,
             Sealer.unencrypted(),
-            new WorldClock(world),
+            clocks,
             schedule,
             line -> world.say(() -> "archiver: " + line));
   }
 
-  private record WorldClock(SimWorld world) implements Clock {
-    @Override
-    public long monotonicNanos() {
-      return world.time();
-    }
-
-    @Override
-    public long wallMillis() {
-      return world.time() / MILLI;
-    }
-  }
-
   private ClusterPort connect() {
-    connections.add(new SimPort(world, nextClient++, cuts));
+    connections.add(new SimPort(world, nextClient++, cuts, clocks));
     return connections.getLast();
   }
 
@@ -187,18 +193,38 @@ public final class ArchiveWork {
   public void check() {
     long quiet = world.time();
     try {
+      if (store.isHostile()) {
+        store.unlisted.clear();
+        awaitChecks(quiet);
+      }
       while (!isArchived(quiet)) {
-        if (world.time() - quiet > RECOVERS_WITHIN) {
-          throw new SimFailure(
-              "no archive", "the last writes cannot be restored long after the last fault");
-        }
-        runUntil(world.time() + 200 * MILLI);
+        proceed(quiet);
       }
       kill();
       store.freeze();
       restoreAll(catalog(), quiet);
     } catch (IOException | BrokenPromise failed) {
       throw new SimFailure("a restore fails", String.valueOf(failed.getMessage()), failed);
+    }
+  }
+
+  private void proceed(long quiet) {
+    if (world.time() - quiet > RECOVERS_WITHIN) {
+      throw new SimFailure(
+          "no archive", "the last writes cannot be restored long after the last fault");
+    }
+    runUntil(world.time() + 200 * MILLI);
+  }
+
+  /**
+   * Gives the archiver the time for two passes over its objects, in which it must find any loss.
+   */
+  private void awaitChecks(long quiet) {
+    for (int left = 2 + store.objects.size() / OBJECTS_OF_CHECK; left > 0; left--) {
+      clocks.skip(CHECK_MILLIS);
+      do {
+        proceed(quiet);
+      } while (archiver == null || !archiver.isRestorable());
     }
   }
 
@@ -228,6 +254,13 @@ public final class ArchiveWork {
   }
 
   private void restoreAll(Catalog catalog, long quiet) throws IOException {
+    Verification verification = new Verification(catalog, _ -> {});
+    verification.checkObjects();
+    verification.checkReplay(new SimDisk());
+    isDamaged = !verification.problems().isEmpty();
+    if (isDamaged && !store.isHostile()) {
+      throw new SimFailure("a restore fails", verification.problems().getFirst());
+    }
     List<Long> times = new ArrayList<>();
     List<Flush> flushes = new ArrayList<>();
 
@@ -250,14 +283,19 @@ public final class ArchiveWork {
 
     for (int left = RESTORED_FLUSHES; left > 0 && !flushes.isEmpty(); left--) {
       String id = flushes.remove(chance.below(flushes.size())).id();
-      writes.checkBeforeFlush(
-          state(restore(catalog).beforeFlush(id).orElseThrow()), "before flush " + id);
+      try {
+        writes.checkBeforeFlush(
+            state(restore(catalog).beforeFlush(id).orElseThrow()), "before flush " + id);
+      } catch (IOException failed) {
+        excuse(failed);
+      }
     }
-    Verification verification = new Verification(catalog, _ -> {});
-    verification.checkObjects();
-    verification.checkReplay(new SimDisk());
-    if (!verification.problems().isEmpty()) {
-      throw new SimFailure("a restore fails", verification.problems().getFirst());
+  }
+
+  /** Only the damage that the verification has reported may keep an object from being read. */
+  private void excuse(IOException failed) throws IOException {
+    if (!isDamaged || !ArchiveException.isUnusable(failed)) {
+      throw failed;
     }
   }
 
@@ -269,7 +307,11 @@ public final class ArchiveWork {
     Base base = range.bases().getFirst();
     Set<Cut> stored = new HashSet<>();
     for (LogName name : range.logsFrom(base)) {
-      stored.addAll(catalog.timeline().log(name).header().cuts());
+      try {
+        stored.addAll(catalog.timeline().log(name).header().cuts());
+      } catch (IOException failed) {
+        excuse(failed);
+      }
     }
     return cuts.stream()
         .filter(taken -> stored.contains(taken.cut()) && base.precedes(taken.cut()))
@@ -281,7 +323,7 @@ public final class ArchiveWork {
     List<Flush> flushes = new ArrayList<>();
     catalog.flushes(range, flushes::add, _ -> {});
     flushes.removeIf(flush -> !flush.command().endsWith(" " + MarkedWrites.FLUSHED_DATABASE));
-    if (!stored.isEmpty()) {
+    if (!stored.isEmpty() && !isDamaged) {
       writes.checkListed(flushes.size(), stored.getFirst().returned(), stored.getLast().asked());
     }
     return flushes;
@@ -295,11 +337,23 @@ public final class ArchiveWork {
     Range range =
         catalog.ranges().reversed().stream()
             .filter(
-                each -> !each.bases().isEmpty() && each.bases().getFirst().name().time() <= time)
+                each ->
+                    !each.bases().isEmpty()
+                        && each.bases().getFirst().name().time() <= time
+                        && time <= each.end())
             .findFirst()
             .orElseThrow();
     List<SimPort.Taken> stored = storedCuts(catalog, range);
-    Replay replay = restore(catalog).at(time, false);
+    Replay replay;
+    try {
+      replay = restore(catalog).at(time, false);
+    } catch (IOException failed) {
+      if (time <= range.logs().getLast().time()
+          && !String.valueOf(failed.getMessage()).contains("inside a pause")) {
+        excuse(failed);
+      }
+      return;
+    }
     if (replay.cut().time() > time) {
       throw new SimFailure("a restore of no instant", replay.cut() + " is later than " + time);
     }

@@ -7,8 +7,11 @@ import io.pontoon.ops.client.ServerException;
 import io.pontoon.tests.sim.SimClient;
 import io.pontoon.tests.sim.SimWorld;
 import io.pontoon.tests.sim.Work;
+import io.pontoon.tests.sim.archive.SimClocks.Source;
 import io.pontoon.tests.sim.base.PendingCommand;
 import io.pontoon.tests.sim.base.Reply;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -25,8 +28,10 @@ final class SimPort implements ClusterPort, Work {
   private final SimWorld world;
   private final SimClient client;
   private final List<Taken> cuts;
+  private final SimClocks clocks;
 
-  SimPort(SimWorld world, int number, List<Taken> cuts) {
+  SimPort(SimWorld world, int number, List<Taken> cuts, SimClocks clocks) {
+    this.clocks = clocks;
     this.world = world;
     this.client = new SimClient(world, number, this, 0, 0);
     this.cuts = cuts;
@@ -72,14 +77,29 @@ final class SimPort implements ClusterPort, Work {
     if (call.reply.isError()) {
       throw new ServerException(words[0], call.reply.text());
     }
-    io.pontoon.ops.client.Reply reply = call.reply.asClientReply();
-    if (words.length > 1 && words[1].equals("CUT")) {
-      Cut cut = MessageCodec.decode(Cut.class, reply.parts().getFirst().bytes());
-      if (cut.consistent()) {
-        cuts.add(new Taken(cut, asked, world.time()));
-      }
+    return withTime(words.length > 1 ? words[1] : "", call.reply.asClientReply(), asked);
+  }
+
+  /** Passes the router's time in a reply through the simulated clocks. */
+  private io.pontoon.ops.client.Reply withTime(
+      String verb, io.pontoon.ops.client.Reply reply, long asked) {
+    if (verb.equals("STORED")) {
+      long time = clocks.ofRouter(reply.number()) + clocks.errors.applyAsLong(Source.REPORT);
+      return io.pontoon.ops.client.Reply.of(
+          ':', Long.toString(time).getBytes(StandardCharsets.US_ASCII));
+    } else if (!verb.equals("CUT")) {
+      return reply;
     }
-    return reply;
+    Cut cut = MessageCodec.decode(Cut.class, reply.parts().getFirst().bytes());
+    long time = clocks.ofRouter(cut.time());
+    if (cut.consistent()) {
+      cuts.add(new Taken(new Cut(time, true, cut.marks()), asked, world.time()));
+    }
+    Cut heard =
+        new Cut(time + clocks.errors.applyAsLong(Source.CUT), cut.consistent(), cut.marks());
+    List<io.pontoon.ops.client.Reply> parts = new ArrayList<>(reply.parts());
+    parts.set(0, io.pontoon.ops.client.Reply.of('$', MessageCodec.encode(heard)));
+    return new io.pontoon.ops.client.Reply(reply.type(), null, parts);
   }
 
   @Override

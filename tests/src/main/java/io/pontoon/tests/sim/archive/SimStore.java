@@ -5,16 +5,25 @@ import io.pontoon.ops.objectstore.ObjectStore;
 import io.pontoon.ops.objectstore.StoreException;
 import io.pontoon.tests.sim.SimWorld;
 import io.pontoon.tests.sim.base.SimRandom;
+import java.util.HashSet;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** An object store in memory. A call takes simulated time, and may fail or kill its caller. */
+/**
+ * An object store in memory. A call takes simulated time, and may fail or kill its caller. A
+ * hostile store also has each {@link ObjectFault} and {@link PageFault}.
+ */
 @NullMarked
 final class SimStore implements ObjectStore {
   private static final long MILLI = 1_000_000;
+
+  private static final int HOSTILE_PAGE_ENTRIES = 40;
 
   /** Unwinds an archiver that is killed in the middle of a call. */
   static final class Killed extends RuntimeException {
@@ -23,7 +32,14 @@ final class SimStore implements ObjectStore {
 
   private final SimWorld world;
   private final SimRandom chance;
-  private final NavigableMap<String, byte[]> objects = new TreeMap<>();
+  final NavigableMap<String, byte[]> objects = new TreeMap<>();
+  final Set<String> unlisted = new HashSet<>();
+
+  /** Is asked for each page that is served. */
+  Supplier<Optional<PageFault>> pageFaults = Optional::empty;
+
+  int pageEntries = PAGE_ENTRIES_MAX;
+  private boolean isHostile;
   private final long faultsUntil;
   private long downUntil;
   private boolean takesTime = true;
@@ -32,6 +48,20 @@ final class SimStore implements ObjectStore {
     this.world = world;
     this.chance = world.chance().stream("store");
     this.faultsUntil = world.plan().safetyNanos();
+  }
+
+  void turnHostile() {
+    isHostile = true;
+    pageEntries = HOSTILE_PAGE_ENTRIES;
+    pageFaults =
+        () ->
+            strikes(0.05)
+                ? Optional.of(chance.pick(List.of(PageFault.values())))
+                : Optional.empty();
+  }
+
+  boolean isHostile() {
+    return isHostile;
   }
 
   /** From here on calls leave the world alone. */
@@ -73,6 +103,12 @@ final class SimStore implements ObjectStore {
   public void put(String name, byte[] content) throws StoreException {
     world.say(() -> "the archiver stores " + name);
     change(name, content);
+    if (isHostile && strikes(0.04)) {
+      ObjectFault fault = chance.pick(List.of(ObjectFault.values()));
+      String victim = chance.pick(List.copyOf(objects.keySet()));
+      world.say(() -> "the store's fault " + fault + " strikes " + victim);
+      fault.strike(victim, objects, unlisted);
+    }
   }
 
   @Override
@@ -94,11 +130,15 @@ final class SimStore implements ObjectStore {
   public Page list(String prefix, String after) throws StoreException {
     before();
     List<Entry> entries =
-        objects.tailMap(after, false).entrySet().stream()
-            .filter(object -> object.getKey().startsWith(prefix))
+        objects.subMap(prefix, prefix + Character.MAX_VALUE).entrySet().stream()
+            .filter(object -> !unlisted.contains(object.getKey()))
             .map(object -> new Entry(object.getKey(), object.getValue().length))
             .toList();
-    return new Page(entries, false);
+    int first = (int) entries.stream().filter(entry -> entry.name().compareTo(after) <= 0).count();
+    return pageFaults
+        .get()
+        .map(fault -> fault.serve(entries, first, pageEntries))
+        .orElseGet(() -> PageFault.page(entries, first, pageEntries));
   }
 
   @Override

@@ -1,33 +1,20 @@
 package io.pontoon.tests.sim.archive;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pontoon.common.codec.MessageCodec;
+import io.pontoon.common.command.option.ClusterSettings;
 import io.pontoon.common.config.NodeConfig;
-import io.pontoon.common.config.PlacementConfig;
-import io.pontoon.common.env.Clock;
-import io.pontoon.common.env.sim.SimDisk;
+import io.pontoon.common.config.RouterConfig;
 import io.pontoon.common.protocol.archive.Cut;
 import io.pontoon.common.protocol.archive.ReplaySettings;
-import io.pontoon.common.rdb.RdbInput;
-import io.pontoon.common.rdb.RdbReader;
-import io.pontoon.common.rdb.RdbTarget;
-import io.pontoon.common.rdb.RdbWriter;
-import io.pontoon.ops.archive.Catalog;
-import io.pontoon.ops.archive.Flush;
-import io.pontoon.ops.archive.Range;
-import io.pontoon.ops.archive.restore.Replay;
+import io.pontoon.node.meta.MapChange;
 import io.pontoon.ops.archive.restore.Restore;
 import io.pontoon.ops.archive.restore.Verification;
-import io.pontoon.ops.archive.run.Archiver;
 import io.pontoon.ops.archive.run.ClusterPort;
-import io.pontoon.ops.archive.run.Schedule;
 import io.pontoon.ops.client.Reply;
-import io.pontoon.ops.objectstore.Sealer;
-import io.pontoon.tests.sim.Scenario;
-import io.pontoon.tests.together.StringsOfDump;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,148 +22,46 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Points and flushes stay restorable when groups are merged and the archiver restarts. */
-@Tag("long")
-final class ArchiveAndMergesTest extends Scenario {
-  private static final int CUTS = 0;
-  private static final int LOG = 1;
-  private static final int BASES = 2;
-
-  private final List<SimPort.Taken> cuts = new ArrayList<>();
-  private Archiver archiver;
-  private SimStore objects;
+final class ArchiveAndMergesTest extends ArchivedScenario {
   private boolean voidsCuts;
-  private long baseEvery;
-  private int nextClient = 6_000;
 
-  /** The store's faults have ended when a scenario begins. A base is due whenever one is asked. */
-  private void startArchived(int groups) throws IOException {
-    start(
-        1,
-        groups,
-        config ->
-            config
-                .with(NodeConfig.WAL_SEGMENT_BYTES, 1L << 20)
-                .with(NodeConfig.WAL_BYTES_MAX, 1L << 30)
-                .with(PlacementConfig.SLOT_MOVES, 0)
-                .with(PlacementConfig.SLOT_MOVES_PER_NODE, 4_096)
-                .with(PlacementConfig.SLOT_MOVES_PER_GROUP, 4_096)
-                .with(PlacementConfig.SLOTS_PER_SECOND, 100_000)
-                .with(PlacementConfig.GROUP_LINGERS, 2_000));
-    startRun(() -> new SimPort(world, nextClient++, cuts));
+  /** Returns the key of a second group that has only one slot, so that its merge is short. */
+  private String startWithSmallGroup() throws IOException {
+    startArchived(1);
+    String key = key(1);
+    check("SHARDS ADD 1", "+OK");
+    await("a second group", () -> world.watch().map().group(2) != null);
+    leader(2);
+    move(key);
+    await("the move of a slot", () -> groupOf(key) == 2);
     store();
-    base();
+    return key;
   }
 
-  private void startRun(Supplier<ClusterPort> ports) throws IOException {
-    if (objects == null) {
-      objects = new SimStore(world);
-    }
-    Clock clock =
-        new Clock() {
-          @Override
-          public long monotonicNanos() {
-            return world.time();
-          }
-
-          @Override
-          public long wallMillis() {
-            return unixMillis();
-          }
-        };
-    archiver =
-        Archiver.start(
-            new Archiver.Ports(
-                ports,
-                objects,
-                Sealer.unencrypted(),
-                clock,
-                new Schedule(1, baseEvery, Long.MAX_VALUE / 2),
-                _ -> {}),
-            false);
-    pass(SECOND);
-  }
-
-  /** Takes a cut without storing it, as the archiver does while its store is down. */
-  private long cut() {
-    int before = cuts.size();
-    for (int tries = 0; cuts.size() == before; tries++) {
-      assertTrue(tries < 50, "no consistent cut");
+  /** Waits until the group has been empty for twice the linger time. */
+  private void mergeWhileNothingIsStored(String key) {
+    check("CONFIG SET min-shards 1", "+OK");
+    check("SHARDS REMOVE 2", "+OK");
+    check("REBALANCE START", "+OK");
+    for (int steps = 0, empty = 0; empty < 14; steps++) {
+      assertTrue(steps < 100, "the group keeps its slot");
       pass(300 * MILLI);
       archiver.tasks().get(CUTS).step();
+      empty = groupOf(key) == 1 ? empty + 1 : 0;
     }
-    return cuts.getLast().cut().time();
-  }
-
-  private void store() throws IOException {
-    cut();
-    archiver.drain();
-  }
-
-  private void base() throws IOException {
-    int before = catalog().bases().size();
-    for (int tries = 0; catalog().bases().size() == before; tries++) {
-      assertTrue(tries < 200, "no base");
-      pass(100 * MILLI);
-      archiver.tasks().get(BASES).step();
-    }
-  }
-
-  private Catalog catalog() throws IOException {
-    return Catalog.read(archiver.timeline());
-  }
-
-  private Restore restore() throws IOException {
-    return new Restore(catalog(), new SimDisk(), _ -> {});
-  }
-
-  private List<Flush> flushes() throws IOException {
-    List<Flush> flushes = new ArrayList<>();
-    Catalog catalog = catalog();
-    for (Range range : catalog.ranges()) {
-      catalog.flushes(range, flushes::add, _ -> {});
-    }
-    return flushes;
-  }
-
-  private static Map<String, String> strings(Replay replay) throws IOException {
-    ByteArrayOutputStream dump = new ByteArrayOutputStream();
-    RdbWriter to = new RdbWriter(dump::write, RdbTarget.DEFAULT);
-    try (replay) {
-      replay.export(to, 0);
-    }
-    to.end();
-    Map<String, String> strings = new TreeMap<>();
-    RdbReader.read(
-        new RdbInput(dump.toByteArray(), 0, dump.size(), Integer.MAX_VALUE),
-        new StringsOfDump(strings));
-    strings.remove("");
-    return strings;
-  }
-
-  /** Waits for longer than the merge and the linger time take. */
-  private void mergeWhileNothingIsStored() {
-    check("REBALANCE START; SHARDS REMOVE 2", "+OK");
-    for (int i = 0; i < 60 && world.watch().map().group(2) != null; i++) {
-      pass(300 * MILLI);
-      archiver.tasks().get(CUTS).step();
-    }
-    pass(SECOND);
   }
 
   @Test
   void aPointFromAnOutageOfTheStoreSurvivesAMerge() throws IOException {
-    startArchived(2);
-    String key = key(2);
+    String key = startWithSmallGroup();
     check("SET " + key + " old", "+OK");
     store();
     check("SET " + key + " new", "+OK");
     long point = cut();
-    mergeWhileNothingIsStored();
+    mergeWhileNothingIsStored(key);
     store();
 
     assertEquals(1, catalog().ranges().size(), "the archive shows no gap");
@@ -186,11 +71,10 @@ final class ArchiveAndMergesTest extends Scenario {
 
   @Test
   void aFlushDuringAnOutageOfTheStoreIsListedAfterAMerge() throws IOException {
-    startArchived(2);
-    String key = key(2);
+    String key = startWithSmallGroup();
     check("SET " + key + " v", "+OK");
     check("FLUSHALL", "+OK");
-    mergeWhileNothingIsStored();
+    mergeWhileNothingIsStored(key);
     store();
 
     assertEquals(1, flushes().size());
@@ -268,13 +152,55 @@ final class ArchiveAndMergesTest extends Scenario {
     ReplaySettings changed = new ReplaySettings(7, 7_000, false);
     startRun(
         () -> changingCuts(parts -> parts.set(1, Reply.of('$', MessageCodec.encode(changed)))));
-    pass(60 * SECOND);
+    clocks.skip(60_000);
     check("SET key 1", "+OK");
     store();
 
     base();
 
     assertEquals(changed, catalog().bases().getLast().manifest().settings());
+  }
+
+  /** The first leader's answers come too late for the holds, as on an overloaded machine. */
+  @Test
+  void slotMovesWaitWhileCutsKeepFailing() throws IOException {
+    String key = startWithSmallGroup();
+    String other = key(1);
+    String cut = "ARCHIVE CUT " + world.watch().map().settings().archiveRun();
+    for (int i = 0; i < 6; i++) {
+      delay(leader(1), router(2), 450 * MILLI);
+      assertTrue(call(cut).contains("no leader has answered"));
+      if (i == 2) {
+        move(other);
+      }
+    }
+    assertEquals(1, groupOf(other));
+    await("the move, once cuts succeed", () -> cut() > 0 && groupOf(other) == groupOf(key));
+  }
+
+  /** The settings are given the original's IDs, as those of a copied directory have them. */
+  @Test
+  void aForkContinuesOnlyItsOwnTimeline() throws IOException {
+    nodeSettings = config -> config.with(NodeConfig.CLUSTER_FORK, "staging");
+    routerSettings = config -> config.with(RouterConfig.CLUSTER_FORK, "staging");
+    startArchived(1);
+    String own = archiver.timeline().id();
+    startRun(this::connect);
+    assertEquals(own, archiver.timeline().id());
+
+    String inherited = "0123456789abcdef";
+    ClusterSettings settings = world.watch().map().settings();
+    world
+        .nemesis()
+        .request(
+            new MapChange.Configured(
+                settings.revision(),
+                new TreeMap<>(Map.of(ClusterSettings.ARCHIVE_TIMELINE, inherited))));
+    await(
+        "the refusal of the original's archiver",
+        () -> call("ARCHIVE CUT " + settings.archiveRun()).contains("forked"));
+    startRun(this::connect);
+    assertNotEquals(inherited, archiver.timeline().id());
   }
 
   private void makeVoid(List<Reply> parts) {
@@ -287,7 +213,7 @@ final class ArchiveAndMergesTest extends Scenario {
   }
 
   private ClusterPort changingCuts(Consumer<List<Reply>> change) {
-    SimPort port = new SimPort(world, nextClient++, cuts);
+    SimPort port = connect();
     return new ClusterPort() {
       @Override
       public Reply ask(String... words) {

@@ -1,0 +1,72 @@
+package io.pontoon.ops.objectstore;
+
+import io.pontoon.ops.objectstore.ObjectStore.Entry;
+import java.util.ArrayDeque;
+import java.util.Iterator;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** Fetches the next objects of a list in parallel, so that a store's latency is paid rarely. */
+@NullMarked
+final class ReadAhead implements ObjectStore.Reads {
+  /** With 50 ms a request, so many fetch the 86,400 log objects of a day in 90 seconds. */
+  static final int REQUESTS_MAX = 48;
+
+  /** The bound on the objects that are in flight or waiting. A larger one is fetched alone. */
+  static final long BYTES_MAX = 48 << 20;
+
+  private record Fetch(long size, FutureTask<byte[]> content) {}
+
+  private final ObjectStore store;
+  private final Iterator<Entry> objects;
+  private final ArrayDeque<Fetch> fetches = new ArrayDeque<>();
+  private @Nullable Entry waiting;
+  private long bytes;
+
+  ReadAhead(ObjectStore store, Iterator<Entry> objects) {
+    this.store = store;
+    this.objects = objects;
+  }
+
+  @Override
+  public byte[] next() throws StoreException {
+    fill();
+    Fetch first = fetches.remove();
+    bytes -= first.size();
+    try {
+      return first.content().get();
+    } catch (ExecutionException failed) {
+      if (failed.getCause() instanceof StoreException own) {
+        throw own;
+      }
+      throw new IllegalStateException(failed.getCause());
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+      throw new StoreException(
+          StoreException.Kind.UNAVAILABLE, "the download was interrupted", interrupted);
+    }
+  }
+
+  private void fill() {
+    while (fetches.size() < REQUESTS_MAX && (waiting != null || objects.hasNext())) {
+      Entry object = waiting != null ? waiting : objects.next();
+      if (!fetches.isEmpty() && bytes + object.size() > BYTES_MAX) {
+        waiting = object;
+        return;
+      }
+      waiting = null;
+      FutureTask<byte[]> content = new FutureTask<>(() -> store.get(object.name()));
+      fetches.add(new Fetch(object.size(), content));
+      bytes += object.size();
+      Thread.startVirtualThread(content);
+    }
+  }
+
+  @Override
+  public void close() {
+    fetches.forEach(fetch -> fetch.content().cancel(true));
+    fetches.clear();
+  }
+}

@@ -312,6 +312,15 @@ groups:
       summary: The verification of the archive of cluster {{ $labels.cluster }}{{ with $labels.namespace }} in namespace {{ . }}{{ end }} has failed.
       runbook_url: http://localhost:3000/d/pontoon-runbooks/ArchiveVerifyFailed?viewPanel=66039
       runbook: ops/docs/runbooks/ArchiveVerifyFailed.md
+  - alert: PontoonArchiverMissing
+    expr: (max by (namespace, service, cluster) (pontoon_archive_enabled) == 0) and on (namespace, service) (label_replace(kube_deployment_spec_replicas{deployment=~".+-archiver"} > 0, "service", "$1-metrics", "deployment", "(.+)-archiver"))
+    for: 10m
+    labels:
+      severity: warning
+    annotations:
+      summary: Cluster {{ $labels.cluster }}{{ with $labels.namespace }} in namespace {{ . }}{{ end }} should be archived, but its archiver has not started.
+      runbook_url: http://localhost:3000/d/pontoon-runbooks/ArchiverMissing?viewPanel=276
+      runbook: ops/docs/runbooks/ArchiverMissing.md
   - alert: PontoonCertificateEnds
     expr: (min by (namespace, service, cluster, use) (pontoon_certificate_expiry_timestamp_seconds != 0) - time()) < 86400
     for: 10m

@@ -1,5 +1,6 @@
 {{- $o := .Values.archive | default dict }}
 {{- if $o.enabled }}
+{{- /* The alert ArchiverMissing finds the release by this name. */}}
 {{- $archiver := dict "root" $ "component" "archiver" "name" (printf "%s-archiver" (include "pontoon.fullname" .)) }}
 apiVersion: apps/v1
 kind: Deployment

@@ -59,6 +59,10 @@ spec:
         {{- /* An alert's threshold is the first number that it compares with. */}}
         {{- $_ := set . "expr" (regexReplaceAll "^(.*?) > [0-9.]+" .expr (printf "${1} > %s" (include "pontoon.text" (get $thresholds .alert)))) }}
         {{- end }}
+        {{- if and (eq .alert "PontoonArchiverMissing") ($.Values.archive | default dict).enabled }}
+        {{- /* The chart knows that this release has an archiver, so the rule needs no kube-state-metrics. */}}
+        {{- $_ := set . "expr" (regexReplaceAll " and on .*" .expr "") }}
+        {{- end }}
         {{- if $.Values.metrics.serviceMonitor.enabled }}
         {{- /* Each release's rules select its own series, by the labels that its ServiceMonitor adds. */}}
         {{- $own := printf "${1}{namespace=%q,service=%q}" $.Release.Namespace $metrics.name }}

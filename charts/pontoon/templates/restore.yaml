@@ -4,10 +4,10 @@
 {{- /* The names of backups sort by time. */}}
 {{- $file := eq . "latest" | ternary "\"`ls /data/pontoon-*Z.rdb | tail -n 1`\"" "\"/data/$0\"" }}
 {{- $command := list "sh" "-c" (printf "exec pontoon restore %s \"$@\"" $file) . }}
-{{- $pod = include "pontoon.backupPod" (dict "root" $ "component" "restore" "command" $command "args" (list "--to")) }}
+{{- $pod = include "pontoon.backupPod" (dict "root" $ "component" "restore" "command" $command "args" (list "--wait=1h" "--to")) }}
 {{- end }}
 {{- if include "pontoon.restoresArchive" . }}
-{{- $args := list "restore" (replace "$" "$$" ((.Values.archive | default dict).url | default "")) "--temp-dir" "/data" }}
+{{- $args := list "restore" (replace "$" "$$" ((.Values.archive | default dict).url | default "")) "--temp-dir" "/data" "--wait=1h" }}
 {{- range $flag, $value := dict "--timeline" $o.timeline "--at" $o.at "--before-flush" $o.beforeFlush }}
 {{- $args = empty $value | ternary $args (concat $args (list $flag (include "pontoon.text" $value))) }}
 {{- end }}
@@ -24,7 +24,7 @@ kind: Job
 metadata:
   {{- include "pontoon.metadata" (dict "root" $ "component" "restore" "name" $name) | nindent 2 }}
 spec:
-  # A new cluster may not serve yet. A retry is safe, because a cluster that has keys is refused.
+  # The pod waits for a new cluster by itself. A retry is safe, because a cluster that has keys is refused.
   backoffLimit: 4
   template:
     {{- $pod | nindent 4 }}

@@ -64,3 +64,20 @@ tests:
         runbook: ops/docs/runbooks/ArchiveVerifyFailed.md
         runbook_url: http://localhost:3000/d/pontoon-runbooks/ArchiveVerifyFailed?viewPanel=66039
   - {alertname: PontoonArchiveVerifyFailed, eval_time: 25m}
+# The archiver of release db starts only after 20 minutes. Release other has none.
+- interval: 1m
+  input_series:
+  - {series: 'pontoon_archive_enabled{namespace="n",service="db-metrics",cluster="c",node="1"}', values: '0x19 1x10'}
+  - {series: 'pontoon_archive_enabled{namespace="n",service="other-metrics",cluster="c",node="1"}', values: '0x30'}
+  - {series: 'kube_deployment_spec_replicas{namespace="n",service="ksm",deployment="db-archiver"}', values: '1x30'}
+  alert_rule_test:
+  - {alertname: PontoonArchiverMissing, eval_time: 8m}
+  - alertname: PontoonArchiverMissing
+    eval_time: 15m
+    exp_alerts:
+    - exp_labels: {namespace: "n", service: db-metrics, cluster: c, severity: warning}
+      exp_annotations:
+        summary: Cluster c in namespace n should be archived, but its archiver has not started.
+        runbook: ops/docs/runbooks/ArchiverMissing.md
+        runbook_url: http://localhost:3000/d/pontoon-runbooks/ArchiverMissing?viewPanel=276
+  - {alertname: PontoonArchiverMissing, eval_time: 25m}

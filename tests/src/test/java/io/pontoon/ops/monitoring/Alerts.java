@@ -383,6 +383,21 @@ final class Alerts {
         0,
         newestVerificationFailed(),
         "The verification of the archive of cluster " + NAME + " has failed.");
+    warning(
+        "ArchiverMissing",
+        10,
+        archiverHasNotStarted(),
+        "Cluster " + NAME + " should be archived, but its archiver has not started.");
+  }
+
+  /** Nodes learn of an archiver only when it starts, so Kubernetes must tell that one is wanted. */
+  private static Condition archiverHasNotStarted() {
+    String wanted =
+        "label_replace(kube_deployment_spec_replicas{deployment=~\".+-archiver\"} > 0, \"service\","
+            + " \"$1-metrics\", \"deployment\", \"(.+)-archiver\")";
+    String enabled = max(CLUSTER, Q.gauge(MetricName.ARCHIVE_ENABLED));
+    return new Condition(
+        on("namespace, service", enabled + " == 0", "and", wanted), List.of(enabled));
   }
 
   /**

@@ -71,7 +71,7 @@ final class ChartSettings {
       types.add("number").add("boolean").add("array");
       return property;
     }
-    if (!kind.syntax().suffixes().isEmpty()) {
+    if (kind.syntax().suffixes().containsKey("")) {
       types.add("integer");
     } else if ("1".matches(pattern)) {
       types.add("number");

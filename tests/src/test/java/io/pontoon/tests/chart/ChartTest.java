@@ -536,7 +536,9 @@ class ChartTest {
         container.getCommand());
     List<String> args = ofBackup.getArgs();
     assertEquals(
-        Stream.concat(Stream.of("--to"), args.stream().skip(args.indexOf("--from") + 1)).toList(),
+        Stream.concat(
+                Stream.of("--wait=1h", "--to"), args.stream().skip(args.indexOf("--from") + 1))
+            .toList(),
         container.getArgs());
     container.setName(ofBackup.getName());
     container.setCommand(ofBackup.getCommand());
@@ -625,6 +627,7 @@ class ChartTest {
     List<String> args = archiveClient(pod).getArgs();
     assertEquals(List.of("restore", "s3://bucket/prod"), args.subList(0, 2));
     assertEquals(value, args.get(args.indexOf(flag) + 1));
+    assertTrue(args.contains("--wait=1h"), args::toString);
     assertEquals("9Gi", pod.getVolumes().getLast().getEmptyDir().getSizeLimit().toString());
     assertFalse(rendered.contains("archiver"));
   }
@@ -653,7 +656,18 @@ class ChartTest {
     assertTrue(refusal(archived("archive.config.retension", "1d")).contains("retension"));
     assertTrue(refusal(archived("archive.config.interval", "often")).contains("interval"));
     assertTrue(refusal(archived("restore.at", "x", "restore.beforeFlush", "1")).contains("one"));
+    assertTrue(refusal(archived("restore.at", "latest")).contains("restore.timeline"));
+    assertTrue(refusal(archived("archive.url", "s3:bucket/prod")).contains("s3://"));
+    assertTrue(refusal(archived("archive.config.retention", 30)).contains("retention"));
+    render("db", TODAY, archived("restore.at", "latest", "restore.timeline", "0f3a"));
     render("db", TODAY, archived("archive.keySecret", "", "archive.config.encryption", "none"));
+  }
+
+  @Test
+  void theAlertForAMissingArchiverNeedsOnlyPontoonsMetrics() {
+    String rendered = render("db", TODAY, archived("metrics.prometheusRule.enabled", true));
+    assertTrue(rendered.contains("PontoonArchiverMissing"), rendered);
+    assertFalse(rendered.contains("kube_deployment_spec_replicas"), rendered);
   }
 
   @Test

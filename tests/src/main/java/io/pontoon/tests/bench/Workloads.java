@@ -47,6 +47,10 @@ final class Workloads {
               "a restore of ten million keys and 1 GB of log",
               Archiving::restore),
           size(
+              "archive-latency",
+              "a restore of a busy day from a store with 50 ms of latency",
+              BusyDay::restore),
+          size(
               "archive-memory",
               "the archiver's memory with 200 MB and with 2 GB",
               Archiving::memory),

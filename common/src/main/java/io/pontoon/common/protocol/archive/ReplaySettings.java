@@ -2,7 +2,7 @@ package io.pontoon.common.protocol.archive;
 
 import org.jspecify.annotations.NullMarked;
 
-/** The settings of the nodes on which the result of applying a log depends. */
+/** The settings of a node that apply to log entries from before cluster version 9. */
 @NullMarked
 public record ReplaySettings(int sessionMax, long sessionExpiryMillis, boolean countsUse) {
   /** In a message that does not carry them. */

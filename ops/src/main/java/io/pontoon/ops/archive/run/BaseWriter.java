@@ -3,6 +3,7 @@ package io.pontoon.ops.archive.run;
 import io.pontoon.common.env.ErrorText;
 import io.pontoon.common.protocol.BackupReply;
 import io.pontoon.common.protocol.archive.ReplaySettings;
+import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.ops.archive.ArchiveException;
 import io.pontoon.ops.archive.Base;
 import io.pontoon.ops.archive.BaseName;
@@ -155,13 +156,15 @@ final class BaseWriter implements Task {
   }
 
   /**
-   * A replay uses the session settings of its base, so a change needs a new one. The caller waits a
-   * minute between such bases, because nodes disagree during a rolling restart.
+   * Before cluster version 9 a replay uses the session settings of its base, so a change needs a
+   * new one. The caller waits a minute between such bases, because nodes disagree in a rolling
+   * restart.
    */
   private boolean hasOtherSessionSettings(ReplaySettings ofBase) {
     ReplaySettings now = state.facts.settings();
-    return now.sessionMax() != ofBase.sessionMax()
-        || now.sessionExpiryMillis() != ofBase.sessionExpiryMillis();
+    return state.facts.clusterVersion() < ClusterVersion.LOGGED_SESSION_LIMITS
+        && (now.sessionMax() != ofBase.sessionMax()
+            || now.sessionExpiryMillis() != ofBase.sessionExpiryMillis());
   }
 
   private void proceed(BaseUpload current, RunState.Head head) throws IOException {

@@ -146,7 +146,8 @@ final class ArchiveAndMergesTest extends ArchivedScenario {
   }
 
   @Test
-  void otherSessionSettingsMakeABaseDue() throws IOException {
+  void otherSessionSettingsMakeABaseDueAtClusterVersion8() throws IOException {
+    nodeSettings = config -> config.with(NodeConfig.CLUSTER_VERSION, 8);
     startArchived(1);
     baseEvery = Long.MAX_VALUE / 2;
     ReplaySettings changed = new ReplaySettings(7, 7_000, false);

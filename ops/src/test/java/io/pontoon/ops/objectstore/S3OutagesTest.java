@@ -37,11 +37,11 @@ final class S3OutagesTest implements Clock {
     assertEquals(Kind.DENIED, failsAs(Kind.DENIED));
     assertEquals(0, millis);
     assertEquals(Kind.UNAVAILABLE, failsAs(Kind.UNAVAILABLE));
-    assertEquals(10_000, millis, 4_000);
+    assertEquals(10_000.0, (double) millis, 4_000.0);
 
     assertEquals("up", outages.outlast(() -> "up"));
     millis = 0;
     assertEquals(Kind.OUTAGE, failsAs(Kind.UNAVAILABLE));
-    assertEquals(180_000, millis, 4_000);
+    assertEquals(180_000.0, (double) millis, 4_000.0);
   }
 }

@@ -131,7 +131,7 @@ final class ReplyAccounting {
 
   /** What this replica still keeps of replies whose bytes exceed their charges. */
   private long localRoom() {
-    long uncharged = replies.length() - replies.charge();
+    long uncharged = (long) replies.length() - replies.charge();
     return Math.max(FETCHED_MIN, state.sessions.longReadsRoom() - uncharged);
   }
 

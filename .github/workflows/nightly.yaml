@@ -59,6 +59,9 @@ jobs:
       - uses: azure/setup-helm@v5
       - uses: helm/kind-action@v1
         with: {cluster_name: kind}
+      # The test of continuous backup needs SeaweedFS, and fails without it.
+      - uses: mamba-org/setup-micromamba@v3
+      - run: .ci/install
       - run: ops/docker/build
       - run: kind load docker-image "pontoon:$(sed -n 's/^appVersion. //p' charts/pontoon/Chart.yaml)"
       # The cluster shares the runner's few processors with the tests, so it may take longer to return.

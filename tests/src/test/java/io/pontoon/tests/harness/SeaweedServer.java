@@ -40,26 +40,33 @@ public final class SeaweedServer implements AutoCloseable {
   private final Leash leash = new Leash(dir);
   private final int port = Places.freePort();
   private final List<String> command = new ArrayList<>();
+  private final String host;
   private Process process;
 
   /** Starts a store and waits until it accepts objects. Skips the test if it is not installed. */
   public static SeaweedServer start() {
+    return start("127.0.0.1");
+  }
+
+  /** As {@link #start()}; its S3 port listens on this address of this machine, as pods need. */
+  public static SeaweedServer start(String host) {
     String home = System.getProperty("user.home") + "/.cache/pontoon/servers";
     Path program =
         Path.of(System.getenv().getOrDefault("PONTOON_TEST_SERVERS", home), RELEASE, "bin/weed");
     Assumptions.assumeTrue(
         Files.isExecutable(program), "needs " + RELEASE + ", which .ci/run installs: " + program);
-    SeaweedServer server = new SeaweedServer(program);
+    SeaweedServer server = new SeaweedServer(program, host);
     server.restart();
     return server;
   }
 
-  private SeaweedServer(Path program) {
+  private SeaweedServer(Path program, String host) {
+    this.host = host;
     command.addAll(List.of(program.toString(), "-logtostderr", "server", "-dir=" + dir));
     command.addAll(List.of("-ip=127.0.0.1", "-ip.bind=127.0.0.1", "-master.telemetry=false"));
     command.addAll(List.of("-master.peers=none", "-master.volumeSizeLimitMB=1024"));
     command.addAll(List.of("-volume.max=64", "-volume.minFreeSpace=0"));
-    command.addAll(List.of("-s3", "-s3.port=" + port, "-s3.port.iceberg=0"));
+    command.addAll(List.of("-s3", "-s3.ip.bind=" + host, "-s3.port=" + port, "-s3.port.iceberg=0"));
     command.add("-s3.config=" + dir.resolve("identities.json"));
     command.add("-s3.port.grpc=" + Places.freePort());
     for (String part : List.of("master", "volume", "filer")) {
@@ -121,7 +128,7 @@ public final class SeaweedServer implements AutoCloseable {
   }
 
   public String endpoint() {
-    return "http://127.0.0.1:" + port;
+    return "http://" + host + ":" + port;
   }
 
   public String url(String prefix) {

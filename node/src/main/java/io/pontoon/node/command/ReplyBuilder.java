@@ -334,7 +334,8 @@ public final class ReplyBuilder {
   private boolean fits(long more, boolean isElement) {
     keyspace.effort().spend(Work.STEPS_OF_VISIT);
     long length = reply.length() - replyStart + more;
-    if (length > keepMax) {
+    // Without a limit for keeping it, such a reply is too long whenever it is sent.
+    if (length > keepMax && (keepMax < Integer.MAX_VALUE || !hasConstantCharges.getAsBoolean())) {
       fail(Errors.NOT_KEPT);
       isRefusedForRoom = true;
       return false;

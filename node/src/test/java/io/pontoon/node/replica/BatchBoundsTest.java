@@ -24,6 +24,14 @@ final class BatchBoundsTest {
 
   private final TwoReplicas group = new TwoReplicas();
 
+  @Test
+  void aReplyThatCanNeverFitIsNotRefusedAsBusy() {
+    group.clusterVersion(9);
+    group.write("sadd s a");
+    String reply = group.read("srandmember s -1000000000000");
+    assertTrue(reply.startsWith("-ERR reply exceeds"), reply);
+  }
+
   @AfterEach
   void close() {
     group.close();

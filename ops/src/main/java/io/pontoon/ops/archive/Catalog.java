@@ -12,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -226,6 +227,15 @@ public final class Catalog {
   /** The same, by base. */
   public Map<BaseName, IOException> unusableByName() {
     return unusableBases;
+  }
+
+  /** A warning if no marker shows where the log should end; otherwise empty. */
+  public Optional<String> uncheckedEnd() {
+    return marker.equals(Marker.NONE)
+        ? Optional.of(
+            "timeline %s has no marker, so missing objects at the end of its log cannot be noticed; unless release 0.5.0 wrote it, check that markers/ was copied too"
+                .formatted(timeline.id()))
+        : Optional.empty();
   }
 
   public Marker marker() {

@@ -309,7 +309,7 @@ final class ArchiveCommand implements Runnable {
     void run(List<Timeline> timelines, PrintWriter out) throws IOException, StartupException {
       List<String> problems = new ArrayList<>();
       for (Timeline timeline : timelines) {
-        Verification check = verify(timeline);
+        Verification check = verify(timeline, out);
         problems.addAll(check.problems());
         check
             .problems()
@@ -334,8 +334,10 @@ final class ArchiveCommand implements Runnable {
       }
     }
 
-    private Verification verify(Timeline timeline) throws IOException {
-      Verification check = new Verification(Catalog.read(timeline), this::progress);
+    private Verification verify(Timeline timeline, PrintWriter out) throws IOException {
+      Catalog catalog = Catalog.read(timeline);
+      catalog.uncheckedEnd().ifPresent(warning -> out.println("note: " + warning));
+      Verification check = new Verification(catalog, this::progress);
       check.checkObjects();
       if (replays && check.problems().isEmpty()) {
         try (Scratch scratch = new Scratch(TempDirectory.choose(tempDirectory));

@@ -65,6 +65,9 @@ public final class Restore {
    *     on to the ends of the logs, where no later cut could be taken
    */
   public Replay at(long time, boolean acceptsLoss) throws IOException {
+    if (time == LATEST) {
+      catalog.uncheckedEnd().ifPresent(notes::add);
+    }
     return within(new PointSearch(catalog, time).range(), time, acceptsLoss);
   }
 

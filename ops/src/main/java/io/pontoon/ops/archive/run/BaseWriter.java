@@ -84,6 +84,10 @@ final class BaseWriter implements Task {
       isStalled = false;
       return 0;
     } else if (state.millis() >= notBefore && isDue(head)) {
+      // Checks begin at the newest base, so a loss before this one would never be noticed.
+      if (newest != null && state.isRestorable() && !check(newest, head)) {
+        return POLL_MILLIS;
+      }
       notBefore = state.millis() + retryMillis;
       retryMillis = Math.min(2 * retryMillis, RETRY_MILLIS_MAX);
       BaseUpload begun = new BaseUpload(state, cluster, head, lastBegun);

@@ -292,6 +292,28 @@ final class ArchiveNeverLiesTest extends ArchivedScenario {
     checkRepair("the store is emptied");
   }
 
+  @Test
+  void aLossIsNoticedAlthoughABaseIsDueBeforeTheNextCheck() throws IOException {
+    startWithKeys(1);
+    archiver.tasks().get(BASES).step();
+    objects.objects.clear();
+    clocks.skip(CHECK_MILLIS / 2);
+    check("SET " + keys.getFirst() + " later", "+OK");
+    store();
+    work(5);
+    assertTrue(events.toString().contains("has lost"), events::toString);
+  }
+
+  @Test
+  void aRestoreWithoutTheMarkerWarnsThatTheEndIsUnchecked() throws IOException {
+    startWithKeys(1);
+    startAnew();
+    objects.objects.keySet().removeIf(name -> name.contains("markers/"));
+    Restore restore = restore();
+    restore.at(Restore.LATEST, false).close();
+    assertTrue(restore.notes().toString().contains("no marker"), restore.notes()::toString);
+  }
+
   private void checkRepair(String what) throws IOException {
     boolean isLost = !restores(latest(), what);
     clocks.skip(CHECK_MILLIS);

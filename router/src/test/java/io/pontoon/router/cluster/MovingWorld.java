@@ -49,6 +49,9 @@ final class MovingWorld implements NodeSender {
   /** What was answered, by command; of a read the last write of its client that it saw. */
   final Map<String, String> answers = new HashMap<>();
 
+  /** The commands that a group returned instead of executing them. */
+  final List<String> returned = new ArrayList<>();
+
   /** What each client has read of each group. */
   private final Map<String, ClientReads> clients = new HashMap<>();
 
@@ -256,13 +259,17 @@ final class MovingWorld implements NodeSender {
     slotBarrier.release();
   }
 
+  void beginMove(int slot, int to) {
+    move = new Move(slot, to, ++epoch);
+  }
+
   /** A slot sets out, or the one that is on its way gets further. */
   private void moveOn() {
     if (move == null) {
       int slot = random.nextInt(SLOTS);
       int to = 1 + random.nextInt(GROUPS);
       if (to != owners[slot]) {
-        move = new Move(slot, to, ++epoch);
+        beginMove(slot, to);
       }
       return;
     }
@@ -350,6 +357,7 @@ final class MovingWorld implements NodeSender {
       byte[] reply;
       if (session.turned || !group.holds[slot] || request.epoch < group.since[slot]) {
         session.turned = true;
+        returned.add(name);
         reply = Moved.reply(slot);
       } else {
         if (write) {

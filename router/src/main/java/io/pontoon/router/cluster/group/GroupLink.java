@@ -1,8 +1,10 @@
 package io.pontoon.router.cluster.group;
 
+import io.pontoon.common.codec.Varint;
 import io.pontoon.common.env.Randomness;
 import io.pontoon.common.protocol.ClientBatch;
 import io.pontoon.common.protocol.LongReply;
+import io.pontoon.common.protocol.Moved;
 import io.pontoon.common.protocol.ReadTerms;
 import io.pontoon.common.protocol.ReplyBatch.Status;
 import io.pontoon.common.protocol.ReserveRequest;
@@ -509,10 +511,27 @@ public final class GroupLink {
     }
     groupQueue.leaves(queue, at);
     groupSession.received(batch, reply.length(), now);
+    if (batch.expired && batch.ordered && hasMoved(reply)) {
+      movedCommands.onReturned(batch, now);
+    }
     if (!batch.expired || batch.followed) {
       deliver(batch, reply, now);
     }
     groupQueue.recycle(batch);
+  }
+
+  private static boolean hasMoved(GroupReply reply) {
+    int offset = reply.offset();
+    int end = offset + reply.length();
+    for (int i = 0; i < reply.count(); i++) {
+      int size = Varint.readLength(reply.bytes(), offset, end);
+      offset += Varint.size(size);
+      if (Moved.is(reply.bytes(), offset, size)) {
+        return true;
+      }
+      offset += size;
+    }
+    return false;
   }
 
   private void deliver(Batch batch, GroupReply reply, long now) {

@@ -53,11 +53,19 @@ final class MovedCommands {
 
   /** The group returned the command at this place of the batch. */
   void add(Batch batch, int place, MovedCommand command, long now) {
+    onReturned(batch, now);
+    returned.add(new Returned(batch.seq, place, command));
+  }
+
+  /**
+   * The group returned a command of the batch. That closes the session even if the command has
+   * expired and is not sent again.
+   */
+  void onReturned(Batch batch, long now) {
     if (isEmpty()) {
       since = now;
       epoch = groupQueue.epoch();
     }
-    returned.add(new Returned(batch.seq, place, command));
     sessionClosed |= batch.ordered;
     nodeSender.mapIsStale();
   }

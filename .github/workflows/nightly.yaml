@@ -36,6 +36,8 @@ jobs:
         env:
           PART: ${{ matrix.part }}
           PONTOON_TEST_NO_SANDBOX: "1" # the runner does not let Chromium start its sandbox
+      - if: matrix.part != 'histories' # PartitionTest needs root, which the runner's user is not
+        run: ops/skipped-tests --fail
   simulate:
     runs-on: ubuntu-24.04
     timeout-minutes: 240

@@ -28,11 +28,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("kubernetes")
 final class ContinuousBackupTest {
   private static final int KEYS = 500;
-  private static final String VALUES =
-      """
-      routers: {service: {type: NodePort}}
-      archive: {config: {endpoint: "%s"}}
-      """;
 
   @TempDir private Path directory;
 
@@ -48,7 +43,10 @@ final class ContinuousBackupTest {
         String own = System.getProperty("kubernetes.values", "");
         Files.writeString(
             directory.resolve("values.yaml"),
-            VALUES.formatted(store.endpoint())
+            """
+            routers: {service: {type: NodePort}}
+            archive: {config: {endpoint: "%s"}}
+            """.formatted(store.endpoint())
                 + (own.isEmpty() ? "" : Files.readString(Path.of(own))));
         archiveAndRestore(first, store);
       } finally {
@@ -102,7 +100,7 @@ final class ContinuousBackupTest {
     String readme = Files.readString(Path.of("../charts/pontoon/README.md"));
     return readme
         .substring(readme.indexOf("## " + heading))
-        .split("```")[2 * block + 1]
+        .split("```", -1)[2 * block + 1]
         .replace("s3://bucket/prod", store.url("prod"));
   }
 

@@ -46,7 +46,8 @@ final class ContinuousBackupTest {
             """
             routers: {service: {type: NodePort}}
             archive: {config: {endpoint: "%s"}}
-            """.formatted(store.endpoint())
+            """
+                    .formatted(store.endpoint())
                 + (own.isEmpty() ? "" : Files.readString(Path.of(own))));
         archiveAndRestore(first, store);
       } finally {

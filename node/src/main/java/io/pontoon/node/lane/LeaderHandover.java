@@ -29,6 +29,9 @@ final class LeaderHandover {
    */
   private static final int ELECTION_SLOWDOWN = 3;
 
+  /** How long a node that refuses writes leaves the election to others after a leader's death. */
+  private static final long HEAD_START_NANOS = 300_000_000;
+
   private static final long CAUGHT_UP_ENTRIES = 128;
 
   private final LaneContext parts;
@@ -36,6 +39,9 @@ final class LeaderHandover {
 
   /** By group: when its next handover is due. */
   private final TreeMap<Integer, Long> due = new TreeMap<>();
+
+  /** By group: since when its leader's node has been unreachable. */
+  private final TreeMap<Integer, Long> leaderLostAt = new TreeMap<>();
 
   private Fitness own = Fitness.FIT;
   private long ticks;
@@ -50,6 +56,7 @@ final class LeaderHandover {
     own = parts.fitness().own();
     if (!own.isTroubled()) {
       due.clear();
+      leaderLostAt.clear();
       return;
     }
     for (int i = 0; i < replicas.size(); i++) {
@@ -85,9 +92,23 @@ final class LeaderHandover {
   /** Whether this tick should not count towards the replica's election timeout. */
   boolean defersElection(Replica replica) {
     return own.isTroubled()
-        && ticks % ELECTION_SLOWDOWN != 0
+        && (givesHeadStart(replica) || ticks % ELECTION_SLOWDOWN != 0)
         && !replica.leads()
         && anyBetterOff(replica, own);
+  }
+
+  /** A dead leader's lease may already be over, and then a slower timer delays nothing. */
+  private boolean givesHeadStart(Replica replica) {
+    int leader = replica.info().nodeOf(replica.softState().leader());
+    if (!own.refusesWrites()
+        || replica.leads()
+        || leader <= 0
+        || parts.heartbeat().view().isHeard(leader)) {
+      leaderLostAt.remove(replica.group());
+      return false;
+    }
+    long now = parts.clock().monotonicNanos();
+    return now - leaderLostAt.computeIfAbsent(replica.group(), _ -> now) < HEAD_START_NANOS;
   }
 
   private boolean anyBetterOff(Replica replica, Fitness fitness) {

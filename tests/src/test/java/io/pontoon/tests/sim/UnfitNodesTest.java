@@ -22,8 +22,12 @@ final class UnfitNodesTest extends Scenario {
   private static final String VALUE = "v".repeat(4_000);
 
   private void start() {
+    startWithSeed(SEED);
+  }
+
+  private void startWithSeed(long seed) {
     start(
-        SEED,
+        seed,
         3,
         config ->
             config.with(PlacementConfig.DEAD_AFTER, 3_000).with(NodeConfig.CLUSTER_REPLICAS, 3));
@@ -153,6 +157,17 @@ final class UnfitNodesTest extends Scenario {
   @Test
   void aNodeAtItsMemoryLimitHandsOverWithoutAnErrorAndLosesElections() {
     start();
+    fillMemoryAndKillTheSuccessor();
+  }
+
+  /** With this seed, the full node's first tick after the leader's death precedes the other's. */
+  @Test
+  void aNodeAtItsMemoryLimitLosesTheElectionAfterAnIdleLeaderDies() {
+    startWithSeed(979_560_976);
+    fillMemoryAndKillTheSuccessor();
+  }
+
+  private void fillMemoryAndKillTheSuccessor() {
     SimNode small = leader(1);
     restart(small, used(small) + 40_000);
     assertEquals(small, leader(1));

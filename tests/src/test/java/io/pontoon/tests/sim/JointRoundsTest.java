@@ -96,6 +96,10 @@ final class JointRoundsTest extends Scenario {
 
   @Test
   void aRunBehindARefusedOneIsRefusedToo() {
+    checkRunBehindRefusedOne();
+  }
+
+  void checkRunBehindRefusedOne() {
     startPacked();
     delay(router(1), home, 450 * MILLI);
     pipeline("INCR " + first + "; INCR " + second);

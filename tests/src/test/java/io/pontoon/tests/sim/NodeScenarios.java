@@ -71,7 +71,7 @@ public final class NodeScenarios extends Scenario {
   private void roundBehindRefused() {
     JointRoundsTest rounds = new JointRoundsTest();
     try {
-      rounds.aRunBehindARefusedOneIsRefusedToo();
+      rounds.checkRunBehindRefusedOne();
     } finally {
       world = rounds.world;
     }

@@ -99,7 +99,7 @@ final class LeaderHandover {
 
   /** A dead leader's lease may already be over, and then a slower timer delays nothing. */
   private boolean givesHeadStart(Replica replica) {
-    int leader = replica.info().nodeOf(replica.softState().leader());
+    int leader = replica.leaderNode();
     if (!own.refusesWrites()
         || replica.leads()
         || leader <= 0

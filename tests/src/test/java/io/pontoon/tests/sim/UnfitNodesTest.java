@@ -139,6 +139,20 @@ final class UnfitNodesTest extends Scenario {
     node.timing().slowness((int) (250 * MILLI / world.plan().syncNanos()));
   }
 
+  /** A tick can come before a new replica has handled its first {@code Ready}. */
+  @Test
+  void aSlowNodeStartsNewReplicas() {
+    startWithSeed(1);
+    SimNode node = leader(1);
+    slowDown(node);
+    writeFor(4);
+
+    check("SHARDS ADD 24", "+OK");
+    writeFor(4);
+
+    await("the new replicas", () -> node.core().lanes().of(27).replicas().find(27) != null);
+  }
+
   @Test
   void aNodeWithAVerySlowDiskLeadsNothingUntilItIsFastAgain() {
     start();

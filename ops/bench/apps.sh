@@ -4,7 +4,7 @@
 #     --list              print the workloads
 #     --shards N          a fixed number of groups; the cluster has three nodes and a router
 #     --beside N          also measure such a cluster with N groups; may be repeated
-#     --before DIR        also measure the default cluster of the built checkout in DIR
+#     --before DIR        also measure the built checkout in DIR, with the groups of --shards
 #     --set NAME=VALUE    a setting of the cluster
 #     --dir DIR           use the cluster that runs in DIR instead; it must be empty, because each measurement ends with FLUSHALL
 #     --others            also measure one Pontoon node with a router, and a redis-server with two durable replicas
@@ -70,7 +70,7 @@ start_beside() {
 for groups in ${beside[@]+"${beside[@]}"}; do
   start_beside "$groups-groups" "$pontoon" --shards "$groups"
 done
-[ -z "$before" ] || start_beside before "$before/ops/pontoon"
+[ -z "$before" ] || start_beside before "$before/ops/pontoon" ${shards[@]+"${shards[@]}"}
 if [ -n "$others" ]; then
   "$pontoon" cluster start --dir "$work/single" --port 0 --nodes 1 --shards 1 >&2
   use_cluster "$work/single"

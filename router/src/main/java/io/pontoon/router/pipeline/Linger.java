@@ -95,12 +95,4 @@ final class Linger {
       timedOut.run();
     }
   }
-
-  /**
-   * Whether the queued steps should be sent while a run of so many is in flight. Between these
-   * bounds it is cheaper to wait and send one larger run.
-   */
-  static boolean overlaps(int run, int queued) {
-    return queued > 0 && (run < RUN_MIN || queued >= QUEUED_MAX);
-  }
 }

@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The steps of one connection, in the order sent. A run of them begins when all earlier commands of
- * the connection have their replies, or behind a run whose keys are reserved. What arrives
- * meanwhile makes up the next run. Used on the connection's loop.
+ * the connection have their replies. What arrives meanwhile makes up the next run. Used on the
+ * connection's loop.
  */
 @NullMarked
 final class Pipeline implements CommandQueue {
@@ -26,23 +26,14 @@ final class Pipeline implements CommandQueue {
 
   final ClientContext client;
 
-  /** Those of the runs in flight are first, except for {@link #unsent} ones. */
+  /** Those of the run in flight are first. */
   final ArrayList<Step> steps = new ArrayList<>(0);
 
   final Linger linger;
   private final Pipelines pipelines;
   private long bytes;
 
-  /** The oldest run in flight, and the one that was sent behind it. */
   private @Nullable Run run;
-
-  private @Nullable Run next;
-
-  /** The steps in front of {@link #run} that the run before it has left. */
-  private int unsent;
-
-  /** Whether a step of the runs in flight publishes in parts; later ones finish after its reply. */
-  private boolean isPublishing;
 
   /** Whether it is in its loop's list of pipelines to look at. */
   boolean scheduled;
@@ -81,7 +72,7 @@ final class Pipeline implements CommandQueue {
     step.pipeline = this;
     steps.add(step);
     count(step, 1);
-    if (run == null || mayFollow()) {
+    if (run == null) {
       pipelines.schedule(this);
     }
   }
@@ -169,68 +160,20 @@ final class Pipeline implements CommandQueue {
     return first;
   }
 
-  /** Whether the steps behind the run in flight should be sent now. */
-  boolean mayFollow() {
-    return run != null
-        && run.mayBeFollowed
-        && next == null
-        && unsent == 0
-        && !hasTimedOut
-        && !client.isClosed()
-        && Linger.overlaps(run.count, steps.size() - run.count);
-  }
-
-  /** Has the waiting steps sent if they {@link #mayFollow}. */
-  void offerNextRun() {
-    if (mayFollow()) {
-      pipelines.schedule(this);
-    }
-  }
-
-  /** The steps that are in no run, if it {@link #mayFollow}. */
-  List<Step> waiting() {
-    return run == null ? steps : steps.subList(run.count, steps.size());
-  }
-
-  /** The run in flight cannot be followed by the steps that wait. */
-  void awaitRun() {
-    if (run != null) {
-      run.mayBeFollowed = false;
-    }
-  }
-
   /** The next {@code count} steps are sent; {@link Run#landed} follows {@code replies} times. */
   Run begin(int count, int replies) {
     Run begun = new Run(this, count, replies);
-    int first = run == null ? 0 : run.count;
     for (int i = 0; i < count; i++) {
-      steps.get(first + i).run = begun;
+      steps.get(i).run = begun;
     }
-    if (run == null) {
-      run = begun;
-    } else {
-      run.mayBeFollowed = false;
-      next = begun;
-    }
+    run = begun;
     mayReserve = true;
     return begun;
-  }
-
-  int firstStepOf(Run of) {
-    return unsent + (run == null || run.equals(of) ? 0 : run.count);
-  }
-
-  /** Whether an earlier step must be sent again, so that no further one should be sent. */
-  boolean hasUnsent() {
-    return unsent > 0;
   }
 
   /** A group has neither executed nor refused a step. */
   void notTried(Step step) {
     mayReserve &= !step.equals(steps.getFirst());
-    if (step.run != null) {
-      step.run.mayBeFollowed = false;
-    }
   }
 
   /** A group has left the first step for a later log entry. */
@@ -244,53 +187,45 @@ final class Pipeline implements CommandQueue {
     return run != null;
   }
 
-  /** Whether the run in flight may still be refused, and the next must then be refused too. */
-  boolean isJoint() {
-    return run != null && run.isJoint;
-  }
-
   /** A step is about to get an error. */
   void failing(Step step) {
     lastGroup = step.group;
   }
 
-  /** Some run has all its results. Runs end in their order. */
-  void ended() {
-    while (run != null && run.awaited == 0) {
-      end(run);
-    }
-    if (run == null && (retry != null || deferredBy > 0)) {
-      pipelines.deferred.landed(this, deferredBy);
-      deferredBy = 0;
-    }
-    if (run == null ? !steps.isEmpty() : mayFollow()) {
-      pipelines.schedule(this);
-    }
-  }
-
-  private void end(Run ended) {
-    int count = unsent + ended.count;
-    for (int i = 0; i < count && (steps.get(i).done || steps.get(i).finishes); i++) {
-      Step step = steps.get(i);
-      if (step.finishes && !step.done && !isPublishing) {
-        step.done = true;
-        step.finish();
-        isPublishing = step.hasUnsentMessages();
-      }
-    }
+  /** The run in flight has all its results. */
+  void ended(Run ended) {
+    finishSteps(ended.count);
     linger.landed(ended, steps.size());
     if (ended.isTransaction && linger.expectsCallers()) {
       pipelines.coordinator.endings().holdCommits();
     }
-    int kept = remove(count);
-    run = next;
-    next = null;
-    unsent = run == null ? 0 : kept;
-    isPublishing &= run != null;
+    remove(ended.count);
+    run = null;
+    if (retry != null || deferredBy > 0) {
+      pipelines.deferred.landed(this, deferredBy);
+      deferredBy = 0;
+    }
+    if (!steps.isEmpty()) {
+      pipelines.schedule(this);
+    }
   }
 
-  /** Removes those of the first {@code count} steps that are done; returns how many stay. */
-  private int remove(int count) {
+  /** Publishes the messages of the first steps in order, until one step has to send in parts. */
+  private void finishSteps(int count) {
+    for (int i = 0; i < count && (steps.get(i).done || steps.get(i).finishes); i++) {
+      Step step = steps.get(i);
+      if (!step.done) {
+        step.done = true;
+        step.finish();
+        if (step.hasUnsentMessages()) {
+          return;
+        }
+      }
+    }
+  }
+
+  /** Removes those of the first {@code count} steps that are done. */
+  private void remove(int count) {
     int kept = 0;
     for (int i = 0; i < count; i++) {
       Step step = steps.get(i);
@@ -305,6 +240,5 @@ final class Pipeline implements CommandQueue {
     } else {
       steps.subList(kept, count).clear();
     }
-    return kept;
   }
 }

@@ -98,8 +98,6 @@ public final class Pipelines {
         && !pipeline.failOverdue(cluster, loop.now())) {
       coordinator.endings().sendCommits();
       begin(pipeline, loop.now());
-    } else if (pipeline.mayFollow()) {
-      follow(pipeline, loop.now());
     }
   }
 
@@ -125,33 +123,6 @@ public final class Pipelines {
       case GROUP -> toGroup(pipeline, plan.count);
       case TRANSACTION -> asTransaction(pipeline, plan.count, now);
       case RESERVED -> reserve(pipeline, plan.count, now);
-    }
-  }
-
-  /** Sends a second run behind one whose keys are reserved. */
-  private void follow(Pipeline pipeline, long now) {
-    List<Step> steps = pipeline.waiting();
-    int limit = runLimit(pipeline);
-    plan.choose(steps, limit, cluster.table(), pipeline.client.areRepliesShort(), true);
-    boolean isSingle =
-        plan.kind == RunPlan.Kind.ALONE && steps.getFirst().group > 0 && steps.getFirst().isPlain();
-    boolean isForLog =
-        isSingle || plan.kind == RunPlan.Kind.GROUP || plan.kind == RunPlan.Kind.RESERVED;
-    boolean maySend =
-        isForLog
-            && limit == RunPlan.STEPS_MAX
-            && !pipeline.client.replies().hasUnqueuedBefore(steps.getFirst().request.reply());
-    int count = maySend ? reserved.independent(pipeline, plan.count) : 0;
-    GroupLink link = count == 0 ? null : cluster.link(steps.getFirst().group);
-    if (link == null) {
-      pipeline.awaitRun();
-      return;
-    }
-    coordinator.endings().sendCommits();
-    if (!pipeline.isJoint() && (plan.kind != RunPlan.Kind.RESERVED || count == 1)) {
-      toGroup(pipeline.begin(count, count + 1), link, CommandCodec.NO_WAIT);
-    } else {
-      reserve(pipeline, count, now);
     }
   }
 
@@ -223,12 +194,8 @@ public final class Pipelines {
       pipeline.scheduled = true;
       unreserved.add(pipeline);
     } else if (!reserved.add(pipeline, count, now)) {
-      if (pipeline.isRunning()) {
-        pipeline.awaitRun();
-      } else {
-        pipeline.mayReserve = false;
-        begin(pipeline, now);
-      }
+      pipeline.mayReserve = false;
+      begin(pipeline, now);
     }
   }
 
@@ -244,17 +211,14 @@ public final class Pipelines {
       pipeline.steps.getFirst().send(headFlags(pipeline));
       return;
     }
-    toGroup(pipeline.begin(count, count + 1), link, headFlags(pipeline));
-  }
-
-  private static void toGroup(Run run, GroupLink link, int headFlags) {
+    int flags = headFlags(pipeline);
+    Run run = pipeline.begin(count, count + 1);
     Step[] steps = run.steps().toArray(new Step[0]);
     int bytes = 0;
     for (Step step : steps) {
       bytes += step.bytes();
     }
     link.keepTogether(bytes);
-    int flags = headFlags;
     for (Step step : steps) {
       if (step.group == link.group()) {
         step.send(link, flags, false);

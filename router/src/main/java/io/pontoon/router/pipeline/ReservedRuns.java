@@ -46,7 +46,6 @@ final class ReservedRuns {
   private final List<Run> runs = new ArrayList<>();
   private final KeyCursor cursor = new KeyCursor();
   private final CRC32C crc = new CRC32C();
-  private final KeyHashes inFlight = new KeyHashes(0);
 
   /** The groups that have got a step of the run that is being sent. */
   private final BitSet begun = new BitSet();
@@ -107,7 +106,7 @@ final class ReservedRuns {
       return false;
     }
     long undecided = round.undecidedLane(now);
-    isDraining = undecided != 0 && laneOf(pipeline.waiting(), count) != undecided;
+    isDraining = undecided != 0 && laneOf(pipeline.steps, count) != undecided;
     if (isDraining) {
       wakeLater();
     }
@@ -141,12 +140,12 @@ final class ReservedRuns {
    * leaders of the first two are not ready for it.
    */
   boolean add(Pipeline pipeline, int count, long now) {
-    List<Step> steps = pipeline.waiting();
+    List<Step> steps = pipeline.steps;
     int admitted = 0;
     while (admitted < count && admits(steps.get(admitted), now)) {
       admitted++;
     }
-    if (admitted < (pipeline.isJoint() ? 1 : 2)) {
+    if (admitted < 2) {
       return false;
     }
     long its = laneOf(steps, admitted);
@@ -160,41 +159,9 @@ final class ReservedRuns {
       }
       bytes += step.bytes();
     }
-    if (!pipeline.isRunning()) {
-      pipeline.linger.sent(steps.size());
-    }
+    pipeline.linger.sent(steps.size());
     runs.add(pipeline.begin(admitted, 1));
     return true;
-  }
-
-  /**
-   * Returns how many of the first {@code count} waiting steps can be sent behind the run in flight.
-   * They must not use its keys: after a fault that run may be sent again.
-   */
-  int independent(Pipeline pipeline, int count) {
-    List<Step> waiting = pipeline.waiting();
-    inFlight.clear();
-    for (Step step : pipeline.steps.subList(0, pipeline.steps.size() - waiting.size())) {
-      Request keys = step.keys();
-      for (cursor.reset(keys.spec(), keys.args()); !step.done && cursor.next(); ) {
-        inFlight.add(access(step, keys.args()));
-      }
-    }
-    for (int i = 0; i < count; i++) {
-      Step step = waiting.get(i);
-      if (!step.isCertain()
-          || step.mayFollowRun()
-          || (i == 0 && step.isDeferrable() && step.isPlain())) {
-        return i;
-      }
-      Request keys = step.keys();
-      for (cursor.reset(keys.spec(), keys.args()); cursor.next(); ) {
-        if (inFlight.conflicts(access(step, keys.args()))) {
-          return i;
-        }
-      }
-    }
-    return count;
   }
 
   private boolean admits(Step step, long now) {
@@ -252,8 +219,7 @@ final class ReservedRuns {
     sent.add(these);
     for (Run run : runs) {
       run.round = these;
-      int count = steps.applyAsInt(run);
-      send(run, run.pipeline.hasUnsent() ? 0 : count);
+      send(run, steps.applyAsInt(run));
     }
   }
 
@@ -284,16 +250,12 @@ final class ReservedRuns {
 
   private void send(Run run, int count) {
     Pipeline pipeline = run.pipeline;
-    int first = pipeline.firstStepOf(run);
-    run.mayBeFollowed =
-        count == run.count
-            && pipeline.steps.get(first + count - 1).request.reply().whole().delay == null;
     run.count = count;
     run.awaited = count + 1;
     pipeline.mayReserve = count > 0;
     begun.clear();
     for (int i = 0; i < count; i++) {
-      Step step = pipeline.steps.get(first + i);
+      Step step = pipeline.steps.get(i);
       if (step.mayFollowRun()) {
         run.follows(step);
         continue;
@@ -303,6 +265,5 @@ final class ReservedRuns {
       step.send(round.link(step.group), flags, true);
     }
     run.landed();
-    pipeline.offerNextRun();
   }
 }

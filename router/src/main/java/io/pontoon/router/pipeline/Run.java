@@ -18,12 +18,6 @@ final class Run {
   /** Its round of reservations, once its commands have been sent. */
   ReservedRuns.@Nullable Sent round;
 
-  /**
-   * Whether the next run may be sent before this one ends. That needs all its keys reserved, so
-   * that nobody who sees the next run can miss this one.
-   */
-  boolean mayBeFollowed;
-
   boolean isTransaction;
 
   /** Whether it was sent without waiting for its keys, so that its lane may still refuse it. */
@@ -37,14 +31,12 @@ final class Run {
 
   /** A view of its steps, valid until the pipeline changes. */
   List<Step> steps() {
-    int first = pipeline.firstStepOf(this);
-    return pipeline.steps.subList(first, first + count);
+    return pipeline.steps.subList(0, count);
   }
 
   /** A step is not sent with the run, but by {@link Step#finish}. */
   void follows(Step step) {
     step.finishes = true;
-    mayBeFollowed = false;
     landed();
   }
 
@@ -54,7 +46,7 @@ final class Run {
       if (round != null) {
         round.runs--;
       }
-      pipeline.ended();
+      pipeline.ended(this);
     }
   }
 }

@@ -84,6 +84,11 @@ public abstract class Step implements ReplySink {
     return request;
   }
 
+  /** In {@link #take}: whether other steps were sent behind it. */
+  protected final boolean isFollowed() {
+    return !equals(run().steps().getLast());
+  }
+
   /** The command whose keys are reserved for it. */
   protected Request keys() {
     return request;
@@ -230,7 +235,6 @@ public abstract class Step implements ReplySink {
     if (finishes) {
       request.session().answered();
     }
-    run().mayBeFollowed &= done;
     run().landed();
   }
 

@@ -19,8 +19,6 @@ final class RunModel {
   enum Kind {
     /** Sends both writes as one run. */
     RUN,
-    /** Sends its first write as a reserved run, and the second as a run behind it. */
-    TWO_RUNS,
     /** Sends both writes in one message to the lane that it believes to lead both groups. */
     JOINT_RUN,
     /** Sends its second write after the reply to the first. */
@@ -36,7 +34,6 @@ final class RunModel {
   enum Flaw {
     NONE,
     SENDS_BEFORE_ALL_HAVE_ANSWERED,
-    FOLLOWS_AN_UNRESERVED_RUN,
     READS_IGNORE_RESERVATIONS,
     WRITES_IGNORE_RESERVATIONS,
     RESERVATIONS_ARE_SHARED,
@@ -117,7 +114,6 @@ final class RunModel {
     switch (clients.get(client).kind) {
       case RUN -> run(state, group, client, own, other, isFirst);
       case JOINT_RUN -> jointRun(state, group, client, own, other, isFirst);
-      case TWO_RUNS -> twoRuns(state, group, client, own, other, isFirst);
       case WRITER -> {
         if (own == Phase.IDLE && (isFirst || other == Phase.DONE)) {
           propose(state, group, client);
@@ -156,27 +152,6 @@ final class RunModel {
     }
     if (own == Phase.RESERVED && flaw == Flaw.LEADER_FORGETS) {
       reach(state, group, client, Phase.FORGOTTEN);
-    }
-  }
-
-  /** The second run needs no reservation, and need not wait for a first run that has one. */
-  private void twoRuns(
-      List<Group> state, int group, int client, Phase own, Phase other, boolean isFirst) {
-    if (!isFirst) {
-      boolean mayFollow =
-          other == Phase.RESERVED
-              || other == Phase.LOGGED_RESERVED
-              || other == Phase.DONE
-              || (other == Phase.LOGGED && flaw == Flaw.FOLLOWS_AN_UNRESERVED_RUN);
-      if (own == Phase.IDLE && mayFollow) {
-        propose(state, group, client);
-      }
-    } else if (own == Phase.IDLE) {
-      reach(state, group, client, mayReserve(state.get(group)) ? Phase.RESERVED : Phase.REFUSED);
-    } else if (own == Phase.REFUSED) {
-      propose(state, group, client);
-    } else if (own == Phase.RESERVED) {
-      reach(state, group, client, Phase.LOGGED_RESERVED).log.add(client);
     }
   }
 

@@ -18,14 +18,14 @@ class RunModelTest {
   /** Transactions lock the groups in ascending order, as they do when they may wait. */
   private static List<List<Client>> casts() {
     List<Client> others = new ArrayList<>(List.of(new Client(Kind.TRANSACTION, 0)));
-    for (Kind kind : List.of(Kind.RUN, Kind.JOINT_RUN, Kind.TWO_RUNS, Kind.WRITER, Kind.READER)) {
+    for (Kind kind : List.of(Kind.RUN, Kind.JOINT_RUN, Kind.WRITER, Kind.READER)) {
       others.addAll(List.of(new Client(kind, 0), new Client(kind, 1)));
     }
     List<List<Client>> casts = new ArrayList<>();
     for (int first = 0; first < 2; first++) {
       for (int i = 0; i < others.size(); i++) {
         for (int j = i; j < others.size(); j++) {
-          for (Kind kind : List.of(Kind.RUN, Kind.JOINT_RUN, Kind.TWO_RUNS)) {
+          for (Kind kind : List.of(Kind.RUN, Kind.JOINT_RUN)) {
             casts.add(List.of(new Client(kind, first), others.get(i), others.get(j)));
           }
         }

@@ -101,18 +101,21 @@ final class JointRoundsTest extends Scenario {
 
   void checkRunBehindRefusedOne() {
     startPacked();
+    SimClient other = client();
+    awaitAll(send(other, router(1), "PING"));
     delay(router(1), home, 450 * MILLI);
-    pipeline("INCR " + first + "; INCR " + second);
+    pipeline("INCR " + key(1) + "; INCR " + third);
     pass(10 * MILLI);
-    List<Supplier<String>> later = pipeline("INCR " + third);
+    List<Supplier<String>> later = send(other, router(1), "INCR " + first + "; INCR " + second);
     pass(10 * MILLI);
-    separateLeaderOf(1);
+    separateLeaderOf(3);
     delay(home, router(1), 450 * MILLI);
 
-    await("the later run", () -> call("GET " + third).equals("$1"));
+    // The refused round leaves a gap in the session of group 1, which the later run must not pass.
+    await("the later run", () -> call("GET " + second).equals("$1"));
 
-    check("MGET " + first + " " + second, "[$1, $1]");
-    assertEquals(List.of(":1"), awaitAll(later));
+    check("GET " + first, "$1");
+    assertEquals(List.of(":1", ":1"), awaitAll(later));
   }
 
   @Test

@@ -2,7 +2,6 @@ package io.pontoon.tests.sim;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pontoon.common.config.NodeConfig;
@@ -141,24 +140,6 @@ final class RoundCostTest extends Scenario {
     world.nodes().stream().filter(node -> node != leader).forEach(node -> separate(leader, node));
     pass(3 * SECOND);
     assertEquals("$" + ROUNDS, call("GET k7"));
-  }
-
-  @Test
-  void aSecondRunDoesNotWaitForTheRepliesOfAReservedOne() {
-    start(1, 6, config -> config);
-    SimClient client = pipelining();
-    rounds(client, "SET k%d v");
-    for (SimNode node : world.nodes()) {
-      world.nodes().stream().filter(other -> other != node).forEach(other -> separate(node, other));
-    }
-    long entries = -total(MetricName.PROPOSALS);
-    Supplier<String> first = ask(client, router(2), "SET k1 a; SET k2 a; SET k3 a", null, false);
-    pass(30 * MILLI);
-    long ofFirst = entries + total(MetricName.PROPOSALS);
-    send(client, "SET k4 b");
-    pass(30 * MILLI);
-    assertNull(first.get());
-    assertEquals(ofFirst + 1, entries + total(MetricName.PROPOSALS));
   }
 
   @Test

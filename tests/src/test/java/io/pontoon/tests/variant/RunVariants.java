@@ -39,14 +39,6 @@ final class RunVariants {
                   ORDER)
               .under("none", 3),
           Variant.of(
-                  "a run follows one whose keys are not reserved",
-                  PIPELINE + "Pipeline.java",
-                  "        && run.mayBeFollowed\n",
-                  "        && (run.mayBeFollowed || run.round == null)\n",
-                  60,
-                  ORDER)
-              .under("none", 3),
-          Variant.of(
                   "a read ignores reservations",
                   NODE + "replica/machine/RunState.java",
                   "if (reservations.isEmpty()) {",

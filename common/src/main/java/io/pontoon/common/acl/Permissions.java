@@ -92,6 +92,11 @@ public final class Permissions {
     return furthest;
   }
 
+  /** Whether no call of these commands on these keys can be denied. */
+  public boolean allowsEach(List<CommandSpec> commands, List<byte[]> keys) {
+    return isUnrestricted() || selectors.stream().anyMatch(each -> each.allowsEach(commands, keys));
+  }
+
   /** Whether the command shows or changes what belongs to others, whatever prefix its keys get. */
   private static boolean leavesKeyspace(CommandSpec spec, Args args) {
     return switch (spec.name()) {

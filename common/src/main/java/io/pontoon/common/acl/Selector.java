@@ -118,6 +118,18 @@ public final class Selector {
     return allKeys && allChannels && commands.allowsAll();
   }
 
+  /** Whether it allows each of the commands on each of the keys, whatever the other arguments. */
+  boolean allowsEach(List<CommandSpec> called, List<byte[]> names) {
+    Args none = new Args();
+    return called.stream().allMatch(spec -> commands.allows(spec, none))
+        && (allKeys || names.stream().allMatch(this::allowsFully));
+  }
+
+  private boolean allowsFully(byte[] key) {
+    return keys.stream()
+        .anyMatch(pattern -> pattern.access == READ_WRITE && pattern.matches(key, 0, key.length));
+  }
+
   /** Null when it allows the command. */
   Denial check(CommandSpec spec, Args args, KeyCursor cursor) {
     if (!commands.allows(spec, args)) {

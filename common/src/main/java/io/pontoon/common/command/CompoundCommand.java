@@ -472,18 +472,4 @@ public final class CompoundCommand {
     }
     return digits;
   }
-
-  /** Whether a command, or one within it, is a SORT whose patterns lead to unnamed keys. */
-  public boolean hasPatterns(CommandSpec spec, Args args) {
-    if (!is(spec)) {
-      return SortSyntax.hasPatterns(spec, args);
-    }
-    for (int i = firstCommand(args); i < args.count(); i++) {
-      CommandSpec inner = command(args, i);
-      if ((inner.across() == Across.PATTERNS || is(inner)) && hasPatterns(inner, held(args, i))) {
-        return true;
-      }
-    }
-    return false;
-  }
 }

@@ -29,7 +29,10 @@ public final class ScriptRequest {
   /** The group is to keep the source. */
   public static final int STORE = 4;
 
-  /** The client's next commands do not wait for this one. */
+  /**
+   * The script is plain: it uses only its declared keys, and its steps are bounded as those of a
+   * MULTI block are. So the client's next commands need not wait for it.
+   */
   public static final int PIPELINED = 8;
 
   /**
@@ -77,6 +80,11 @@ public final class ScriptRequest {
   /** Whether argument 0 can be a header. */
   public static boolean hasHeader(Args args) {
     return args.length(0) >= HEADER && args.length(0) >= permissionsAt(args);
+  }
+
+  /** Whether the request is {@link #PIPELINED}. */
+  public static boolean isPlain(Args args) {
+    return args.count() > 0 && hasHeader(args) && has(args, PIPELINED);
   }
 
   private static int permissionsAt(Args args) {

@@ -46,6 +46,8 @@ public enum Trait {
   CALLS_FUNCTION,
   /** Its first argument is the SHA-1 of a script. */
   BY_SHA1,
+  /** Touches no other keys than those that it names; see {@link KeyReach}. */
+  NAMED_KEYS,
   /** Also writes its key in another database. */
   TO_OTHER_DATABASE,
   /** Its argument is a pattern of keys, and its reply an array of keys. */

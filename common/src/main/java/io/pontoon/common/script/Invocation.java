@@ -42,6 +42,11 @@ public final class Invocation {
     this.readOnly = readOnly || hasNoWrites(function);
   }
 
+  /** The number of its keys and arguments. */
+  public int words() {
+    return args.count() - firstKey;
+  }
+
   /** Redis's error when argument {@code at} is no number of keys that follow it; else null. */
   public static String numkeysError(Args args, int at, boolean isFunction) {
     String text = args.text(at);

@@ -2,6 +2,7 @@ package io.pontoon.common.script;
 
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
+import io.pontoon.common.command.Trait;
 import io.pontoon.common.lua.syntax.Expression;
 import io.pontoon.common.lua.syntax.Expression.Binary;
 import io.pontoon.common.lua.syntax.Expression.Call;
@@ -19,9 +20,11 @@ import io.pontoon.common.lua.syntax.Expression.Parenthesized;
 import io.pontoon.common.lua.syntax.Expression.Unary;
 import io.pontoon.common.lua.syntax.Expression.Upvalue;
 import io.pontoon.common.lua.syntax.Expression.Varargs;
+import io.pontoon.common.lua.syntax.Operator;
 import io.pontoon.common.lua.syntax.Statement;
 import io.pontoon.common.lua.syntax.Variable;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -40,8 +43,18 @@ final class KeyAnalysis {
       Set.of("KEYS", "redis", "server", "_G", "load", "loadstring");
   private static final int NAME_MAX = 64;
 
-  /** Commands that reach into another database. */
-  private static final Set<String> INDIRECT = Set.of("move", "copy");
+  /** A loop with a larger constant bound is not plain. */
+  private static final int ITERATIONS_MAX = 1024;
+
+  /**
+   * What is proved of a script.
+   *
+   * @param plainCalls the commands that it calls if it is also plain, else null. A plain script has
+   *     no functions, and no loops but single ones over its arguments.
+   */
+  record Proof(boolean declaresAllKeys, List<CommandSpec> plainCalls) {
+    static final Proof NONE = new Proof(false, null);
+  }
 
   /** Expressions whose value may go anywhere. */
   private final ArrayDeque<Expression> escaping = new ArrayDeque<>();
@@ -49,17 +62,22 @@ final class KeyAnalysis {
   /** Loop variables that hold elements of KEYS. */
   private final Set<Variable> keyVariables = new LinkedHashSet<>();
 
+  private final List<CommandSpec> calls = new ArrayList<>();
   private boolean proved = true;
+  private boolean isPlain = true;
+  private boolean isInLoop;
 
   private KeyAnalysis() {}
 
-  static boolean declaresAllKeys(Lambda chunk) {
+  static Proof of(Lambda chunk) {
     KeyAnalysis analysis = new KeyAnalysis();
-    analysis.escaping.add(chunk);
+    analysis.block(List.of(), chunk.body());
     while (analysis.proved && !analysis.escaping.isEmpty()) {
       analysis.expression(analysis.escaping.pop());
     }
-    return analysis.proved;
+    return analysis.proved
+        ? new Proof(true, analysis.isPlain ? List.copyOf(analysis.calls) : null)
+        : Proof.NONE;
   }
 
   private void block(List<Expression> values, List<Statement> body) {
@@ -81,9 +99,10 @@ final class KeyAnalysis {
         conditional.branches().forEach(branch -> block(List.of(branch.condition()), branch.body()));
         block(List.of(), conditional.otherwise());
       }
-      case Statement.While loop -> block(List.of(loop.condition()), loop.body());
-      case Statement.Repeat loop -> block(List.of(loop.condition()), loop.body());
-      case Statement.NumericFor loop -> block(loop.range(), loop.body());
+      case Statement.While loop -> loop(false, List.of(loop.condition()), loop.body());
+      case Statement.Repeat loop -> loop(false, List.of(loop.condition()), loop.body());
+      case Statement.NumericFor loop ->
+          loop(loop.range().stream().allMatch(KeyAnalysis::isSmall), loop.range(), loop.body());
       case Statement.GenericFor loop -> genericFor(loop);
       case Statement.Return result -> escaping.addAll(result.values());
       case Statement.Break _ -> {}
@@ -92,16 +111,47 @@ final class KeyAnalysis {
 
   /** The iterator and KEYS stay in the loop's hidden state, so KEYS does not escape. */
   private void genericFor(Statement.GenericFor loop) {
-    boolean isOverKeys =
-        loop.values().size() == 1
-            && loop.values().getFirst() instanceof Call call
-            && (isGlobal(call.function(), "ipairs") || isGlobal(call.function(), "pairs"))
-            && call.arguments().size() == 1
-            && isGlobal(call.arguments().getFirst(), "KEYS");
+    boolean isOverKeys = isOver(loop, "KEYS");
     if (isOverKeys && loop.variables().size() > 1 && !loop.variables().get(1).isReassigned()) {
       keyVariables.add(loop.variables().get(1));
     }
-    block(isOverKeys ? List.of() : loop.values(), loop.body());
+    loop(isOverKeys || isOver(loop, "ARGV"), isOverKeys ? List.of() : loop.values(), loop.body());
+  }
+
+  private static boolean isOver(Statement.GenericFor loop, String table) {
+    return loop.values().size() == 1
+        && loop.values().getFirst() instanceof Call call
+        && (isGlobal(call.function(), "ipairs") || isGlobal(call.function(), "pairs"))
+        && call.arguments().size() == 1
+        && isGlobal(call.arguments().getFirst(), table);
+  }
+
+  private void loop(boolean isBounded, List<Expression> values, List<Statement> body) {
+    boolean wasInLoop = isInLoop;
+    isPlain &= isBounded && !wasInLoop;
+    isInLoop = true;
+    block(values, body);
+    isInLoop = wasInLoop;
+  }
+
+  /** Whether a loop's bound is a small integer, or about the number of arguments. */
+  private static boolean isSmall(Expression bound) {
+    Expression value = meaning(bound);
+    return value instanceof Binary binary
+        ? (binary.operator() == Operator.ADD || binary.operator() == Operator.SUBTRACT)
+            && isSmallTerm(binary.left())
+            && isSmallTerm(binary.right())
+        : isSmallTerm(value);
+  }
+
+  private static boolean isSmallTerm(Expression term) {
+    return switch (meaning(term)) {
+      case Constant(Double number) -> Math.abs(number) <= ITERATIONS_MAX && number % 1 == 0;
+      case Unary length ->
+          length.operator().equals("#")
+              && (isGlobal(length.operand(), "KEYS") || isGlobal(length.operand(), "ARGV"));
+      default -> false;
+    };
   }
 
   /** Another name for something guarded is harmless; its uses are looked at. */
@@ -138,7 +188,10 @@ final class KeyAnalysis {
       case Concat concat -> escaping.addAll(concat.operands());
       case Parenthesized outer -> escaping.add(outer.inner());
       case Constructor constructor -> constructor.fields().forEach(this::field);
-      case Lambda function -> block(List.of(), function.body());
+      case Lambda function -> {
+        isPlain = false;
+        block(List.of(), function.body());
+      }
     }
   }
 
@@ -166,6 +219,11 @@ final class KeyAnalysis {
     if (isCommandCall(call.function())) {
       CommandSpec command = command(call.arguments());
       proved &= command != null && hasDeclaredKeys(command, call.arguments());
+      if (proved) {
+        calls.add(command);
+        // A page of a scan differs between replicas, so a group refuses the script that reads one.
+        isPlain &= !command.name().endsWith("scan");
+      }
     } else {
       escaping.add(call.function());
     }
@@ -189,7 +247,7 @@ final class KeyAnalysis {
     if (command.hasSubcommands()
         || command.hasShardChannels()
         || command.has(CommandSpec.Flag.MOVABLEKEYS)
-        || INDIRECT.contains(command.name())) {
+        || (command.hasKeys() && !command.has(Trait.NAMED_KEYS))) {
       return false;
     }
     if (!command.hasKeys() || command.firstKey() == 0) {

@@ -1,5 +1,6 @@
 package io.pontoon.common.script;
 
+import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.lua.code.Dialect;
 import io.pontoon.common.lua.code.FunctionCompiler;
 import io.pontoon.common.lua.library.Library;
@@ -38,16 +39,16 @@ public final class Script {
   private final List<ScriptFunction> functions;
   private final Map<String, ScriptFunction> byName;
   private final Map<String, LuaFunction> sharedCallbacks;
-  private final boolean declaresAllKeys;
+  private final KeyAnalysis.Proof proof;
   private final long heapBytes;
   private final boolean needsServer;
 
   private Script(
-      byte[] source, Chunk chunk, Dialect dialect, ScriptFunction body, boolean declaresAllKeys) {
+      byte[] source, Chunk chunk, Dialect dialect, ScriptFunction body, KeyAnalysis.Proof proof) {
     this.dialect = dialect;
     this.source = source.clone();
     this.chunk = chunk;
-    this.declaresAllKeys = declaresAllKeys;
+    this.proof = proof;
     sha1 = sha1(source);
     libraryName = null;
     needsServer = false;
@@ -63,7 +64,7 @@ public final class Script {
     this.chunk = chunk;
     this.libraryName = libraryName;
     sha1 = sha1(source);
-    declaresAllKeys = false;
+    proof = KeyAnalysis.Proof.NONE;
     Meter meter = new Meter(LOAD_MEMORY_MAX);
     RunContext loading = load(chunk, dialect, meter);
     Registrations loaded = loading.registrations;
@@ -96,7 +97,7 @@ public final class Script {
     try {
       Expression.Lambda tree = Parser.parse(Shebang.body(text));
       Chunk chunk = new Chunk(name, FunctionCompiler.compile(tree, dialect), source.length);
-      return new Script(source, chunk, dialect, body, KeyAnalysis.declaresAllKeys(tree));
+      return new Script(source, chunk, dialect, body, KeyAnalysis.of(tree));
     } catch (SyntaxException e) {
       throw new ScriptException(
           "Error compiling script (new function): " + Chunk.describe(name, e));
@@ -207,7 +208,15 @@ public final class Script {
    * permissions. Never true of a library.
    */
   public boolean declaresAllKeys() {
-    return declaresAllKeys;
+    return proof.declaresAllKeys();
+  }
+
+  /**
+   * The commands that the script calls, if it is <i>plain</i>: it {@link #declaresAllKeys}, and its
+   * text and the number of its arguments bound its steps. Null otherwise.
+   */
+  public List<CommandSpec> plainCalls() {
+    return proof.plainCalls();
   }
 
   Dialect dialect() {

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What is known of a script or library before it runs. */
@@ -131,5 +132,27 @@ redis.register_function{
       })
   void whatMayReachAnotherKeyIsNotProved(String source) {
     assertFalse(compile(source).declaresAllKeys());
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      value = {
+        "true  | for _, key in ipairs(KEYS) do redis.call('del', key) end",
+        "true  | local n = #ARGV for i = 1, n - 1, 2 do redis.call('sadd', KEYS[1], ARGV[i]) end",
+        "false | for i = 1, tonumber(ARGV[1]) do end",
+        "false | for i = 1, 1e9 do end",
+        "false | for i = 1, 2, 1e-9 do end",
+        "false | for i = 1, #ARGV do for j = 1, #ARGV do end end",
+        "false | for _, each in ipairs(redis.call('smembers', KEYS[1])) do end",
+        "false | while redis.call('lpop', KEYS[1]) do end",
+        "false | repeat until true",
+        "false | local function f() f() end",
+        "false | return redis.call('hscan', KEYS[1], 0)",
+        "false | return redis.call('get', 'k')"
+      })
+  void aScriptIsPlainIfItsTextAndArgumentsBoundItsSteps(boolean isPlain, String source) {
+    assertEquals(isPlain, compile(source).plainCalls() != null);
   }
 }

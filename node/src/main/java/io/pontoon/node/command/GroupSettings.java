@@ -101,6 +101,11 @@ public final class GroupSettings {
     return entryVersion >= ClusterVersion.COUNTED_WORK;
   }
 
+  /** See {@link ClusterVersion#UNBROKEN_RUNS}. */
+  public boolean hasUnbrokenRuns() {
+    return entryVersion >= ClusterVersion.UNBROKEN_RUNS;
+  }
+
   public IndexDefinitions indexes() {
     return indexes;
   }

@@ -21,6 +21,7 @@ public final class ScriptState {
   private OwnedSlots slots = OwnedSlots.NONE;
   private boolean reachesAllKeys;
   private boolean overMemory;
+  private boolean inReservedRun;
 
   private boolean calledByScript;
 
@@ -35,6 +36,7 @@ public final class ScriptState {
 
   void reset() {
     overMemory = false;
+    inReservedRun = false;
     calledByScript = false;
     reachesAllKeys = false;
   }
@@ -102,6 +104,19 @@ public final class ScriptState {
    */
   public void overMemory(boolean isOver) {
     overMemory = isOver;
+  }
+
+  /** After {@link Execution#begin}: whether later commands execute in other groups meanwhile. */
+  public void inReservedRun(boolean isReserved) {
+    inReservedRun = isReserved;
+  }
+
+  /**
+   * Whether a refusal of the current script would not stop the commands behind it. That of a read
+   * never does, because only one replica executes it.
+   */
+  public boolean mayBeOvertaken() {
+    return (x.isRead() || inReservedRun) && x.settings().hasUnbrokenRuns();
   }
 
   /** How many scripts before the current one have exceeded their budgets in this batch. */

@@ -321,7 +321,11 @@ public final class Lane implements ReplicaHost {
     log.submit();
     peers.flush();
     replies.flush();
-    pause.end();
+    if (pause.end()) {
+      for (int i = 0; i < replicas.size(); i++) {
+        replicas.at(i).runs().renew(monotonicNanos());
+      }
+    }
   }
 
   @Override

@@ -47,14 +47,16 @@ final class LanePause {
     }
   }
 
-  /** The lane has sent its messages again. */
-  void end() {
-    if (group >= 0) {
-      endTurn();
-      announce(0);
-      group = -1;
-      longest = 0;
+  /** The lane has sent its messages again. Returns whether it had announced a pause. */
+  boolean end() {
+    if (group < 0) {
+      return false;
     }
+    endTurn();
+    announce(0);
+    group = -1;
+    longest = 0;
+    return true;
   }
 
   private void announce(long bytes) {

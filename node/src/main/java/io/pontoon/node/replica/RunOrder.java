@@ -45,6 +45,10 @@ public final class RunOrder {
   private final ByteWriter refused = new ByteWriter(0);
   private final UnappliedWrites.Log log = this::forEachBatch;
   private final LogPayload.Reader reader = new LogPayload.Reader();
+
+  /** For the meta group, which has no keys. */
+  private final Reservations none = new Reservations();
+
   private long parkedBytes;
   private int transfers;
 
@@ -69,6 +73,11 @@ public final class RunOrder {
 
   private @Nullable KeyspaceStateMachine machine() {
     return replica.machine() instanceof KeyspaceStateMachine keyspace ? keyspace : null;
+  }
+
+  private Reservations reservations() {
+    KeyspaceStateMachine machine = machine();
+    return machine == null ? none : machine.runs().reservations();
   }
 
   /**
@@ -114,16 +123,13 @@ public final class RunOrder {
 
   /** Drops the session's reservation, unless its batch has arrived. */
   public void cancel(long session) {
-    KeyspaceStateMachine machine = machine();
-    if (machine != null) {
-      machine.runs().reservations().cancel(session);
-    }
+    reservations().cancel(session);
   }
 
   /** After OK, {@link #refused} has the keys that were left out. */
   private Status grant(KeyspaceStateMachine machine, ReserveRequest request, long epoch) {
     Reservations.Keys keys = mayReserve(request) ? keys(machine, epoch) : null;
-    if (keys == null || machine.runs().reservations().awaitsRetry(request.session())) {
+    if (keys == null || reservations().awaitsRetry(request.session())) {
       return Status.BUSY;
     }
     if (request.sessionIsOpen()
@@ -134,7 +140,7 @@ public final class RunOrder {
 
     machine.runs().unapplied().changed(log);
     refused.clear();
-    machine.runs().reservations().reserve(request, keys, replica.now(), this::refuse);
+    reservations().reserve(request, keys, replica.now(), this::refuse);
     return Status.OK;
   }
 
@@ -252,11 +258,10 @@ public final class RunOrder {
 
   /** Runs the action once the batches of all present reservations have been applied. */
   void afterReserved(Runnable action) {
-    KeyspaceStateMachine machine = machine();
-    if (machine == null || (deferred.isEmpty() && machine.runs().reservations().isEmpty())) {
+    if (deferred.isEmpty() && reservations().isEmpty()) {
       action.run();
     } else {
-      deferred.add(new Deferred(machine.runs().reservations().newest(), action));
+      deferred.add(new Deferred(reservations().newest(), action));
     }
   }
 
@@ -272,36 +277,32 @@ public final class RunOrder {
 
   /** Whether a slot must not be frozen yet. */
   boolean pins(int slot) {
-    KeyspaceStateMachine machine = machine();
-    return machine != null && machine.runs().reservations().pins(slot);
+    return reservations().pins(slot);
   }
 
   /** Whether a reservation that is not overdue has its batch in the next entry. */
   boolean hasGathered() {
-    KeyspaceStateMachine machine = machine();
-    return machine != null && machine.runs().reservations().hasGathered(replica.now());
+    return reservations().hasGathered(replica.now());
   }
 
   /** Whether a reserved run may have written to other groups, and is not in this log yet. */
   boolean hasUnproposed() {
-    KeyspaceStateMachine machine = machine();
-    return machine != null && machine.runs().reservations().hasUnproposed();
+    return reservations().hasUnproposed();
   }
 
   /** The gathered batches were proposed or refused. */
   void proposed() {
-    KeyspaceStateMachine machine = machine();
-    if (machine != null) {
-      machine.runs().reservations().proposed(raft.lastIndex());
-    }
+    reservations().proposed(raft.lastIndex());
   }
 
   /** Whether there is work that hibernation must not interrupt. */
   boolean isBusy() {
-    KeyspaceStateMachine machine = machine();
-    return !parked.isEmpty()
-        || !deferred.isEmpty()
-        || (machine != null && !machine.runs().reservations().isEmpty());
+    return !parked.isEmpty() || !deferred.isEmpty() || !reservations().isEmpty();
+  }
+
+  /** See {@link Reservations#renew}. */
+  public void renew(long now) {
+    reservations().renew(now);
   }
 
   /** Ends the reservations that are done, and continues what has waited for them. */

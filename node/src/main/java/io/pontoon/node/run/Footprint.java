@@ -5,8 +5,7 @@ import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.CompoundCommand;
 import io.pontoon.common.command.KeyCursor;
 import io.pontoon.common.command.KeyHashes;
-import io.pontoon.common.command.ScriptRequest;
-import io.pontoon.common.command.Trait;
+import io.pontoon.common.command.KeyReach;
 import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.resp.Args;
 import java.util.Arrays;
@@ -14,7 +13,10 @@ import java.util.function.IntPredicate;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.NullMarked;
 
-/** The keys that one command may access. Reused for each command; owned by the group's lane. */
+/**
+ * The {@link KeyReach} of one command as hashes. Reused for each command; owned by the group's
+ * lane.
+ */
 @NullMarked
 public final class Footprint {
   /**
@@ -25,6 +27,7 @@ public final class Footprint {
 
   private final IntPredicate isLinked;
   private final CompoundCommand compound;
+  private final KeyReach reach;
   private final CommandSpec runUpload;
   private final KeyCursor cursor = new KeyCursor();
   private final CRC32C crc = new CRC32C();
@@ -38,6 +41,7 @@ public final class Footprint {
   public Footprint(CommandTable table, IntPredicate isLinked) {
     this.isLinked = isLinked;
     compound = new CompoundCommand(table);
+    reach = new KeyReach(table);
     runUpload = table.internal("run_upload");
   }
 
@@ -46,9 +50,7 @@ public final class Footprint {
     count = 0;
     locks =
         compound.isPart(spec) || spec.id() == runUpload.id(); // what it stands for is not known yet
-    anyKey =
-        spec.id() == runUpload.id()
-            || ((flags & CommandCodec.ROUGHLY) == 0 && reachesAnyKey(spec, args));
+    anyKey = !reach.isExact(spec, args) && (spec.isWrite() || (flags & CommandCodec.ROUGHLY) == 0);
     boolean hasLinked = false;
     for (cursor.reset(spec, args); cursor.next(); ) {
       int key = cursor.index();
@@ -69,31 +71,6 @@ public final class Footprint {
       accesses = Arrays.copyOf(accesses, count * 2);
     }
     accesses[count++] = access;
-  }
-
-  private boolean reachesAnyKey(CommandSpec spec, Args args) {
-    if (compound.hasPatterns(spec, args)) {
-      return true;
-    }
-    if (!spec.isInternal()) {
-      return !spec.hasKeys();
-    }
-    if (spec.has(Trait.SEARCH)) {
-      return true;
-    }
-    if (ScriptRequest.is(spec)) {
-      return args.count() == 0
-          || !ScriptRequest.hasHeader(args)
-          || !ScriptRequest.has(args, ScriptRequest.PIPELINED);
-    }
-    if (compound.isTransaction(spec)) {
-      for (int i = compound.firstCommand(args); i < args.count(); i++) {
-        if (ScriptRequest.is(compound.command(args, i))) {
-          return true;
-        }
-      }
-    }
-    return compound.isOfAllKeys(spec, args) || compound.isInPlace(spec, args);
   }
 
   /** Whether it may access keys that it does not name. */

@@ -32,7 +32,8 @@ public final class Reservations {
     final ReserveRequest request;
     final KeyHashes keys;
     final long serial;
-    final long since;
+    long since;
+    boolean isRenewed;
 
     /** The log index of its batch; {@link #OPEN} or {@link #GATHERED} while there is none. */
     long index = OPEN;
@@ -185,6 +186,19 @@ public final class Reservations {
       if (each.index == OPEN ? now - each.since > OPEN_NANOS : each.index <= applied) {
         open -= each.index == OPEN ? 1 : 0;
         all.remove(i);
+      }
+    }
+  }
+
+  /**
+   * The lane has executed a slow command, and read no batch meanwhile. So old reservations get
+   * their time anew, but only once, since their router may be dead.
+   */
+  public void renew(long now) {
+    for (Reservation each : all) {
+      if (!each.isRenewed && now - each.since > OPEN_NANOS / 2) {
+        each.isRenewed = true;
+        each.since = now;
       }
     }
   }

@@ -61,6 +61,7 @@ public final class Keyspace implements AutoCloseable {
   private EntryWriter writer;
   private EntryListener listener;
   private KeyObserver observer;
+  private KeyGuard guard;
   private final Effort effort = new Effort();
   final ReusedBuffers buffers = new ReusedBuffers();
   private final Hashes hashes = new Hashes(this, ValueType.HASH);
@@ -290,6 +291,7 @@ public final class Keyspace implements AutoCloseable {
       int from,
       int count,
       long due) {
+    assert mayAccess(type, key, offset, length);
     if (databaseMap.renames(key, offset, length) && type.isKey()) {
       byte[] name = databaseMap.storedName(key, offset, length);
       return writer.put(type, part, name, 0, name.length, value, from, count, due);
@@ -416,6 +418,22 @@ public final class Keyspace implements AutoCloseable {
     writer.toldTo(listening);
   }
 
+  /** Sets the guard for the keys of the current command; null for none. */
+  public void guard(KeyGuard next) {
+    guard = next;
+  }
+
+  public KeyGuard guard() {
+    return guard;
+  }
+
+  private boolean mayAccess(ValueType type, byte[] key, int offset, int length) {
+    if (guard != null && type.isKey()) {
+      guard.check(key, offset, length);
+    }
+    return true;
+  }
+
   /** Sets who is told of changed keys; null for nobody. */
   public void observe(KeyObserver observing) {
     observer = observing;
@@ -484,6 +502,7 @@ public final class Keyspace implements AutoCloseable {
    * The entry of this name, or {@link #ABSENT}. Any type of key finds the key, whatever it holds.
    */
   public long findEntry(ValueType type, byte[] key, int offset, int length) {
+    assert mayAccess(type, key, offset, length);
     if (databaseMap.renames(key, offset, length) && type.isKey()) {
       byte[] name = databaseMap.storedName(key, offset, length);
       return findStored(type, name, 0, name.length);

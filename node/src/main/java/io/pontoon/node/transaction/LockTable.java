@@ -11,6 +11,8 @@ import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -119,6 +121,12 @@ public final class LockTable {
   /** Visits the keys that are locked or awaited. */
   public void forEachKey(Consumer<ByteBuffer> visitor) {
     locks.keySet().forEach(visitor);
+  }
+
+  /** Whether the test accepts the ID of any waiter. */
+  public boolean hasWaiter(Predicate<Long> test) {
+    return waiting() > 0
+        && Stream.concat(waiters.keySet().stream(), readers.keySet().stream()).anyMatch(test);
   }
 
   /**

@@ -81,6 +81,12 @@ final class LoneLeader {
     nanos += monotonicNanos;
   }
 
+  /** The lane executes a slow command for so long. */
+  void pause(long monotonicNanos) {
+    pass(monotonicNanos);
+    replica.runs().renew(nanos);
+  }
+
   void wall(long millis) {
     wall = millis;
   }

@@ -92,6 +92,17 @@ class RunOrderTest {
   }
 
   @Test
+  void aSlowCommandRenewsAReservationOnce() {
+    set(OTHER, "later");
+    for (int pauses = 0; pauses < 2; pauses++) {
+      assertEquals(List.of(), replies);
+      leader.pause(2 * Reservations.OPEN_NANOS);
+      leader.settle();
+    }
+    assertEquals(List.of("later OK"), replies);
+  }
+
+  @Test
   void theKeysAreFreeAgainIfTheBatchIsNotRetried() {
     set(OTHER, "later");
     assertTrue(replies.isEmpty());

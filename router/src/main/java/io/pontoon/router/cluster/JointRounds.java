@@ -2,7 +2,6 @@ package io.pontoon.router.cluster;
 
 import io.pontoon.common.command.wire.RunReply;
 import io.pontoon.router.cluster.group.GroupLink;
-import io.pontoon.router.cluster.group.JointBatches;
 import io.pontoon.router.cluster.reply.ReplySink;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -24,12 +23,12 @@ final class JointRounds {
 
   private static final int PAUSE_MAX = 256;
 
-  private record Round(long id, long lane, long sentAt, List<GroupLink> links) {
+  private record Round(long id, long lane, List<GroupLink> links) {
     /** A reply to one of its batches shows that the lane has taken it. */
     boolean isUndecided(long now) {
-      boolean isUndecided = now - sentAt < JointBatches.DECISION_NANOS;
+      boolean isUndecided = true;
       for (int i = 0; i < links.size() && isUndecided; i++) {
-        isUndecided = links.get(i).joint().awaits(id);
+        isUndecided = links.get(i).joint().awaits(id, now);
       }
       return isUndecided;
     }
@@ -53,8 +52,8 @@ final class JointRounds {
     return undecided.isEmpty() ? 0 : undecided.getLast().id;
   }
 
-  void sent(long id, long lane, List<GroupLink> links, long now) {
-    undecided.add(new Round(id, lane, now, links));
+  void sent(long id, long lane, List<GroupLink> links) {
+    undecided.add(new Round(id, lane, links));
   }
 
   /** Whether refusals have been so frequent that the next round should reserve its keys first. */

@@ -185,7 +185,7 @@ public final class ReserveRound {
     for (GroupLink link : links) {
       link.sendJointly(requestId, node.node(), now);
     }
-    joint.sent(requestId, lane, links, now);
+    joint.sent(requestId, lane, links);
   }
 
   private boolean transmit(Part part) {

@@ -4,6 +4,7 @@ import io.pontoon.common.command.Across;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.CompoundCommand;
+import io.pontoon.common.command.KeyReach;
 import io.pontoon.common.command.SortSyntax;
 import io.pontoon.common.command.Trait;
 import io.pontoon.common.env.Randomness;
@@ -55,6 +56,7 @@ final class GroupRouting implements Routing {
   private final MoveChains moveChains;
   private final Pipelines pipelines;
   private final CompoundCommand compound;
+  private final KeyReach reach = new KeyReach(CommandTable.standard());
   private final boolean isNodePort;
   private final KeyGroups keyGroups = new KeyGroups();
 
@@ -196,8 +198,8 @@ final class GroupRouting implements Routing {
     return keyGroups.of(request.spec(), request.args(), routes);
   }
 
-  boolean hasPatterns(Request request) {
-    return compound.hasPatterns(request.spec(), request.args());
+  boolean isExact(Request request) {
+    return reach.isExact(request.spec(), request.args());
   }
 
   /** Whether each group can execute its part of a command or MULTI block without the others. */
@@ -218,7 +220,7 @@ final class GroupRouting implements Routing {
     return (spec.across() == Across.NONE || spec.across() == Across.SPLIT)
         && spec.hasKeys()
         && !spec.has(CommandSpec.Flag.BLOCKING)
-        && !spec.has(Trait.TO_OTHER_DATABASE);
+        && spec.has(Trait.NAMED_KEYS);
   }
 
   private void startAtGroups(Request request) {

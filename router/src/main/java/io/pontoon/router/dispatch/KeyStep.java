@@ -48,7 +48,7 @@ final class KeyStep extends Step {
 
   @Override
   protected boolean isCertain() {
-    return !routing.hasPatterns(request); // Their keys cannot be reserved.
+    return routing.isExact(request);
   }
 
   @Override

@@ -4,6 +4,7 @@ import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandSpec.Flag;
+import io.pontoon.common.command.Trait;
 import io.pontoon.common.env.Clock;
 import io.pontoon.common.metrics.MetricName;
 import io.pontoon.common.metrics.Metrics;
@@ -115,7 +116,10 @@ public final class NearCache {
 
   /** Whether replies to this command depend on one key only. */
   public static boolean mayKeep(CommandSpec spec, Args args) {
-    return spec.has(Flag.READONLY) && spec.firstKey() == 1 && args.count() == 1;
+    return spec.has(Flag.READONLY)
+        && spec.has(Trait.NAMED_KEYS)
+        && spec.firstKey() == 1
+        && args.count() == 1;
   }
 
   /** Creates the view of one loop, for that loop's thread only. */
@@ -171,7 +175,9 @@ public final class NearCache {
           replies == null || !replies.isConfirmed()
               ? -1
               : replies.find(NearReplies.form(spec.id(), resp3));
-      if (at < 0 || now - replies.asOf(at) > maxLagMillis * 1_000_000L) {
+      if (at < 0
+          || now - replies.asOf(at) > maxLagMillis * 1_000_000L
+          || written.get(STRIPES) - replies.asOf(at) >= 0) {
         meters.miss();
         return null;
       }
@@ -240,6 +246,16 @@ public final class NearCache {
       stamp(wanted.stripe());
       if (kept.asMap().containsKey(wanted)) {
         kept.asMap().remove(wanted);
+      }
+    }
+
+    /**
+     * Stops serving the present replies, for a write that may change any key. They are not removed,
+     * which would take a pass over the cache for each such write.
+     */
+    public void outdateAll() {
+      if (used) {
+        stamp(STRIPES);
       }
     }
 

@@ -1,8 +1,9 @@
 package io.pontoon.router.request;
 
 import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.KeyCursor;
-import io.pontoon.common.command.Trait;
+import io.pontoon.common.command.KeyReach;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.router.cluster.reply.Failure;
@@ -24,6 +25,7 @@ public final class CachedReads {
   private final Consistency usual;
   private final ReadMeters meters;
   private final NearCache.ForLoop near;
+  private final KeyReach reach = new KeyReach(CommandTable.standard());
   private final KeyCursor keys = new KeyCursor();
   private final RespWriter writer = new RespWriter(256);
 
@@ -167,8 +169,12 @@ public final class CachedReads {
     if (!near.isUsed()) {
       return;
     }
-    if (spec.route() == CommandSpec.Route.EVERY_GROUP || spec.has(Trait.TO_OTHER_DATABASE)) {
+    if (spec.route() == CommandSpec.Route.EVERY_GROUP) {
       near.invalidateAll();
+      return;
+    }
+    if (!reach.isExact(spec, args)) {
+      near.outdateAll();
       return;
     }
     for (keys.reset(spec, args); keys.next(); ) {
@@ -196,7 +202,7 @@ public final class CachedReads {
     /** They are committed: removes the cached replies for their keys. */
     public void committed() {
       if (writes.size() > KEPT_MAX) {
-        near.invalidateAll();
+        near.outdateAll();
       } else {
         writes.forEach(write -> wrote(write.spec, write.args));
       }

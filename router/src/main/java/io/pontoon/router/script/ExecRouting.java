@@ -6,6 +6,7 @@ import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.CompoundCommand;
 import io.pontoon.common.command.KeyCursor;
+import io.pontoon.common.command.KeyReach;
 import io.pontoon.common.command.Publications;
 import io.pontoon.common.command.ScriptRequest;
 import io.pontoon.common.command.SortSyntax;
@@ -34,12 +35,14 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 public final class ExecRouting {
   private final CompoundCommand compound;
+  private final KeyReach reach;
   private final CommandSpec time;
   private final ScriptRouting routing;
   private final KeyCursor cursor = new KeyCursor();
 
   public ExecRouting(CommandTable table, ScriptRouting routing) {
     this.compound = new CompoundCommand(table);
+    this.reach = new KeyReach(table);
     this.time = table.find("time");
     this.routing = routing;
   }
@@ -175,8 +178,8 @@ public final class ExecRouting {
     return Arrays.copyOf(to, CommandCodec.write(to, 0, spec.id(), flags, args));
   }
 
-  /** See {@link CompoundCommand#hasPatterns}. */
-  public boolean hasPatterns(CommandSpec spec, Args exec) {
-    return compound.hasPatterns(spec, exec);
+  /** Whether the request touches only the keys that it names. */
+  public boolean isExact(GroupRequest request) {
+    return reach.isExact(request.row(), request.args());
   }
 }

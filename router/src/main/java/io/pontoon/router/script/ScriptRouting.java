@@ -21,7 +21,7 @@ import java.util.List;
  *
  * <p>A script whose declared keys are in one group is sent there. As the group may refuse it, the
  * client's next commands must not overtake it: they would run before its second attempt. They may
- * when its source shows that it uses declared keys only, and it has always kept its budget.
+ * when it is plain, see {@link Script#plainCalls}, because a group then finishes it in any case.
  */
 public final class ScriptRouting {
   /** In place of a group: the router runs the script. */
@@ -38,6 +38,9 @@ public final class ScriptRouting {
 
   /** The first slice brings the arguments, their keys twice, and must fit one command. */
   private static final int SLICED_BYTES_MAX = ClientBatch.COMMAND_MAX / 2 - 2 * SOURCE_MAX;
+
+  /** The loops of a plain script run over its arguments, so these must be few. */
+  private static final int PLAIN_ARGUMENTS_MAX = 1024;
 
   private static final int REMEMBERED_MAX = 4096;
   private static final byte[] NONE = {};
@@ -134,12 +137,13 @@ public final class ScriptRouting {
 
   /**
    * Whether the client's next commands may overtake it. Then it has a {@link #group}, which refuses
-   * it only for its budget or its user's permissions. Keys of one hash tag never part.
+   * it only for lack of memory. Keys of one hash tag never part.
    */
   public boolean mayPipeline(Invocation invocation, ScriptContext context) {
-    Script script = invocation.script();
     List<byte[]> keys = invocation.keys();
-    if (!script.declaresAllKeys() || script.source().length > INLINE_MAX || keys.isEmpty()) {
+    if (!isPlain(invocation)
+        || invocation.script().source().length > INLINE_MAX
+        || keys.isEmpty()) {
       return false;
     }
     for (int i = 1; i < keys.size(); i++) {
@@ -148,7 +152,15 @@ public final class ScriptRouting {
       }
     }
     ScriptHistory history = history(invocation);
-    return history.hasFinished() && !history.hasExceededBudget() && mayTravel(invocation, context);
+    return history.hasFinished()
+        && mayTravel(invocation, context)
+        && context.permissions().allowsEach(invocation.script().plainCalls(), keys);
+  }
+
+  private boolean isPlain(Invocation invocation) {
+    return invocation.script().plainCalls() != null
+        && invocation.words() <= PLAIN_ARGUMENTS_MAX
+        && !history(invocation).hasExceededBudget();
   }
 
   /**
@@ -175,7 +187,7 @@ public final class ScriptRouting {
         isInline ? 0 : history.isStored(group) ? ScriptRequest.STORED : ScriptRequest.STORE;
     int flags =
         source
-            | (mayBeOvertaken || mayPipeline(invocation, context) ? ScriptRequest.PIPELINED : 0)
+            | (mayBeOvertaken || isPlain(invocation) ? ScriptRequest.PIPELINED : 0)
             | (hasWholeGroup(invocation.readOnly(), context) ? ScriptRequest.WHOLE_GROUP : 0)
             | messageFlag(group, context);
     return new GroupRequest(

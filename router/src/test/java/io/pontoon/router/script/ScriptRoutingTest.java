@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.pontoon.common.acl.Permissions;
 import io.pontoon.common.acl.User;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.ScriptRequest;
@@ -109,6 +110,20 @@ class ScriptRoutingTest {
     assertTrue(carriesSource(routing.request(call, ONE_KEY, 2, oneGroup, false)));
     assertTrue(third.refused(ScriptRefusal.NO_SOURCE, 0));
     assertTrue(carriesSource(request(false)));
+  }
+
+  @Test
+  void aScriptIsNotPipelinedForAUserWhoMayBeDeniedOneOfItsCalls() {
+    request(false).finished();
+    assertTrue(mayPipelineWith("~k", "+incr"));
+    assertFalse(mayPipelineWith("~k", "+get"));
+    assertFalse(mayPipelineWith("%R~k", "+incr"));
+  }
+
+  private boolean mayPipelineWith(String... rules) {
+    Permissions permissions = User.stored("user", List.of(rules)).permissions();
+    return routing.mayPipeline(
+        call, new ScriptContext(oneGroup.routes(), 0, 0, permissions, false, false));
   }
 
   @Test

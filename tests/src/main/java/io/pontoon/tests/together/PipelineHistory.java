@@ -23,7 +23,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 
@@ -265,25 +264,6 @@ public final class PipelineHistory {
     void unknown() {
       unansweredPops++;
     }
-  }
-
-  /**
-   * Whether the transaction was in flight together with a script of its connection that declares
-   * all its keys and exceeds a group's budget. A router does not expect such a script to be
-   * refused.
-   */
-  public Predicate<Transaction> besideOverBudgetScript() {
-    List<Transaction> scripts =
-        transactions.stream()
-            .filter(each -> each.description().contains(PipelineScripts.DECLARED_AND_OVER_BUDGET))
-            .toList();
-    return other ->
-        scripts.stream()
-            .anyMatch(
-                script ->
-                    script.client() == other.client()
-                        && script.invoked() <= other.returned()
-                        && other.invoked() <= script.returned());
   }
 
   /**

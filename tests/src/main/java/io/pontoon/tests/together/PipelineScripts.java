@@ -26,14 +26,11 @@ final class PipelineScripts {
   private static final String EACH_KEY =
       "local r = {} for i, key in ipairs(KEYS) do r[i] = redis.call('RPUSH', key, ARGV[i]) end";
 
-  /** Ends every script: spins after the writes, so a group that gives up has to undo them. */
-  private static final String ENDING = " for i = 1, tonumber(ARGV[#ARGV]) do end return r";
+  /** Spins after the writes, so a group that gives up has to undo them. */
+  private static final String SPIN = " for i = 1, tonumber(ARGV[#ARGV]) do end";
 
   /** More steps than a group allows. */
   private static final String OVER_BUDGET = "2200000";
-
-  /** In the summary of a script that declares all its keys and exceeds a group's budget. */
-  static final String DECLARED_AND_OVER_BUDGET = ", all declared, over budget";
 
   /** Makes a source so long that groups store it. */
   private static final String PADDING = " ".repeat(4200);
@@ -66,13 +63,11 @@ final class PipelineScripts {
       source = INTERPRETER;
       interpreted(client, accesses, keys, argv);
     }
-    if (++scripts % OVER_BUDGET_EVERY == 0) {
-      kind += source.equals(INTERPRETER) ? ", over budget" : DECLARED_AND_OVER_BUDGET;
-      argv.add(OVER_BUDGET);
-    } else {
-      argv.add("0");
-    }
-    source += ENDING;
+    boolean isOverBudget = ++scripts % OVER_BUDGET_EVERY == 0;
+    kind += isOverBudget ? ", over budget" : "";
+    argv.add(isOverBudget ? OVER_BUDGET : "0");
+    // Only a script without that loop can be part of a run over several groups.
+    source += isOverBudget || client.percent(25) ? SPIN + " return r" : " return r";
     if (client.percent(4)) {
       kind += ", long";
       source += PADDING;

@@ -11,6 +11,7 @@ import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A reserved run is visible in group 2 while its batch for group 1 is still on the way. */
@@ -68,18 +69,86 @@ final class ReservationGapsTest extends Scenario {
     judge();
   }
 
-  /** The first line exceeds an entry's budget of work, the second that of kept replies. */
+  /** The lines exceed an entry's budget of work, 32 times that budget, and that of kept replies. */
   @ParameterizedTest
-  @ValueSource(strings = {"COPY #big #copy REPLACE; ", "GETEX #big; "})
-  void expensiveCommandsDoNotLetALaterWriteOvertakeTheirRun(String expensive) {
+  @CsvSource({
+    "2000000, 12, COPY #big #copy REPLACE",
+    "12000000, 100, COPY #big #copy REPLACE",
+    "2000000, 12, GETEX #big"
+  })
+  void expensiveCommandsDoNotLetALaterWriteOvertakeTheirRun(
+      int bytes, int times, String expensive) {
     startApart(3_600_000);
-    check(tagged("SETRANGE #big 1999999 x"), ":2000000");
-    List<Supplier<String>> replies = sendDelayed(expensive.repeat(12) + "INCR #count");
+    check(tagged("SETRANGE #big " + (bytes - 1) + " x"), ":" + bytes);
+    List<Supplier<String>> replies = sendDelayed((expensive + "; ").repeat(times) + "INCR #count");
 
     assertEquals("$1", call(tagged("GET #count")));
 
     assertEquals(":1", awaitAll(replies).getLast());
     judge();
+  }
+
+  /** The first script loops by its argument. The second is plain, and reads a long value often. */
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "for\ti=1,redis.call('strlen',KEYS[2])*6\tdo\tend",
+        "for\ti=1,100\tdo\tredis.call('get',KEYS[2])end"
+      })
+  void aScriptKeepsItsPlaceWhenItFirstExceedsItsBudget(String loop) {
+    startApart(3_600_000);
+    String eval = "EVAL " + loop + "\treturn(redis.call('incr',KEYS[1])) 2 #count #big";
+    assertEquals(List.of(":1"), awaitAll(send(client(), router(1), tagged(eval))));
+    check(tagged("SETRANGE #big 1999999 x"), ":2000000");
+
+    List<Supplier<String>> replies = sendDelayed(eval);
+
+    check(tagged("GET #count"), "$2");
+    assertEquals(List.of(":2", ":1"), awaitAll(replies));
+  }
+
+  @Test
+  void aPlainScriptThatLacksMemoryFailsInItsPlaceAndThenRunsByItself() {
+    startApart(3_600_000);
+    String eval = "EVAL redis.call('incr',KEYS[1])return(string.rep('x',ARGV[1]):len()) 1 #count ";
+    assertEquals(List.of(":1"), awaitAll(send(client(), router(1), tagged(eval + 1))));
+    String line = tagged(eval + 40_000_000) + "; INCR " + later;
+
+    List<String> first = awaitAll(send(client(), router(1), line));
+
+    assertTrue(first.getFirst().startsWith("-TRYAGAIN the script needs more"), first::toString);
+    check(tagged("GET #count"), "$1");
+    assertEquals(List.of(":40000000", ":2"), awaitAll(send(client(), router(1), line)));
+  }
+
+  @Test
+  void aMoveToAnotherDatabaseDoesNotPassTheReservationOfItsDestination() {
+    startApart(3_600_000);
+    check(tagged("SET #k moved"), "+OK");
+
+    List<Supplier<String>> replies = sendDelayed("SELECT 1; SETNX #k first; SELECT 0");
+
+    check(tagged("MOVE #k 1"), ":0");
+    assertEquals(":1", awaitAll(replies).get(1));
+  }
+
+  /** The script waits for a lock on its declared key, and reads another when the commit comes. */
+  @Test
+  void aScriptThatACommitResumesDoesNotPassAReservation() {
+    routerCount = 3;
+    startApart(3_600_000);
+    delay(router(3), leader(2), 250 * MILLI);
+    List<Supplier<String>> transaction =
+        send(client(), router(3), tagged("MULTI; INCR #lock; INCR " + later + "; EXEC"));
+    pass(30 * MILLI);
+    List<Supplier<String>> script =
+        send(client(), router(2), tagged("EVAL return(redis.call('incr',ARGV[1])) 1 #lock #count"));
+    pass(30 * MILLI);
+    List<Supplier<String>> replies = sendDelayed("INCR #count");
+
+    boolean followsRun = awaitAll(transaction).getLast().equals("[:1, :2]");
+    awaitAll(replies);
+    assertFalse(followsRun && awaitAll(script).equals(List.of(":1")), "it has passed the run");
   }
 
   @Test

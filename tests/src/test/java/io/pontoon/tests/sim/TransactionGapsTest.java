@@ -205,6 +205,7 @@ final class TransactionGapsTest extends Scenario {
       strings = {
         "EVAL redis.call('SET',KEYS[1],'new')redis.call('SET',KEYS[2],'new') 2 #k @k",
         "EVAL redis.call('SET',ARGV[1],'new')redis.call('SET',KEYS[2],'new') 2 #a @a #k",
+        "EVAL redis.call('SET',ARGV[1],'new') 1 #a #k",
         "DEL #k; SELECT 1; SET #k new; MOVE #k 0"
       })
   void aWriteInvalidatesTheNearCache(String line) {

@@ -60,8 +60,8 @@ public final class CommandCodec {
 
   /**
    * With {@link #NO_WAIT}: the command is executed only if the one before it in the batch was. It
-   * may also be deferred, see {@link #DEFERRABLE}; behind a command with {@link #NO_WAIT} alone,
-   * only when its entry has stalled the lane.
+   * may also be deferred, see {@link #DEFERRABLE}, unless it follows a command with {@link
+   * #NO_WAIT} alone.
    */
   public static final int FOLLOWS = 0x100;
 

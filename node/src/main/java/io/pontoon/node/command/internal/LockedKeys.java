@@ -4,6 +4,7 @@ import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.CompoundCommand;
 import io.pontoon.common.command.KeyCursor;
+import io.pontoon.common.command.KeyReach;
 import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.command.wire.LockWait;
 import io.pontoon.common.command.wire.PartHeader;
@@ -31,14 +32,18 @@ public final class LockedKeys {
       "BUSY too many commands wait for transactions in this group; not executed";
 
   private final CompoundCommand compound;
+  private final KeyReach reach;
 
   public LockedKeys(CommandTable table) {
     this.compound = new CompoundCommand(table);
+    this.reach = new KeyReach(table);
   }
 
   /** The keys of a command, each as it needs it. */
   LockRequest of(CommandSpec spec, Args args) {
-    if (!spec.hasKeys() && spec.isWrite() || compound.isOfAllKeys(spec, args)) {
+    if (!spec.hasKeys() && spec.isWrite()
+        || compound.isOfAllKeys(spec, args)
+        || reach.has(KeyReach.Kind.UNDECLARED, spec, args)) {
       return LockRequest.ofEverything();
     }
     LockRequest request = new LockRequest();
@@ -151,7 +156,7 @@ public final class LockedKeys {
     Args args = x.args;
     if (compound.isPart(spec)
         || spec.equals(compound.trial())
-        || !compound.hasPatterns(spec, args)) {
+        || !reach.has(KeyReach.Kind.PATTERNS, spec, args)) {
       return false;
     }
     PrefixRules rules = x.keyspace.rules();
@@ -195,7 +200,7 @@ public final class LockedKeys {
 
   /** The patterns of SORT lead to keys that it does not name, which may have uncommitted values. */
   private boolean maySeeOpenTransaction(Execution x, CommandSpec spec) {
-    return x.transactions.open() != null && compound.hasPatterns(spec, x.args);
+    return x.transactions.open() != null && reach.has(KeyReach.Kind.PATTERNS, spec, x.args);
   }
 
   /** Whether {@link #waits} would return true; changes nothing. */
@@ -207,8 +212,8 @@ public final class LockedKeys {
     LockTable locks = x.transactions.locks();
     locks.at(now);
     Args args = x.args;
-    if (spec.isInternal() && !compound.is(spec) && !looks(spec)) {
-      return false; // what ends transactions and waits must pass, and the others hold no keys
+    if (spec.isInternal() && passesLocks(spec)) {
+      return false;
     }
     if (spec == compound.trial() && args.length(0) > 0) {
       return false; // its transaction holds locks; what it reads beside them is validated later
@@ -219,8 +224,12 @@ public final class LockedKeys {
     if (maySeeOpenTransaction(x, spec)) {
       return !compound.isPart(spec) || x.transactions.part(partId(args)) == null;
     }
+    boolean isUndeclared = reach.has(KeyReach.Kind.UNDECLARED, spec, args);
+    if (isUndeclared && !compound.isPart(spec)) {
+      return locks.mustWait(LockRequest.ofEverything());
+    }
     if (compound.isPart(spec)) {
-      if (isUncontended(x) || x.transactions.part(partId(args)) != null) {
+      if ((!isUndeclared && isUncontended(x)) || x.transactions.part(partId(args)) != null) {
         return false;
       }
       LockRequest keys = of(spec, args);
@@ -265,18 +274,15 @@ public final class LockedKeys {
     return true;
   }
 
-  /** Internal rows that use keys, besides those that hold commands. */
-  private static boolean looks(CommandSpec spec) {
+  /**
+   * Internal rows that end transactions and waits must pass, and the listed ones work under the
+   * locks of their own transaction.
+   */
+  private static boolean passesLocks(CommandSpec spec) {
     return switch (spec.name()) {
-      case "debug_object",
-          "watch",
-          "gather",
-          "open_session",
-          "remember",
-          "run_script",
-          "run_script_ro" ->
-          true;
-      default -> false;
+      case "unwatch", "await", "await_group", "fetch", "fetch_small", "read_piece" -> true;
+      case "stage", "stage_moved", "with_staged", "assign" -> true;
+      default -> !spec.hasKeys() || spec.has(CommandSpec.Flag.PUBSUB);
     };
   }
 

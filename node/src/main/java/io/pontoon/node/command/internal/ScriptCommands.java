@@ -67,10 +67,10 @@ public final class ScriptCommands {
   }
 
   private void run(Execution x) {
-    boolean isPipelined =
-        ScriptRequest.hasHeader(x.args) && ScriptRequest.has(x.args, ScriptRequest.PIPELINED);
+    long stepsIfPlain =
+        x.script.mayBeOvertaken() ? ScriptScope.STEPS_OVERTAKEN : ScriptScope.STEPS_LONG;
     ScriptScope scope =
-        new ScriptScope(x, isPipelined ? ScriptScope.STEPS_LONG : ScriptScope.STEPS);
+        new ScriptScope(x, ScriptRequest.isPlain(x.args) ? stepsIfPlain : ScriptScope.STEPS);
     scope.end(run(x, scope));
   }
 

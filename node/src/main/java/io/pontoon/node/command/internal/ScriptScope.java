@@ -25,8 +25,14 @@ final class ScriptScope {
   /** Some 10 ms of a lane. */
   static final long STEPS = 2_000_000;
 
-  /** For a transaction, or a script that later commands may have overtaken. */
+  /** For a transaction or a plain script. */
   static final long STEPS_LONG = 5 * STEPS;
+
+  /**
+   * For a plain script that cannot be executed later. It has no unbounded loop, so this only ends
+   * one that abuses a library function, after about the five seconds at which Redis reports BUSY.
+   */
+  static final long STEPS_OVERTAKEN = 500 * STEPS;
 
   /** Each scope of a batch that exceeds its budget halves that of the next, down to this. */
   private static final long STEPS_LEAST = 50_000;

@@ -16,7 +16,7 @@ final class ApplyBudget {
   /** Some tens of milliseconds. */
   private static final long ENTRY_STEPS = 2_000_000;
 
-  /** The bound for reserved runs, whose order is lost when they are deferred. */
+  /** The bound for reserved runs in entries of cluster version 8. */
   private static final long STALL_STEPS = 32 * ENTRY_STEPS;
 
   private static final long READS_NANOS = 10_000_000;
@@ -100,7 +100,7 @@ final class ApplyBudget {
         && (isLogged ? steps > ENTRY_STEPS : clock.getAsLong() - readsSince > READS_NANOS);
   }
 
-  /** Whether the entry has taken so long that even a reserved run must stop. */
+  /** Whether the entry has exceeded {@link #STALL_STEPS}. */
   boolean hasStalled() {
     return steps > STALL_STEPS;
   }

@@ -186,7 +186,7 @@ final class BatchExecutor {
     this.compound = new CompoundCommand(table);
     this.lockedKeys = new LockedKeys(table);
     this.large = new LargeCommand(table, state.uploads);
-    this.runs = new RunState(table, transactions, blocked.linked());
+    this.runs = new RunState(table, transactions, blocked);
     this.events = new EventBuffer(state.mailboxes, slots.table()::movesEpoch);
     this.notices = new NoticeSender(events);
     this.lateReplies = new LateReplies(blocked);
@@ -510,6 +510,7 @@ final class BatchExecutor {
       accounting.beforeCommand();
       if (spec.isWrite()) {
         execution.script.overMemory(overMemory);
+        execution.script.inReservedRun(budget.isInReservedRun());
       }
       long steps = execution.work().steps();
       slots.traffic().begin(spec, execution.args(), keyspace.rules(), asLeader);
@@ -542,17 +543,17 @@ final class BatchExecutor {
 
   /**
    * Whether the current command is left for a later batch; its reply then says so. The later
-   * commands of a reserved run execute in other groups and would overtake it, so only an entry that
-   * has stalled the lane defers it. Its large replies are held for the router instead.
+   * commands of a reserved run execute in other groups and would overtake it, so it is never
+   * deferred. Its large replies are held for the router instead.
    */
   private boolean isDeferred(int runFlags, boolean isSpent) {
     budget.noteRun(runFlags);
-    // Entries before cluster version 8 defer reserved runs like all others.
+    // Cluster version 8 defers a reserved run after a stall, and earlier ones like any other.
     boolean isReserved = budget.isInReservedRun() && transactions.isStrict();
     boolean deferred =
         (runFlags & CommandCodec.DEFERRABLE) != 0
             && (isReserved
-                ? isSpent && budget.hasStalled()
+                ? isSpent && budget.hasStalled() && !state.settings.hasUnbrokenRuns()
                 : isSpent || replies.charge() > KEPT_REPLIES_ENOUGH);
     if (deferred) {
       reply.raw(RunReply.notTried());

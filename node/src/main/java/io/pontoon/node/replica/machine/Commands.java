@@ -52,12 +52,15 @@ import io.pontoon.node.command.zset.SortedSetAlgebra;
 import io.pontoon.node.command.zset.SortedSetCommands;
 import io.pontoon.node.command.zset.SortedSetRanges;
 import io.pontoon.node.transaction.Transactions;
+import java.util.Arrays;
 
 /**
  * Every row of the table that nodes carry out, bound to its function. Immutable, so one instance
  * serves all lanes.
  */
 public final class Commands implements CommandRunner {
+  private static final boolean CHECKS_ACCESS = Commands.class.desiredAssertionStatus();
+
   private final CommandFunction[] byId;
   private final BlockingCommands blocking;
   private final PreparedTransactions prepared;
@@ -116,16 +119,20 @@ public final class Commands implements CommandRunner {
     OutcomeCommands.bind(binder, table);
     blocking = BlockingCommands.bind(binder, table, this);
     byId = binder.complete();
-    for (int id = 0; id < byId.length; id++) {
-      CommandFunction function = byId[id];
-      if (function != null && table.byId(id).isWrite() && table.byId(id).group().equals("stream")) {
-        byId[id] =
-            x -> {
+    AccessCheck check = new AccessCheck(table);
+    Arrays.setAll(byId, id -> byId[id] == null ? null : wrapped(table.byId(id), byId[id], check));
+  }
+
+  private static CommandFunction wrapped(
+      CommandSpec spec, CommandFunction function, AccessCheck check) {
+    CommandFunction reporting =
+        spec.isWrite() && spec.group().equals("stream")
+            ? x -> {
               x.changes.mayChangeKeys();
               function.run(x);
-            };
-      }
-    }
+            }
+            : function;
+    return CHECKS_ACCESS ? x -> check.run(x, reporting) : reporting;
   }
 
   /**

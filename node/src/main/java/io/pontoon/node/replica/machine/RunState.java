@@ -6,6 +6,7 @@ import io.pontoon.common.command.KeyHashes;
 import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.ring.Database;
+import io.pontoon.node.blocked.BlockedCommands;
 import io.pontoon.node.blocked.LinkedKeys;
 import io.pontoon.node.replica.batch.EncodedCommands;
 import io.pontoon.node.run.Footprint;
@@ -28,6 +29,7 @@ public final class RunState {
   private final CommandTable table;
   private final Transactions transactions;
   private final RecentChanges changes;
+  private final BlockedCommands blocked;
   private final LinkedKeys linked;
   private final Reservations reservations = new Reservations();
   private final Footprint footprint;
@@ -41,8 +43,9 @@ public final class RunState {
   /** The keys of unapplied commands that may block on several. */
   private KeyHashes linking = new KeyHashes(0);
 
-  RunState(CommandTable table, Transactions transactions, LinkedKeys linked) {
-    this.linked = linked;
+  RunState(CommandTable table, Transactions transactions, BlockedCommands blocked) {
+    this.blocked = blocked;
+    this.linked = blocked.linked();
     this.table = table;
     this.transactions = transactions;
     this.changes = transactions.recentChanges();
@@ -92,7 +95,10 @@ public final class RunState {
       linking = new KeyHashes(0);
     }
     LockTable lockTable = transactions.locks();
-    allLocked = lockTable.isEverythingTaken() || transactions.open() != null;
+    allLocked =
+        lockTable.isEverythingTaken()
+            || transactions.open() != null
+            || lockTable.hasWaiter(this::mayReachAnyKey);
     if (allLocked) {
       return;
     }
@@ -107,6 +113,15 @@ public final class RunState {
             addLocked(name, 0, name.length);
           }
         });
+  }
+
+  /** A commit resumes the commands that wait for its locks, ahead of any reservation. */
+  private boolean mayReachAnyKey(long waiter) {
+    BlockedCommands.Command command = blocked.find(waiter);
+    return command != null
+        && any(
+            new EncodedCommands(command.encoded(), 0, command.encoded().length, 1),
+            Footprint::isAnyKey);
   }
 
   /** The commit that releases a linked key may wake a command on the others. */
@@ -134,7 +149,7 @@ public final class RunState {
         }
         if (command.locks() || command.conflicts(locked)) {
           command.addTo(locked);
-          allLocked |= command.isAnyKey() && spec.isWrite() && (command.locks() || !spec.hasKeys());
+          allLocked |= command.isAnyKey();
         }
       }
     }

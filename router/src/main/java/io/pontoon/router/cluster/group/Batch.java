@@ -104,6 +104,9 @@ public final class Batch {
   /** The joint round in which it was sent, until the lane's decision is known; else 0. */
   long jointRound;
 
+  /** Until when the lane's decision on that round is awaited. */
+  long decideBy;
+
   /** Whether the last refusal was BUSY. */
   boolean busy;
 

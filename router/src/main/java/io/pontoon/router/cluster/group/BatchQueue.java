@@ -66,6 +66,7 @@ final class BatchQueue {
   void postpone(long nanos) {
     for (int i = 0; i < size; i++) {
       get(i).deadline += nanos;
+      get(i).decideBy += nanos;
     }
     if (open != null) {
       open.deadline += nanos;

@@ -160,6 +160,7 @@ public final class GroupLink {
     while (ordered.inFlight < ordered.size()) {
       Batch batch = ordered.get(ordered.inFlight);
       batch.jointRound = round;
+      batch.decideBy = now + JointBatches.DECISION_NANOS;
       if (!transmit(batch, now)) {
         throw new IllegalStateException("the frame has no room for a joint round");
       }

@@ -12,8 +12,11 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public final class JointBatches {
-  /** After this long the lane counts as stalled, and batches are resent as after any fault. */
-  public static final long DECISION_NANOS = 500_000_000;
+  /**
+   * After this long, not counting the pauses that it announces, the lane counts as stalled. Batches
+   * are then resent as after any fault.
+   */
+  static final long DECISION_NANOS = 500_000_000;
 
   private final GroupQueue queue;
   private final BatchQueue ordered;
@@ -30,10 +33,10 @@ public final class JointBatches {
     return queue.sealOrdered();
   }
 
-  /** Whether a batch of this round has no reply yet. */
-  public boolean awaits(long round) {
+  /** Whether a batch of this round still waits for the lane's decision. */
+  public boolean awaits(long round, long now) {
     for (int i = 0; i < ordered.size(); i++) {
-      if (ordered.get(i).jointRound == round) {
+      if (ordered.get(i).jointRound == round && now - ordered.get(i).decideBy < 0) {
         return true;
       }
     }
@@ -57,7 +60,7 @@ public final class JointBatches {
   boolean holdsBack(long now) {
     for (int i = ordered.inFlight; i < ordered.size(); i++) {
       Batch batch = ordered.get(i);
-      if (batch.jointRound != 0 && now - batch.sentAt < DECISION_NANOS) {
+      if (batch.jointRound != 0 && now - batch.decideBy < 0) {
         return true;
       }
     }

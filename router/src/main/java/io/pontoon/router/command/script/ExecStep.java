@@ -89,10 +89,8 @@ final class ExecStep extends ScriptStep {
   /** The group of the channels would publish at once, perhaps before earlier writes are done. */
   @Override
   protected boolean isCertain() {
-    return invocations != null
-        && invocations.isEmpty()
-        && !scripts.execRouting().hasPatterns(request.spec(), request.args())
-        && routedBy != null
+    return routedBy != null
+        && scripts.execRouting().isExact(routed())
         && routed().group() != routedBy.groupOf(ChannelKind.SLOT);
   }
 

@@ -3,6 +3,7 @@ package io.pontoon.router.command.script;
 import io.pontoon.common.command.Publications;
 import io.pontoon.common.command.wire.ScriptRefusal;
 import io.pontoon.router.cluster.group.RouteTable;
+import io.pontoon.router.cluster.reply.Failure;
 import io.pontoon.router.pipeline.Step;
 import io.pontoon.router.read.Level;
 import io.pontoon.router.request.ClientContext;
@@ -22,12 +23,19 @@ import org.jspecify.annotations.Nullable;
 abstract class ScriptStep extends Step {
   private static final byte[] NONE = {};
 
+  private static final String OVERTAKEN =
+      "TRYAGAIN the script needs more memory or steps than a pipeline allows; not executed. Send it"
+          + " again: it then runs by itself";
+
   final ScriptCommands scripts;
 
   /** Whether a group has refused it, so that it must be planned. */
   private boolean isRefused;
 
   private @Nullable GroupRequest sent;
+
+  /** Whether the steps behind {@link #sent} are executed even if the group refuses it. */
+  private boolean mayBeOvertaken;
 
   /** The group's reply, while its messages have yet to be published. */
   private byte[] reply = NONE;
@@ -66,6 +74,7 @@ abstract class ScriptStep extends Step {
   protected final Request command(boolean reserved) {
     GroupRequest its = groupRequest(reserved);
     sent = its;
+    mayBeOvertaken = reserved || !its.row().isWrite();
     ClientContext client = request.client();
     client.loop().counters().scriptSent();
     if (client.isSubscribed()) {
@@ -82,6 +91,11 @@ abstract class ScriptStep extends Step {
     ScriptRefusal refusal = ScriptRefusal.of(from, offset, length);
     if (refusal != null) {
       isRefused = !sent.refused(refusal, request.client().now());
+      if (mayBeOvertaken && isFollowed()) { // Executing it now would reorder the connection.
+        byte[] error = failure(Failure.of(OVERTAKEN)).reply();
+        answer(error, 0, error.length);
+        return Result.ANSWERED;
+      }
       return Result.REFUSED;
     }
     sent.finished();

@@ -149,7 +149,7 @@ final class PipelineWork {
     } else {
       partitionOf = key -> key.startsWith("{") ? key.substring(0, key.indexOf('}')) : key;
     }
-    return new OrderExemption(disrupted.or(history.besideOverBudgetScript()), partitionOf);
+    return new OrderExemption(disrupted, partitionOf);
   }
 
   private void drain(long deadline) {

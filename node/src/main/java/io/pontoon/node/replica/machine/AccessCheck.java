@@ -1,0 +1,128 @@
+package io.pontoon.node.replica.machine;
+
+import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.command.CommandTable;
+import io.pontoon.common.command.CompoundCommand;
+import io.pontoon.common.command.KeyCursor;
+import io.pontoon.common.command.KeyHashes;
+import io.pontoon.common.command.KeyReach;
+import io.pontoon.common.resp.Args;
+import io.pontoon.common.ring.Database;
+import io.pontoon.node.command.CommandFunction;
+import io.pontoon.node.command.Execution;
+import io.pontoon.node.store.KeyGuard;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Asserts that a command accesses no key outside its {@link KeyReach}. It is used only when
+ * assertions are enabled, as they are in the simulator and in all tests. Immutable.
+ */
+@NullMarked
+final class AccessCheck {
+  private final KeyReach reach;
+  private final CompoundCommand compound;
+
+  AccessCheck(CommandTable table) {
+    reach = new KeyReach(table);
+    compound = new CompoundCommand(table);
+  }
+
+  /** Executes the current command of {@code x} under a guard for its keys. */
+  void run(Execution x, CommandFunction command) {
+    CommandSpec spec = x.spec();
+    // The end of a transaction executes the commands that its prepared part has named and locked.
+    if (compound.endsPart(spec) || !reach.isExactByName(spec, x.args)) {
+      command.run(x);
+      return;
+    }
+    if (x.keyspace.guard() == null) {
+      x.keyspace.guard(new Guard());
+    }
+    Guard guard = (Guard) x.keyspace.guard();
+    guard.push(spec, x.args, !reach.isExact(spec, x.args));
+    if (compound.isTransaction(spec) && x.args.length(0) == CompoundCommand.WATCH_ID) {
+      // EXEC expires the keys of its watch, which the sweep may do to any key at any time.
+      long watch = ByteBuffer.wrap(x.args.array()).getLong(x.args.offset(0));
+      x.watches.keys(watch).forEach(guard::allow);
+    }
+    try {
+      command.run(x);
+    } finally {
+      guard.depth--;
+    }
+  }
+
+  /**
+   * The keys of the current command and of those that hold it; an access must be within all of
+   * them. It is reused, because tests assert that commands allocate nothing.
+   */
+  private static final class Guard implements KeyGuard {
+    private static final class Frame {
+      @Nullable CommandSpec command;
+      boolean inAnyDatabase;
+      KeyHashes keys = new KeyHashes(0);
+      int count;
+    }
+
+    /** Clearing the table of a command with more keys would slow all later ones. */
+    private static final int REUSED_KEYS_MAX = 64;
+
+    private final List<Frame> frames = new ArrayList<>();
+    private final KeyCursor cursor = new KeyCursor();
+    private final CRC32C crc = new CRC32C();
+    private int depth;
+
+    void push(CommandSpec spec, Args args, boolean inAnyDatabase) {
+      if (depth == frames.size()) {
+        frames.add(new Frame());
+      }
+      Frame frame = frames.get(depth++);
+      frame.command = spec;
+      frame.inAnyDatabase = inAnyDatabase;
+      frame.keys = frame.count > REUSED_KEYS_MAX ? new KeyHashes(0) : frame.keys;
+      frame.keys.clear();
+      frame.count = 0;
+      for (cursor.reset(spec, args); cursor.next(); frame.count++) {
+        int key = cursor.index();
+        frame.keys.add(hash(frame, args.array(), args.offset(key), args.length(key)));
+      }
+    }
+
+    void allow(ByteBuffer name) {
+      byte[] key = new byte[name.remaining()];
+      name.get(name.position(), key);
+      frames.subList(0, depth).forEach(frame -> frame.keys.add(hash(frame, key, 0, key.length)));
+    }
+
+    private int hash(Frame frame, byte[] key, int offset, int length) {
+      int skipped = frame.inAnyDatabase ? Database.prefixLength(key, offset, length) : 0;
+      return KeyHashes.access(crc, key, offset + skipped, length - skipped, true);
+    }
+
+    /** A staged value has such a hidden name, but only during the command that uses it. */
+    private static boolean isStandIn(byte[] key, int offset, int length) {
+      return Database.of(key, offset, length) == Database.SESSIONS
+          && Database.hasPrefix(key, offset + Database.PREFIX, length - Database.PREFIX);
+    }
+
+    @Override
+    public void check(byte[] key, int offset, int length) {
+      for (int i = 0; i < depth && !isStandIn(key, offset, length); i++) {
+        Frame frame = frames.get(i);
+        if (!frame.keys.conflicts(hash(frame, key, offset, length))) {
+          String name = new String(key, offset, length, StandardCharsets.ISO_8859_1);
+          throw new AssertionError(
+              "footprint: %s accesses the key '%s' without naming it"
+                  .formatted(Objects.requireNonNull(frame.command).quoted(), name));
+        }
+      }
+    }
+  }
+}

@@ -58,8 +58,8 @@ final class ScriptVariants {
           Variant.of(
                   "a script ignores the locks of its keys",
                   COMMANDS + "LockedKeys.java",
-                  "\"run_script\",",
-                  "",
+                  "case \"stage\",",
+                  "case \"run_script\", \"stage\",",
                   60,
                   TransactionVariants.TORN)
               .under("none", 3),

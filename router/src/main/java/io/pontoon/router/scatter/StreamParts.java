@@ -75,6 +75,18 @@ public final class StreamParts {
         .toList();
   }
 
+  /** The command once for each of its streams, in their order. */
+  public static List<Args> byStream(CommandSpec spec, Args args) {
+    int[] places = IntStream.range(0, count(spec, args)).toArray();
+    return IntStream.of(places).mapToObj(place -> only(args, places, place)).toList();
+  }
+
+  /** Which argument names the consumer group of an XREADGROUP; -1 when none does. */
+  public static int consumerGroup(Args args) {
+    int option = option(args, "GROUP");
+    return option < 0 || option + 1 == args.count() ? -1 : option + 1;
+  }
+
   /** The command with those of its streams for which {@code owners} has this number. */
   static Args only(Args args, int[] owners, int owner) {
     int first = args.count() - 2 * owners.length;

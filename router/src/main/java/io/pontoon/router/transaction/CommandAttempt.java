@@ -1,5 +1,6 @@
 package io.pontoon.router.transaction;
 
+import io.pontoon.common.command.Across;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.command.wire.PartHeader;
@@ -114,6 +115,9 @@ final class CommandAttempt extends Attempt<ClientTransaction> implements Endings
     }
     if (part.hasSession() && stage != Stage.EXECUTE) {
       flags |= stage == Stage.KEEP_REPLY ? PartHeader.AS_HELD : PartHeader.HOLDS;
+    }
+    if (transfer != null && stage != Stage.TRANSFER && first.spec.across() == Across.POP) {
+      flags |= PartHeader.AS_HELD; // The key that it has chosen may have expired since.
     }
     if (!parts.needsMemory()) {
       // The destination of RENAME or SMOVE gets a command that would be refused on its own.

@@ -1,5 +1,6 @@
 package io.pontoon.router.command.script;
 
+import io.pontoon.common.command.Across;
 import io.pontoon.common.command.CommandErrors;
 import io.pontoon.common.command.CommandReplies;
 import io.pontoon.common.command.CommandSpec;
@@ -182,8 +183,9 @@ public final class ScriptCommands {
   }
 
   /**
-   * Whether a transaction or a numbered write is to be planned: it holds a script, or a command
-   * such as LMOVE, for which only a plan avoids fetching whole values.
+   * Whether a transaction or a numbered write is to be planned: it holds a script, a SCAN that must
+   * see moved values, or a command such as LMOVE, for which only a plan avoids fetching whole
+   * values.
    */
   public boolean mustPlan(CommandSpec spec, Args args) {
     if (spec == compound.once()) {
@@ -199,7 +201,33 @@ public final class ScriptCommands {
         return true;
       }
     }
-    return args.count() - first <= PLANNED_COMMANDS_MAX && takesElements(args);
+    return (args.count() - first <= PLANNED_COMMANDS_MAX && takesElements(args))
+        || scansAfterFetch(args);
+  }
+
+  /**
+   * Whether a SCAN follows a write in a transaction that may be executed on fetched values. The
+   * groups would scan their keys as they were before the transaction.
+   */
+  private boolean scansAfterFetch(Args args) {
+    boolean writes = false;
+    boolean scansAfterWrite = false;
+    boolean mayFetch = false;
+    for (int i = compound.firstCommand(args); i < args.count(); i++) {
+      CommandSpec command = compound.command(args, i);
+      scansAfterWrite |= writes && command.across() == Across.SCAN;
+      writes |= command.isWrite();
+      mayFetch |=
+          command.hasKeys()
+              && (command.across() != Across.NONE
+                  || command.combine() == CommandSpec.Combine.GATHER);
+    }
+    return scansAfterWrite && mayFetch && hasTrials();
+  }
+
+  private boolean hasTrials() {
+    return compound.trial().clusterVersion()
+        <= loop.clusterClient().table().map().effectiveVersion();
   }
 
   /**
@@ -236,10 +264,7 @@ public final class ScriptCommands {
       takesElements |= ElementPlan.takesElements(command);
       ofAllKeys |= command.isOfAllKeys();
     }
-    return takesElements
-        && !ofAllKeys
-        && compound.trial().clusterVersion()
-            <= loop.clusterClient().table().map().effectiveVersion();
+    return takesElements && !ofAllKeys && hasTrials();
   }
 
   /** Runs what {@link #mustPlan}; the client has nothing else under way. */

@@ -170,7 +170,10 @@ public final class Planner {
   private void callInParts(
       CommandSpec spec, int flags, Args args, boolean isReplyUsed, Consumer<byte[]> then) {
     TransactionParts parts = split(spec, flags, args);
-    if (!needsValues(spec, args, parts)) {
+    if (mayFailInPart(spec, parts)) {
+      new StreamProbes(this, context.rows.table(), spec, flags, args)
+          .run(() -> finish(parts, flags, null, then), then);
+    } else if (!needsValues(spec, args, parts)) {
       finish(
           parts,
           flags,
@@ -185,6 +188,11 @@ public final class Planner {
     TransactionParts parts = TransactionParts.none(routes, attempt.groups());
     parts.join(spec, flags, args, context.compound);
     return parts;
+  }
+
+  /** Whether it is an XREADGROUP, which must read no stream if that of one group is missing. */
+  static boolean mayFailInPart(CommandSpec spec, TransactionParts parts) {
+    return spec.changesReadKeys() && parts.parts().size() > 1;
   }
 
   static boolean needsValues(CommandSpec spec, Args args, TransactionParts parts) {

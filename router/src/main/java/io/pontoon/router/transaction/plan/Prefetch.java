@@ -60,6 +60,9 @@ public final class Prefetch {
       return null;
     }
     TransactionParts parts = planner.split(spec, flags, args);
+    if (Planner.mayFailInPart(spec, parts)) {
+      return null;
+    }
     byte[] reply = null;
     if (Planner.needsValues(spec, args, parts)) {
       if (!(planner.transfer(spec, flags, args, parts) instanceof ElementPlan transfer)) {

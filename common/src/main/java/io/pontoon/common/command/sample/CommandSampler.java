@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Makes random commands with random options from the arguments of their rows, so a new row needs no
@@ -20,6 +21,14 @@ public final class CommandSampler {
 
   private final RandomGenerator random;
   private final SampleValues values;
+  private Choices choices = (_, _) -> null;
+
+  /** Lets a caller choose some arguments itself, such as keys and times to live. */
+  @FunctionalInterface
+  public interface Choices {
+    /** Returns null to leave the argument to the sampler. */
+    @Nullable String of(CommandSpec row, Argument argument);
+  }
 
   /**
    * @param keyPrefix what every key begins with
@@ -41,6 +50,11 @@ public final class CommandSampler {
   /** Supplies a value that only a server can make, such as a dump, for arguments of this name. */
   public void offer(String argument, String value) {
     values.offer(argument, value);
+  }
+
+  /** Asks these for every argument first, except for counts such as {@code numkeys}. */
+  public void prefer(Choices preferred) {
+    choices = preferred;
   }
 
   /** A key that commands of this group of the table use, such as {@code list}. */
@@ -73,9 +87,14 @@ public final class CommandSampler {
         case "block" -> parts.forEach(part -> add(row, part, repeats, words));
         default ->
             words.add(
-                isCount(argument) ? Integer.toString(repeats(repeats)) : values.of(row, argument));
+                isCount(argument) ? Integer.toString(repeats(repeats)) : value(row, argument));
       }
     }
+  }
+
+  private String value(CommandSpec row, Argument argument) {
+    String chosen = choices.of(row, argument);
+    return chosen == null ? values.of(row, argument) : chosen;
   }
 
   /** All repeated arguments of a command occur equally often, as keys and their weights must. */

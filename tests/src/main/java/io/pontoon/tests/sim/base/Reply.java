@@ -7,8 +7,13 @@ import java.util.List;
  *
  * @param kind RESP's first byte
  * @param text without kind and line end; null for nil and for an array
+ * @param isNilArray whether it is RESP2's nil array, whose list of elements is empty
  */
-public record Reply(char kind, String text, List<Reply> elements) {
+public record Reply(char kind, String text, List<Reply> elements, boolean isNilArray) {
+  public Reply(char kind, String text, List<Reply> elements) {
+    this(kind, text, elements, false);
+  }
+
   public boolean isError() {
     return kind == '-';
   }

@@ -80,7 +80,7 @@ public final class ReplyReader {
       }
       elements.add(element);
     }
-    return new Reply(kind, null, elements);
+    return new Reply(kind, null, elements, length < 0);
   }
 
   public static byte[] command(String... words) {

@@ -1,6 +1,7 @@
 package io.pontoon.tests.sim.run;
 
 import io.pontoon.tests.sim.base.RareEvent;
+import io.pontoon.tests.sim.oracle.CommandCounts;
 import java.io.PrintWriter;
 import java.util.EnumMap;
 import java.util.List;
@@ -15,6 +16,7 @@ import org.jspecify.annotations.NullMarked;
 final class RunTotals {
   private final Map<String, Integer> failuresByKind = new TreeMap<>();
   private final Map<RareEvent, Long> rareEvents = new EnumMap<>(RareEvent.class);
+  private final CommandCounts commandCounts = new CommandCounts();
   private long worlds;
   private long simulatedNanos;
   private long commands;
@@ -25,7 +27,7 @@ final class RunTotals {
     simulatedNanos += outcome.simulatedNanos();
     commands += outcome.commands();
     faults += outcome.struck();
-
+    commandCounts.addAll(outcome.commandCounts());
     outcome.rareEvents().forEach((event, count) -> rareEvents.merge(event, count, Long::sum));
     if (outcome.failed()) {
       failuresByKind.merge(outcome.cause().kind(), 1, Integer::sum);
@@ -55,17 +57,21 @@ final class RunTotals {
   /**
    * Prints the rare events and the failures. Returns whether the run has passed.
    *
-   * @param needsAllEvents whether a rare event that never happened fails the run
+   * @param needsAllEvents whether a rare event or data command that never happened fails the run
    */
   boolean report(PrintWriter out, boolean needsAllEvents) {
     for (RareEvent event : RareEvent.values()) {
       out.printf("%8d %s%n", rareEvents.getOrDefault(event, 0L), event.words());
     }
-    List<String> missed =
+    commandCounts.print(out);
+    Stream<String> missedEvents =
         Stream.of(RareEvent.values())
-            .filter(event -> needsAllEvents && !rareEvents.containsKey(event))
-            .map(RareEvent::words)
-            .toList();
+            .filter(event -> !rareEvents.containsKey(event))
+            .map(RareEvent::words);
+    List<String> missed =
+        needsAllEvents
+            ? Stream.concat(missedEvents, commandCounts.missing().stream()).toList()
+            : List.of();
     int failures = failuresByKind.values().stream().mapToInt(count -> count).sum();
     out.println(failures == 0 ? "every promise held" : failures + " worlds failed");
     failuresByKind.forEach((kind, count) -> out.printf("%6d %s%n", count, kind));

@@ -7,6 +7,7 @@ import io.pontoon.tests.sim.base.RareEvent;
 import io.pontoon.tests.sim.base.Settings;
 import io.pontoon.tests.sim.base.SimFailure;
 import io.pontoon.tests.sim.base.Trace;
+import io.pontoon.tests.sim.oracle.CommandCounts;
 import io.pontoon.tests.sim.work.WorldClients;
 import java.util.List;
 import java.util.Map;
@@ -45,6 +46,7 @@ public final class Simulation {
    * @param struck how many of them came about
    * @param hash of everything that happened: the same for the same seed
    * @param rareEvents how often each has happened, if at all
+   * @param commandCounts what the oracle has compared
    * @param trace what happened, line by line; empty unless asked for
    */
   public record Outcome(
@@ -58,6 +60,7 @@ public final class Simulation {
       long commands,
       long events,
       Map<RareEvent, Long> rareEvents,
+      CommandCounts commandCounts,
       List<String> trace) {
     public boolean failed() {
       return failure != null;
@@ -107,6 +110,7 @@ public final class Simulation {
         clients.commands(),
         world.turned(),
         world.coverage().counts(),
+        clients.commandCounts(),
         trace.lines());
   }
 }

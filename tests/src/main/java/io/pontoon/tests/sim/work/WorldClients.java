@@ -9,6 +9,8 @@ import io.pontoon.tests.sim.SimWorld;
 import io.pontoon.tests.sim.Work;
 import io.pontoon.tests.sim.archive.ArchiveWork;
 import io.pontoon.tests.sim.base.FaultKind;
+import io.pontoon.tests.sim.oracle.CommandCounts;
+import io.pontoon.tests.sim.oracle.CommandWork;
 import io.pontoon.tests.sim.search.SearchWork;
 import io.pontoon.tests.together.Pipelines;
 import java.util.ArrayList;
@@ -46,6 +48,9 @@ public final class WorldClients {
   /** Null in worlds without {@link FaultKind#SEARCH}. */
   private final @Nullable SearchWork search;
 
+  /** Null in worlds without expiring keys, which every mixed world has. */
+  private final @Nullable CommandWork generated;
+
   public WorldClients(SimWorld world) {
     this.world = world;
     this.plan = world.plan();
@@ -71,6 +76,7 @@ public final class WorldClients {
     }
     this.severalKeys = new SeveralKeysWork(world, plan.spread(), plan.expiring() && hasModuleTypes);
     clients.addAll(severalKeys.clients());
+    this.generated = plan.expiring() && hasModuleTypes ? new CommandWork(world, false) : null;
     this.queues = new QueueClients(world, plan.workers());
     this.pipelines = plan.pipelines() == ConnectionOrder.NONE ? null : new PipelineWork(world);
     this.memory = plan.has(FaultKind.MAXMEMORY) ? new TightMemory(world, workload) : null;
@@ -112,6 +118,9 @@ public final class WorldClients {
     if (memory != null) {
       world.after(500 * MILLI, memory::start);
     }
+    if (generated != null) {
+      world.after(500 * MILLI, generated::start);
+    }
     world.nemesis().begin(plan.faults());
     if (archive == null) {
       world.until(plan.safetyNanos());
@@ -124,6 +133,10 @@ public final class WorldClients {
     check();
     if (memory != null) {
       memory.client().hangUp();
+    }
+    if (generated != null) {
+      everyClient().forEach(SimClient::hangUp);
+      generated.finish();
     }
     world.end(everyClient());
   }
@@ -163,6 +176,10 @@ public final class WorldClients {
     return Stream.concat(clients.stream(), queues.clients().stream()).toList();
   }
 
+  public CommandCounts commandCounts() {
+    return generated == null ? new CommandCounts() : generated.counts();
+  }
+
   public SimWorld world() {
     return world;
   }
@@ -191,6 +208,9 @@ public final class WorldClients {
     }
     if (pipelines != null) {
       keys = Stream.concat(keys.stream(), Pipelines.TAGS.stream()).toList();
+    }
+    if (generated != null) {
+      keys = Stream.concat(keys.stream(), CommandWork.KEYS.stream()).toList();
     }
     if (archive != null) {
       keys = Stream.concat(keys.stream(), ArchiveWork.KEYS.stream()).toList();

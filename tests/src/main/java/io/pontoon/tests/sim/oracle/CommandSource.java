@@ -1,0 +1,253 @@
+package io.pontoon.tests.sim.oracle;
+
+import io.pontoon.common.command.Across;
+import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.command.CommandSpec.Argument;
+import io.pontoon.common.command.CommandTable;
+import io.pontoon.common.command.sample.CommandSampler;
+import io.pontoon.tests.sim.base.SimRandom;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Draws the commands of a round from the command table. {@link CommandSampler} derives their
+ * arguments; this class chooses the keys, and the values whose effect would depend on a clock.
+ */
+@NullMarked
+final class CommandSource {
+  /** The data commands. Groups also execute two of {@code CLUSTER}, which describe slots. */
+  static final List<CommandSpec> ROWS =
+      CommandSampler.dataRows(CommandTable.standard()).stream()
+          .filter(row -> !row.group().equals("cluster"))
+          .toList();
+
+  /** The commands of these groups apply to keys of any type. */
+  private static final Set<String> UNTYPED = Set.of("generic", "server");
+
+  /** The type of each typed row, so that a type with more rows is drawn more often. */
+  private static final List<String> TYPES =
+      ROWS.stream().map(CommandSpec::group).filter(group -> !UNTYPED.contains(group)).toList();
+
+  private static final String NEVER_IDLE = "1000000000000000";
+
+  /** What a round may do besides commands on its own keys. */
+  enum Scope {
+    KEYS,
+    /** It lists, flushes and swaps its two databases. */
+    DATABASES,
+    /** It also uses {@code FLUSHALL}. */
+    EVERYTHING
+  }
+
+  private final SimRandom random;
+  private final CommandSampler sampler;
+  private final Lifetimes lifetimes = new Lifetimes();
+  private final InitialValues initial = new InitialValues();
+  private final boolean clocksJump;
+  private final Map<String, List<CommandSpec>> rowsOfType = new TreeMap<>();
+  private final List<CommandSpec> untypedRows = new ArrayList<>();
+  private final List<CommandSpec> databaseRows = new ArrayList<>();
+  private final List<CommandSpec> sortRows = new ArrayList<>();
+  private RoundKeys keys = new RoundKeys("", List.of(), List.of(), List.of());
+  private Scope scope = Scope.KEYS;
+  private boolean sorts;
+  private boolean expires;
+  private boolean hasShortLifetime;
+  private int rounds;
+  private int serial;
+
+  /** {@code clocksJump}: whether Unix time may jump by more than a stream remembers producers. */
+  CommandSource(SimRandom random, boolean clocksJump) {
+    this.random = random;
+    this.clocksJump = clocksJump;
+    this.sampler =
+        new CommandSampler(new SplittableRandom(random.nextLong()), "", () -> Lifetimes.NOW);
+    sampler.prefer(this::choose);
+    for (CommandSpec row : ROWS) {
+      List<CommandSpec> rows =
+          UNTYPED.contains(row.group())
+              ? (row.hasKeys() ? untypedRows : databaseRows)
+              : rowsOfType.computeIfAbsent(row.group(), _ -> new ArrayList<>());
+      rows.addAll(Collections.nCopies(weight(row), row));
+      if (row.across() == Across.PATTERNS) {
+        sortRows.add(row);
+      }
+    }
+  }
+
+  /** Writes, commands with several keys and blocking commands cause most conflicts. */
+  private static int weight(CommandSpec row) {
+    return (row.isWrite() ? 2 : 1)
+        * (row.across() != Across.NONE || row.route() == CommandSpec.Route.SPLIT_KEYS ? 2 : 1)
+        * (row.has(CommandSpec.Flag.BLOCKING) ? 2 : 1);
+  }
+
+  /** Chooses the keys of the next round: two to six, of one or two types. */
+  RoundKeys beginRound(Scope of, List<Integer> databases) {
+    scope = of;
+    sorts = random.chance(0.1);
+    // DBSIZE counts an expired key until it is swept.
+    expires = scope == Scope.KEYS && random.chance(0.25);
+    List<String> kinds = new ArrayList<>();
+    if (sorts) {
+      kinds.addAll(List.of(random.pick(List.of("list", "list", "set", "sorted-set")), "string"));
+    } else {
+      kinds.add(random.chance(0.15) ? "list" : random.pick(TYPES));
+      kinds.add(random.chance(0.5) ? kinds.getFirst() : random.pick(TYPES));
+    }
+    List<String> free = new ArrayList<>(RoundKeys.TAGS);
+    List<String> tags = new ArrayList<>();
+    List<String> types = new ArrayList<>();
+    for (int i = (int) random.between(2, 6); i > 0; i--) {
+      tags.add(free.remove(random.below(free.size())));
+      types.add(sorts && types.size() == 3 ? "hash" : kinds.get(types.size() % 2));
+    }
+    String sharedTag = random.chance(0.1) ? random.pick(RoundKeys.TAGS) : "";
+    keys = new RoundKeys(sharedTag + "r" + ++rounds + ":", tags, types, databases);
+    return keys;
+  }
+
+  /** The commands that give most keys a value. The others are missing, so that clients block. */
+  List<Call> setup() {
+    List<Call> calls = new ArrayList<>();
+    for (int i = 0; i < keys.tags().size(); i++) {
+      if (i == 0 || random.chance(keys.types().get(i).equals("list") ? 0.4 : 0.8)) {
+        String tag = random.pick(keys.tags());
+        calls.addAll(InitialValues.of(keys.types().get(i), keys.home(), keys.names().get(i), tag));
+      }
+    }
+    return calls;
+  }
+
+  Call next(int database) {
+    CommandSpec row = nextRow();
+    while (true) {
+      hasShortLifetime = false;
+      List<String> words = sampler.next(row);
+      if (words.contains("BYPOLYGON")) { // The table demands a centre, which a polygon forbids.
+        int centre = Math.max(words.indexOf("FROMMEMBER"), words.indexOf("FROMLONLAT"));
+        words.subList(centre, words.indexOf("BYPOLYGON")).clear();
+      }
+      if (row.accepts(words.size() - 1)
+          && isPredictable(words)
+          && (!sorts || !sortRows.contains(row) || hasPattern(words))) {
+        return Call.of(database, words);
+      }
+    }
+  }
+
+  private CommandSpec nextRow() {
+    if (scope != Scope.KEYS && random.chance(0.25)) {
+      CommandSpec row = random.pick(databaseRows);
+      return row.name().equals("flushall") && scope != Scope.EVERYTHING ? nextRow() : row;
+    } else if (sorts && random.chance(0.3)) {
+      return random.pick(sortRows);
+    } else if (expires && random.chance(0.15)) {
+      return CommandTable.standard().find("pexpire");
+    }
+    return random.pick(
+        random.chance(0.2)
+            ? untypedRows
+            : rowsOfType.getOrDefault(random.pick(keys.types()), untypedRows));
+  }
+
+  private static boolean hasPattern(List<String> words) {
+    return words.contains("BY") || words.contains("GET");
+  }
+
+  /**
+   * Which of two short lifetimes is longer depends on the clock. A stored order of equal texts
+   * depends on the order within a set.
+   */
+  private boolean isPredictable(List<String> words) {
+    return !(hasShortLifetime && (words.contains("GT") || words.contains("LT")))
+        && !words.containsAll(List.of("BY", "ALPHA", "STORE"));
+  }
+
+  String anyKey() {
+    return random.pick(keys.names());
+  }
+
+  private @Nullable String choose(CommandSpec row, Argument argument) {
+    if (argument.type().equals("key")) {
+      List<String> fitting =
+          keys.namesOf(sortRows.contains(row) ? keys.types().getFirst() : row.group());
+      return fitting.isEmpty() || random.chance(0.05) ? anyKey() : random.pick(fitting);
+    } else if (argument.type().equals("unix-time")) {
+      boolean isPast = scope == Scope.KEYS && random.chance(0.15);
+      long time = isPast ? Lifetimes.pastUnixMillis() : Lifetimes.NOW + lifetimes.nextLongMillis();
+      return Long.toString(argument.name().endsWith("milliseconds") ? time : time / 1_000);
+    } else if (row.group().equals("stream")) {
+      return ofStream(row, argument);
+    }
+    return switch (argument.name()) {
+      case "seconds" -> Long.toString(lifetimes.nextLongMillis() / 1_000);
+      case "milliseconds" -> millisToLive(row);
+      case "ttl" -> random.chance(0.5) ? "0" : Long.toString(lifetimes.nextLongMillis());
+      case "timeout" -> random.pick(List.of("0.005", "0.05", "0.2"));
+      case "db", "destination-db", "index1", "index2" -> random.pick(keys.databases()).toString();
+      case "serialized-value" -> initial.dump(random);
+      case "data" -> initial.filterChunk();
+      case "pattern" -> sortRows.contains(row) ? sortPattern() : null;
+      case "member", "member1", "member2" -> member();
+      case "element" -> random.chance(sorts ? 0.7 : 0.3) ? member() : null;
+      case "value" -> value(row, argument);
+      case "field" -> random.chance(0.7) ? random.pick(List.of("a", "b", "c")) : null;
+      default -> null;
+    };
+  }
+
+  private @Nullable String value(CommandSpec row, Argument argument) {
+    if (row.name().equals("json.strappend")) {
+      return "\"y\"";
+    } else if (argument.type().equals("double")) {
+      return random.pick(List.of("2", "1.5", "-1"));
+    }
+    return sorts && row.group().equals("string") ? Integer.toString(random.below(100)) : null;
+  }
+
+  /** Only keys get short lifetimes: the search does not let the fields of a hash expire. */
+  private String millisToLive(CommandSpec row) {
+    hasShortLifetime = expires && !row.group().equals("hash") && random.chance(0.8);
+    return Long.toString(hasShortLifetime ? random.magnitude(1, 100) : lifetimes.nextLongMillis());
+  }
+
+  private String sortPattern() {
+    String all = keys.prefix() + "*";
+    return random.pick(List.of(all, all, all, all + "->a", "#", "nosort"));
+  }
+
+  /** Members are short, because ranges by name are undefined in a large set with mixed scores. */
+  private String member() {
+    if (random.chance(sorts ? 0.7 : 0.2)) {
+      return random.pick(keys.tags());
+    }
+    return random.chance(0.2) ? "e" + ++serial : random.pick(List.of("a", "b", "c", "1", "7"));
+  }
+
+  private @Nullable String ofStream(CommandSpec row, Argument argument) {
+    boolean reads = row.has(CommandSpec.Flag.BLOCKING);
+    return switch (argument.name()) {
+      // XREADGROUP orders the entries that it claims by the time of their delivery.
+      case "min-idle-time" -> reads || random.chance(0.2) ? NEVER_IDLE : "0";
+      case "idmp-duration" -> "86400";
+      case "pid" -> clocksJump ? "p" + ++serial : "p";
+      case "iid" -> random.pick(List.of("i", "j"));
+      case "consumer", "consumername" -> random.pick(List.of("a", "b"));
+      case "id" -> {
+        if (row.name().equals("xadd")) {
+          yield 3 + ++serial + "-1";
+        }
+        yield reads && row.isWrite() && random.chance(0.7) ? ">" : null;
+      }
+      default -> null;
+    };
+  }
+}

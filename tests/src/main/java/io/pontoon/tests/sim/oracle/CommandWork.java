@@ -1,0 +1,267 @@
+package io.pontoon.tests.sim.oracle;
+
+import io.pontoon.tests.sim.SimWorld;
+import io.pontoon.tests.sim.base.FaultKind;
+import io.pontoon.tests.sim.base.Reply;
+import io.pontoon.tests.sim.base.SimFailure;
+import io.pontoon.tests.sim.base.SimRandom;
+import io.pontoon.tests.sim.oracle.CommandClient.Pace;
+import io.pontoon.tests.sim.oracle.CommandCounts.Count;
+import io.pontoon.tests.sim.oracle.CommandSource.Scope;
+import io.pontoon.tests.sim.oracle.Operation.Outcome;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** Clients that send every data command in short rounds, each of which the oracle checks. */
+@NullMarked
+public final class CommandWork {
+  /** Keys whose slots and prefixes the faults should prefer. */
+  public static final List<String> KEYS = RoundKeys.TAGS;
+
+  private static final long MILLI = 1_000_000;
+  private static final long STEP = 100 * MILLI;
+  private static final long ENDS_WITHIN = 60_000 * MILLI;
+
+  /**
+   * Beside other clients there is one round in this time on average, which bounds the cost of a
+   * world. Rounds that an outage has delayed are made up for.
+   */
+  private static final long ROUND_NANOS = 800 * MILLI;
+
+  private static final int FIRST_CLIENT = 12_000;
+  private static final int CLIENTS = 4;
+  private static final int LAST_ROUNDS = 2;
+
+  private final SimWorld world;
+  private final SimRandom random;
+  private final boolean isAlone;
+  private final List<CommandClient> clients;
+  private final CommandSource commands;
+  private final Scripts scripts;
+  private final Databases databases;
+  private final CommandCounts counts = new CommandCounts();
+
+  private @Nullable Round round;
+  private @Nullable SimFailure failure;
+  private long nextRoundAt;
+  private int preparing;
+  private boolean isRunning;
+  private boolean isStopped;
+
+  /** {@code isAlone}: whether the world has no other clients, whose keys it must not flush. */
+  public CommandWork(SimWorld world, boolean isAlone) {
+    this.world = world;
+    this.random = world.chance().stream("commands");
+    this.isAlone = isAlone;
+    this.clients =
+        IntStream.range(0, CLIENTS)
+            .mapToObj(i -> new CommandClient(world, FIRST_CLIENT + i))
+            .toList();
+    this.commands = new CommandSource(random, world.plan().has(FaultKind.CLOCK_JUMP));
+    this.scripts = new Scripts(random);
+    this.databases = new Databases(random, isAlone);
+  }
+
+  public CommandCounts counts() {
+    return counts;
+  }
+
+  /** Runs rounds until the faults end. */
+  public void start() {
+    if (isStopped || failure != null || world.nemesis().isHealed()) {
+      return;
+    }
+    Scope whole = isAlone && random.chance(0.1) ? Scope.EVERYTHING : Scope.DATABASES;
+    nextRoundAt += isAlone ? 0 : random.around(ROUND_NANOS);
+    prepare(random.chance(0.12) ? whole : Scope.KEYS, () -> world.at(nextRoundAt, this::start));
+  }
+
+  /**
+   * Waits for the last round, and throws the first failure. It is kept until now so that the other
+   * checkers, which know more about their cases, report a fault first.
+   */
+  public void check() {
+    isStopped = true;
+    long deadline = world.time() + ENDS_WITHIN;
+    while (isRunning) {
+      if (world.time() > deadline) {
+        throw new SimFailure(
+            "no answer",
+            "a generated command has no reply long after the last fault: "
+                + (round == null ? List.of() : round.operations()));
+      }
+      world.until(world.time() + STEP);
+    }
+    if (failure != null) {
+      throw failure;
+    }
+  }
+
+  /** Runs rounds with {@code FLUSHALL}, once no other client needs its keys, and disconnects. */
+  public void finish() {
+    check();
+    for (int i = 0; i < LAST_ROUNDS; i++) {
+      prepare(Scope.EVERYTHING, () -> {});
+      check();
+    }
+    clients.forEach(CommandClient::hangUp);
+  }
+
+  /** Connects the clients, and has them select the round's database. */
+  private void prepare(Scope scope, Runnable then) {
+    List<Integer> two = databases.draw(scope != Scope.KEYS, world.now());
+    if (two.isEmpty()) {
+      world.after(STEP, then);
+      return;
+    }
+    isRunning = true;
+    RoundKeys keys = commands.beginRound(scope, two);
+    List<CommandClient> ready = new ArrayList<>();
+    preparing = clients.size();
+    for (CommandClient client : clients) {
+      if (random.chance(0.03)) {
+        client.hangUp();
+      }
+      client.connect();
+      Operation select = Operation.of(Call.of(0, "select", Integer.toString(keys.home())));
+      Runnable selected =
+          () -> {
+            if (!client.takeMisled() && succeeded(select)) {
+              ready.add(client);
+            }
+            if (--preparing == 0) {
+              clear(scope, keys, ready, then);
+            }
+          };
+      client.send(List.of(select), Pace.AT_ONCE, _ -> {}, selected);
+    }
+  }
+
+  /** Deletes old keys and loads the functions. A round on whole databases needs them empty. */
+  private void clear(Scope scope, RoundKeys keys, List<CommandClient> ready, Runnable then) {
+    if (ready.isEmpty()) {
+      abandon(then);
+      return;
+    }
+    List<Operation> chores = new ArrayList<>();
+    Operation load = Operation.of(Call.of(0, "function", "load", "REPLACE", Scripts.LIBRARY));
+    if (!scripts.hasLibrary()) {
+      chores.add(load);
+    }
+    Operation flush = inBoth(keys, List.of("flushdb"));
+    if (scope != Scope.KEYS) {
+      chores.add(flush);
+    }
+    Runnable cleared =
+        () -> {
+          if (succeeded(load)) {
+            scripts.libraryLoaded();
+          }
+          if (scope == Scope.KEYS || succeeded(flush)) {
+            run(scope, keys, ready, then);
+            return;
+          } else if (flush.outcome() == Outcome.UNKNOWN) {
+            databases.quarantine(keys.databases(), world.now());
+          }
+          abandon(then);
+        };
+    ready.getFirst().send(chores, Pace.AT_ONCE, _ -> {}, cleared);
+  }
+
+  private void abandon(Runnable then) {
+    isRunning = false;
+    world.after(STEP, then);
+  }
+
+  private static boolean succeeded(Operation operation) {
+    Reply reply = operation.reply;
+    return reply != null && !reply.isError();
+  }
+
+  /** A transaction that runs a command in both databases of a round, from the first. */
+  private static Operation inBoth(RoundKeys keys, List<String> words) {
+    List<Part> parts = new ArrayList<>();
+    for (int database : keys.databases()) {
+      parts.add(Part.of(Call.of(database, words)));
+      parts.add(Part.of(Call.of(database, "select", Integer.toString(keys.other(database)))));
+    }
+    return Operation.transaction(parts);
+  }
+
+  private void run(Scope scope, RoundKeys keys, List<CommandClient> ready, Runnable then) {
+    OperationSource source = new OperationSource(random, commands, scripts, keys);
+    round = new Round(world, random, source, ready);
+    Round started = round;
+    started.start(
+        () -> {
+          judge(keys, started);
+          if (scope != Scope.KEYS && started.hasUnknownWrite()) {
+            quarantine(keys, started);
+          }
+          delete(keys, ready.getFirst(), then);
+        });
+  }
+
+  private void judge(RoundKeys keys, Round ended) {
+    if (ended.operations().isEmpty()) {
+      return; // All its connections were lost.
+    }
+    if (clients.stream().filter(CommandClient::takeMisled).toList().isEmpty()) {
+      try {
+        requireService(ended);
+        new Oracle(keys, ended.operations(), this::isDisrupted, false).check(counts);
+      } catch (SimFailure failed) {
+        world.say(failed::getMessage);
+        failure = failed;
+      }
+    } else {
+      counts.add(Count.ROUNDS_SKIPPED_FOR_A_REFUSED_SELECT_OR_MULTI);
+    }
+  }
+
+  private void requireService(Round ended) {
+    for (Operation operation : ended.operations()) {
+      Reply reply = operation.reply;
+      if (world.plan().isFaultless()
+          && reply != null
+          && (reply.isIndeterminate() || Operation.isRefusal(reply))
+          && !reply.text().startsWith("NOSCRIPT")) {
+        throw new SimFailure("an error without a fault", operation.toString());
+      }
+    }
+  }
+
+  /** With one group, a connection's commands keep their order under all faults. */
+  private boolean isDisrupted(Operation operation) {
+    boolean hasOneGroup =
+        world.plan().groups() == 2
+            && !world.plan().has(FaultKind.GROUPS)
+            && !world.plan().has(FaultKind.AUTO_SHARDS);
+    return !hasOneGroup && world.disruptions().overlap(operation.sentAt, operation.endedAt);
+  }
+
+  private void quarantine(RoundKeys keys, Round ended) {
+    databases.quarantine(keys.databases(), world.now());
+    if (ended.operations().stream()
+        .filter(operation -> operation.outcome() == Outcome.UNKNOWN)
+        .flatMap(operation -> operation.calls.stream())
+        .anyMatch(call -> call.is("flushall"))) {
+      databases.quarantineAll(world.now());
+    }
+  }
+
+  /** Keys that a fault leaves behind do no harm. */
+  private void delete(RoundKeys keys, CommandClient client, Runnable then) {
+    List<String> words = Stream.concat(Stream.of("del"), keys.names().stream()).toList();
+    Runnable deleted =
+        () -> {
+          isRunning = false;
+          then.run();
+        };
+    client.send(List.of(inBoth(keys, words)), Pace.AT_ONCE, _ -> {}, deleted);
+  }
+}

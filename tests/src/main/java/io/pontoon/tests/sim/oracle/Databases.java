@@ -1,0 +1,62 @@
+package io.pontoon.tests.sim.oracle;
+
+import io.pontoon.common.ring.Database;
+import io.pontoon.tests.sim.base.SimRandom;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Assigns databases to rounds. Rounds that list, flush or swap theirs get other ones than the rest,
+ * and none in which an earlier write with an unknown outcome may still arrive.
+ */
+@NullMarked
+final class Databases {
+  /** The other workloads of a world flush or swap these, and keep their other keys in 0. */
+  private static final Set<Integer> OF_OTHERS = Set.of(0, 5, 6, 13);
+
+  /** Far longer than a router resends a command, or than a fault holds one back. */
+  private static final long QUARANTINE_NANOS = 30_000_000_000L;
+
+  private static final int SHARED = 3;
+
+  private final SimRandom random;
+  private final List<Integer> shared = new ArrayList<>();
+  private final List<Integer> exclusive = new ArrayList<>();
+  private final long[] usableAt = new long[Database.COUNT];
+
+  /** {@code isAlone}: whether the world has no other clients. */
+  Databases(SimRandom random, boolean isAlone) {
+    this.random = random;
+    IntStream.range(0, Database.COUNT)
+        .filter(database -> isAlone || !OF_OTHERS.contains(database))
+        .forEach(exclusive::add);
+    exclusive.remove(Integer.valueOf(0));
+    shared.add(0);
+    while (shared.size() < SHARED) {
+      shared.add(exclusive.remove(random.below(exclusive.size())));
+    }
+  }
+
+  /** Two databases for a round; none if fewer are usable. */
+  List<Integer> draw(boolean isExclusive, long now) {
+    List<Integer> usable = new ArrayList<>(isExclusive ? exclusive : shared);
+    usable.removeIf(database -> usableAt[database] > now);
+    if (usable.size() < 2) {
+      return List.of();
+    }
+    int first = usable.remove(random.below(usable.size()));
+    return List.of(first, random.pick(usable));
+  }
+
+  void quarantine(List<Integer> databases, long now) {
+    databases.forEach(database -> usableAt[database] = now + QUARANTINE_NANOS);
+  }
+
+  void quarantineAll(long now) {
+    Arrays.fill(usableAt, now + QUARANTINE_NANOS);
+  }
+}

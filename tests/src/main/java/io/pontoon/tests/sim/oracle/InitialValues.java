@@ -1,0 +1,67 @@
+package io.pontoon.tests.sim.oracle;
+
+import io.pontoon.tests.sim.base.SimRandom;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * The values with which a round begins, so that its few commands find data. Keys of a type that is
+ * not listed here begin empty. It also has the arguments that only a server can make.
+ */
+@NullMarked
+final class InitialValues {
+  /** KEY stands for the key, and TAG for a value that leads {@code SORT} to another key. */
+  private static final Map<String, String> COMMANDS =
+      new TreeMap<>(
+          Map.ofEntries(
+              Map.entry("string", "set KEY 7"),
+              Map.entry("bitmap", "set KEY abc"),
+              Map.entry("hyperloglog", "pfadd KEY a TAG"),
+              Map.entry("hash", "hset KEY a 1 b TAG"),
+              Map.entry("list", "rpush KEY a TAG"),
+              Map.entry("set", "sadd KEY a 1 TAG"),
+              Map.entry("sorted-set", "zadd KEY 1 a 2 b 2 TAG"),
+              Map.entry("geo", "geoadd KEY 13.36 38.11 a 15.08 37.5 b 13.5 38 c"),
+              Map.entry("bf", "bf.insert KEY CAPACITY 2 ITEMS a TAG"),
+              Map.entry(
+                  "json",
+                  "json.set KEY $ {\"a\":[1,2,3],\"n\":1,\"s\":\"x\",\"b\":true,\"o\":{\"n\":2}}"),
+              Map.entry(
+                  "stream",
+                  "xadd KEY 1-1 a 1;xadd KEY 2-1 b TAG;xgroup create KEY g 0;"
+                      + "xreadgroup GROUP g a COUNT 1 STREAMS KEY >")));
+
+  private final List<String> dumps = new ArrayList<>();
+  private final String filterChunk;
+
+  InitialValues() {
+    try (ReferenceStore store = new ReferenceStore()) {
+      for (String type : COMMANDS.keySet()) {
+        of(type, 0, type, "c").forEach(store::run);
+        dumps.add(store.execute(0, "dump", type).text());
+      }
+      filterChunk = store.execute(0, "bf.scandump", "bf", "0").elements().getLast().text();
+    }
+  }
+
+  static List<Call> of(String type, int database, String key, String tag) {
+    List<Call> calls = new ArrayList<>();
+    for (String line : COMMANDS.getOrDefault(type, "exists KEY").split(";", -1)) {
+      calls.add(Call.of(database, line.replace("KEY", key).replace("TAG", tag).split(" ", -1)));
+    }
+    return calls;
+  }
+
+  /** A payload for {@code RESTORE}. */
+  String dump(SimRandom random) {
+    return random.pick(dumps);
+  }
+
+  /** The first chunk of a Bloom filter, for {@code BF.LOADCHUNK}. */
+  String filterChunk() {
+    return filterChunk;
+  }
+}

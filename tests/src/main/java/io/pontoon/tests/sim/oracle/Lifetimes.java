@@ -1,0 +1,43 @@
+package io.pontoon.tests.sim.oracle;
+
+import io.pontoon.tests.sim.SimWorld;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * The times to live that the clients use. The reference store's clock stands still, so they are of
+ * two kinds. A long one is a multiple of a step that no run or clock error comes near, and is
+ * compared in such steps. A short one lets its key expire at any point of the serial order.
+ */
+@NullMarked
+final class Lifetimes {
+  /** The reference store's time, in milliseconds since 1970. */
+  static final long NOW = SimWorld.EPOCH_NANOS / 1_000_000;
+
+  private static final long DAY_MILLIS = 86_400_000;
+  private static final long STEP_MILLIS = 100 * DAY_MILLIS;
+
+  /** A prime above the number of lifetimes in a round. */
+  private static final int STEPS_MAX = 251;
+
+  private static final int STRIDE = 97;
+
+  private int steps;
+
+  /** No two in a round are equal, because {@code GT} and {@code LT} would depend on the clock. */
+  long nextLongMillis() {
+    steps = (steps + STRIDE) % STEPS_MAX;
+    return (1 + steps) * STEP_MILLIS;
+  }
+
+  static long pastUnixMillis() {
+    return NOW - STEP_MILLIS;
+  }
+
+  static long steps(long millis) {
+    return Math.round((double) millis / STEP_MILLIS);
+  }
+
+  static boolean isShort(long millis) {
+    return millis >= 0 && millis < DAY_MILLIS;
+  }
+}

@@ -1,0 +1,127 @@
+package io.pontoon.tests.sim.oracle;
+
+import io.pontoon.tests.sim.base.Reply;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** A command, script or transaction that must take effect at one instant, and its outcome. */
+@NullMarked
+final class Operation {
+  /** The error codes that mean that nothing was executed, whatever the data is. */
+  private static final Set<String> REFUSALS =
+      Set.of("CLUSTERDOWN", "BUSY", "TRYAGAIN", "MISCONF", "OOM", "NOSCRIPT", "EXECABORT");
+
+  enum Outcome {
+    EXECUTED,
+    /** It must have had no effect. */
+    REFUSED,
+    /** It takes effect at most once, at any time after it was sent. */
+    UNKNOWN
+  }
+
+  final List<Part> parts;
+  final boolean isTransaction;
+
+  /** The calls of all parts. */
+  final List<Call> calls;
+
+  /** The {@code WATCH} that guards this transaction, if any. */
+  @Nullable Operation watch;
+
+  boolean readsFinalState;
+
+  /** Operations with the same number were sent on one connection. */
+  int connection;
+
+  /** Its position in its round, in the order of sending. */
+  int number;
+
+  long sentAt;
+  long endedAt;
+
+  /** Null until it arrives, and if the connection is lost. */
+  @Nullable Reply reply;
+
+  private Operation(List<Part> parts, boolean isTransaction) {
+    this.parts = parts;
+    this.isTransaction = isTransaction;
+    this.calls = parts.stream().flatMap(part -> part.calls().stream()).toList();
+  }
+
+  static Operation of(Call call) {
+    return of(Part.of(call));
+  }
+
+  static Operation of(Part part) {
+    return new Operation(List.of(part), false);
+  }
+
+  static Operation transaction(List<Part> parts) {
+    return new Operation(parts, true);
+  }
+
+  /** The commands to send; the reply to the last is the operation's. */
+  List<List<String>> commands() {
+    List<List<String>> commands = new ArrayList<>(parts.stream().map(Part::words).toList());
+    if (isTransaction) {
+      commands.addFirst(List.of("MULTI"));
+      commands.add(List.of("EXEC"));
+    }
+    return commands;
+  }
+
+  /** Whether it is a command outside of transactions and scripts. */
+  boolean isAlone() {
+    return !isTransaction && parts.getFirst().kind() == Part.Kind.COMMAND;
+  }
+
+  boolean is(String name) {
+    return isAlone() && calls.getFirst().is(name);
+  }
+
+  boolean mayBlock() {
+    return isAlone() && calls.getFirst().mayBlock();
+  }
+
+  boolean writes() {
+    return calls.stream().anyMatch(call -> call.row().isWrite());
+  }
+
+  /** The keys that its calls name, as nodes name them. */
+  Set<String> storedKeys() {
+    return calls.stream().flatMap(call -> call.storedKeys().stream()).collect(Collectors.toSet());
+  }
+
+  static boolean isRefusal(Reply reply) {
+    return reply.isError() && REFUSALS.contains(reply.text().split(" ", 2)[0]);
+  }
+
+  /** A blocked command may have been served before its router gave up and cancelled it. */
+  Outcome outcome() {
+    if (reply == null || reply.isIndeterminate()) {
+      return Outcome.UNKNOWN;
+    } else if (isRefusal(reply)) {
+      return mayBlock() ? Outcome.UNKNOWN : Outcome.REFUSED;
+    }
+    return watch != null && Replies.isNil(reply) ? Outcome.REFUSED : Outcome.EXECUTED;
+  }
+
+  @Override
+  public String toString() {
+    return String.format(
+        Locale.ROOT,
+        "#%d connection %d, %.6f to %.6f s, database %d: %s -> %s",
+        number,
+        connection,
+        sentAt / 1e9,
+        endedAt / 1e9,
+        calls.getFirst().database(),
+        isTransaction ? "MULTI " + parts : parts.getFirst(),
+        reply == null ? "no reply" : Replies.shown(reply));
+  }
+}

@@ -1,0 +1,124 @@
+package io.pontoon.tests.sim.oracle;
+
+import io.pontoon.common.command.CommandSpec;
+import io.pontoon.tests.sim.base.SimRandom;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+
+/** Arranges a round's commands as pipelines of single commands, scripts and transactions. */
+@NullMarked
+final class OperationSource {
+  /** Without {@code SELECT}; a watched transaction counts as three. */
+  static final int PIPELINE_MAX = 4;
+
+  private final SimRandom random;
+  private final CommandSource commands;
+  private final Scripts scripts;
+  private final RoundKeys keys;
+
+  /** A round of plain commands has longer runs, since scripts and transactions often end them. */
+  private final double plainShare;
+
+  OperationSource(SimRandom random, CommandSource commands, Scripts scripts, RoundKeys keys) {
+    this.random = random;
+    this.commands = commands;
+    this.scripts = scripts;
+    this.keys = keys;
+    this.plainShare = random.pick(List.of(0.5, 0.8, 1.0));
+  }
+
+  Operation setup() {
+    return Operation.transaction(commands.setup().stream().map(Part::of).toList());
+  }
+
+  /** Reads the value and lifetime of every key, at one instant. */
+  Operation finalRead() {
+    List<Part> parts = new ArrayList<>();
+    for (int database : keys.databases()) {
+      for (String key : keys.names()) {
+        parts.add(Part.of(Call.of(database, "dump", key)));
+        parts.add(Part.of(Call.of(database, "pttl", key)));
+      }
+      parts.add(Part.of(select(database, keys.other(database))));
+    }
+    return Operation.transaction(parts);
+  }
+
+  /** Each pipeline begins and ends in the round's first database. */
+  List<Operation> pipeline() {
+    List<Operation> operations = new ArrayList<>();
+    int database = keys.home();
+    int left = 1 + random.below(PIPELINE_MAX);
+    while (left > 0) {
+      if (random.chance(0.05)) {
+        operations.add(Operation.of(select(database, keys.other(database))));
+        database = keys.other(database);
+      }
+      List<Operation> next = next(database, left >= 3);
+      operations.addAll(next);
+      left -= next.size();
+    }
+    if (database != keys.home()) {
+      operations.add(Operation.of(select(database, keys.home())));
+    }
+    return operations;
+  }
+
+  private List<Operation> next(int database, boolean mayWatch) {
+    if (random.chance(plainShare)) {
+      return List.of(Operation.of(commands.next(database)));
+    } else if (random.chance(0.45)) {
+      return List.of(Operation.of(script(database, false)));
+    }
+    Operation transaction = transaction(database);
+    if (!mayWatch || random.chance(0.4)) {
+      return List.of(transaction);
+    }
+    Operation watch =
+        Operation.of(Call.of(database, "watch", commands.anyKey(), commands.anyKey()));
+    transaction.watch = watch;
+    return List.of(watch, Operation.of(commands.next(database)), transaction);
+  }
+
+  /** It ends in the database in which it began, so it does not matter whether it is executed. */
+  private Operation transaction(int first) {
+    List<Part> parts = new ArrayList<>();
+    int database = first;
+    for (int i = 1 + random.below(4); i > 0; i--) {
+      if (random.chance(0.1)) {
+        parts.add(Part.of(select(database, keys.other(database))));
+        database = keys.other(database);
+      }
+      parts.add(random.chance(0.1) ? script(database, true) : Part.of(commands.next(database)));
+    }
+    if (database != first) {
+      parts.add(Part.of(select(database, first)));
+    }
+    return Operation.transaction(parts);
+  }
+
+  private Part script(int first, boolean isQueued) {
+    List<Call> calls = new ArrayList<>();
+    int database = first;
+    for (int i = 1 + random.below(3); i > 0; i--) {
+      if (random.chance(0.08)) {
+        calls.add(select(database, keys.other(database)));
+        database = keys.other(database);
+      }
+      calls.add(callOfScript(database));
+    }
+    return scripts.wrap(calls, isQueued);
+  }
+
+  /** The reference store does not run Lua, so it would not refuse what scripts may not call. */
+  private Call callOfScript(int database) {
+    Call call = commands.next(database);
+    boolean isRefused = call.row().has(CommandSpec.Flag.NOSCRIPT) || call.words().contains("BLOCK");
+    return isRefused ? callOfScript(database) : call;
+  }
+
+  private static Call select(int from, int to) {
+    return Call.of(from, "select", Integer.toString(to));
+  }
+}

@@ -1,0 +1,207 @@
+package io.pontoon.tests.sim.oracle;
+
+import io.pontoon.common.command.Across;
+import io.pontoon.tests.sim.base.Reply;
+import io.pontoon.tests.sim.base.SimFailure;
+import io.pontoon.tests.sim.oracle.CallReplay.Context;
+import io.pontoon.tests.sim.oracle.CommandCounts.Count;
+import io.pontoon.tests.sim.oracle.Operation.Outcome;
+import io.pontoon.tests.sim.oracle.SerialSearch.Result;
+import io.pontoon.tests.sim.oracle.SerialSearch.Role;
+import io.pontoon.tests.sim.oracle.SerialSearch.Step;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Checks one round: its operations must have a serial order that agrees with real time and with
+ * each connection's order, and in which one keyspace gives the same replies.
+ */
+@NullMarked
+final class Oracle {
+  /** One command's reply, within an operation that was executed. */
+  private record Answer(Call call, Context context, Reply reply) {}
+
+  private final RoundKeys keys;
+  private final List<Operation> operations;
+  private final Predicate<Operation> isDisrupted;
+  private final boolean evicts;
+
+  /**
+   * Takes a finished round.
+   *
+   * @param operations in the order of sending
+   * @param isDisrupted whether an operation need only keep its order with those on the same keys
+   * @param evicts whether the cluster may remove any key at any time
+   */
+  Oracle(
+      RoundKeys keys,
+      List<Operation> operations,
+      Predicate<Operation> isDisrupted,
+      boolean evicts) {
+    this.keys = keys;
+    this.operations = operations.stream().filter(each -> !each.is("select")).toList();
+    this.isDisrupted = isDisrupted;
+    this.evicts = evicts;
+  }
+
+  /** Throws a {@link SimFailure} if there is no such order. */
+  void check(CommandCounts counts) {
+    for (Operation operation : operations) {
+      Count obstacle = obstacle(operation);
+      if (obstacle != null) {
+        counts.add(obstacle);
+        return;
+      }
+    }
+    try (ReferenceStore store = new ReferenceStore()) {
+      Replay replay = new Replay(store, keys, evicts);
+      SerialSearch search = new SerialSearch(replay, steps(), this::precedes);
+      switch (search.run()) {
+        case FOUND -> count(counts);
+        case UNDECIDED -> counts.add(Count.ROUNDS_SKIPPED_FOR_TOO_MANY_ORDERS);
+        case NONE -> {
+          Result unpipelined = new SerialSearch(replay, steps(), Oracle::endsBefore).run();
+          throw new SimFailure(
+              unpipelined == Result.FOUND ? "commands out of order" : "no serial order",
+              describe(search));
+        }
+      }
+    }
+  }
+
+  /** Why the operation's effect cannot be replayed; null if it can. */
+  private static @Nullable Count obstacle(Operation operation) {
+    if (operation.outcome() == Outcome.UNKNOWN) {
+      if (operation.mayBlock() && operation.calls.getFirst().row().across() == Across.POP) {
+        return Count.ROUNDS_SKIPPED_FOR_A_POSSIBLE_PUT_BACK;
+      } else if (operation.calls.stream().anyMatch(call -> call.is("spop"))) {
+        return Count.ROUNDS_SKIPPED_FOR_AN_UNKNOWN_RANDOM_PICK;
+      }
+    }
+    return mayFailInPart(operation) ? Count.ROUNDS_SKIPPED_FOR_A_PARTLY_FAILED_XREADGROUP : null;
+  }
+
+  /** In a transaction, an {@code XREADGROUP} that fails still reads other groups' streams. */
+  private static boolean mayFailInPart(Operation operation) {
+    if (!operation.isTransaction) {
+      return false;
+    }
+    Predicate<Call> readsSeveral =
+        call -> call.is("xreadgroup") && Set.copyOf(call.keys()).size() > 1;
+    return operation.outcome() == Outcome.UNKNOWN
+        ? operation.calls.stream().anyMatch(readsSeveral)
+        : answers(operation).stream()
+            .anyMatch(answer -> answer.reply.isError() && readsSeveral.test(answer.call));
+  }
+
+  private List<Step> steps() {
+    List<Step> steps = new ArrayList<>();
+    for (Operation operation : operations) {
+      Outcome outcome = operation.outcome();
+      if (outcome == Outcome.EXECUTED) {
+        steps.add(new Step(operation, Role.REQUIRED));
+      } else if (outcome == Outcome.UNKNOWN && operation.writes()) {
+        steps.add(new Step(operation, Role.OPTIONAL));
+      }
+      // It creates its consumer when it begins to wait, and again whenever it is woken in vain.
+      if (operation.is("xreadgroup") && operation.mayBlock()) {
+        steps.add(new Step(operation, Role.ATTEMPT));
+      }
+    }
+    return steps;
+  }
+
+  private static boolean endsBefore(Operation first, Operation second) {
+    return first.number < second.number
+        && (first.endedAt <= second.sentAt || first.equals(second.watch));
+  }
+
+  private boolean precedes(Operation first, Operation second) {
+    return endsBefore(first, second) || (arePipelined(first, second) && !isExempt(first, second));
+  }
+
+  /** A write with an unknown outcome may take effect after later ones, or without earlier ones. */
+  private static boolean arePipelined(Operation first, Operation second) {
+    return first.connection == second.connection
+        && first.number < second.number
+        && first.endedAt > second.sentAt
+        && first.outcome() == Outcome.EXECUTED
+        && second.outcome() == Outcome.EXECUTED;
+  }
+
+  private boolean isExempt(Operation first, Operation second) {
+    return (isDisrupted.test(first) || isDisrupted.test(second))
+        && Collections.disjoint(first.storedKeys(), second.storedKeys());
+  }
+
+  private void count(CommandCounts counts) {
+    counts.add(Count.ROUNDS_CHECKED);
+    for (Operation operation : operations) {
+      Outcome outcome = operation.outcome();
+      if (outcome == Outcome.EXECUTED && operation.readsFinalState) {
+        counts.add(Count.ROUNDS_CHECKED_WITH_THEIR_FINAL_STATE);
+      } else if (outcome == Outcome.REFUSED) {
+        counts.add(Count.OPERATIONS_REFUSED);
+      } else if (outcome == Outcome.UNKNOWN && operation.writes()) {
+        counts.add(Count.WRITES_WITH_AN_UNKNOWN_OUTCOME);
+      }
+      for (Answer answer : answers(operation)) {
+        boolean isCompared = CallReplay.isComparable(answer.call, answer.context, answer.reply);
+        counts.add(isCompared ? Count.REPLIES_COMPARED : Count.REPLIES_NOT_COMPARED);
+        if (!answer.reply.isError()) {
+          counts.succeeded(answer.call.row());
+        }
+      }
+      for (Operation later : operations) {
+        if (arePipelined(operation, later)) {
+          counts.add(
+              isExempt(operation, later)
+                  ? Count.PIPELINED_PAIRS_EXEMPT_FROM_ORDER
+                  : Count.PIPELINED_PAIRS_IN_ORDER);
+        }
+      }
+    }
+  }
+
+  /** The replies to the data commands of an operation. */
+  private static List<Answer> answers(Operation operation) {
+    List<Answer> answers = new ArrayList<>();
+    if (operation.outcome() != Outcome.EXECUTED || operation.is("watch")) {
+      return answers;
+    }
+    Reply whole = Objects.requireNonNull(operation.reply);
+    List<Reply> replies = operation.isTransaction ? Replies.elements(whole) : List.of(whole);
+    for (int i = 0; i < Math.min(replies.size(), operation.parts.size()); i++) {
+      Part part = operation.parts.get(i);
+      Reply reply = replies.get(i);
+      if (part.kind() == Part.Kind.COMMAND) {
+        Context context = operation.isTransaction ? Context.TRANSACTION : Context.ALONE;
+        answers.add(new Answer(part.calls().getFirst(), context, reply));
+      } else if (reply.elements() != null && reply.elements().size() == part.calls().size()) {
+        for (int j = 0; j < part.calls().size(); j++) {
+          answers.add(new Answer(part.calls().get(j), Context.SCRIPT, reply.elements().get(j)));
+        }
+      }
+    }
+    answers.removeIf(answer -> answer.call.is("select"));
+    return answers;
+  }
+
+  private String describe(SerialSearch search) {
+    return "the round with keys "
+        + keys.names()
+        + "\n"
+        + operations.stream()
+            .map(each -> "  " + each + (isDisrupted.test(each) ? " (disrupted)" : ""))
+            .collect(Collectors.joining("\n"))
+        + "\n"
+        + search.furthest();
+  }
+}

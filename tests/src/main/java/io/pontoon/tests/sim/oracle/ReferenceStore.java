@@ -1,0 +1,102 @@
+package io.pontoon.tests.sim.oracle;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import io.pontoon.common.command.CommandTable;
+import io.pontoon.common.resp.Args;
+import io.pontoon.common.resp.RespWriter;
+import io.pontoon.common.ring.Database;
+import io.pontoon.node.blocked.BlockedCommands;
+import io.pontoon.node.command.Execution;
+import io.pontoon.node.command.Limits;
+import io.pontoon.node.command.Watches;
+import io.pontoon.node.replica.machine.Commands;
+import io.pontoon.node.store.Keyspace;
+import io.pontoon.node.transaction.Transactions;
+import io.pontoon.tests.sim.base.Reply;
+import io.pontoon.tests.sim.base.ReplyReader;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.Collection;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** One keyspace with the node's command code: no groups, log, locks or router, and no clock. */
+@NullMarked
+final class ReferenceStore implements AutoCloseable {
+  private static final Commands COMMANDS = new Commands(CommandTable.standard());
+
+  private final Keyspace keyspace = new Keyspace();
+  private final RespWriter reply = new RespWriter(256);
+  private final ReplyReader reader = new ReplyReader();
+  private final Watches watches = new Watches();
+  private final Execution execution =
+      new Execution(
+          keyspace, reply, Limits.STANDARD, watches, new BlockedCommands(), new Transactions());
+
+  Reply execute(int database, String... words) {
+    return execute(Call.of(database, words));
+  }
+
+  Reply execute(Call call) {
+    return execute(call, null);
+  }
+
+  /**
+   * Executes a command, which never blocks.
+   *
+   * @param wokenBy the only key that a blocking pop looks at; null for all its keys
+   */
+  Reply execute(Call call, @Nullable String wokenBy) {
+    run(call, wokenBy);
+    reader.feed(reply.toBytes());
+    return reader.next();
+  }
+
+  /** Executes a command whose reply is of no interest. */
+  void run(Call call) {
+    run(call, null);
+  }
+
+  private void run(Call call, @Nullable String wokenBy) {
+    reply.truncate(0);
+    Args args = execution.args();
+    args.reset(call.args().array());
+    for (int i = 0; i < call.args().count(); i++) {
+      args.add(call.args().offset(i), call.args().length(i));
+    }
+    execution.database(call.database());
+    execution.beginBatch();
+    execution.begin(call.row(), Lifetimes.NOW, 1);
+    execution.script.reachAllKeys();
+    if (wokenBy != null) {
+      byte[] name = Database.named(call.database(), wokenBy.getBytes(ISO_8859_1));
+      execution.blocking.wokenBy(ByteBuffer.wrap(name));
+    }
+    COMMANDS.run(execution);
+  }
+
+  /** Begins a watch of these keys, given as nodes name them. */
+  void watch(int id, Collection<String> storedKeys) {
+    watches.begin(id);
+    storedKeys.forEach(key -> watches.add(id, key.getBytes(ISO_8859_1), 0, key.length()));
+  }
+
+  /** Ends a watch, and returns whether none of its keys has changed. */
+  boolean endWatch(int id) {
+    return watches.end(id);
+  }
+
+  void endWatches() {
+    watches.trimTo(0);
+  }
+
+  int hashOfWatches() {
+    return Arrays.hashCode(watches.write());
+  }
+
+  @Override
+  public void close() {
+    keyspace.close();
+  }
+}

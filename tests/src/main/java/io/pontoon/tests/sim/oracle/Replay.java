@@ -1,0 +1,165 @@
+package io.pontoon.tests.sim.oracle;
+
+import io.pontoon.tests.sim.base.Reply;
+import io.pontoon.tests.sim.base.SimRandom;
+import io.pontoon.tests.sim.oracle.CallReplay.Context;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** Executes the operations of a round on the reference store, one after another. */
+@NullMarked
+final class Replay {
+  /** The commands that read and delete one key of the round in one database. */
+  private record Key(Call dump, Call lifetime, Call delete) {}
+
+  /**
+   * The data at one point of a serial order.
+   *
+   * @param removals deletions of the keys that may expire or be evicted now
+   */
+  record State(long hash, List<Call> removals) {}
+
+  private final ReferenceStore store;
+  private final CallReplay calls;
+  private final boolean evicts;
+  private final List<Key> keys = new ArrayList<>();
+  private String mismatch = "";
+
+  /** {@code evicts}: whether the cluster may remove any key at any time. */
+  Replay(ReferenceStore store, RoundKeys round, boolean evicts) {
+    this.store = store;
+    this.calls = new CallReplay(store);
+    this.evicts = evicts;
+    for (int database : round.databases()) {
+      for (String key : round.names()) {
+        keys.add(
+            new Key(
+                Call.of(database, "dump", key),
+                Call.of(database, "pttl", key),
+                Call.of(database, "del", key)));
+      }
+    }
+  }
+
+  /** Returns to the empty store with which each round begins. */
+  void reset() {
+    store.endWatches();
+    keys.forEach(key -> store.run(key.delete));
+  }
+
+  void remove(Call removal) {
+    store.run(removal);
+  }
+
+  State state() {
+    long hash = store.hashOfWatches();
+    List<Call> removals = new ArrayList<>();
+    for (Key key : keys) {
+      long lifetime = Long.parseLong(store.execute(key.lifetime).text());
+      hash = SimRandom.mix(hash + lifetime);
+      if (lifetime != -2) {
+        String dump = store.execute(key.dump).text();
+        // A dump ends with its CRC64.
+        for (int i = dump.length() - Long.BYTES; i < dump.length(); i++) {
+          hash = SimRandom.mix(hash + dump.charAt(i));
+        }
+        if (evicts || Lifetimes.isShort(lifetime)) {
+          removals.add(key.delete);
+        }
+      }
+    }
+    return new State(hash, removals);
+  }
+
+  /** Describes the last reply that did not match. */
+  String mismatch() {
+    return mismatch;
+  }
+
+  /** Executes an operation whose reply is unknown. */
+  void execute(Operation operation) {
+    operation.parts.forEach(this::execute);
+  }
+
+  /** Executes a blocking command, and returns whether it would wait. */
+  boolean findsNothing(Operation operation) {
+    return Replies.isNil(store.execute(operation.calls.getFirst()));
+  }
+
+  /** Returns the error that has stopped a script, if any. */
+  private @Nullable Reply execute(Part part) {
+    for (Call call : part.calls()) {
+      if (!call.is("select")) {
+        Reply reply = store.execute(call);
+        if (reply.isError() && part.kind() == Part.Kind.STOPPING_SCRIPT) {
+          return reply;
+        }
+      }
+    }
+    return null;
+  }
+
+  /** Executes an operation, and returns whether the cluster's reply matches. */
+  boolean matches(Operation operation) {
+    Reply observed = Objects.requireNonNull(operation.reply);
+    Operation watch = operation.watch;
+    if (operation.is("watch")) {
+      store.watch(operation.number, operation.calls.getFirst().storedKeys());
+      return true;
+    } else if (watch != null && !store.endWatch(watch.number)) {
+      return differs("a watched key has changed");
+    } else if (!operation.isTransaction) {
+      return matches(operation.parts.getFirst(), Context.ALONE, observed);
+    } else if (!hasElements(observed, operation.parts.size())) {
+      return differs("EXEC returns a reply for each command");
+    }
+    for (int i = 0; i < operation.parts.size(); i++) {
+      if (!matches(operation.parts.get(i), Context.TRANSACTION, observed.elements().get(i))) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private boolean matches(Part part, Context context, Reply observed) {
+    if (isOutOfMemory(observed)) {
+      return true;
+    } else if (part.kind() == Part.Kind.COMMAND) {
+      return matches(part.calls().getFirst(), context, observed);
+    } else if (part.kind() == Part.Kind.STOPPING_SCRIPT && observed.isError()) {
+      Reply error = execute(part);
+      return (error != null && observed.text().startsWith(error.text()))
+          || differs("the script ends with " + error);
+    } else if (!hasElements(observed, part.calls().size())) {
+      return differs("the script returns a reply for each call");
+    }
+    for (int i = 0; i < part.calls().size(); i++) {
+      Reply reply = observed.elements().get(i);
+      if (!isOutOfMemory(reply) && !matches(part.calls().get(i), Context.SCRIPT, reply)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private boolean matches(Call call, Context context, Reply observed) {
+    return calls.matches(call, context, observed) || differs(calls.mismatch());
+  }
+
+  /** This is the only refusal that can hit one command of a transaction or script. */
+  private static boolean isOutOfMemory(Reply reply) {
+    return reply.isError() && reply.text().startsWith("OOM ");
+  }
+
+  private static boolean hasElements(Reply reply, int count) {
+    return reply.elements() != null && reply.elements().size() == count;
+  }
+
+  private boolean differs(String how) {
+    mismatch = how;
+    return false;
+  }
+}

@@ -1,0 +1,58 @@
+package io.pontoon.tests.sim.run;
+
+import io.pontoon.tests.sim.Plan;
+import io.pontoon.tests.sim.SimWorld;
+import io.pontoon.tests.sim.base.SimFailure;
+import io.pontoon.tests.sim.base.Trace;
+import io.pontoon.tests.sim.oracle.CommandCounts;
+import io.pontoon.tests.sim.oracle.CommandWork;
+import io.pontoon.tests.sim.work.AddressRepair;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Worlds with only the clients of {@link CommandWork}. Their rounds follow without a pause, and use
+ * {@code FLUSHALL} under faults too.
+ */
+@NullMarked
+public final class CommandSimulation {
+  private static final int SHARDS = 3;
+  private static final long START_NANOS = 1_500_000_000;
+
+  private CommandSimulation() {}
+
+  /** See {@link Simulation#run(long, String, int)}. */
+  public static @Nullable String run(long seed, String faults, int seconds) {
+    try {
+      run(plan(seed, SHARDS, faults, seconds), new Trace(false));
+      return null;
+    } catch (SimFailure failure) {
+      return failure.getMessage().lines().findFirst().orElse("");
+    }
+  }
+
+  /** As for pipelines, most such worlds have few of the faults that exempt commands from order. */
+  public static Plan plan(long seed, int shards, String faults, int seconds) {
+    return Plan.draw(seed, PipelineSimulation.settings(shards, faults, seconds));
+  }
+
+  /** Runs a world, and throws a {@link SimFailure} if a check fails. */
+  public static CommandCounts run(Plan plan, Trace trace) {
+    SimWorld world = new SimWorld(plan, trace);
+    try {
+      CommandWork work = new CommandWork(world, true);
+      world.aimFaultsAt(List::of, () -> CommandWork.KEYS);
+      world.start();
+      world.after(START_NANOS, work::start);
+      world.nemesis().begin(plan.faults());
+      world.until(plan.safetyNanos());
+      world.nemesis().heal();
+      new AddressRepair(world).start();
+      work.check();
+      return work.counts();
+    } finally {
+      world.close();
+    }
+  }
+}

@@ -1,0 +1,54 @@
+package io.pontoon.tests.sim.oracle;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.command.CommandSpec.Argument;
+import io.pontoon.tests.sim.base.SimRandom;
+import io.pontoon.tests.sim.oracle.CommandSource.Scope;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
+
+/** The generator, on the reference store alone. */
+final class CommandSourceTest {
+  private static final int ROUNDS_MAX = 40_000;
+  private static final int COMMANDS_OF_ROUND = 20;
+
+  /** If this fails for a new row, give its arguments words in {@code SampleValues}. */
+  @Test
+  void everyDataCommandSucceedsWithEachOfItsOptions() {
+    Set<String> missing = new TreeSet<>();
+    for (CommandSpec row : CommandSource.ROWS) {
+      missing.add(row.name());
+      addOptions(row, row.docs().arguments(), missing);
+    }
+    CommandSource source = new CommandSource(new SimRandom(1), false);
+    try (ReferenceStore store = new ReferenceStore()) {
+      for (int round = 0; round < ROUNDS_MAX && !missing.isEmpty(); round++) {
+        Scope scope = round % 20 == 0 ? Scope.EVERYTHING : Scope.KEYS;
+        RoundKeys keys = source.beginRound(scope, List.of(1, 2));
+        source.setup().forEach(store::run);
+        for (int i = 0; i < COMMANDS_OF_ROUND; i++) {
+          Call call = source.next(keys.home());
+          if (!store.execute(call).isError()) {
+            missing.remove(call.row().name());
+            call.words().forEach(word -> missing.remove(call.row().name() + " " + word));
+          }
+        }
+        new Replay(store, keys, false).reset();
+      }
+    }
+    assertEquals(Set.of(), missing, "commands and options that never succeeded");
+  }
+
+  private static void addOptions(CommandSpec row, List<Argument> arguments, Set<String> to) {
+    for (Argument argument : arguments) {
+      if (!argument.token().isEmpty()) {
+        to.add(row.name() + " " + argument.token());
+      }
+      addOptions(row, argument.arguments(), to);
+    }
+  }
+}

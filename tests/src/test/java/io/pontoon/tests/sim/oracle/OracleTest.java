@@ -1,0 +1,160 @@
+package io.pontoon.tests.sim.oracle;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.pontoon.tests.sim.base.Reply;
+import io.pontoon.tests.sim.base.SimFailure;
+import io.pontoon.tests.sim.oracle.CommandCounts.Count;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** The oracle's verdicts on written histories. Times are in arbitrary units. */
+final class OracleTest {
+  private static final RoundKeys KEYS =
+      new RoundKeys("", List.of("a", "b", "c"), List.of("", "", ""), List.of(0, 1));
+  private static final String VALID = "valid";
+  private static final String OUT_OF_ORDER = "commands out of order";
+  private static final String INVALID = "no serial order";
+  private static final Reply OK = new Reply('+', "OK", null);
+  private static final Reply NIL = new Reply('$', null, null);
+
+  private final List<Operation> history = new ArrayList<>();
+  private boolean isDisrupted;
+  private boolean evicts;
+
+  private static Reply bulk(String text) {
+    return new Reply('$', text, null);
+  }
+
+  private static Reply error(String text) {
+    return new Reply('-', text, null);
+  }
+
+  private static Reply array(Reply... elements) {
+    return Replies.array(List.of(elements));
+  }
+
+  /** Several commands with semicolons between them form a transaction. */
+  private Operation add(int connection, int from, int to, String line, Reply reply) {
+    List<Part> parts =
+        Stream.of(line.split("; ", -1))
+            .map(each -> Part.of(Call.of(0, each.split(" ", -1))))
+            .toList();
+    Operation operation =
+        parts.size() == 1 ? Operation.of(parts.getFirst()) : Operation.transaction(parts);
+    operation.connection = connection;
+    operation.number = history.size();
+    operation.sentAt = from;
+    operation.endedAt = to;
+    operation.reply = reply;
+    history.add(operation);
+    return operation;
+  }
+
+  private String verdict() {
+    CommandCounts counts = new CommandCounts();
+    try {
+      new Oracle(KEYS, history, _ -> isDisrupted, evicts).check(counts);
+    } catch (SimFailure failure) {
+      return failure.kind();
+    }
+    return counts.get(Count.ROUNDS_CHECKED) == 1 ? VALID : "skipped";
+  }
+
+  @Test
+  void aReadMayMissAWriteOnlyWhileBothAreInFlight() {
+    Operation write = add(1, 0, 10, "set a 1", OK);
+    add(2, 5, 6, "get a", NIL);
+    assertEquals(VALID, verdict());
+    write.endedAt = 4;
+    assertEquals(INVALID, verdict());
+  }
+
+  @Test
+  void aPipelineKeepsItsOrderAcrossKeysUnlessItIsDisrupted() {
+    add(1, 0, 10, "set a 1", OK);
+    add(1, 0, 10, "set b 1", OK);
+    add(2, 1, 2, "get b", bulk("1"));
+    add(2, 3, 4, "get a", NIL);
+    assertEquals(OUT_OF_ORDER, verdict());
+    isDisrupted = true;
+    assertEquals(VALID, verdict());
+  }
+
+  @Test
+  void aDisruptedPipelineKeepsItsOrderOnOneKey() {
+    isDisrupted = true;
+    add(1, 0, 10, "set a 1", OK);
+    add(1, 0, 10, "get a", NIL);
+    assertEquals(OUT_OF_ORDER, verdict());
+  }
+
+  @Test
+  void aRefusedWriteHasNoEffectAndAnUnknownOneAtMostOne() {
+    Operation write = add(1, 0, 1, "incr a", error("BUSY try again"));
+    add(2, 2, 3, "get a", NIL);
+    Operation read = add(2, 4, 5, "get a", bulk("1"));
+    assertEquals(INVALID, verdict());
+    write.reply = error("INDETERMINATE 1");
+    assertEquals(VALID, verdict());
+    read.reply = bulk("2");
+    assertEquals(INVALID, verdict());
+  }
+
+  @Test
+  void aTransactionIsNeverSeenInPart() {
+    add(1, 0, 10, "set a 1; set b 1", null);
+    add(2, 1, 2, "mget a b", array(bulk("1"), NIL));
+    assertEquals(INVALID, verdict());
+  }
+
+  @Test
+  void aTransactionIsNotExecutedAfterAWatchedKeyHasChanged() {
+    Operation watch = add(1, 0, 1, "watch a", OK);
+    add(2, 2, 3, "set a 1", OK);
+    Operation transaction = add(1, 4, 5, "set b 1; set c 1", array(OK, OK));
+    transaction.watch = watch;
+    assertEquals(INVALID, verdict());
+    transaction.reply = new Reply('*', null, List.of(), true);
+    assertEquals(VALID, verdict());
+  }
+
+  @Test
+  void onlyAShortLivedKeyExpiresAndItDoesNotReturn() {
+    add(1, 0, 1, "set a 1 PX 5; set b 1 EX 8640000", array(OK, OK));
+    add(1, 2, 3, "get a", NIL);
+    assertEquals(VALID, verdict());
+    Operation read = add(1, 4, 5, "mget a b", array(bulk("1"), bulk("1")));
+    assertEquals(INVALID, verdict());
+    read.reply = array(NIL, NIL);
+    assertEquals(INVALID, verdict());
+    evicts = true;
+    assertEquals(VALID, verdict());
+  }
+
+  @Test
+  void aRandomPickIsAnyMemberAndIsThenGone() {
+    add(1, 0, 1, "sadd a x y z", Replies.integer(3));
+    Operation pop = add(1, 2, 3, "spop a", bulk("y"));
+    add(1, 4, 5, "smembers a", array(bulk("z"), bulk("x")));
+    assertEquals(VALID, verdict());
+    pop.reply = bulk("x");
+    assertEquals(INVALID, verdict());
+    pop.reply = null;
+    assertEquals("skipped", verdict());
+  }
+
+  @Test
+  void aWokenMoveFollowsThePushThatWokeIt() {
+    add(3, 0, 10, "blmove a b LEFT RIGHT 0", bulk("x"));
+    Operation earlier = add(1, 1, 10, "llen b", Replies.integer(0));
+    add(1, 1, 10, "set c 1", OK);
+    add(2, 2, 3, "get c", bulk("1"));
+    add(2, 4, 5, "rpush a x", Replies.integer(1));
+    assertEquals(VALID, verdict());
+    earlier.reply = Replies.integer(1);
+    assertEquals(OUT_OF_ORDER, verdict());
+  }
+}

@@ -3,6 +3,7 @@ package io.pontoon.node.command;
 import io.pontoon.common.codec.ByteReader;
 import io.pontoon.common.codec.ByteWriter;
 import io.pontoon.common.script.Script;
+import io.pontoon.node.store.index.Digest;
 import io.pontoon.node.store.index.DigestChain;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -28,6 +29,9 @@ public final class ScriptSources {
     private final int bytesMax;
     private int bytes;
 
+    /** Caches {@link #digest}; null after a change. */
+    private Digest digest;
+
     Tier(int bytesMax) {
       this.bytesMax = bytesMax;
     }
@@ -36,6 +40,7 @@ public final class ScriptSources {
       if (OVERHEAD + source.length <= bytesMax
           && sources.putIfAbsent(Script.sha1(source), source) == null) {
         bytes += OVERHEAD + source.length;
+        digest = null;
       }
       trimTo(bytesMax);
     }
@@ -43,12 +48,27 @@ public final class ScriptSources {
     void trimTo(long most) {
       while (bytes > most) {
         bytes -= OVERHEAD + sources.pollFirstEntry().getValue().length;
+        digest = null;
       }
     }
 
     void clear() {
       sources.clear();
       bytes = 0;
+      digest = null;
+    }
+
+    Digest digest() {
+      if (digest == null) {
+        DigestChain chain = new DigestChain().add(sources.size());
+        CRC32C checksum = new CRC32C();
+        for (byte[] source : sources.values()) {
+          checksum.update(source);
+          chain.add(source.length).add(checksum.getValue());
+        }
+        digest = chain.digest();
+      }
+      return digest;
     }
   }
 
@@ -97,14 +117,7 @@ public final class ScriptSources {
 
   /** Adds the sources in their order, without copying them as {@link #write} does. */
   public void digest(DigestChain chain) {
-    CRC32C checksum = new CRC32C();
-    for (Tier tier : List.of(evaluated, loaded)) {
-      chain.add(tier.sources.size());
-      for (byte[] source : tier.sources.values()) {
-        checksum.update(source);
-        chain.add(source.length).add(checksum.getValue());
-      }
-    }
+    chain.add(evaluated.digest()).add(loaded.digest());
   }
 
   /** Replaces everything by what {@link #write} encoded. */

@@ -14,6 +14,7 @@ import io.pontoon.node.store.memory.CellArena;
 import io.pontoon.node.store.memory.NativeMemory;
 import io.pontoon.node.store.memory.SizeClasses;
 import io.pontoon.node.store.memory.SparseLongs;
+import java.util.function.LongUnaryOperator;
 import java.util.function.Supplier;
 
 /**
@@ -57,6 +58,9 @@ public final class EntryWriter {
 
   /** Null until a router asks for the size of a private keyspace. */
   private PrivateKeyspaceSizes privateSizes;
+
+  /** Null unless the simulator has asked for it. */
+  private RunningDigest runningDigest;
 
   private final Pages pages;
   private final DatabaseSizes databases = new DatabaseSizes();
@@ -133,6 +137,13 @@ public final class EntryWriter {
       privateSizes = new PrivateKeyspaceSizes(arena);
     }
     return privateSizes;
+  }
+
+  RunningDigest runningDigest(LongUnaryOperator hash) {
+    if (runningDigest == null) {
+      runningDigest = new RunningDigest(arena, index, hash);
+    }
+    return runningDigest;
   }
 
   DatabaseSizes databases() {
@@ -417,6 +428,9 @@ public final class EntryWriter {
     if (walk != null) {
       walk.leaving(entry, slot, hash);
     }
+    if (runningDigest != null) {
+      runningDigest.leaving(entry);
+    }
     if (privateSizes != null) {
       privateSizes.changed(entry, slot, keyEntry, -1);
     }
@@ -441,6 +455,9 @@ public final class EntryWriter {
   private void made(long entry, int slot, long hash) {
     if (walk != null) {
       walk.made(entry, slot, hash);
+    }
+    if (runningDigest != null) {
+      runningDigest.made(entry);
     }
     if (privateSizes != null) {
       privateSizes.changed(entry, slot, keyEntry, 1);
@@ -489,6 +506,7 @@ public final class EntryWriter {
   private long writable(long entry, int from, int count) {
     if (snapshot == null
         && walk == null
+        && runningDigest == null
         && listener == null
         && journal == null
         && !arena.isLent(entry)) {

@@ -629,13 +629,25 @@ public final class Keyspace implements AutoCloseable {
 
   /** The same with another hash function, which is given the address of each entry's cell. */
   public Digest digest(LongUnaryOperator hash) {
-    byte[] swaps = databaseMap.write();
-    Digest[] sum = {
-      swaps.length == 0 ? Digest.EMPTY : new Digest(KeyHash.of(swaps, 0, swaps.length, 0), 0)
-    };
+    Digest[] sum = {withSwaps(Digest.EMPTY)};
     EntryVisitor add = entry -> sum[0] = sum[0].plusHash(hash.applyAsLong(arena.address(entry)));
     index.walk().scan(0, Integer.MAX_VALUE, add);
     return sum[0];
+  }
+
+  /**
+   * Equal to {@link #digest(LongUnaryOperator)}, but from the second call on it hashes only the
+   * entries that have changed. Every call must give the same function. For the simulator.
+   */
+  public Digest runningDigest(LongUnaryOperator hash) {
+    return withSwaps(writer.runningDigest(hash).get());
+  }
+
+  private Digest withSwaps(Digest entries) {
+    byte[] swaps = databaseMap.write();
+    return swaps.length == 0
+        ? entries
+        : new Digest(entries.high() + KeyHash.of(swaps, 0, swaps.length, 0), entries.low());
   }
 
   /**

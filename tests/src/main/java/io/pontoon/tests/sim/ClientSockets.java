@@ -16,6 +16,9 @@ public final class ClientSockets {
   private final SimProcess process;
   private final List<Socket> sockets = new ArrayList<>();
 
+  /** Whether any socket {@linkplain Socket#isDue is due}; most work concerns none. */
+  private boolean anyDue;
+
   ClientSockets(SimProcess process) {
     this.process = process;
   }
@@ -30,8 +33,15 @@ public final class ClientSockets {
 
   /** After each piece of work on a thread of the process. */
   void worked(SimThread thread) {
+    if (!anyDue) {
+      return;
+    }
     for (int i = 0; i < sockets.size(); i++) {
       sockets.get(i).pump(thread);
+    }
+    anyDue = false;
+    for (Socket socket : sockets) {
+      anyDue |= socket.isDue;
     }
   }
 
@@ -61,6 +71,10 @@ public final class ClientSockets {
     private final ArrayDeque<byte[]> unread = new ArrayDeque<>();
     private EmbeddedChannel channel;
     private boolean over;
+
+    /** Whether it may have input to read or output to send, or may have been closed. */
+    private boolean isDue;
+
     private long lastArrival;
     private long lastReturn;
     private long lastRead;
@@ -94,7 +108,24 @@ public final class ClientSockets {
                   made.config().setAllocator(processRun.buffers());
                   clientGateway.accept(made, loop);
                 }
-              });
+              }) {
+            @Override
+            protected void handleOutboundMessage(Object message) {
+              super.handleOutboundMessage(message);
+              becomeDue();
+            }
+
+            @Override
+            protected void doClose() throws Exception {
+              super.doClose();
+              becomeDue();
+            }
+          };
+    }
+
+    private void becomeDue() {
+      isDue = true;
+      anyDue = true;
     }
 
     /** The client sends bytes. */
@@ -113,6 +144,9 @@ public final class ClientSockets {
       lastRead = process.world.now();
       unread.add(bytes);
       readOn();
+      if (!unread.isEmpty()) {
+        becomeDue();
+      }
     }
 
     private void readOn() {
@@ -185,7 +219,7 @@ public final class ClientSockets {
 
     /** After work on the router's loop: what it has written leaves for the client. */
     private void pump(SimThread worked) {
-      if (worked != loop || channel == null || over) {
+      if (!isDue || worked != loop || channel == null || over) {
         return;
       }
       if (!unread.isEmpty()) {
@@ -200,6 +234,7 @@ public final class ClientSockets {
           deliver(() -> arrive(bytes, waited));
         }
       }
+      isDue = !unread.isEmpty();
       if (!channel.isOpen()) {
         over = true;
         sockets.remove(this);

@@ -31,7 +31,7 @@ final class GroupTruth {
   private int lastCommitted;
 
   /** The state after an index, as the first replica had it that was looked at there. */
-  private final Map<Long, String> states = new HashMap<>();
+  private final Map<Long, StateDigest> states = new HashMap<>();
 
   /** As the latest leader has it. */
   private GroupConfig config;
@@ -174,8 +174,8 @@ final class GroupTruth {
   }
 
   /** Equal index, equal state. */
-  void state(SimNode node, long index, String digest) {
-    String known = states.putIfAbsent(index, digest);
+  void state(SimNode node, long index, StateDigest digest) {
+    StateDigest known = states.putIfAbsent(index, digest);
     if (known != null && !known.equals(digest)) {
       throw new SimFailure(
           "states differ",

@@ -11,6 +11,9 @@ final class ReplicaWatch {
   /** States are compared where this divides the index: replicas stop at the same places then. */
   private static final int STATE_EVERY = 8;
 
+  /** Where this divides the index, a walk over all keys confirms the digest of their changes. */
+  private static final int WALK_EVERY = 64 * STATE_EVERY;
+
   private final SimWorld world;
   private final SimNode node;
   private final Replica replica;
@@ -159,12 +162,23 @@ final class ReplicaWatch {
     }
     applied = now;
     if (now % STATE_EVERY == 0) {
-      checkState();
+      checkState(now % WALK_EVERY == 0);
     }
   }
 
-  void checkState() {
-    truth.state(node, applied, StateDigest.of(replica));
+  void checkState(boolean walksAllKeys) {
+    StateDigest digest = StateDigest.of(replica);
+    truth.state(node, applied, digest);
+    if (walksAllKeys && !digest.isConfirmedBy(replica)) {
+      throw new SimFailure(
+          "states differ",
+          "group "
+              + replica.group()
+              + ": a key at "
+              + node
+              + " has changed unnoticed, up to "
+              + applied);
+    }
   }
 
   private void lookAtStanding() {

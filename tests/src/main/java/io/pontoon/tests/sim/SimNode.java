@@ -349,9 +349,9 @@ public final class SimNode extends SimProcess {
     return main;
   }
 
-  /** Whether the lane of this group stands still in the middle of its work. */
-  boolean isStalled(int group) {
-    return world.isStalled(lanes.get(ClientPorts.lane(group, lanes.size())));
+  /** The thread that owns this group's replica. */
+  SimThread laneOf(int group) {
+    return lanes.get(ClientPorts.lane(group, lanes.size()));
   }
 
   @Override
@@ -392,7 +392,7 @@ public final class SimNode extends SimProcess {
     clients.worked(thread);
     if (core != null) {
       log.askIfWaiting();
-      world.watch().worked(this);
+      world.watch().worked(this, thread);
       if (!damaged && world.promises().areBinding() && !core.quarantined().isEmpty()) {
         throw new SimFailure("wrongly quarantined", name() + ": " + core.quarantined());
       }

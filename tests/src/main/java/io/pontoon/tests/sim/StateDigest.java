@@ -9,27 +9,29 @@ import java.lang.foreign.MemorySegment;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.NullMarked;
 
-/** Describes a replica's whole state in a line that is equal for equal states. */
+/** A replica's whole state in a few numbers, which are equal for equal states. */
 @NullMarked
-final class StateDigest {
+record StateDigest(Digest keys, int slots, long stamp, int sessions, Digest bookkeeping) {
   /** From this length on, the processor's CRC instruction is faster than the store's hash. */
   private static final int LONG_VALUE_BYTES = 512;
 
-  private StateDigest() {}
-
-  static String of(Replica replica) {
+  /** Hashes only the keys that have changed since the last call for this replica. */
+  static StateDigest of(Replica replica) {
     if (!(replica.machine() instanceof KeyspaceStateMachine machine)) {
-      return Long.toString(replica.machine().stamp());
+      return new StateDigest(Digest.EMPTY, 0, replica.machine().stamp(), 0, Digest.EMPTY);
     }
-    return machine.keyspace().digest(StateDigest::hash)
-        + " "
-        + machine.slotsDigest()
-        + " "
-        + machine.stamp()
-        + " "
-        + machine.sessions()
-        + " "
-        + machine.bookkeepingDigest();
+    return new StateDigest(
+        machine.keyspace().runningDigest(StateDigest::hash),
+        machine.slotsDigest(),
+        machine.stamp(),
+        machine.sessions(),
+        machine.bookkeepingDigest());
+  }
+
+  /** Whether a walk over all keys agrees, which it does not if a key has changed unnoticed. */
+  boolean isConfirmedBy(Replica replica) {
+    return !(replica.machine() instanceof KeyspaceStateMachine machine)
+        || machine.keyspace().digest(StateDigest::hash).equals(keys);
   }
 
   @SuppressWarnings("restricted") // The value lies in the store's native memory.

@@ -13,7 +13,9 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Looks at every replica after each piece of work, and says so when a promise is broken. */
+/**
+ * Looks at a lane's replicas after each piece of its work, and says so when a promise is broken.
+ */
 public final class Watch {
   private final SimWorld world;
   private final Map<Integer, GroupTruth> groups = new TreeMap<>();
@@ -61,7 +63,7 @@ public final class Watch {
   /** A node has read back what its disk holds. */
   void begins(SimNode node) {
     replicas.put(node, new ArrayList<>());
-    worked(node);
+    worked(node, node.main());
   }
 
   /** Replicas come and go while a node lives. */
@@ -110,12 +112,15 @@ public final class Watch {
     return new ReplicaWatch(world, node, shard, truth);
   }
 
-  void worked(SimNode node) {
-    List<ReplicaWatch> watched = replicas.get(node);
+  /** Looks at the replicas that this thread may have changed. */
+  void worked(SimNode node, SimThread thread) {
+    boolean opens = thread == node.main();
+    List<ReplicaWatch> watched = opens || node.loops().contains(thread) ? replicas.get(node) : null;
     if (watched != null) {
       follow(node, watched);
       for (int i = 0; i < watched.size() && !world.promises().areBroken(); i++) {
-        if (!node.isStalled(watched.get(i).shard().group())) {
+        SimThread lane = node.laneOf(watched.get(i).shard().group());
+        if (lane == thread || (opens && !world.isStalled(lane))) {
           watched.get(i).look();
         }
       }
@@ -163,7 +168,7 @@ public final class Watch {
   /** At the end: every replica that lives is as far as the others, and all states are equal. */
   public void checkEqual() {
     for (List<ReplicaWatch> watched : replicas.values()) {
-      watched.forEach(ReplicaWatch::checkState);
+      watched.forEach(replica -> replica.checkState(true));
     }
   }
 }

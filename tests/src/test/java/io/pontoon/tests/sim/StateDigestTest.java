@@ -6,6 +6,7 @@ import io.pontoon.node.command.ScriptSources;
 import io.pontoon.node.store.Keyspace;
 import io.pontoon.node.store.index.Digest;
 import io.pontoon.node.store.index.DigestChain;
+import io.pontoon.tests.sim.base.SimRandom;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Set;
@@ -30,6 +31,47 @@ class StateDigestTest {
 
     assertEquals(digests.size(), Set.copyOf(digests).size());
     assertEquals(digests.getFirst(), ofKey("a", value, 5));
+  }
+
+  @Test
+  void theDigestOfChangedKeysEqualsThatOfAWalk() {
+    SimRandom random = new SimRandom(1);
+    try (Keyspace keyspace = new Keyspace()) {
+      for (int step = 0; step < 3_000; step++) {
+        change(keyspace, random);
+        if (random.chance(0.2)) {
+          assertEquals(
+              keyspace.digest(StateDigest::hash), keyspace.runningDigest(StateDigest::hash));
+        }
+      }
+    }
+  }
+
+  private static void change(Keyspace keyspace, SimRandom random) {
+    byte[] key = bytes("k" + random.below(20));
+    byte[] value = bytes(Integer.toString(random.below(10)).repeat(1 + random.below(1_000)));
+    long entry = keyspace.find(key, 0, key.length, 0);
+    int kind = entry == Keyspace.ABSENT ? 0 : random.below(5);
+    switch (kind) {
+      case 0 -> keyspace.putString(key, 0, key.length, value, 0, value.length, Keyspace.NO_EXPIRY);
+      case 1 -> keyspace.writeValue(entry, 0, value, 0, 1);
+      case 2 -> keyspace.growString(entry, keyspace.valueLength(entry) + value.length);
+      case 3 -> keyspace.shortenString(entry, 1 + random.below(keyspace.valueLength(entry)));
+      default -> keyspace.remove(entry);
+    }
+    if (random.chance(0.002)) {
+      keyspace.clear();
+    }
+  }
+
+  @Test
+  void aScriptThatIsAddedOrDroppedChangesAnEarlierDigest() {
+    ScriptSources sources = new ScriptSources();
+    assertEquals(ofScripts(false), of(sources));
+    sources.add(bytes("return 1"), false);
+    assertEquals(ofScripts(false, "return 1"), of(sources));
+    sources.trimTo(0);
+    assertEquals(ofScripts(false), of(sources));
   }
 
   @Test
@@ -58,6 +100,10 @@ class StateDigestTest {
     for (String text : texts) {
       sources.add(bytes(text), isLoaded);
     }
+    return of(sources);
+  }
+
+  private static Digest of(ScriptSources sources) {
     DigestChain chain = new DigestChain();
     sources.digest(chain);
     return chain.digest();

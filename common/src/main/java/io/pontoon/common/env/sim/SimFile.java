@@ -16,18 +16,31 @@ final class SimFile {
 
   byte[] bytes = new byte[0];
   int size;
-  private byte[] durable = new byte[0];
+
+  /** Null while the durable bytes are the first of {@link #bytes}, as when a file only grows. */
+  private byte[] durable;
+
   private int durableSize;
   private final List<Unsynced> unsynced = new ArrayList<>();
 
   void write(long position, byte[] data) {
+    if (position < durableSize) {
+      separateDurable();
+    }
     unsynced.add(new Unsynced(position, data, -1));
     apply(position, data, 0, data.length);
   }
 
   void truncate(long newSize) {
+    separateDurable();
     unsynced.add(new Unsynced(0, null, newSize));
     cut(newSize);
+  }
+
+  private void separateDurable() {
+    if (durable == null) {
+      durable = Arrays.copyOf(bytes, durableSize);
+    }
   }
 
   /** Costs what was written since the last one, not what the file holds. */
@@ -40,8 +53,10 @@ final class SimFile {
         }
       } else {
         int end = (int) write.position + write.bytes.length;
-        durable = grown(durable, end);
-        System.arraycopy(write.bytes, 0, durable, (int) write.position, write.bytes.length);
+        if (durable != null) {
+          durable = grown(durable, end);
+          System.arraycopy(write.bytes, 0, durable, (int) write.position, write.bytes.length);
+        }
         durableSize = Math.max(durableSize, end);
       }
     }
@@ -50,11 +65,13 @@ final class SimFile {
 
   /** A sync has failed. As on Linux, the writes stay readable, and no later sync persists them. */
   void syncFailed() {
+    separateDurable();
     unsynced.removeIf(write -> write.bytes != null);
   }
 
   /** Bits rot where they lie: on the medium, and so in what is read from there. */
   void flip(int offset, int bit) {
+    separateDurable();
     bytes[offset] ^= (byte) (1 << bit);
     if (offset < durableSize) {
       durable[offset] ^= (byte) (1 << bit);
@@ -70,6 +87,10 @@ final class SimFile {
       sync();
       return;
     }
+    if (unsynced.isEmpty() && durable == null) {
+      return;
+    }
+    separateDurable();
     List<Unsynced> lost = List.copyOf(unsynced);
     unsynced.clear();
     bytes = Arrays.copyOf(durable, durableSize);
@@ -123,7 +144,7 @@ final class SimFile {
     SimFile copy = new SimFile();
     copy.bytes = bytes.clone();
     copy.size = size;
-    copy.durable = durable.clone();
+    copy.durable = durable == null ? null : durable.clone();
     copy.durableSize = durableSize;
     copy.unsynced.addAll(unsynced);
     return copy;

@@ -28,6 +28,11 @@ public record Digest(long high, long low) {
     return new Digest(high + hash, low + other(hash));
   }
 
+  /** Without an entry that was added with this hash. */
+  public Digest minusHash(long hash) {
+    return new Digest(high - hash, low - other(hash));
+  }
+
   /** What one entry adds to the upper half. */
   public static long hash(long cell) {
     int keyLength = Cell.keyLength(cell);

@@ -1,0 +1,56 @@
+package io.pontoon.node.store;
+
+import io.pontoon.node.store.index.Digest;
+import io.pontoon.node.store.index.KeyIndex;
+import io.pontoon.node.store.memory.CellArena;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.function.LongUnaryOperator;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * The digest of a keyspace's entries, updated from those that change. The simulator compares
+ * replicas after every few log entries, and a walk over all keys would dominate its time.
+ */
+@NullMarked
+final class RunningDigest {
+  private final CellArena arena;
+  private final LongUnaryOperator hash;
+
+  /**
+   * The entries that are not in the sum. They are hashed late, since callers fill them in place.
+   */
+  private Set<Long> changed = new HashSet<>();
+
+  private Digest sum = Digest.EMPTY;
+
+  RunningDigest(CellArena arena, KeyIndex index, LongUnaryOperator hash) {
+    this.arena = arena;
+    this.hash = hash;
+    index.walk().scan(0, Integer.MAX_VALUE, this::add);
+  }
+
+  private void add(long entry) {
+    sum = sum.plusHash(hash.applyAsLong(arena.address(entry)));
+  }
+
+  /** An entry is about to be changed or removed. */
+  void leaving(long entry) {
+    if (!changed.remove(entry)) {
+      sum = sum.minusHash(hash.applyAsLong(arena.address(entry)));
+    }
+  }
+
+  /** An entry has been made or changed. */
+  void made(long entry) {
+    changed.add(entry);
+  }
+
+  Digest get() {
+    if (!changed.isEmpty()) {
+      changed.forEach(this::add);
+      changed = new HashSet<>();
+    }
+    return sum;
+  }
+}

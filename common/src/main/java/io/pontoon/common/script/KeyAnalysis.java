@@ -247,6 +247,7 @@ final class KeyAnalysis {
     if (command.hasSubcommands()
         || command.hasShardChannels()
         || command.has(CommandSpec.Flag.MOVABLEKEYS)
+        || command.name().equals("copy") // Its option DB changes the destination's name.
         || (command.hasKeys() && !command.has(Trait.NAMED_KEYS))) {
       return false;
     }

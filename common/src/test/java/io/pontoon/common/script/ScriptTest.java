@@ -110,6 +110,7 @@ redis.register_function{
         "redis.call('sort', KEYS[1], 'by', 'w*')",
         "redis.call('zunionstore', KEYS[1], 1, 'k')",
         "redis.call('move', KEYS[1], 1)",
+        "redis.call('copy', KEYS[1], KEYS[2], 'db', 1)",
         "local k = KEYS[1] local function f() redis.call('get', k) end k = 'k' f()",
         "local KEYS = ARGV redis.call('get', KEYS[1])",
         "KEYS[1] = 'k' redis.call('get', KEYS[1])",

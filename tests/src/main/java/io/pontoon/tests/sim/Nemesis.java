@@ -98,6 +98,7 @@ public final class Nemesis {
     switch (fault.kind()) {
       case LOSS, DUPLICATION, DISORDER, DELAY, COMMAND_LOSS, REPLY_DUPLICATION ->
           weather(fault, chance);
+      case LAG -> network.networkQuality().commandsLag = 0.01 + 0.1 * chance.unit();
       case RESET -> reset(chance);
       case CLOG -> clog(fault, chance);
       case PARTITION -> partition(fault);

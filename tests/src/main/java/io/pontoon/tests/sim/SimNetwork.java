@@ -241,6 +241,10 @@ public final class SimNetwork {
     if (packet.kind() == Frame.ARCHIVE_REQUEST && chance.chance(0.3)) {
       arrival += chance.between(0, 20) * MILLI; // The holds of a cut must begin at different times.
     }
+    double lags = networkQuality.lags(packet.kind());
+    if (lags > 0 && chance.chance(lags)) {
+      arrival += chance.magnitude(2 * MILLI, 150 * MILLI);
+    }
     boolean late = NetworkQuality.isOfReplicas(packet.kind()) && chance.chance(networkQuality.late);
     boolean disordered =
         anyOrder

@@ -14,7 +14,7 @@ public final class Disruptions {
   /** Faults that disrupt nothing: a pipeline keeps its order through them. */
   public static final Set<FaultKind> HARMLESS =
       FaultKind.parse(
-          "duplication,reply-duplication,clock-jump,clock-drift,snapshot,hand-over,move,slots,"
+          "lag,duplication,reply-duplication,clock-jump,clock-drift,snapshot,hand-over,move,slots,"
               + "groups,join,leave,rules,auto-shards,maxmemory,packed-leaders,archive,search");
 
   /** Faults that disrupt only when they end a process, which is recorded then. */

@@ -24,6 +24,11 @@ public enum FaultKind {
   COMMAND_LOSS,
   /** The answers come twice. */
   REPLY_DUPLICATION,
+  /**
+   * From then on some frames of clients' commands, and of their answers, take up to 150 ms. That is
+   * no stall, so it must not affect order, but it widens every race between groups.
+   */
+  LAG,
   /** A connection breaks. */
   RESET,
   /** A connection takes nothing for a while. */

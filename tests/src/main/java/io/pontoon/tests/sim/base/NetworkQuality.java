@@ -21,7 +21,11 @@ public final class NetworkQuality {
    */
   public double repliesTwice;
 
+  /** The probability that a frame of commands or answers lags; see {@link FaultKind#LAG}. */
+  public double commandsLag;
+
   public void clear() {
+    commandsLag = 0;
     lost = 0;
     twice = 0;
     late = 0;
@@ -44,6 +48,10 @@ public final class NetworkQuality {
 
   public double lost(byte kind) {
     return isOfReplicas(kind) ? lost : isOfCommands(kind) ? commandsLost : 0;
+  }
+
+  public double lags(byte kind) {
+    return isOfCommands(kind) ? commandsLag : 0;
   }
 
   public double twice(byte kind) {

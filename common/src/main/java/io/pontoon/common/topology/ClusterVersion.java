@@ -170,6 +170,9 @@ public final class ClusterVersion {
   /** From here on no budget of work stops a command that later ones may have overtaken. */
   public static final int UNBROKEN_RUNS = 9;
 
+  /** From here on a plan is stale if OBJECT IDLETIME or FREQ finds a key that it did not before. */
+  public static final int VALIDATED_NILS = 9;
+
   /** From here on private keyspaces keep their own scripts, and groups report expected growth. */
   public static final int TENANT_ISOLATION = 9;
 

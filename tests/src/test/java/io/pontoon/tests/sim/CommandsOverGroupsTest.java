@@ -45,6 +45,41 @@ final class CommandsOverGroupsTest extends Scenario {
   }
 
   @Test
+  void aBlockingPopPrefersItsFirstKeyWhileATransactionsCommitsAreInFlight() {
+    ask(router(1), named("SET # v; SET @ v; DEL # @"), ":2");
+    judge();
+    delay(leader(2), router(1), 200 * MILLI);
+    ask(router(1), named("MULTI; RPUSH # a; RPUSH @ b; EXEC"), "[:1, :1]");
+    pass(100 * MILLI);
+    delay(router(1), leader(1), 400 * MILLI);
+    delay(router(1), leader(2), 250 * MILLI);
+    judge();
+    expect("BLPOP # @ 0", "[$#, $a]");
+  }
+
+  @Test
+  void aScriptComputesOnFetchedValuesAtItsOwnInstant() {
+    expect("SADD # a; SADD @ a", ":1");
+    delay(router(2), leader(2), 100 * MILLI);
+    expect(
+        "EVAL redis.call('pexpire',KEYS[1],20)return(redis.call('sinter',unpack(KEYS))) 2 # @",
+        "[$a]");
+  }
+
+  @Test
+  void aScriptRunsAgainIfAKeyWithoutAnIdleTimeHasAppeared() {
+    expect("SET @ w", "+OK");
+    delay(router(2), leader(2), 300 * MILLI);
+    String script =
+        "EVAL return{redis.call('object','idletime',KEYS[1]),redis.call('get',KEYS[2]),"
+            + "redis.call('del',KEYS[1])} 2 # @";
+    ask(router(2), named(script), "[:0, $w, :1]");
+    pass(100 * MILLI);
+    ask(router(1), named("SET # v"), "+OK");
+    judge();
+  }
+
+  @Test
   void anXreadgroupThatFailsInAScriptReadsNoStream() {
     String script = "EVAL return(redis.pcall(unpack(ARGV))) 0 XREADGROUP GROUP g c STREAMS # @ > >";
     expect("XADD # 1-1 f v; XGROUP CREATE # g 0", "+OK");

@@ -32,6 +32,8 @@ public final class Conditions {
   public static final int EXPIRED = -1;
 
   private static final int PAIR = 2 * Long.BYTES;
+  private static final long NIL = literal(new byte[] {'$', '-', '1', '\r', '\n'}, 0, 5);
+  private static final long NIL_OF_RESP3 = literal(new byte[] {'_', '\r', '\n'}, 0, 3);
 
   private final ByteBuffer bytes;
 
@@ -110,6 +112,12 @@ public final class Conditions {
     return expected == NO_ERROR
         ? reply[offset] != '-'
         : expected <= RETURNED || expected == literal(reply, offset, length);
+  }
+
+  /** Whether the command with this index must return nil, as a {@link #literal}. */
+  public boolean requiresNil(int command) {
+    long expected = bytes.getLong(length(command) + Long.BYTES);
+    return expected == NIL || expected == NIL_OF_RESP3;
   }
 
   /**

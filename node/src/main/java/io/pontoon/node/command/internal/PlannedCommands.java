@@ -7,6 +7,7 @@ import io.pontoon.common.command.CompoundCommand;
 import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.command.wire.Conditions;
 import io.pontoon.common.resp.Args;
+import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.node.command.Binder;
 import io.pontoon.node.command.CommandRunner;
 import io.pontoon.node.command.Errors;
@@ -197,8 +198,7 @@ public final class PlannedCommands {
       if (grown > GROWTH_MAX) {
         x.result.fail("ERR the script writes more than 1 GiB in one shard group; not executed");
         hold = false;
-      } else if (x.nested().result.isAlike()
-          && !conditions.allows(i - first, x.reply.array(), at, x.reply.length() - at)) {
+      } else if (isStale(x, conditions, i - first, at)) {
         x.reply.truncate(begin);
         x.reply.integer(i - first);
         hold = false;
@@ -208,6 +208,19 @@ public final class PlannedCommands {
       }
     }
     return hold;
+  }
+
+  /**
+   * Whether the reply at {@code at} breaks its condition. A reply that differs between replicas is
+   * not compared, but all of them agree that it is not the nil of a missing key.
+   */
+  private static boolean isStale(Execution x, Conditions conditions, int index, int at) {
+    if (x.nested().result.isAlike()) {
+      return !conditions.allows(index, x.reply.array(), at, x.reply.length() - at);
+    }
+    return x.settings().entryVersion() >= ClusterVersion.VALIDATED_NILS
+        && x.nested().spec().hasKeys()
+        && conditions.requiresNil(index);
   }
 
   /** Runs the commands of a granted part for good. */

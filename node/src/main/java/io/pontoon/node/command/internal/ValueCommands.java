@@ -144,7 +144,7 @@ public final class ValueCommands {
       on.settings().extendedCommands(x.settings().extendedCommands());
       on.settings().moduleTypes(x.settings().moduleTypes());
       on.events(EventBuffer.recording());
-      on.now = x.now;
+      on.now = time(x);
       on.seed = x.seed;
       for (int i = 1; i + 1 < args.count(); i += 2) {
         if (!isSound(args, i + 1)) {
@@ -162,7 +162,7 @@ public final class ValueCommands {
       CommandSpec spec = compound.command(args, 0);
       CommandCodec.readArgs(args.array(), args.offset(0), end, on.args);
       int begin = x.reply.length();
-      on.begin(spec, x.now, x.seed);
+      on.begin(spec, time(x), x.seed);
       on.unixAhead(x.unixAhead());
       commands.run(on);
       byte[] reply = Arrays.copyOfRange(x.reply.array(), begin, x.reply.length());
@@ -195,7 +195,7 @@ public final class ValueCommands {
     ByteWriter value = new ByteWriter(256);
     for (int i = 1; i + 1 < args.count(); i += 2) {
       if (watches.keys(i).isEmpty()) {
-        long entry = on.keyspace.find(args.array(), args.offset(i), args.length(i), x.now);
+        long entry = on.keyspace.find(args.array(), args.offset(i), args.length(i), on.now);
         value.clear();
         if (!write(on, entry, GatheredCommand.BYTES_MAX, value) || !x.result.fits(value.length())) {
           return;
@@ -220,6 +220,14 @@ public final class ValueCommands {
     return before.length == 0
         || !on.keyspace.wholeValues().writeWhole(entry, GatheredCommand.BYTES_MAX, after)
         || !Arrays.equals(before, HEAD, before.length, after.array(), 0, after.length());
+  }
+
+  /** The argument that asks for events may hold a script's time, at which no value has expired. */
+  private static long time(Execution x) {
+    int last = x.args.count() - 1;
+    boolean isGiven = wantsEvents(x.args) && x.args.length(last) == Long.BYTES;
+    long given = isGiven ? ByteBuffer.wrap(x.args.array()).getLong(x.args.offset(last)) : 0;
+    return given > 0 ? given : x.now;
   }
 
   private static boolean wantsEvents(Args args) {

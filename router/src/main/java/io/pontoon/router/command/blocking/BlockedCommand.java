@@ -468,7 +468,9 @@ final class BlockedCommand implements BlockedClient.Waiting, StartQueue.Starter 
       return;
     }
     if (!at.equals(tried.at) && turns.stream().noneMatch(other -> at.equals(other.at))) {
-      turns.add(new Turn(at, key, false));
+      // The look misses the writes of an acknowledged transaction whose commit is in flight. So a
+      // key that it has not waited for may have had elements all along, and earlier keys too.
+      turns.add(new Turn(at, key, pops() && !at.hasBlocked() && !blocking.isCongested()));
     }
     if (phase == Phase.WAIT) {
       takeNextTurn();

@@ -17,6 +17,8 @@ final class CallReplay {
   /** Where a command is sent. */
   enum Context {
     ALONE,
+    /** Alone, and it may have waited while others changed its keys or waited for them too. */
+    CONTENDED_WAIT,
     TRANSACTION,
     SCRIPT
   }
@@ -42,12 +44,12 @@ final class CallReplay {
 
   /** Whether the reply to this command follows from the data at one instant. */
   static boolean isComparable(Call call, Context context, Reply observed) {
-    if (context != Context.ALONE) {
-      return true;
-    }
     // Each group is read at another moment, both by a listing and by a wait that times out.
-    boolean timedOut = call.mayBlock() && Replies.isNil(observed) && call.keys().size() > 1;
-    return !timedOut && (call.row().isWrite() || !call.row().isOfAllKeys());
+    return switch (context) {
+      case ALONE -> call.row().isWrite() || !call.row().isOfAllKeys();
+      case CONTENDED_WAIT -> !Replies.isNil(observed) || call.keys().size() == 1;
+      case TRANSACTION, SCRIPT -> true;
+    };
   }
 
   /** After a mismatch of a write, the store's state is undefined. */
@@ -61,7 +63,8 @@ final class CallReplay {
     }
     Reply reply = store.execute(call, wokenBy(call, context, observed) ? key(observed) : null);
     Reply expected = context == Context.SCRIPT ? Replies.throughLua(reply) : reply;
-    boolean timesOut = context == Context.ALONE && call.mayBlock() && Replies.isNil(expected);
+    boolean isAlone = context == Context.ALONE || context == Context.CONTENDED_WAIT;
+    boolean timesOut = isAlone && call.mayBlock() && Replies.isNil(expected);
     if (timesOut ? observed.isNilArray() : isEquivalent(call, expected, observed)) {
       return true;
     }
@@ -71,8 +74,7 @@ final class CallReplay {
 
   /** A pop that has waited takes from the key that woke it, even if an earlier one has elements. */
   private static boolean wokenBy(Call call, Context context, Reply observed) {
-    return context == Context.ALONE
-        && call.mayBlock()
+    return context == Context.CONTENDED_WAIT
         && call.row().across() == Across.POP
         && observed.elements() != null
         && !observed.isNilArray();
@@ -91,8 +93,9 @@ final class CallReplay {
         || Replies.isNil(expected) != Replies.isNil(observed)) {
       return false;
     } else if (expected.isError()) {
-      // If streams in several groups fail, the error may be that of any of them.
-      return call.row().across() == Across.STREAMS && call.keys().size() > 1;
+      // If keys in several groups fail, the error may be that of any of them.
+      Across across = call.row().across();
+      return (across == Across.STREAMS || across == Across.ALL_OR_NONE) && call.keys().size() > 1;
     }
     return switch (call.row().name()) {
       case "srandmember", "hrandfield", "zrandmember", "randomkey" ->

@@ -1,6 +1,7 @@
 package io.pontoon.tests.sim.oracle;
 
 import io.pontoon.tests.sim.base.Reply;
+import io.pontoon.tests.sim.oracle.CallReplay.Context;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -34,6 +35,9 @@ final class Operation {
   @Nullable Operation watch;
 
   boolean readsFinalState;
+
+  /** See {@link Context#CONTENDED_WAIT}. */
+  boolean isContendedWait;
 
   /** Operations with the same number were sent on one connection. */
   int connection;
@@ -86,6 +90,14 @@ final class Operation {
 
   boolean mayBlock() {
     return isAlone() && calls.getFirst().mayBlock();
+  }
+
+  /** That of its commands outside of scripts. */
+  Context context() {
+    if (isTransaction) {
+      return Context.TRANSACTION;
+    }
+    return isContendedWait ? Context.CONTENDED_WAIT : Context.ALONE;
   }
 
   boolean writes() {

@@ -59,6 +59,8 @@ final class Oracle {
         counts.add(obstacle);
         return;
       }
+      operation.isContendedWait =
+          operation.mayBlock() && operations.stream().anyMatch(each -> contends(each, operation));
     }
     try (ReferenceStore store = new ReferenceStore()) {
       Replay replay = new Replay(store, keys, evicts);
@@ -99,6 +101,20 @@ final class Oracle {
         ? operation.calls.stream().anyMatch(readsSeveral)
         : answers(operation).stream()
             .anyMatch(answer -> answer.reply.isError() && readsSeveral.test(answer.call));
+  }
+
+  /** A group may keep an element for an earlier wait even after its client has had the reply. */
+  private static boolean contends(Operation other, Operation wait) {
+    if (other.equals(wait) || !other.writes() || other.sentAt > wait.endedAt) {
+      return false;
+    }
+    boolean isOver =
+        other.outcome() != Outcome.UNKNOWN && other.endedAt <= wait.sentAt && !other.mayBlock();
+    List<String> awaited = wait.calls.getFirst().keys();
+    return !isOver
+        && other.calls.stream()
+            .anyMatch(
+                call -> call.row().isOfAllKeys() || !Collections.disjoint(call.keys(), awaited));
   }
 
   private List<Step> steps() {
@@ -182,8 +198,7 @@ final class Oracle {
       Part part = operation.parts.get(i);
       Reply reply = replies.get(i);
       if (part.kind() == Part.Kind.COMMAND) {
-        Context context = operation.isTransaction ? Context.TRANSACTION : Context.ALONE;
-        answers.add(new Answer(part.calls().getFirst(), context, reply));
+        answers.add(new Answer(part.calls().getFirst(), operation.context(), reply));
       } else if (reply.elements() != null && reply.elements().size() == part.calls().size()) {
         for (int j = 0; j < part.calls().size(); j++) {
           answers.add(new Answer(part.calls().get(j), Context.SCRIPT, reply.elements().get(j)));

@@ -112,12 +112,12 @@ final class Replay {
     } else if (watch != null && !store.endWatch(watch.number)) {
       return differs("a watched key has changed");
     } else if (!operation.isTransaction) {
-      return matches(operation.parts.getFirst(), Context.ALONE, observed);
+      return matches(operation.parts.getFirst(), operation.context(), observed);
     } else if (!hasElements(observed, operation.parts.size())) {
       return differs("EXEC returns a reply for each command");
     }
     for (int i = 0; i < operation.parts.size(); i++) {
-      if (!matches(operation.parts.get(i), Context.TRANSACTION, observed.elements().get(i))) {
+      if (!matches(operation.parts.get(i), operation.context(), observed.elements().get(i))) {
         return false;
       }
     }

@@ -173,6 +173,9 @@ public final class ClusterVersion {
   /** From here on a plan is stale if OBJECT IDLETIME or FREQ finds a key that it did not before. */
   public static final int VALIDATED_NILS = 9;
 
+  /** From here on a write that keeps a string's deadline does not remove it at that very time. */
+  public static final int LAST_MILLISECOND = 9;
+
   /** From here on private keyspaces keep their own scripts, and groups report expected growth. */
   public static final int TENANT_ISOLATION = 9;
 

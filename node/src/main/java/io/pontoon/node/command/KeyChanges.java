@@ -4,6 +4,7 @@ import io.pontoon.common.command.KeyCursor;
 import io.pontoon.common.message.EventClass;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.ring.Database;
+import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.node.blocked.BlockedCommands;
 import io.pontoon.node.message.EventBuffer;
 import io.pontoon.node.store.Keyspace;
@@ -299,13 +300,22 @@ public final class KeyChanges {
 
   /** A key whose time is up already is removed instead: nobody could see it any more. */
   public void put(int key, byte[] value, int offset, int length, long expireAt) {
-    if (keyspace.expiry().hasPassed(expireAt, x.now)) {
+    if (keyspace.expiry().hasPassed(expireAt, x.now) && !livesUntil(key, expireAt)) {
       remove(key);
     } else {
       keyspace.putString(
           args.array(), args.offset(key), args.length(key), value, offset, length, expireAt);
       changed(key);
     }
+  }
+
+  /** Whether the key has this deadline already, and is in its last millisecond. */
+  private boolean livesUntil(int key, long expireAt) {
+    if (x.settings().entryVersion() < ClusterVersion.LAST_MILLISECOND) {
+      return false;
+    }
+    long entry = keyspace.find(args.array(), args.offset(key), args.length(key), x.now);
+    return entry != Keyspace.ABSENT && keyspace.expiry().expireAt(entry) == expireAt;
   }
 
   /** Removes the key, also one whose time is up. */

@@ -26,7 +26,8 @@ public final class ScriptAsRead implements ReplySink {
 
   @Override
   public void onReply(byte[] from, int offset, int length) {
-    if (from[offset] == '-'
+    // A script that uses pcall may return the error within a table.
+    if ((from[offset] == '-' || from[offset] == '*')
         && new String(from, offset, length, StandardCharsets.ISO_8859_1)
             .contains(Invocation.WRITE_REFUSED)) {
       sink.onError(diskFull);

@@ -77,19 +77,6 @@ public record FetchedValues(TransactionParts parts) {
     return args(words);
   }
 
-  /**
-   * The result of {@link #withValues}, to be executed at this log time; 0 is the present. Nodes
-   * before cluster version 9 ignore the time.
-   */
-  public static Args atTime(Args withValues, long time) {
-    List<ByteBuffer> words = new ArrayList<>();
-    for (int i = 0; i < withValues.count() - 1; i++) {
-      words.add(ByteBuffer.wrap(withValues.array(), withValues.offset(i), withValues.length(i)));
-    }
-    words.add(ByteBuffer.allocate(Long.BYTES).putLong(0, time));
-    return args(words);
-  }
-
   /** Makes the parts assign the values that the command has changed, and returns its reply. */
   public byte[] take(byte[] evaluated, CommandSpec assign, CommandSpec notify) {
     int reply = ReplyScan.afterLine(evaluated, 0);

@@ -144,7 +144,7 @@ public final class ValueCommands {
       on.settings().extendedCommands(x.settings().extendedCommands());
       on.settings().moduleTypes(x.settings().moduleTypes());
       on.events(EventBuffer.recording());
-      on.now = time(x);
+      on.now = x.now;
       on.seed = x.seed;
       for (int i = 1; i + 1 < args.count(); i += 2) {
         if (!isSound(args, i + 1)) {
@@ -162,7 +162,7 @@ public final class ValueCommands {
       CommandSpec spec = compound.command(args, 0);
       CommandCodec.readArgs(args.array(), args.offset(0), end, on.args);
       int begin = x.reply.length();
-      on.begin(spec, time(x), x.seed);
+      on.begin(spec, beforeExpiries(x, values), x.seed);
       on.unixAhead(x.unixAhead());
       commands.run(on);
       byte[] reply = Arrays.copyOfRange(x.reply.array(), begin, x.reply.length());
@@ -179,6 +179,23 @@ public final class ValueCommands {
     } catch (IllegalArgumentException damaged) {
       x.result.fail("ERR damaged values");
     }
+  }
+
+  /**
+   * The present, or the last time at which all fetched keys are alive. Their groups have returned
+   * them as alive, by a script's instant or by a clock that may be behind this replica's.
+   */
+  private static long beforeExpiries(Execution x, Keyspace values) {
+    Args args = x.args;
+    long time = x.now;
+    for (int i = 1; i + 1 < args.count(); i += 2) {
+      long entry = values.find(args.array(), args.offset(i), args.length(i), Long.MIN_VALUE);
+      long deadline = entry == ABSENT ? Keyspace.NO_EXPIRY : values.expiry().expireAt(entry);
+      if (deadline != Keyspace.NO_EXPIRY && deadline < values.expiry().expiryTime(time)) {
+        time = deadline;
+      }
+    }
+    return time;
   }
 
   /** Writes the keys that are not watched any more, since they have changed, and their values. */
@@ -220,14 +237,6 @@ public final class ValueCommands {
     return before.length == 0
         || !on.keyspace.wholeValues().writeWhole(entry, GatheredCommand.BYTES_MAX, after)
         || !Arrays.equals(before, HEAD, before.length, after.array(), 0, after.length());
-  }
-
-  /** The argument that asks for events may hold a script's time, at which no value has expired. */
-  private static long time(Execution x) {
-    int last = x.args.count() - 1;
-    boolean isGiven = wantsEvents(x.args) && x.args.length(last) == Long.BYTES;
-    long given = isGiven ? ByteBuffer.wrap(x.args.array()).getLong(x.args.offset(last)) : 0;
-    return given > 0 ? given : x.now;
   }
 
   private static boolean wantsEvents(Args args) {

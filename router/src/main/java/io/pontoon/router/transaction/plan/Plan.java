@@ -304,11 +304,6 @@ final class Plan {
     }
   }
 
-  /** The log time at which the calls of a group run, once it has had a trial. */
-  long time(int id) {
-    return group(id).time;
-  }
-
   /** Notes a call's reply, which it must have again when it is prepared. */
   void replied(Call call, byte[] reply) {
     if (!isLocked) {

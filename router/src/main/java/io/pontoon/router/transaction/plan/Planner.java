@@ -14,7 +14,6 @@ import io.pontoon.router.cluster.reply.Failure;
 import io.pontoon.router.cluster.reply.ReplyScan;
 import io.pontoon.router.scatter.CommandList;
 import io.pontoon.router.scatter.Countdown;
-import io.pontoon.router.scatter.FetchedValues;
 import io.pontoon.router.scatter.Part;
 import io.pontoon.router.scatter.TransactionParts;
 import io.pontoon.router.transaction.TransactionContext;
@@ -452,17 +451,11 @@ public final class Planner {
           attempt.evaluate(
               parts.parts().iterator().next().group,
               isResp3(flags),
-              atPlannedTime(command, parts),
+              command,
               result -> take(transfer.resume(result), transfer, parts, flags, then));
       case Transfer.AskAgain _, Transfer.Stage _ ->
           throw new IllegalStateException("values are not staged while planning");
     }
-  }
-
-  /** Has an {@code evaluate} run at the time at which its values were fetched, not later. */
-  private Args atPlannedTime(Args evaluate, TransactionParts parts) {
-    long time = parts.parts().stream().mapToLong(part -> plan.time(part.group)).min().orElseThrow();
-    return FetchedValues.atTime(evaluate, time);
   }
 
   /** Gets the replies of all parts: the groups at once, and in each one command after the other. */

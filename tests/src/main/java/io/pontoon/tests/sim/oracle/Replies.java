@@ -19,7 +19,13 @@ final class Replies {
 
   /** The fields of {@code XINFO} that depend on the time or on the storage layout. */
   private static final Set<String> LOCAL_STREAM_FIELDS =
-      Set.of("idle", "inactive", "radix-tree-keys", "radix-tree-nodes");
+      Set.of(
+          "idle",
+          "inactive",
+          "pids-tracked",
+          "iids-tracked",
+          "radix-tree-keys",
+          "radix-tree-nodes");
 
   private Replies() {}
 

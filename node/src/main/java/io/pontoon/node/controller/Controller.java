@@ -483,6 +483,11 @@ public final class Controller {
       answer.accept(new AdminReply(request.id(), Status.NOT_LEADER, leader(), ""));
       return;
     }
+    if (map.groups().isEmpty()) {
+      // The first map is not committed yet, so there is nothing to judge by: the router asks again.
+      answer.accept(new AdminReply(request.id(), Status.NOT_LEADER, 0, ""));
+      return;
+    }
     List<String> words = request.words();
     AdminOutcome adminOutcome;
     UpgradeStatus upgrade = UpgradeStatus.of(map, around.members());

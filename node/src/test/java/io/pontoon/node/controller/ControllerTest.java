@@ -10,6 +10,7 @@ import io.pontoon.common.net.PeerChannel;
 import io.pontoon.common.protocol.AdminReply;
 import io.pontoon.common.protocol.AdminReply.Status;
 import io.pontoon.common.protocol.AdminRequest;
+import io.pontoon.common.topology.Bootstrap;
 import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.common.topology.NodeInfo;
 import io.pontoon.common.topology.SlotMove;
@@ -113,6 +114,14 @@ class ControllerTest {
     assertEquals(List.of(new AdminReply(5, Status.DONE, 1, "")), replies);
     pass(60_000);
     assertEquals(1, replies.size(), "answered once");
+  }
+
+  /** The empty map that stands in for it has the newest version, and no node that is behind. */
+  @Test
+  void nothingIsJudgedBeforeTheFirstMapIsCommitted() {
+    around.map = Bootstrap.nothing("pontoon");
+    ask("UPGRADE FINISH");
+    assertEquals(List.of(new AdminReply(5, Status.NOT_LEADER, 0, "")), replies);
   }
 
   @Test

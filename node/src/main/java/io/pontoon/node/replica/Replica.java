@@ -424,6 +424,7 @@ public final class Replica {
   /** A leader adds the housekeeping that its state needs to its next entry. */
   public void housekeeping() {
     if (leads() && proposals.mayPropose() && proposals.length() < config.entryBytes()) {
+      proposals.builder().clusterVersion(clusterVersion());
       machine.housekeeping(stampNow(), proposals.builder());
       checksums.propose(stampNow(), proposals.builder());
     }

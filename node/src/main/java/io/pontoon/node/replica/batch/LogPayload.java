@@ -38,6 +38,7 @@ import java.util.Arrays;
  *   section ALLOWANCE: 22 | length 4 | Allowance, for the rest of this entry
  *   section OUTAGE: 23 | length 4 | ms 8: how much of the time since the previous entry a leader was serving
  *   section SESSION_LIMITS: 24 | length 4 | SessionLimits
+ *   section VOLATILE_EVICTION: 25 | as EVICTION: keys to remove if they still have a TTL
  * </pre>
  *
  * The format is durable. Numbers are big-endian.
@@ -63,6 +64,9 @@ public final class LogPayload {
   public static final byte ALLOWANCE = 22;
   public static final byte OUTAGE = 23;
   public static final byte SESSION_LIMITS = 24;
+
+  /** A {@link Reader} shows it as an {@link #EVICTION} that {@link Reader#sparesLasting}. */
+  private static final byte VOLATILE_EVICTION = 25;
 
   /**
    * The leader was above its memory bound: every replica alike replies {@code -OOM} to commands
@@ -177,6 +181,11 @@ public final class LogPayload {
 
     public void addEviction(int count, byte[] keys, int bytes) {
       addKeys(EVICTION, count, keys, bytes);
+    }
+
+    /** Adds keys that a volatile policy has chosen. Older versions evict them in any case. */
+    public void addVolatileEviction(int count, byte[] keys, int bytes) {
+      addKeys((versionFlags & VERSION_9) != 0 ? VOLATILE_EVICTION : EVICTION, count, keys, bytes);
     }
 
     private void addKeys(byte kind, int count, byte[] keys, int bytes) {
@@ -424,7 +433,7 @@ public final class LogPayload {
       kind = payload[at];
       switch (kind) {
         case BATCH -> batch();
-        case SWEEP, EVICTION -> {
+        case SWEEP, EVICTION, VOLATILE_EVICTION -> {
           count = (int) INT.get(payload, at + 1);
           start = at + 9;
           end = start + (int) INT.get(payload, at + 5);
@@ -467,7 +476,12 @@ public final class LogPayload {
     }
 
     public byte kind() {
-      return kind;
+      return kind == VOLATILE_EVICTION ? EVICTION : kind;
+    }
+
+    /** Whether an eviction spares the keys that have no TTL by now. */
+    public boolean sparesLasting() {
+      return kind == VOLATILE_EVICTION;
     }
 
     /** The epoch of the map by which a batch was sent. */

@@ -7,6 +7,7 @@ import io.pontoon.common.ring.Database;
 import io.pontoon.node.command.Execution;
 import io.pontoon.node.replica.batch.LogPayload;
 import io.pontoon.node.store.Keyspace;
+import io.pontoon.node.store.index.ValueType;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -138,7 +139,11 @@ final class Evictor {
       wanted = 0; // until the next tick says anew
       return;
     }
-    next.addEviction(named, names.array(), names.length());
+    if (policy.sparesLasting()) {
+      next.addVolatileEviction(named, names.array(), names.length());
+    } else {
+      next.addEviction(named, names.array(), names.length());
+    }
     underWay = LOST_TICKS;
   }
 
@@ -231,18 +236,27 @@ final class Evictor {
   }
 
   /** {@code execution}: at the entry's time. */
-  void apply(byte[] payload, int from, int to, int keys, Execution execution) {
-    ByteReader names = new ByteReader(payload, from, to);
+  void apply(byte[] payload, LogPayload.Reader section, Execution execution) {
+    ByteReader names = new ByteReader(payload, section.start(), section.end());
     long before = keyspace.memory().usedBytes();
-    for (int i = 0; i < keys; i++) {
+    for (int i = 0; i < section.count(); i++) {
       int keyLength = names.nextLength();
       int at = names.skip(keyLength);
       // A slot may have gone to another group since, with its keys.
-      if (held.test(keyspace.rules().slot(payload, at, keyLength))) {
+      if (held.test(keyspace.rules().slot(payload, at, keyLength))
+          && !(section.sparesLasting() && isLasting(payload, at, keyLength))) {
         execution.changes.evict(payload, at, keyLength);
       }
     }
     bytesBefore -= before - keyspace.memory().usedBytes();
     underWay = 0;
+  }
+
+  /**
+   * A write that was in the log but not applied when the key was named may have removed its TTL.
+   */
+  private boolean isLasting(byte[] key, int offset, int length) {
+    long entry = keyspace.findEntry(ValueType.STRING, key, offset, length);
+    return entry != Keyspace.ABSENT && keyspace.expiry().expireAt(entry) == Keyspace.NO_EXPIRY;
   }
 }

@@ -317,7 +317,7 @@ public final class KeyspaceStateMachine implements StateMachine {
 
   private void evict(byte[] payload, long seed) {
     executor.execution().at(state.stamp, seed);
-    evictor.apply(payload, reader.start(), reader.end(), reader.count(), executor.execution());
+    evictor.apply(payload, reader, executor.execution());
     slots.freePages();
     executor.wake(seed);
   }

@@ -174,6 +174,24 @@ class EvictionTest {
     assertFalse(leader.canEvict(policy), "writes are refused now");
   }
 
+  /** The leader names keys before it has applied the writes that precede them in the log. */
+  @ParameterizedTest
+  @CsvSource({"9, VOLATILE_LRU, true", "9, ALLKEYS_LRU, false", "8, VOLATILE_LRU, false"})
+  void aKeyThatHasJustLostItsTtlIsSpared(int version, EvictionPolicy policy, boolean isSpared) {
+    builder.clusterVersion(version);
+    write("set k v ex 1000");
+    byte[] persist = CommandLine.encode("persist k");
+    builder.addBatch(5, ++index, 0, 1, 1, persist.length, Unpooled.wrappedBuffer(persist));
+
+    leader.evict(new Eviction(policy, 0.9, 5));
+    leader.housekeeping(now, builder);
+    assertEquals(2, builder.sections());
+    apply();
+
+    assertEquals(isSpared, has("k"));
+    assertEquals(leader.keyspace().digest(), follower.keyspace().digest());
+  }
+
   /** Its pages go by and by, and nothing else goes instead meanwhile. */
   @Test
   void aLargeValueCountsWithItsPages() {

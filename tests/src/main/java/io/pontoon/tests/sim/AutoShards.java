@@ -20,6 +20,20 @@ import org.jspecify.annotations.NullMarked;
 final class AutoShards {
   private static final long SECOND = 1_000_000_000;
 
+  /**
+   * The share of default clusters that keep the thresholds, and so seldom leave their one group.
+   */
+  private static final double DEFAULT_THRESHOLDS = 0.4;
+
+  private static final List<FaultKind> LASTING =
+      List.of(
+          FaultKind.MAXMEMORY,
+          FaultKind.ARCHIVE,
+          FaultKind.SEARCH,
+          FaultKind.UPGRADE,
+          FaultKind.USERS,
+          FaultKind.MESSAGES);
+
   private AutoShards() {}
 
   /** Slots move fast, and little data or load makes the controller act. */
@@ -32,6 +46,10 @@ final class AutoShards {
       return node;
     }
     SimRandom own = random.stream("auto-shards");
+    if (settings.isDefaultCluster() && random.stream("thresholds").chance(DEFAULT_THRESHOLDS)) {
+      return node.with(
+          PlacementConfig.LOAD_MIN, NodeConfig.defaults().get(PlacementConfig.LOAD_MIN));
+    }
     // Only groups far below the limit are merged.
     int groupBytesMax = settings.faults().contains(FaultKind.LEAVE) ? 4 << 20 : 64 << 10;
     return node.with(PlacementConfig.SLOT_MOVES, 0)
@@ -47,7 +65,7 @@ final class AutoShards {
   /** The option is set again and again, because a request is lost while there is no controller. */
   static List<Fault> faults(List<Fault> drawn, Settings settings, long safetyNanos) {
     List<Fault> faults = new ArrayList<>(drawn);
-    for (FaultKind lasting : List.of(FaultKind.MAXMEMORY, FaultKind.ARCHIVE, FaultKind.SEARCH)) {
+    for (FaultKind lasting : LASTING) {
       if (settings.faults().contains(lasting)) {
         faults.removeIf(fault -> fault.kind() == lasting);
         faults.add(new Fault(lasting, SECOND, safetyNanos - SECOND, 0));

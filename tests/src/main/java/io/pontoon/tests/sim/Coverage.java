@@ -6,7 +6,9 @@ import io.pontoon.node.migration.SlotOwnership;
 import io.pontoon.node.replica.Replica;
 import io.pontoon.node.replica.machine.KeyspaceStateMachine;
 import io.pontoon.tests.sim.base.FaultKind;
+import io.pontoon.tests.sim.base.PendingCommand;
 import io.pontoon.tests.sim.base.RareEvent;
+import io.pontoon.tests.sim.base.Reply;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -45,6 +47,9 @@ public final class Coverage {
   public void ended() {
     ClusterMap map = world.watch().map();
     count(RareEvent.AUTOMATIC_SPLIT, isAutomatic() && map.nextGroup() > world.plan().groups());
+    count(
+        RareEvent.SPLIT_OF_THE_ONLY_GROUP,
+        isAutomatic() && world.plan().groups() == 2 && map.nextGroup() > 2);
     count(RareEvent.AUTOMATIC_MERGE, isAutomatic() && map.groups().size() < map.nextGroup());
   }
 
@@ -52,9 +57,23 @@ public final class Coverage {
     return world.plan().has(FaultKind.AUTO_SHARDS) && !world.plan().has(FaultKind.GROUPS);
   }
 
-  private void count(RareEvent event, boolean hasHappened) {
-    if (hasHappened) {
-      counts.merge(event, 1L, Long::sum);
+  /** Counts the event if it has happened. */
+  public void count(RareEvent event, boolean hasHappened) {
+    add(event, hasHappened ? 1 : 0);
+  }
+
+  /** Counts an event that has happened so many times. */
+  public void add(RareEvent event, long times) {
+    if (times > 0) {
+      counts.merge(event, times, Long::sum);
+    }
+  }
+
+  void replied(PendingCommand command, Reply reply) {
+    if (reply.isOutOfMemory()) {
+      boolean isExec = command.words()[0].equalsIgnoreCase("EXEC");
+      count(RareEvent.WRITE_REFUSED_AT_MAXMEMORY, !isExec);
+      count(RareEvent.TRANSACTION_REFUSED_AT_MAXMEMORY, isExec);
     }
   }
 
@@ -112,6 +131,7 @@ public final class Coverage {
     }
 
     private void froze(SlotOwnership slots) {
+      count(RareEvent.SLOT_MOVE_WHILE_NO_ERROR_IS_ALLOWED, world.placementErrors().isStrict());
       count(RareEvent.SLOT_MOVE_DURING_SWAPDB, isOpen("SWAPDB"));
       count(RareEvent.SLOT_MOVE_DURING_TRANSACTION, isOpen("EXEC"));
       count(RareEvent.SLOT_MOVE_DURING_SCRIPT, isOpen("EVAL", "EVALSHA"));

@@ -175,7 +175,7 @@ final class MemberFaults {
   /** {@code since} is the epoch of a map that has the node. */
   private void follow(int id, long since, boolean staysAfterAll) {
     SimNode node = world.machines().get(id - 1);
-    ClusterMap map = newest();
+    ClusterMap map = world.newestMap();
     if (nemesis.isHealed() || map == null || !world.nodes().contains(node)) {
       return;
     }
@@ -199,16 +199,5 @@ final class MemberFaults {
       nemesis.request(new MapChange.Removed(id)); // refused while it holds anything
     }
     world.after(LOOK_NANOS, () -> follow(id, since, false));
-  }
-
-  private ClusterMap newest() {
-    ClusterMap newest = null;
-    for (SimNode node : world.nodes()) {
-      ClusterMap map = node.core() == null ? null : node.core().map();
-      if (map != null && (newest == null || map.epoch() > newest.epoch())) {
-        newest = map;
-      }
-    }
-    return newest;
   }
 }

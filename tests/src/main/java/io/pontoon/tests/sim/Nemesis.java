@@ -31,6 +31,7 @@ public final class Nemesis {
   private final DiskFaults disks;
   private final MemberFaults members;
   private final LaneStalls laneStalls;
+  private final MemoryFaults memory;
   private boolean mostWallsWrong;
   private boolean struckDown;
   private int struck;
@@ -43,6 +44,7 @@ public final class Nemesis {
     this.disks = new DiskFaults(world);
     this.members = new MemberFaults(world, this);
     this.laneStalls = new LaneStalls(world);
+    this.memory = new MemoryFaults(world);
   }
 
   /** The lowest rate that any clock may have while these faults may happen; 1 is true. */
@@ -141,7 +143,8 @@ public final class Nemesis {
       case MOVE -> move(chance);
       case SLOTS, GROUPS, JOIN, LEAVE, RULES, AUTO_SHARDS, PACKED_LEADERS ->
           members.strike(fault, chance);
-      case MAXMEMORY, ARCHIVE, SEARCH -> {} // These last for the whole world: see WorldClients.
+      case VOLATILE_EVICTION, ALLKEYS_EVICTION, OUT_OF_MEMORY -> memory.strike(fault, chance);
+      case MAXMEMORY, ARCHIVE, SEARCH, UPGRADE, USERS, MESSAGES -> {} // See WorldClients.
 
       case ZONE_LOSS -> zoneLoss(fault, chance);
       case ADDRESS -> changeAddress(fault, chance);
@@ -428,6 +431,7 @@ public final class Nemesis {
     world.say(() -> "all is healed");
     network.heal();
     disks.heal();
+    memory.heal();
     for (int i = 0; i < world.nodes().size() + world.routers().size(); i++) {
       SimProcess process = process(i);
       if (slowestClock(world.plan().faults()) < DRIFT_SLOW) {

@@ -117,12 +117,24 @@ public record Plan(
 
   private static boolean causesNoErrors(FaultKind kind) {
     return kind == FaultKind.SEARCH
+        || kind == FaultKind.USERS
+        || kind == FaultKind.MESSAGES
         || kind == FaultKind.PACKED_LEADERS
         || FaultKind.placement().contains(kind);
   }
 
   public boolean has(FaultKind kind) {
     return faults.stream().anyMatch(fault -> fault.kind() == kind);
+  }
+
+  /** Whether leaders may evict keys. */
+  public boolean evicts() {
+    return has(FaultKind.VOLATILE_EVICTION) || has(FaultKind.ALLKEYS_EVICTION);
+  }
+
+  /** Whether {@code maxmemory} is below the data at times, so that writes may be refused. */
+  public boolean hasMemoryPressure() {
+    return evicts() || has(FaultKind.OUT_OF_MEMORY);
   }
 
   /** Whether nothing happens but placement near {@code maxmemory}, which no client may notice. */
@@ -145,7 +157,17 @@ public record Plan(
         : chance.magnitude(5_000, 60_000) * MILLI;
   }
 
+  /** Memory pressure is asked for by name, so a world does not leave it out like other kinds. */
   private static List<Fault> faults(Settings settings, SimRandom random, long safety) {
+    Set<FaultKind> pressure = FaultKind.memoryPressure();
+    pressure.retainAll(settings.faults());
+    List<Fault> faults = new ArrayList<>(otherFaults(settings, random, safety));
+    faults.removeIf(fault -> pressure.contains(fault.kind()));
+    faults.addAll(Fault.draw(random, pressure, 500 * MILLI, safety));
+    return faults;
+  }
+
+  private static List<Fault> otherFaults(Settings settings, SimRandom random, long safety) {
     if (settings.pipelines() != ConnectionOrder.NONE) {
       return pipelineFaults(settings.faults(), random, safety);
     }
@@ -178,14 +200,12 @@ public record Plan(
     return stalls ? 2 * drawn : drawn;
   }
 
-  private static NodeConfig node(
-      List<NodeAddress> addresses, int groups, int replicas, SimRandom chance) {
+  private static NodeConfig node(List<NodeAddress> addresses, int replicas, SimRandom chance) {
     long segment = chance.magnitude(8 << 10, 64 << 10);
     int tick = (int) chance.between(10, 25);
     int heartbeat = tick * (int) chance.between(1, 3);
     return NodeConfig.defaults()
         .with(NodeConfig.CLUSTER_NODES, addresses)
-        .with(NodeConfig.CLUSTER_SHARDS, groups - 1)
         .with(NodeConfig.CLUSTER_REPLICAS, replicas)
         .with(NodeConfig.RING_VIRTUAL_NODES, 20)
         .with(PlacementConfig.LEADERS, LeaderPlacement.SPREAD)
@@ -205,6 +225,17 @@ public record Plan(
         .with(NodeConfig.SESSION_EXPIRY, (int) chance.magnitude(1_000, 3_600_000));
   }
 
+  /** A cluster that is founded without {@code cluster.shards} has auto-shards from its start. */
+  private static NodeConfig founded(NodeConfig node, Settings settings) {
+    NodeConfig sized =
+        settings.isDefaultCluster()
+            ? node
+            : node.with(NodeConfig.CLUSTER_SHARDS, settings.groups() - 1);
+    return settings.faults().contains(FaultKind.UPGRADE)
+        ? sized.with(NodeConfig.CLUSTER_VERSION, RollingUpgrade.FROM)
+        : sized;
+  }
+
   public static Plan draw(long seed, Settings settings) {
     SimRandom chance = new SimRandom(seed).stream("plan");
     int nodes = settings.nodes();
@@ -216,7 +247,7 @@ public record Plan(
     }
     long safety = safety(settings, chance);
     int replicas = nodes >= 5 && chance.chance(0.3) ? 5 : Math.min(3, nodes);
-    NodeConfig node = node(addresses, settings.groups(), replicas, chance);
+    NodeConfig node = founded(node(addresses, replicas, chance), settings);
     RouterConfig router = router(addresses, chance, settings);
     int lanes = chance.chance(0.8) ? 1 : 2;
     int routerLoops = chance.chance(0.8) ? 1 : 2;

@@ -6,24 +6,14 @@ import io.pontoon.tests.sim.base.Reply;
 import io.pontoon.tests.sim.base.ReplyReader;
 import io.pontoon.tests.sim.base.SimFailure;
 import io.pontoon.tests.sim.base.SimRandom;
-import io.pontoon.tests.together.Spread;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
-import java.util.regex.Pattern;
 
 /** A client: asks, waits for the answers, thinks, asks again. Reconnects when it must. */
 public final class SimClient {
   private static final long MILLI = 1_000_000;
-
-  private static final long STARTED_NANOS = 2_000 * MILLI;
-  private static final Pattern ANY_REFUSAL =
-      Pattern.compile("\\b(CLUSTERDOWN|INDETERMINATE|BUSY|OOM|MOVED|ASK|TRYAGAIN|Timeout) ");
-
-  /** Clients that lock all keys in a loop can make others time out without any placement. */
-  private static final Pattern PLACEMENT_ERROR =
-      Pattern.compile("\\b(CLUSTERDOWN .*: a slot|OOM|MOVED|ASK) ");
 
   private final SimWorld world;
   private final int number;
@@ -156,7 +146,9 @@ public final class SimClient {
     }
     byte[] bytes = {};
     for (PendingCommand command : commands) {
+      command.sentAt(world.now());
       command.sent();
+      world.placementErrors().sent(this, command);
       world.say(() -> "client" + number + " asks " + command);
       bytes = ReplyReader.join(bytes, ReplyReader.command(command.words()));
       open.add(command);
@@ -219,24 +211,17 @@ public final class SimClient {
       PendingCommand pendingCommand = open.poll();
       world.say(() -> "client" + number + " hears " + said + " to " + pendingCommand);
       world.trace().mix(reply.hashCode());
-      checkServed(from, pendingCommand, reply);
+      if (from.at() instanceof SimRouter) {
+        world.placementErrors().check(this, pendingCommand, reply);
+      }
+      if (open.isEmpty()) {
+        world.placementErrors().idle(this, false);
+      }
+      world.coverage().replied(pendingCommand, reply);
       pendingCommand.replied(reply);
     }
     if (open.isEmpty() && from == socket) {
       answered();
-    }
-  }
-
-  /** Placement alone must cause no error at a router, once the cluster has started. */
-  private void checkServed(ClientSockets.Socket from, PendingCommand command, Reply reply) {
-    boolean locksAllKeys = world.plan().spread() != Spread.NONE;
-    if (reply.isError()
-        && world.now() > STARTED_NANOS
-        && from.at() instanceof SimRouter
-        && world.plan().isPlacementOnly()
-        && (locksAllKeys ? PLACEMENT_ERROR : ANY_REFUSAL).matcher(reply.text()).find()) {
-      throw new SimFailure(
-          "an error from placement", "client" + number + " got " + reply + " to " + command);
     }
   }
 
@@ -252,6 +237,7 @@ public final class SimClient {
     socket = null;
     connections++;
     open.forEach(PendingCommand::lost);
+    world.placementErrors().idle(this, true);
     workload.disconnected(byServer);
     boolean waited = !open.isEmpty();
     open.clear();

@@ -6,6 +6,7 @@ import io.pontoon.common.env.sim.SimDisk;
 import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.tests.sim.base.Disruptions;
 import io.pontoon.tests.sim.base.EventQueue;
+import io.pontoon.tests.sim.base.Reply;
 import io.pontoon.tests.sim.base.SimFailure;
 import io.pontoon.tests.sim.base.SimRandom;
 import io.pontoon.tests.sim.base.Trace;
@@ -34,6 +35,8 @@ public final class SimWorld {
   private final SimNetwork network;
   private final Watch watch;
   private final Promises promises;
+  private final PlacementErrors placementErrors;
+  private final Evictions evictions;
   private final List<SimNode> machines = new ArrayList<>();
 
   /** Of the machines those that belong to the cluster, or are to join it. */
@@ -70,6 +73,8 @@ public final class SimWorld {
     this.network = new SimNetwork(this, machines + plan.routers(), plan.latency());
     this.watch = new Watch(this);
     this.promises = new Promises(this);
+    this.placementErrors = new PlacementErrors(this);
+    this.evictions = new Evictions(this);
     for (int id = 1; id <= machines; id++) {
       this.machines.add(new SimNode(this, id - 1, id, plan.config(id)));
     }
@@ -108,6 +113,38 @@ public final class SimWorld {
 
   Promises promises() {
     return promises;
+  }
+
+  PlacementErrors placementErrors() {
+    return placementErrors;
+  }
+
+  /** Locks of all keys excuse errors, so they end early in a world that checks placement alone. */
+  public boolean mayLockAllKeys() {
+    return !placementErrors.applies() || time < plan.safetyNanos() / 3;
+  }
+
+  public Evictions evictions() {
+    return evictions;
+  }
+
+  /**
+   * Whether an error promises that nothing was done, for a reason that this world's faults give.
+   */
+  public boolean isRefusal(Reply reply) {
+    return reply.isRefusal() || (reply.isOutOfMemory() && plan.hasMemoryPressure());
+  }
+
+  /** The newest map of the running nodes; null when all are down. */
+  public ClusterMap newestMap() {
+    ClusterMap newest = null;
+    for (SimNode node : nodes) {
+      ClusterMap map = node.core() == null ? null : node.core().map();
+      if (map != null && (newest == null || map.epoch() > newest.epoch())) {
+        newest = map;
+      }
+    }
+    return newest;
   }
 
   /** Returns a number for a client's new connection. */

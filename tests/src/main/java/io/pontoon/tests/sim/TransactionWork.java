@@ -23,6 +23,11 @@ public final class TransactionWork {
   private final TreeSet<String> steps = new TreeSet<>();
 
   private long values;
+  private final Evictions evictions;
+
+  public TransactionWork(Evictions evictions) {
+    this.evictions = evictions;
+  }
 
   /** One client's part in it: what it sends next, in one write with what follows. */
   public static final class Part {
@@ -48,14 +53,14 @@ public final class TransactionWork {
     if (watches && part.seen >= 0) {
       setCounter(part);
     } else if (watches || chance.chance(0.2)) { // another transaction would end the watch
-      part.next.add(new Told(this::areAlike, "MGET", pair + "a", pair + "b"));
+      part.next.add(new Told(reply -> areAlike(pair, reply), "MGET", pair + "a", pair + "b"));
     } else if (chance.chance(0.5)) {
       watchCounter(client, part, COUNTER + chance.below(COUNTERS));
     } else if (chance.chance(0.6)) {
       String value = "v" + ++values;
       transaction(part, reply -> {}, set(pair + "a", value), set(pair + "b", value));
     } else {
-      transaction(part, this::areAlike, get(pair + "a"), get(pair + "b"));
+      transaction(part, reply -> areAlike(pair, reply), get(pair + "a"), get(pair + "b"));
     }
     if (chance.chance(0.1) && part.next.size() > 2) {
       part.next.removeLast();
@@ -82,11 +87,15 @@ public final class TransactionWork {
   }
 
   private void setCounter(Part part) {
-    String step = part.counter + "=" + (part.seen + 1);
+    String counter = part.counter;
+    String step = counter + "=" + (part.seen + 1);
     transaction(
         part,
         reply -> {
-          if (reply.elements() != null && !reply.elements().isEmpty() && !steps.add(step)) {
+          if (reply.elements() != null
+              && !reply.elements().isEmpty()
+              && !steps.add(step)
+              && !evictions.has(counter)) {
             throw new SimFailure("a lost update", step + " was set twice though it was watched");
           }
         },
@@ -110,8 +119,10 @@ public final class TransactionWork {
     part.next.add(new Told(hearing, "EXEC"));
   }
 
-  private void areAlike(Reply reply) {
+  private void areAlike(String pair, Reply reply) {
     if (reply.elements() != null
+        && !evictions.has(pair + "a")
+        && !evictions.has(pair + "b")
         && reply.elements().stream().map(Reply::text).distinct().count() > 1) {
       throw new SimFailure("half a transaction", "a pair is " + reply);
     }

@@ -34,19 +34,21 @@ public final class Watch {
     void appended(int group, byte[] payload);
   }
 
-  private CommandsListener commandsListener = (group, payload) -> {};
+  private final List<CommandsListener> commandsListeners = new ArrayList<>();
 
   Watch(SimWorld world) {
     this.world = world;
   }
 
   public void onCommands(CommandsListener listener) {
-    commandsListener = listener;
+    commandsListeners.add(listener);
   }
 
   void appended(Replica replica, Entry entry) {
     if (entry.kind() == Entry.Kind.COMMANDS && replica.machine() instanceof KeyspaceStateMachine) {
-      commandsListener.appended(replica.group(), entry.payload());
+      for (CommandsListener listener : commandsListeners) {
+        listener.appended(replica.group(), entry.payload());
+      }
     }
   }
 

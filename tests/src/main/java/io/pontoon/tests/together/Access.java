@@ -14,9 +14,10 @@ import org.jspecify.annotations.NullMarked;
  * read by receiving it.
  *
  * @param element what is written, unique in the history; empty for a read
+ * @param millis the TTL that a {@link Verb#LEASE} gives its key; 0 for other verbs
  */
 @NullMarked
-record Access(Verb verb, String key, String element) {
+record Access(Verb verb, String key, String element, int millis) {
   static final int ELEMENT_WIDTH = 7;
 
   /** The kinds of access, each with its command. */
@@ -27,6 +28,9 @@ record Access(Verb verb, String key, String element) {
     /** Of a key that is written only once. */
     SET("SET"),
     GET("GET"),
+    /** Of a key that is written only once, and expires soon. */
+    LEASE("PSETEX"),
+    GET_LEASE("GET"),
     ENQUEUE("RPUSH"),
     PUBLISH("PUBLISH");
 
@@ -37,21 +41,29 @@ record Access(Verb verb, String key, String element) {
     }
   }
 
+  Access(Verb verb, String key, String element) {
+    this(verb, key, element, 0);
+  }
+
   boolean writes() {
     return !element.isEmpty();
   }
 
   /** Whether it writes a key that can be read back. */
   boolean stores() {
-    return verb == Verb.RPUSH || verb == Verb.APPEND || verb == Verb.SET;
+    return verb == Verb.RPUSH || verb == Verb.APPEND || verb == Verb.SET || verb == Verb.LEASE;
   }
 
   /** The read that shows what it {@link #stores}. */
   Access readBack() {
-    return new Access(verb == Verb.RPUSH ? Verb.LRANGE : Verb.GET, key, "");
+    Verb read = verb == Verb.LEASE ? Verb.GET_LEASE : Verb.GET;
+    return new Access(verb == Verb.RPUSH ? Verb.LRANGE : read, key, "");
   }
 
   List<String> words() {
+    if (verb == Verb.LEASE) {
+      return List.of(verb.command, key, Integer.toString(millis), element);
+    }
     if (writes()) {
       return List.of(verb.command, key, element);
     }
@@ -60,7 +72,7 @@ record Access(Verb verb, String key, String element) {
 
   /** The step of whoever receives this queue item or message. */
   static Step received(String key, String element) {
-    return new Read(key + "/" + element, List.of(element));
+    return new Read(key + "/" + element, List.of(delivery(element)));
   }
 
   /** The step when there is no reply. */
@@ -75,14 +87,21 @@ record Access(Verb verb, String key, String element) {
     return switch (verb) {
       case RPUSH -> appended((int) reply.number());
       case APPEND -> appended((int) reply.number() / ELEMENT_WIDTH);
-      case SET, ENQUEUE, PUBLISH -> appended(1);
+      case SET, LEASE, ENQUEUE, PUBLISH -> appended(1);
       case LRANGE -> new Read(key, reply.texts());
-      case GET -> new Read(key, reply.isNil() ? List.of() : elements(reply.text()));
+      case GET, GET_LEASE -> new Read(key, reply.isNil() ? List.of() : elements(reply.text()));
     };
   }
 
   private Step appended(int place) {
-    return new Append(stores() ? key : key + "/" + element, element, place);
+    return stores()
+        ? new Append(key, element, place)
+        : new Append(key + "/" + element, delivery(element), place);
+  }
+
+  /** A move appends a queue's item to a list, and the checker takes each name only once. */
+  private static String delivery(String element) {
+    return "item " + element;
   }
 
   private static List<String> elements(String value) {

@@ -52,6 +52,11 @@ final class BackedUp implements SharedTask {
   }
 
   @Override
+  public boolean locksAllKeys() {
+    return true;
+  }
+
+  @Override
   public List<Request> next(Asker client) {
     Backup backup = underWay.get(client.number());
     if (backup == null && client.percent(70)) {

@@ -132,7 +132,8 @@ final class Bank implements SharedTask {
     @Override
     void done(List<Reply> replies) {
       for (Reply reply : replies) {
-        if (reply.isError()) {
+        // Each script moves its money as a whole, and the audits would show half of one.
+        if (reply.isError() && !stopsScript(reply)) {
           throw new BrokenPromise("half a transaction", replies.toString());
         }
       }

@@ -1,6 +1,7 @@
 package io.pontoon.tests.together;
 
 import io.pontoon.ops.client.Reply;
+import io.pontoon.tests.together.Access.Verb;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -28,6 +29,17 @@ record Call(List<String> words, String summary, List<Access> accesses, boolean r
     List<String> words = new ArrayList<>(List.of("MSET"));
     writes.forEach(write -> words.addAll(List.of(write.key(), write.element())));
     return of(words, writes, false);
+  }
+
+  /** A sort of {@link Pipelines#DIGITS} that gets these strings through patterns. */
+  static Call sort(String name, String index, List<String> patterns) {
+    List<String> words = new ArrayList<>(List.of(name, index));
+    patterns.forEach(pattern -> words.addAll(List.of("GET", pattern)));
+    List<Access> reads = new ArrayList<>();
+    for (String digit : Pipelines.DIGITS) {
+      patterns.forEach(pattern -> reads.add(new Access(Verb.GET, pattern.replace("*", digit), "")));
+    }
+    return of(words, reads, true);
   }
 
   private static Call of(List<String> words, List<Access> accesses, boolean repliesEach) {

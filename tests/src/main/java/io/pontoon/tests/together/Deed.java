@@ -20,6 +20,11 @@ abstract class Deed {
   /** An error promised that nothing was done, or a watched key had changed. */
   void refused() {}
 
+  /** The same, with the error. */
+  void refused(Reply error) {
+    refused();
+  }
+
   /** Whether the client may have watched a key. */
   boolean mayBeWatched() {
     return false;
@@ -118,6 +123,11 @@ abstract class Deed {
     }
   }
 
+  /** As in Redis, {@code maxmemory} stops a script at its first write, also in a transaction. */
+  static boolean stopsScript(Reply reply) {
+    return reply.isError() && reply.text().startsWith("OOM") && reply.text().contains(" script: ");
+  }
+
   /** Whether the keys may be such that this error is right. */
   boolean explains(Reply error) {
     return false;
@@ -128,7 +138,7 @@ abstract class Deed {
       unknown();
     } else if (reply.isError()) {
       expect(reply);
-      refused();
+      refused(reply);
     } else {
       done(replies);
     }

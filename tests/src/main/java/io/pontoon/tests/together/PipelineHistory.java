@@ -12,11 +12,14 @@ import io.pontoon.tests.check.serial.ConnectionOrder;
 import io.pontoon.tests.check.serial.OrderExemption;
 import io.pontoon.tests.check.serial.Serializability;
 import io.pontoon.tests.check.serial.Transaction;
+import io.pontoon.tests.check.serial.Transaction.Append;
 import io.pontoon.tests.check.serial.Transaction.Read;
 import io.pontoon.tests.check.serial.Transaction.Step;
 import io.pontoon.tests.together.Access.Verb;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
@@ -48,10 +51,23 @@ public final class PipelineHistory {
 
   private final List<String> enqueued = new ArrayList<>();
 
+  /** By queue item, when the command was sent that adds it. */
+  private final Map<String, Long> enqueuedAt = new HashMap<>();
+
   /** By queue item, the command that received it. */
   private final Map<String, String> dequeued = new HashMap<>();
 
+  /** The items that replies to moves have named. */
+  private final Set<String> moved = new HashSet<>();
+
+  private final Leases leases = new Leases();
+
+  /** The moves without a reply, each of which may have moved any item. */
+  private final List<Move> unansweredMoves = new ArrayList<>();
+
   private int unansweredPops;
+  private int patternSorts;
+  private int wokenMoves;
   private long answered;
 
   /**
@@ -68,6 +84,21 @@ public final class PipelineHistory {
   /** How many commands, scripts and transactions have had a successful reply. */
   public long answered() {
     return answered;
+  }
+
+  /** How many reads have found that a key had expired. */
+  public int expiredReads() {
+    return leases.expiredReads();
+  }
+
+  /** How many sorts have read keys through patterns. */
+  public int patternSorts() {
+    return patternSorts;
+  }
+
+  /** How many blocking moves have got an item that was sent after them. */
+  public int wokenMoves() {
+    return wokenMoves;
   }
 
   List<Access> readBacks() {
@@ -88,6 +119,14 @@ public final class PipelineHistory {
   /** {@code LPOP}, {@code BLPOP} or an {@code LRANGE} of what is left in a queue at the end. */
   List<Request> dequeue(Connection by, Consumer<String> onItem, String... words) {
     return new Dequeue(by, onItem, words).alone(words);
+  }
+
+  /** {@code BLMOVE} from a queue to the end of a list. */
+  List<Request> move(
+      Connection by, Consumer<String> onItem, String queue, String list, String timeout) {
+    String[] words = {"BLMOVE", queue, list, "LEFT", "RIGHT", timeout};
+    readBacks.add(new Access(Verb.LRANGE, list, ""));
+    return new Move(by, onItem, words).alone(words);
   }
 
   /** A subscriber has received this message just now. */
@@ -123,7 +162,8 @@ public final class PipelineHistory {
       sent = clock.mark();
     }
 
-    Transaction add(List<Step> steps, Fate fate) {
+    /** Returns the description of the entry. */
+    String add(List<Step> steps, Fate fate) {
       long now = clock.mark();
       String end =
           switch (fate) {
@@ -135,6 +175,9 @@ public final class PipelineHistory {
           by.name() + ", sent " + seconds(sent) + ", " + end + " " + seconds(now) + ": " + summary;
       long returned = fate == Fate.UNKNOWN ? Operation.NEVER : now;
       answered += fate == Fate.ANSWERED ? 1 : 0;
+      if (steps.isEmpty()) {
+        return description;
+      }
       Transaction whole = new Transaction(by.number(), steps, sent, returned, fate, description);
       if (by.quorum() && steps.size() > 1 && steps.stream().allMatch(Read.class::isInstance)) {
         for (Step step : steps) {
@@ -144,7 +187,7 @@ public final class PipelineHistory {
       } else {
         transactions.add(whole);
       }
-      return whole;
+      return description;
     }
   }
 
@@ -159,6 +202,18 @@ public final class PipelineHistory {
       this.accesses = calls.stream().flatMap(call -> call.accesses().stream()).toList();
       this.watched = watched;
       accesses.stream().filter(Access::stores).map(Access::readBack).forEach(readBacks::add);
+    }
+
+    @Override
+    void begins() {
+      super.begins();
+      for (Access access : accesses) {
+        if (access.verb() == Verb.LEASE) {
+          transactions.add(Leases.expiry(unordered(), access.key(), sent));
+        } else if (access.verb() == Verb.ENQUEUE) {
+          enqueuedAt.put(access.element(), sent);
+        }
+      }
     }
 
     @Override
@@ -177,14 +232,39 @@ public final class PipelineHistory {
       List<Reply> each = new ArrayList<>();
       for (int i = 0; i < calls.size(); i++) {
         each.addAll(calls.get(i).split(replies.get(i)));
+        patternSorts += calls.get(i).words().getFirst().startsWith("SORT") ? 1 : 0;
       }
       List<Step> steps = new ArrayList<>();
       for (int i = 0; i < accesses.size(); i++) {
-        steps.add(accesses.get(i).answered(each.get(i)));
+        if (stopsScript(each.get(i))) {
+          continue;
+        }
+        Step step = accesses.get(i).answered(each.get(i));
+        boolean isOfLease = accesses.get(i).verb() == Verb.GET_LEASE;
+        steps.addAll(isOfLease ? leases.steps((Read) step, sent) : List.of(step));
       }
-      Transaction transaction = add(steps, Fate.ANSWERED);
+      String description = add(steps, Fate.ANSWERED);
       for (int i = 0; i < accesses.size(); i++) {
-        ended(accesses.get(i), each.get(i).isError() ? Fate.UNKNOWN : Fate.ANSWERED, transaction);
+        if (stopsScript(each.get(i))) {
+          stopped(accesses.get(i));
+        } else {
+          ended(accesses.get(i), each.get(i).isError() ? Fate.UNKNOWN : Fate.ANSWERED, description);
+        }
+      }
+    }
+
+    /** A stopped script has changed no key, but it may have published before its first write. */
+    private void stopped(Access access) {
+      Fate fate = access.verb() == Verb.PUBLISH ? Fate.UNKNOWN : Fate.REFUSED;
+      ended(access, fate, add(List.of(access.unanswered()), fate));
+    }
+
+    @Override
+    void refused(Reply error) {
+      if (stopsScript(error)) {
+        accesses.forEach(this::stopped);
+      } else {
+        refused();
       }
     }
 
@@ -199,12 +279,12 @@ public final class PipelineHistory {
     }
 
     private void failed(Fate fate) {
-      Transaction transaction = add(accesses.stream().map(Access::unanswered).toList(), fate);
-      accesses.forEach(access -> ended(access, fate, transaction));
+      String description = add(accesses.stream().map(Access::unanswered).toList(), fate);
+      accesses.forEach(access -> ended(access, fate, description));
     }
 
     /** Replies come in order, so messages are numbered in the order sent. */
-    private void ended(Access access, Fate fate, Transaction transaction) {
+    private void ended(Access access, Fate fate, String description) {
       if (access.verb() == Verb.PUBLISH) {
         boolean guaranteed = faultless || summary.startsWith("PUBLISH");
         messages.add(
@@ -215,9 +295,11 @@ public final class PipelineHistory {
                 sent,
                 fate,
                 guaranteed,
-                transaction.description()));
+                description));
       } else if (access.verb() == Verb.ENQUEUE && fate == Fate.ANSWERED) {
         enqueued.add(access.element());
+      } else if (access.verb() == Verb.LEASE && fate == Fate.ANSWERED) {
+        leases.written(access.key(), clock.mark());
       }
     }
   }
@@ -249,13 +331,9 @@ public final class PipelineHistory {
 
     private void took(String queue, List<String> items) {
       List<Step> steps = items.stream().map(item -> Access.received(queue, item)).toList();
-      String description = add(steps, Fate.ANSWERED).description();
+      String description = add(steps, Fate.ANSWERED);
       for (String item : items) {
-        String before = dequeued.put(item, description);
-        if (before != null) {
-          throw new BrokenPromise(
-              "an element twice", item + "\n  " + before + "\n  " + description);
-        }
+        noteTaken(item, description);
         onItem.accept(item);
       }
     }
@@ -266,6 +344,77 @@ public final class PipelineHistory {
     }
   }
 
+  private void noteTaken(String item, String description) {
+    String before = dequeued.put(item, description);
+    if (before != null) {
+      throw new BrokenPromise("an element twice", item + "\n  " + before + "\n  " + description);
+    }
+  }
+
+  private final class Move extends Entry {
+    private final Consumer<String> onItem;
+    private final String queue;
+    private final String list;
+
+    Move(Connection by, Consumer<String> onItem, String... words) {
+      super(by, String.join(" ", words));
+      this.onItem = onItem;
+      this.queue = words[1];
+      this.list = words[2];
+    }
+
+    @Override
+    void done(List<Reply> replies) {
+      String item = replies.getFirst().text();
+      if (item != null) {
+        List<Step> steps = List.of(Access.received(queue, item), new Append(list, item, 0));
+        noteTaken(item, add(steps, Fate.ANSWERED));
+        moved.add(item);
+        wokenMoves += enqueuedAt.getOrDefault(item, 0L) > sent ? 1 : 0;
+        onItem.accept(item);
+      }
+    }
+
+    @Override
+    void unknown() {
+      unansweredMoves.add(this);
+    }
+  }
+
+  /**
+   * Explains the items in lists that no reply has named by the moves without a reply. An item is
+   * left unexplained, and so reported as invented, if its list has more of them than such moves.
+   */
+  private void addUnansweredMoves() {
+    Map<String, Set<String>> itemsByList = new HashMap<>();
+    unansweredMoves.forEach(move -> itemsByList.put(move.list, new LinkedHashSet<>()));
+    for (Transaction transaction : transactions) {
+      for (Step step : transaction.steps()) {
+        Set<String> items = itemsByList.get(step.key());
+        if (items != null && step instanceof Read read && read.seen() != null) {
+          read.seen().stream()
+              .filter(item -> enqueuedAt.containsKey(item) && !moved.contains(item))
+              .forEach(items::add);
+        }
+      }
+    }
+    Map<String, Long> firstSent = new HashMap<>();
+    unansweredMoves.forEach(move -> firstSent.merge(move.list, move.sent, Math::min));
+    for (Move move : unansweredMoves) {
+      Iterator<String> items = itemsByList.getOrDefault(move.list, Set.of()).iterator();
+      if (items.hasNext()) {
+        String item = items.next();
+        items.remove();
+        String description = "a move to " + move.list + " without a reply";
+        noteTaken(item, description);
+        List<Step> steps = List.of(new Append(move.list, item, 0));
+        long sent = firstSent.getOrDefault(move.list, move.sent);
+        transactions.add(
+            new Transaction(unordered(), steps, sent, Operation.NEVER, Fate.UNKNOWN, description));
+      }
+    }
+  }
+
   /**
    * Checks the whole history, after {@link Pipelines#finalReads}.
    *
@@ -273,6 +422,7 @@ public final class PipelineHistory {
    */
   public void check(
       ConnectionOrder order, OrderExemption exemption, List<Subscription> subscriptions) {
+    addUnansweredMoves();
     List<Anomaly> found = Serializability.check(transactions, order, exemption);
     if (!found.isEmpty()) {
       throw new BrokenPromise(found.getFirst().kind().toString(), found.getFirst().why());

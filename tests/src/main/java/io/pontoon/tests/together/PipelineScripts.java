@@ -26,8 +26,13 @@ final class PipelineScripts {
   private static final String EACH_KEY =
       "local r = {} for i, key in ipairs(KEYS) do r[i] = redis.call('RPUSH', key, ARGV[i]) end";
 
-  /** Spins after the writes, so a group that gives up has to undo them. */
-  private static final String SPIN = " for i = 1, tonumber(ARGV[#ARGV]) do end";
+  /**
+   * Spins after the writes, so a group that gives up has to undo them. A lookup by a long string
+   * counts for 1,000 steps, and takes no more time than one.
+   */
+  private static final String SPIN =
+      " local n = tonumber(ARGV[#ARGV]) if n > 0 then local s = string.rep('x', 32000)"
+          + " local t = {[s] = 1} for i = 1, n, 1000 do n = t[s] end end";
 
   /** More steps than a group allows. */
   private static final String OVER_BUDGET = "2200000";
@@ -35,7 +40,7 @@ final class PipelineScripts {
   /** Makes a source so long that groups store it. */
   private static final String PADDING = " ".repeat(4200);
 
-  /** Each such script costs as much processor time as hundreds of commands. */
+  /** Such a script is undone and repeated in the router, which holds up its connection. */
   private static final int OVER_BUDGET_EVERY = 150;
 
   private int scripts;

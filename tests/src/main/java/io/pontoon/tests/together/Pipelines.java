@@ -29,6 +29,12 @@ public final class Pipelines {
   private static final List<String> QUEUE_TAGS = TAGS.subList(0, 3);
   private static final int DEPTH_MAX = 30;
 
+  /** The members of each tag's index, which a sort puts into its patterns. */
+  static final List<String> DIGITS = List.of("0", "1");
+
+  private static final List<Integer> LEASE_MILLIS = List.of(3, 10, 30, 100, 300);
+  private static final int RECENT_LEASES = 4;
+
   /** Then new lists and strings replace the old ones, so that none grows long. */
   private static final int ELEMENTS_A_GENERATION = 300;
 
@@ -42,6 +48,12 @@ public final class Pipelines {
 
   /** The writes of the newest pipeline, in order. */
   private List<Access> newest = new ArrayList<>();
+
+  /** The tags whose index is known to exist. */
+  private final Set<String> indexed = new HashSet<>();
+
+  /** By tag, the keys with a TTL that were written last. */
+  private final Map<String, List<String>> leases = new HashMap<>();
 
   private int elements;
 
@@ -77,9 +89,67 @@ public final class Pipelines {
   }
 
   private List<Request> plain(Asker client, Connection by, List<String> tags) {
-    return client.percent(3)
-        ? history.dequeue(by, item -> {}, "LPOP", queue(client.pick(QUEUE_TAGS)))
-        : history.command(by, Call.plain(access(client, tags)));
+    int kind = client.below(100);
+    if (kind < 3) {
+      return history.dequeue(by, item -> {}, "LPOP", queue(client.pick(QUEUE_TAGS)));
+    }
+    if (kind < 4) {
+      return move(client, by, item -> {}, "0.005");
+    }
+    String tag = client.pick(tags);
+    if (kind < 8 && !indexed.contains(tag)) {
+      return createIndex(tag);
+    }
+    return history.command(by, kind < 8 ? sort(client, tag, tags) : single(client, tags));
+  }
+
+  /** A command on one key, which may be one that expires. */
+  private Call single(Asker client, List<String> tags) {
+    String tag = client.pick(tags);
+    List<String> recent = leases.computeIfAbsent(tag, unused -> new ArrayList<>());
+    int kind = client.below(100);
+    if (kind < 5) {
+      recent.addFirst(tag + "lease" + elements);
+      if (recent.size() > RECENT_LEASES) {
+        recent.removeLast();
+      }
+      return Call.plain(write(Verb.LEASE, recent.getFirst(), client.pick(LEASE_MILLIS)));
+    }
+    return Call.plain(
+        kind < 15 && !recent.isEmpty()
+            ? new Access(
+                Verb.GET_LEASE, client.percent(60) ? recent.getFirst() : client.pick(recent), "")
+            : access(client, tags));
+  }
+
+  private List<Request> createIndex(String tag) {
+    return new Deed() {
+      @Override
+      void done(List<Reply> replies) {
+        indexed.add(tag);
+      }
+    }.alone("SADD", index(tag), DIGITS.get(0), DIGITS.get(1));
+  }
+
+  /** Reads strings through patterns: mostly those of the index's slot, else of other slots. */
+  private Call sort(Asker client, String tag, List<String> tags) {
+    List<String> patterns = new ArrayList<>();
+    for (int i = client.below(2); i >= 0; i--) {
+      int kind = client.below(100);
+      if (kind < 85) {
+        patterns.add(strings(kind < 65 ? tag : client.pick(tags)) + "*");
+      } else {
+        patterns.add(strings("{p*}") + client.pick(DIGITS));
+      }
+    }
+    return Call.sort(client.percent(50) ? "SORT" : "SORT_RO", index(tag), patterns);
+  }
+
+  /** Moves an item of a queue to a list that pipelines use, mostly within the queue's slot. */
+  private List<Request> move(Asker client, Connection by, Consumer<String> onItem, String timeout) {
+    String tag = client.pick(QUEUE_TAGS);
+    String list = list(client, client.percent(70) ? tag : client.pick(TAGS));
+    return history.move(by, onItem, queue(tag), list, timeout);
   }
 
   private List<Request> compound(Asker client, Connection by, List<String> all) {
@@ -97,8 +167,10 @@ public final class Pipelines {
     for (int i = client.below(4); i >= 0; i--) {
       if (withScripts && client.percent(50)) {
         calls.add(scripts.script(client, accesses(client, tags), new HashSet<>()));
+      } else if (client.percent(5) && indexed.containsAll(tags)) {
+        calls.add(sort(client, client.pick(tags), tags));
       } else {
-        calls.add(client.percent(10) ? multiKey(client, tags) : Call.plain(access(client, tags)));
+        calls.add(client.percent(10) ? multiKey(client, tags) : single(client, tags));
       }
     }
     boolean watched = client.percent(8);
@@ -145,7 +217,7 @@ public final class Pipelines {
     } else if (kind < 28) {
       return get(client, tag);
     } else if (kind < 42) {
-      return write(Verb.APPEND, string(tag));
+      return write(Verb.APPEND, string(client, tag));
     } else if (kind < 50) {
       return set(tag);
     } else if (kind < 58) {
@@ -159,7 +231,7 @@ public final class Pipelines {
   /** Reads the tag's string, or a key that has been set lately or is about to be. */
   private Access get(Asker client, String tag) {
     int near = Math.max(0, elements + 5 - client.below(20));
-    return new Access(Verb.GET, client.percent(70) ? string(tag) : once(tag, near), "");
+    return new Access(Verb.GET, client.percent(70) ? string(client, tag) : once(tag, near), "");
   }
 
   private Access set(String tag) {
@@ -167,9 +239,13 @@ public final class Pipelines {
   }
 
   private Access write(Verb verb, String key) {
+    return write(verb, key, 0);
+  }
+
+  private Access write(Verb verb, String key, int millis) {
     String element =
         String.format(Locale.ROOT, "e%0" + (Access.ELEMENT_WIDTH - 1) + "d", elements++);
-    Access write = new Access(verb, key, element);
+    Access write = new Access(verb, key, element, millis);
     if (write.stores()) {
       newest.add(write);
     } else {
@@ -182,8 +258,17 @@ public final class Pipelines {
     return tag + "list" + elements / ELEMENTS_A_GENERATION + ":" + client.below(2);
   }
 
-  private String string(String tag) {
-    return tag + "string" + elements / ELEMENTS_A_GENERATION;
+  private String string(Asker client, String tag) {
+    return strings(tag) + client.pick(DIGITS);
+  }
+
+  /** The beginning of the names of the tag's current strings. */
+  private String strings(String tag) {
+    return tag + "string" + elements / ELEMENTS_A_GENERATION + ":";
+  }
+
+  private static String index(String tag) {
+    return tag + "index";
   }
 
   private static String once(String tag, int number) {
@@ -218,8 +303,11 @@ public final class Pipelines {
     return reads;
   }
 
-  /** A blocking pop of one queue or of all. */
+  /** A blocking move, or a blocking pop of one queue or of all. */
   public List<Request> blockingPop(Asker client, Connection by, Consumer<String> onItem) {
+    if (client.percent(50)) {
+      return move(client, by, onItem, "0.3");
+    }
     List<String> words = new ArrayList<>(List.of("BLPOP"));
     List<String> tags = client.percent(50) ? List.of(client.pick(QUEUE_TAGS)) : QUEUE_TAGS;
     tags.forEach(tag -> words.add(queue(tag)));

@@ -72,6 +72,11 @@ public final class SeveralKeys {
     return carriedOut;
   }
 
+  /** Whether the task of the client with this number locks all keys. */
+  public boolean locksAllKeys(int client) {
+    return tasks.get(client % tasks.size()).locksAllKeys();
+  }
+
   /** What a client sends in one go, once all that it sent before has ended. */
   public List<Request> next(Asker client) {
     List<Request> requests = tasks.get(client.number() % tasks.size()).next(client);

@@ -8,6 +8,11 @@ interface SharedTask {
   /** What a client sends in one go, once all that it sent before has ended. */
   List<Request> next(Asker client);
 
+  /** Whether its commands lock all keys, which holds up every other client. */
+  default boolean locksAllKeys() {
+    return false;
+  }
+
   /** The commands that show what every key ends at, one command a key. */
   List<String[]> last();
 

@@ -29,6 +29,11 @@ final class WholeDatabases implements SharedTask {
   }
 
   @Override
+  public boolean locksAllKeys() {
+    return true;
+  }
+
+  @Override
   public List<Request> next(Asker client) {
     String[] select = {"SELECT", DATABASES[client.below(2)]};
     List<String> some = accounts();

@@ -68,6 +68,12 @@ final class AppendOrder {
   void appended(Append append, Transaction by) {
     String element = append.element();
     Integer place = places.get(element);
+    if (append.place() == 0) {
+      if (place == null && lastRead > by.returned()) {
+        broken(Kind.LOST_APPEND, element + " is gone", by);
+      }
+      return;
+    }
     if (place != null) {
       if (place != append.place()) {
         broken(Kind.INCOMPATIBLE_ORDER, element + " is number " + place + " when read", by);

@@ -167,7 +167,7 @@ public final class Serializability {
   /** How many elements the list has with this step; -1 when nobody knows. */
   private int length(Step step, boolean answered) {
     return switch (step) {
-      case Append append when answered -> append.place();
+      case Append append when answered && append.place() > 0 -> append.place();
       case Append append -> list(append.key()).placeOf(append.element());
       case Read read -> answered ? read.seen().size() : -1;
     };

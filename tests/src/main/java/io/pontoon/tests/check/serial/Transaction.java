@@ -39,7 +39,8 @@ public record Transaction(
   /**
    * {@code RPUSH} of one element, which nobody appends anywhere else.
    *
-   * @param place the answer: how many elements the list has with it; 0 when there was none
+   * @param place the answer: how many elements the list has with it; 0 when there was none, or if
+   *     the reply does not tell, as that of {@code LMOVE}
    */
   public record Append(String key, String element, int place) implements Step {
     @Override

@@ -60,7 +60,7 @@ final class MarkedWrites implements Work {
 
     @Override
     public void replied(Reply reply) {
-      refused = reply.isRefusal();
+      refused = world.isRefusal(reply);
       acknowledged = reply.isError() ? Long.MAX_VALUE : world.now();
     }
 

@@ -15,13 +15,14 @@ public final class Disruptions {
   public static final Set<FaultKind> HARMLESS =
       FaultKind.parse(
           "lag,duplication,reply-duplication,clock-jump,clock-drift,snapshot,hand-over,move,slots,"
-              + "groups,join,leave,rules,auto-shards,maxmemory,packed-leaders,archive,search");
+              + "groups,join,leave,rules,auto-shards,maxmemory,packed-leaders,archive,search,"
+              + "volatile-eviction,allkeys-eviction,out-of-memory,users,messages");
 
   /** Faults that disrupt only when they end a process, which is recorded then. */
   private static final Set<FaultKind> END_A_PROCESS =
       FaultKind.parse(
           "kill,power-cut,power-cut-at-disk,blackout,restart,router-kill,log-rot,snapshot-rot,"
-              + "wipe,zone-loss,address");
+              + "wipe,zone-loss,address,upgrade");
 
   /** A leader notices that it has lost its majority within two of the longest election timeouts. */
   private static final long AFTERMATH = 1_200_000_000;

@@ -113,7 +113,24 @@ public enum FaultKind {
   /** An archiver runs and is killed, its store fails, and points are restored at the end. */
   ARCHIVE,
   /** Indexes are created and dropped while clients write documents and search. */
-  SEARCH;
+  SEARCH,
+  /** {@code maxmemory} falls below the data for a while, and keys with a TTL are evicted. */
+  VOLATILE_EVICTION,
+  /** The same for all keys. Only clients whose checks account for that run in such a world. */
+  ALLKEYS_EVICTION,
+  /** {@code maxmemory} falls below the data for a while, and writes are refused. */
+  OUT_OF_MEMORY,
+  /** The cluster is founded at the previous cluster version, and upgraded process by process. */
+  UPGRADE,
+  /** An operator changes and deletes users while clients authenticate as them. */
+  USERS,
+  /** Clients subscribe to channels, shard channels and keyspace events, and track keys. */
+  MESSAGES;
+
+  /** The kinds that set {@code maxmemory} below the data. */
+  public static Set<FaultKind> memoryPressure() {
+    return EnumSet.of(VOLATILE_EVICTION, ALLKEYS_EVICTION, OUT_OF_MEMORY);
+  }
 
   /** What placement and operators do to a healthy cluster. */
   public static Set<FaultKind> placement() {
@@ -123,9 +140,9 @@ public enum FaultKind {
 
   /** All faults that Pontoon promises to bear; the other kinds are asked for by name. */
   public static Set<FaultKind> borne() {
-    return EnumSet.complementOf(
-        EnumSet.of(
-            CLOCK_BEYOND, LYING_DISK, AUTO_SHARDS, MAXMEMORY, PACKED_LEADERS, ARCHIVE, SEARCH));
+    EnumSet<FaultKind> named = EnumSet.range(AUTO_SHARDS, MESSAGES);
+    named.addAll(List.of(CLOCK_BEYOND, LYING_DISK));
+    return EnumSet.complementOf(named);
   }
 
   public String word() {

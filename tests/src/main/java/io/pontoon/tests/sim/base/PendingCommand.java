@@ -7,6 +7,7 @@ import java.util.List;
 public abstract class PendingCommand {
   private String[] words;
   private Runnable whenAnswered = () -> {};
+  private long sentAt;
 
   public PendingCommand(String... words) {
     this.words = words;
@@ -14,6 +15,15 @@ public abstract class PendingCommand {
 
   public final String[] words() {
     return words;
+  }
+
+  /** The world's time at which its client sent it. */
+  public final long sentAt() {
+    return sentAt;
+  }
+
+  public final void sentAt(long time) {
+    sentAt = time;
   }
 
   /** These words stand before the others. */

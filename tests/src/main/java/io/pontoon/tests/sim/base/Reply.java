@@ -31,6 +31,17 @@ public record Reply(char kind, String text, List<Reply> elements, boolean isNilA
             || text.startsWith("MISCONF"));
   }
 
+  /** The refusal of a write at {@code maxmemory}. */
+  public boolean isOutOfMemory() {
+    return isError() && text.contains("OOM command not allowed");
+  }
+
+  /** Whether an element of this array, at any depth, is such a refusal. */
+  public boolean containsOutOfMemory() {
+    return elements != null
+        && elements.stream().anyMatch(each -> each.isOutOfMemory() || each.containsOutOfMemory());
+  }
+
   /** The same reply as the command line's client has it. */
   public io.pontoon.ops.client.Reply asClientReply() {
     return new io.pontoon.ops.client.Reply(

@@ -2,6 +2,7 @@ package io.pontoon.tests.sim.base;
 
 import io.pontoon.tests.check.serial.ConnectionOrder;
 import io.pontoon.tests.together.Spread;
+import java.util.Collections;
 import java.util.Set;
 
 /**
@@ -43,6 +44,26 @@ public record Settings(
   public static final Settings OF_THREE =
       new Settings(3, 2, 12, 4, 4_000_000_000L, FaultKind.borne());
 
+  /** Rejects the options whose checks contradict each other. */
+  public Settings {
+    if (faults.contains(FaultKind.MAXMEMORY)
+        && !Collections.disjoint(faults, FaultKind.memoryPressure())) {
+      throw new IllegalArgumentException(
+          "maxmemory forbids evictions and refusals; leave out it or the faults that cause them");
+    }
+    boolean needsEveryKey =
+        spread != Spread.NONE
+            || workers > 0
+            || pipelines != ConnectionOrder.NONE
+            || !Collections.disjoint(
+                faults, Set.of(FaultKind.ARCHIVE, FaultKind.SEARCH, FaultKind.MESSAGES));
+    if (faults.contains(FaultKind.ALLKEYS_EVICTION) && needsEveryKey) {
+      throw new IllegalArgumentException(
+          "allkeys-eviction needs --workers 0, and no several keys, pipelines, archive, search or"
+              + " messages, whose checks count on every key");
+    }
+  }
+
   /** Of clients that say nothing of levels. */
   public Settings(
       int nodes, int routers, int clients, int groups, long safetyNanos, Set<FaultKind> faults) {
@@ -75,6 +96,13 @@ public record Settings(
         STANDARD.groups,
         seconds * 1_000_000_000L,
         FaultKind.parse(faults));
+  }
+
+  /** Whether it is the cluster that users get by default: three nodes, and one group at first. */
+  public boolean isDefaultCluster() {
+    return nodes == 3
+        && groups == 2
+        && faults.containsAll(Set.of(FaultKind.AUTO_SHARDS, FaultKind.PACKED_LEADERS));
   }
 
   /** The same, of clients that choose how strong their reads are. */

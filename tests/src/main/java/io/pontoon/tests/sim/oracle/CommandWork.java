@@ -77,7 +77,9 @@ public final class CommandWork {
     }
     Scope whole = isAlone && random.chance(0.1) ? Scope.EVERYTHING : Scope.DATABASES;
     nextRoundAt += isAlone ? 0 : random.around(ROUND_NANOS);
-    prepare(random.chance(0.12) ? whole : Scope.KEYS, () -> world.at(nextRoundAt, this::start));
+    prepare(
+        random.chance(0.12) && world.mayLockAllKeys() ? whole : Scope.KEYS,
+        () -> world.at(nextRoundAt, this::start));
   }
 
   /**
@@ -210,7 +212,10 @@ public final class CommandWork {
     if (ended.operations().isEmpty()) {
       return; // All its connections were lost.
     }
-    if (clients.stream().filter(CommandClient::takeMisled).toList().isEmpty()) {
+    boolean isMisled = !clients.stream().filter(CommandClient::takeMisled).toList().isEmpty();
+    if (world.plan().hasMemoryPressure() && isChangedByMemoryLimit(keys, ended)) {
+      counts.add(Count.ROUNDS_SKIPPED_FOR_MAXMEMORY);
+    } else if (!isMisled) {
       try {
         requireService(ended);
         new Oracle(keys, ended.operations(), this::isDisrupted, false).check(counts);
@@ -221,6 +226,17 @@ public final class CommandWork {
     } else {
       counts.add(Count.ROUNDS_SKIPPED_FOR_A_REFUSED_SELECT_OR_MULTI);
     }
+  }
+
+  /**
+   * The oracle's keyspace has no memory limit. It accounts for an operation that is refused as a
+   * whole, but not for an eviction, or for a refusal that a script has caught.
+   */
+  private boolean isChangedByMemoryLimit(RoundKeys keys, Round ended) {
+    return keys.names().stream().anyMatch(world.evictions()::hasInAnyDatabase)
+        || ended.operations().stream()
+            .map(operation -> operation.reply)
+            .anyMatch(reply -> reply != null && reply.containsOutOfMemory());
   }
 
   private void requireService(Round ended) {

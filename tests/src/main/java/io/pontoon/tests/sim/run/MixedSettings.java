@@ -12,6 +12,15 @@ import org.jspecify.annotations.NullMarked;
 /** Draws the options of a world from its seed, so that a run of many worlds combines them all. */
 @NullMarked
 public final class MixedSettings {
+  private static final List<Spread> SPREADS =
+      List.of(
+          Spread.NONE,
+          Spread.ONE_SLOT,
+          Spread.ALL_GROUPS,
+          Spread.ALL_GROUPS,
+          Spread.SCRIPTS,
+          Spread.SCRIPTS);
+
   private MixedSettings() {}
 
   /**
@@ -21,48 +30,62 @@ public final class MixedSettings {
    */
   public static Settings draw(long seed, long safetyNanos) {
     SimRandom random = new SimRandom(seed).stream("options");
+    boolean isDefaultCluster = random.chance(1 / 3.0);
     Set<FaultKind> faults = faults(random);
-    if (random.stream("search").chance(0.35)) {
-      faults.add(FaultKind.SEARCH);
+    if (isDefaultCluster || random.chance(0.1)) {
+      faults.add(FaultKind.AUTO_SHARDS);
     }
-    if (random.stream("archive").chance(0.15)) {
-      faults.add(FaultKind.ARCHIVE);
+    if (isDefaultCluster || random.chance(0.4)) {
+      faults.add(FaultKind.PACKED_LEADERS);
     }
+    boolean keepsKeys = !faults.contains(FaultKind.ALLKEYS_EVICTION);
     return new Settings(
-        random.pick(List.of(3, 4, 5, 5)),
+        isDefaultCluster ? 3 : random.pick(List.of(3, 4, 5, 5)),
         2,
         (int) random.between(4, 12),
-        random.pick(List.of(2, 3, 4, 4, 4, 6)),
+        isDefaultCluster ? 2 : random.pick(List.of(2, 3, 3, 4, 4, 4, 4, 6, 6)),
         safetyNanos,
         faults,
         random.chance(0.5),
         random.chance(0.35),
         true,
-        random.pick(
-            List.of(
-                Spread.NONE,
-                Spread.ONE_SLOT,
-                Spread.ALL_GROUPS,
-                Spread.ALL_GROUPS,
-                Spread.SCRIPTS,
-                Spread.SCRIPTS)),
-        random.pick(List.of(0, 4, 8, 8)),
-        random.chance(0.25) ? ConnectionOrder.ACKNOWLEDGED : ConnectionOrder.NONE);
+        keepsKeys ? random.pick(SPREADS) : Spread.NONE,
+        keepsKeys ? random.pick(List.of(0, 4, 8, 8)) : 0,
+        keepsKeys && random.chance(0.45) ? ConnectionOrder.ACKNOWLEDGED : ConnectionOrder.NONE);
   }
 
   private static Set<FaultKind> faults(SimRandom random) {
-    boolean isPlacementOnly = random.chance(0.05);
+    boolean isPlacementOnly = random.chance(0.15);
     Set<FaultKind> faults = isPlacementOnly ? FaultKind.placement() : FaultKind.borne();
-    if (random.chance(0.2)) {
-      faults.add(FaultKind.AUTO_SHARDS);
+    if (!isPlacementOnly) {
+      faults.addAll(memory(random));
+      add(faults, FaultKind.UPGRADE, 0.2, random);
     }
-    if (random.chance(0.1)) {
-      faults.add(FaultKind.MAXMEMORY);
-    }
-    if (random.stream("leaders").chance(0.5)) {
-      faults.add(FaultKind.PACKED_LEADERS);
+    add(faults, FaultKind.USERS, 0.2, random);
+    if (!faults.contains(FaultKind.ALLKEYS_EVICTION)) {
+      add(faults, FaultKind.SEARCH, 0.35, random);
+      add(faults, FaultKind.MESSAGES, 0.25, random);
+      // The archive's clients isolate leaders, which is more than placement does.
+      add(faults, FaultKind.ARCHIVE, isPlacementOnly ? 0 : 0.18, random);
     }
     return faults;
+  }
+
+  private static List<FaultKind> memory(SimRandom random) {
+    return switch (random.below(20)) {
+      case 0, 1 -> List.of(FaultKind.MAXMEMORY);
+      case 2, 3 -> List.of(FaultKind.VOLATILE_EVICTION);
+      case 4, 5 -> List.of(FaultKind.OUT_OF_MEMORY);
+      case 6 -> List.of(FaultKind.VOLATILE_EVICTION, FaultKind.OUT_OF_MEMORY);
+      case 7 -> List.of(FaultKind.ALLKEYS_EVICTION);
+      default -> List.of();
+    };
+  }
+
+  private static void add(Set<FaultKind> faults, FaultKind kind, double share, SimRandom random) {
+    if (random.chance(share)) {
+      faults.add(kind);
+    }
   }
 
   /** Returns the arguments of {@code pontoon simulate} that select these settings. */

@@ -79,6 +79,16 @@ final class Aftermath {
         goOn(deadline, "a group does not answer");
       }
     }
+    while (world.plan().hasMemoryPressure()
+        && world.nodes().stream().anyMatch(Aftermath::hasLimit)) {
+      goOn(deadline, "maxmemory cannot be lifted");
+    }
+  }
+
+  private static boolean hasLimit(SimNode node) {
+    return node.core() != null
+        && node.core().isInMap()
+        && node.core().map().settings().number("maxmemory") > 0;
   }
 
   private void goOn(long deadline, String otherwise) {

@@ -165,7 +165,7 @@ final class Journal {
       @Override
       void answered(Reply reply) {
         int deleted = Integer.parseInt(reply.text());
-        for (History.Call call : calls) {
+        for (KeyCall call : calls) {
           if (deleted == 0 || deleted == calls.size()) {
             call.answered(deleted == 0 ? "0" : "1");
           } else {
@@ -208,13 +208,51 @@ final class Journal {
 
   private record Part(String key, Action action, String argument) {}
 
+  /**
+   * One key's part of a command. The history of a key ends when a leader names it for eviction: the
+   * calls in flight get an unknown outcome, and later ones are not recorded.
+   */
+  private final class KeyCall {
+    private final String key;
+    private final History.Call call;
+
+    KeyCall(int client, Part part, Demand demand) {
+      int field = part.key.indexOf(FIELD);
+      this.key = field < 0 ? part.key : part.key.substring(0, field);
+      this.call =
+          world.evictions().has(key)
+              ? null
+              : history.begin(client, part.key, part.action, part.argument, demand);
+    }
+
+    void answered(String answer) {
+      if (world.evictions().has(key)) {
+        unknown();
+      } else {
+        call.answered(answer);
+      }
+    }
+
+    void refused(String error) {
+      if (call != null) {
+        call.refused(error);
+      }
+    }
+
+    void unknown() {
+      if (call != null) {
+        call.unknown();
+      }
+    }
+  }
+
   /** A command that is one or several operations of the history. */
   private abstract class Recorded extends PendingCommand {
     private final int client;
     private final List<Part> parts;
     private Supplier<Demand> demand = () -> Demand.STRONG;
     private Demand demanded;
-    final List<History.Call> calls = new ArrayList<>();
+    final List<KeyCall> calls = new ArrayList<>();
 
     Recorded(int client, List<Part> parts, String[] words) {
       super(words);
@@ -226,7 +264,7 @@ final class Journal {
     public void sent() {
       demanded = demand.get();
       for (Part part : parts) {
-        calls.add(history.begin(client, part.key, part.action, part.argument, demanded));
+        calls.add(new KeyCall(client, part, demanded));
       }
     }
 
@@ -249,8 +287,8 @@ final class Journal {
         wasAnswered();
       } else if (reply.isIndeterminate()) {
         unknown++;
-        calls.forEach(History.Call::unknown);
-      } else if (reply.isRefusal() || mayFail(reply)) {
+        calls.forEach(KeyCall::unknown);
+      } else if (world.isRefusal(reply) || mayFail(reply)) {
         refused++;
         calls.forEach(call -> call.refused(reply.text()));
       } else {
@@ -261,7 +299,7 @@ final class Journal {
     @Override
     public void lost() {
       unknown++;
-      calls.forEach(History.Call::unknown);
+      calls.forEach(KeyCall::unknown);
     }
   }
 

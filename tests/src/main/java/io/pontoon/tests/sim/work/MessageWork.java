@@ -8,6 +8,7 @@ import io.pontoon.tests.sim.SimWorld;
 import io.pontoon.tests.sim.Work;
 import io.pontoon.tests.sim.base.FaultKind;
 import io.pontoon.tests.sim.base.PendingCommand;
+import io.pontoon.tests.sim.base.RareEvent;
 import io.pontoon.tests.sim.base.Reply;
 import io.pontoon.tests.sim.base.SimFailure;
 import io.pontoon.tests.sim.base.SimRandom;
@@ -49,7 +50,8 @@ final class MessageWork {
 
   /** Faults that leave the routers and their connections alone. */
   private static final Set<FaultKind> OF_NODES =
-      FaultKind.parse("kill,restart,hand-over,snapshot,move,slots");
+      FaultKind.parse(
+          "kill,restart,hand-over,snapshot,move,slots,messages,users,search,packed-leaders");
 
   /** A way to subscribe, and the channel that it meets. */
   private record Topic(String prefix, String name, String channel) {}
@@ -324,7 +326,15 @@ final class MessageWork {
       } else if (parts.getLast().elements() == null) {
         cachedAsMissing.clear();
       } else {
-        parts.getLast().elements().forEach(key -> cachedAsMissing.remove(key.text()));
+        parts
+            .getLast()
+            .elements()
+            .forEach(
+                key ->
+                    world
+                        .coverage()
+                        .count(
+                            RareEvent.CACHED_KEY_INVALIDATED, cachedAsMissing.remove(key.text())));
       }
       return true;
     }
@@ -335,6 +345,8 @@ final class MessageWork {
       if (item != null) { // else an event of other clients
         require(current.get(channel).received.add(item), "a message twice", item);
         received.add(item);
+        world.coverage().count(RareEvent.KEYSPACE_EVENT_RECEIVED, channel.startsWith("__"));
+        world.coverage().count(RareEvent.SHARD_MESSAGE_RECEIVED, channel.startsWith("{"));
         if (!channel.startsWith("__") && text.startsWith("{")) {
           announced.add(text);
         }
@@ -389,7 +401,7 @@ final class MessageWork {
                 && item.call.sentAt > subscription.from
                 && (item.call.doneAt < subscription.completeUntil
                     || item.number < last.getOrDefault(item.sequence, 0))
-                && (!item.channel.equals(EXPIRED) || world.nemesis().keepsTime());
+                && (!item.channel.equals(EXPIRED) || mustExpire(item.text));
         judged += owed ? 1 : 0;
         if (owed && !subscription.received.contains(item)) {
           return new SimFailure("a lost message", item.toString());
@@ -402,6 +414,10 @@ final class MessageWork {
         .findFirst()
         .map(key -> new SimFailure("a stale cache", key))
         .orElse(null);
+  }
+
+  private boolean mustExpire(String key) {
+    return world.nemesis().keepsTime() && !world.evictions().has(key);
   }
 
   private static void checkOrder(List<Item> received) {

@@ -8,6 +8,7 @@ import io.pontoon.tests.sim.SimWorld;
 import io.pontoon.tests.sim.base.Fault;
 import io.pontoon.tests.sim.base.FaultKind;
 import io.pontoon.tests.sim.base.PendingCommand;
+import io.pontoon.tests.sim.base.RareEvent;
 import io.pontoon.tests.sim.base.Reply;
 import io.pontoon.tests.sim.base.SimFailure;
 import io.pontoon.tests.sim.work.PipelineClient.Role;
@@ -126,6 +127,9 @@ final class PipelineWork {
     readAll();
     clients.forEach(client -> client.endSubscription(true));
     clients.forEach(PipelineClient::hangUp);
+    world.coverage().add(RareEvent.PIPELINE_READS_EXPIRED_KEY, history.expiredReads());
+    world.coverage().add(RareEvent.PIPELINE_SORTS_WITH_PATTERNS, history.patternSorts());
+    world.coverage().add(RareEvent.PIPELINE_FEEDS_BLOCKING_MOVE, history.wokenMoves());
     try {
       history.check(world.plan().pipelines(), exemption(), subscriptions);
     } catch (BrokenPromise broken) {

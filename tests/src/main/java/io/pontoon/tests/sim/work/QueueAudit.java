@@ -86,6 +86,9 @@ final class QueueAudit {
       if (world.time() >= deadline) {
         throw new SimFailure(wrong.get().kind(), wrong.get().seen());
       }
+      if (pause > SECOND) {
+        world.nemesis().calm(); // Minutes of rebalancing would cost more than the rest of a world.
+      }
       world.until(world.time() + pause);
       pause = Math.min(2 * pause, 3 * SECOND);
     }

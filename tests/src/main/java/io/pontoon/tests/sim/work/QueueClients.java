@@ -194,10 +194,10 @@ final class QueueClients implements Work {
   }
 
   /** Fails the world on an error that no fault and no {@code CLIENT UNBLOCK} explains. */
-  static void expectTransient(PendingCommand command, Reply error) {
+  void expectTransient(PendingCommand command, Reply error) {
     boolean explained =
         error.isIndeterminate()
-            || error.isRefusal()
+            || world.isRefusal(error)
             || error.text().startsWith("TRYAGAIN")
             || error.text().startsWith("UNBLOCKED");
     if (!explained) {

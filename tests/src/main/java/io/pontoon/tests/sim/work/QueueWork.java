@@ -1,11 +1,13 @@
 package io.pontoon.tests.sim.work;
 
+import io.pontoon.tests.sim.Evictions;
 import io.pontoon.tests.sim.base.PendingCommand;
 import io.pontoon.tests.sim.base.Reply;
 import io.pontoon.tests.sim.base.SimFailure;
 import io.pontoon.tests.sim.base.SimRandom;
 import java.util.LinkedHashSet;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Two queues of one slot, into which clients push elements and from which others take them, and
@@ -23,6 +25,11 @@ final class QueueWork {
   private final Set<String> taken = new LinkedHashSet<>();
   private int perhapsTaken;
   private long elements;
+  private final Evictions evictions;
+
+  QueueWork(Evictions evictions) {
+    this.evictions = evictions;
+  }
 
   PendingCommand next(SimRandom chance) {
     String queue = QUEUES[chance.below(2)];
@@ -90,7 +97,7 @@ final class QueueWork {
     Set<String> missing = new LinkedHashSet<>(pushed);
     missing.removeAll(taken);
     missing.removeAll(left);
-    if (missing.size() > perhapsTaken) {
+    if (missing.size() > perhapsTaken && Stream.of(QUEUES).noneMatch(evictions::has)) {
       throw new SimFailure(
           "lost elements",
           missing + " were pushed and not taken, and " + perhapsTaken + " takes are unknown");

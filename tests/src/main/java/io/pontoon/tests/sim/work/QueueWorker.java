@@ -151,7 +151,7 @@ final class QueueWorker implements Work {
     public void replied(Reply reply) {
       call = null;
       if (reply.isError()) {
-        QueueClients.expectTransient(this, reply);
+        queues.expectTransient(this, reply);
         take().failed(world.now());
         return;
       }

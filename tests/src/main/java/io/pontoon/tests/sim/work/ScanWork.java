@@ -18,8 +18,9 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * A client that writes a fixed set of keys and then lists them again and again, with SCAN, SCAN in
- * a MULTI, and KEYS. Nothing deletes these keys, so every complete pass must return them all, and
- * KEYS each of them once. A pass continues at any router after an error or a lost connection.
+ * a MULTI, and KEYS. Nothing deletes these keys, so every complete pass must return all that were
+ * not evicted, and KEYS each of them once. A pass continues at any router after an error or a lost
+ * connection.
  */
 @NullMarked
 public final class ScanWork implements Work {
@@ -123,7 +124,8 @@ public final class ScanWork implements Work {
   }
 
   private void check(String command, Set<String> found) {
-    List<String> missed = ALL.stream().filter(key -> !found.contains(key)).toList();
+    List<String> missed =
+        ALL.stream().filter(key -> !found.contains(key) && !world.evictions().has(key)).toList();
     if (!missed.isEmpty()) {
       world.fail(
           "missed key", "%s missed %d keys, such as %s", command, missed.size(), missed.getFirst());

@@ -5,6 +5,7 @@ import io.pontoon.tests.sim.SimClient;
 import io.pontoon.tests.sim.SimProcess;
 import io.pontoon.tests.sim.SimWorld;
 import io.pontoon.tests.sim.Work;
+import io.pontoon.tests.sim.base.Exchange;
 import io.pontoon.tests.sim.base.PendingCommand;
 import io.pontoon.tests.sim.base.Reply;
 import io.pontoon.tests.sim.base.SimFailure;
@@ -57,6 +58,10 @@ final class SeveralKeysWork implements Work {
 
   @Override
   public List<PendingCommand> batch(SimClient client, int count) {
+    if (!world.mayLockAllKeys() && severalKeys.locksAllKeys(client.number())) {
+      client.rest();
+      return List.of(new Exchange("PING", reply -> {}));
+    }
     return pending(severalKeys.next(new Asking(client, world)));
   }
 

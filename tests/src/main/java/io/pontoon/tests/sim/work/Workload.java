@@ -1,6 +1,7 @@
 package io.pontoon.tests.sim.work;
 
 import io.pontoon.tests.check.Operation.Action;
+import io.pontoon.tests.sim.Evictions;
 import io.pontoon.tests.sim.SimClient;
 import io.pontoon.tests.sim.TransactionWork;
 import io.pontoon.tests.sim.Work;
@@ -29,15 +30,17 @@ public final class Workload implements Work.OfSingleCommands {
 
   private final Journal journal;
   private final LevelWork levels;
-  private final TransactionWork transactions = new TransactionWork();
-  private final QueueWork queues = new QueueWork();
+  private final TransactionWork transactions;
+  private final QueueWork queues;
   private long asked;
   private long values;
 
   /**
    * @param levels null when no client chooses how strong its reads are
    */
-  Workload(Journal journal, LevelWork levels) {
+  Workload(Journal journal, LevelWork levels, Evictions evictions) {
+    this.transactions = new TransactionWork(evictions);
+    this.queues = new QueueWork(evictions);
     this.journal = journal;
     this.levels = levels;
   }

@@ -4,6 +4,7 @@ import io.pontoon.common.config.NodeConfig;
 import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.tests.check.serial.ConnectionOrder;
 import io.pontoon.tests.sim.Plan;
+import io.pontoon.tests.sim.RollingUpgrade;
 import io.pontoon.tests.sim.SimClient;
 import io.pontoon.tests.sim.SimWorld;
 import io.pontoon.tests.sim.Work;
@@ -51,13 +52,22 @@ public final class WorldClients {
   /** Null in worlds without expiring keys, which every mixed world has. */
   private final @Nullable CommandWork generated;
 
+  /** Null in worlds without {@link FaultKind#USERS}. */
+  private @Nullable UserWork users;
+
+  /** Null in worlds without {@link FaultKind#UPGRADE}. */
+  private @Nullable RollingUpgrade upgrade;
+
   public WorldClients(SimWorld world) {
     this.world = world;
     this.plan = world.plan();
     this.journal = new Journal(world);
     this.scans = new ScanWork(world);
     this.workload =
-        new Workload(journal, plan.levels() ? new LevelWork(journal, plan.lookers()) : null);
+        new Workload(
+            journal,
+            plan.levels() ? new LevelWork(journal, plan.lookers()) : null,
+            world.evictions());
     for (int i = 0; i < plan.clients(); i++) {
       add(workload, world.chance().chance(0.3) ? 0.3 : 0, plan.thinkNanos());
     }
@@ -84,10 +94,28 @@ public final class WorldClients {
     if (search != null) {
       clients.addAll(search.clients());
     }
+    addClientsOfFaults();
+    world.aimFaultsAt(this::keysUsedAlone, this::keysUsedTogether);
+  }
+
+  private void addClientsOfFaults() {
     if (plan.has(FaultKind.ARCHIVE)) {
       addArchive();
     }
-    world.aimFaultsAt(this::keysUsedAlone, this::keysUsedTogether);
+    if (plan.has(FaultKind.MESSAGES)) {
+      addMessages();
+    }
+    if (plan.hasMemoryPressure()) {
+      clients.addAll(CacheWork.clients(world));
+    }
+    if (plan.has(FaultKind.USERS)) {
+      users = new UserWork(world);
+      clients.addAll(users.clients());
+    }
+    if (plan.has(FaultKind.UPGRADE)) {
+      upgrade = new RollingUpgrade(world);
+      clients.add(upgrade.client());
+    }
   }
 
   private void add(Work work, double pipelined, long thinkNanos) {
@@ -164,6 +192,12 @@ public final class WorldClients {
     }
     aftermath.replicasAgree();
     aftermath.membersAgree();
+    if (users != null) {
+      users.check();
+    }
+    if (upgrade != null) {
+      upgrade.check();
+    }
     aftermath.readAll();
     world.watch().checkEqual();
     journal.check();
@@ -202,7 +236,10 @@ public final class WorldClients {
   }
 
   private List<String> keysUsedTogether() {
-    List<String> keys = messages == null ? severalKeys.keys() : MessageWork.KEYS;
+    List<String> keys = severalKeys.keys();
+    if (messages != null) {
+      keys = Stream.concat(keys.stream(), MessageWork.KEYS.stream()).toList();
+    }
     if (plan.expiring() && keys.isEmpty()) {
       keys = ScanWork.KEYS;
     }
@@ -231,6 +268,10 @@ public final class WorldClients {
     long asked = workload.asked() + severalKeys.carriedOut() + queues.history().size();
     asked += pipelines == null ? 0 : pipelines.history().answered();
     asked += search == null ? 0 : search.queries();
-    return messages == null ? asked : messages.judged();
+    if (messages == null) {
+      return asked;
+    }
+    // A world that is only about messages reports them alone.
+    return messages.judged() + (plan.has(FaultKind.MESSAGES) ? asked : 0);
   }
 }

@@ -5,11 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pontoon.tests.harness.TestSeed;
+import io.pontoon.tests.sim.Plan;
 import io.pontoon.tests.sim.base.FaultKind;
 import io.pontoon.tests.sim.base.Settings;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -28,16 +30,35 @@ final class MixedWorldsTest {
     assertFalse(outcome.failed(), "-Dsim.seed=" + seed + ": " + outcome.failure());
   }
 
+  /** Each change of the sources is tried in a world with options that nobody has chosen. */
+  @Test
+  void promisesHoldInAMixedWorld() {
+    long seed = Long.getLong("sim.seed", TestSeed.FIRST_WORLD);
+    Simulation.Outcome outcome = Simulation.run(seed, MixedSettings.draw(seed, 6 * SECONDS));
+    assertFalse(outcome.failed(), "-Dsim.seed=" + seed + ": " + outcome.failure());
+  }
+
+  @Test
+  void aThirdOfTheWorldsAreTheDefaultClusterAndASeventhHaveOnlyPlacement() {
+    List<Settings> drawn =
+        LongStream.range(0, 600).mapToObj(seed -> MixedSettings.draw(seed, SECONDS)).toList();
+    assertEquals(200, drawn.stream().filter(Settings::isDefaultCluster).count(), 40);
+    assertEquals(
+        86, drawn.stream().filter(each -> Plan.draw(1, each).isPlacementOnly()).count(), 25);
+  }
+
   @Test
   void seedsCombineEveryOption() {
     List<String> drawn =
-        LongStream.range(0, 500)
+        LongStream.range(0, 2_000)
             .mapToObj(seed -> MixedSettings.arguments(MixedSettings.draw(seed, 0)))
             .toList();
     List<String> options =
         List.of(
             "auto-shards",
-            "maxmemory",
+            "upgrade",
+            "users",
+            "messages",
             "packed-leaders",
             "archive",
             "search",
@@ -47,8 +68,9 @@ final class MixedWorldsTest {
             "--pipeline-order",
             "--workers 8");
 
+    List<String> ofMemory = List.of("maxmemory", "volatile-eviction", "out-of-memory");
     for (String one : options) {
-      for (String other : options) {
+      for (String other : Stream.concat(options.stream(), ofMemory.stream()).toList()) {
         assertTrue(
             drawn.stream().anyMatch(each -> each.contains(one) && each.contains(other)),
             one + " with " + other);

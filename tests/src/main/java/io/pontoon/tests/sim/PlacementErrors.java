@@ -1,0 +1,91 @@
+package io.pontoon.tests.sim;
+
+import io.pontoon.common.config.RouterConfig;
+import io.pontoon.tests.sim.base.PendingCommand;
+import io.pontoon.tests.sim.base.Reply;
+import io.pontoon.tests.sim.base.SimFailure;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Checks that placement alone causes no error at a router, once the cluster has started. Clients
+ * that lock all keys can make others time out without any placement, so a command that was in
+ * flight together with such a lock is only checked for the errors that name placement.
+ */
+@NullMarked
+final class PlacementErrors {
+  private static final long MILLI = 1_000_000;
+  private static final long STARTED_NANOS = 2_000 * MILLI;
+  private static final Pattern ANY_REFUSAL =
+      Pattern.compile("\\b(CLUSTERDOWN|INDETERMINATE|BUSY|OOM|MOVED|ASK|TRYAGAIN|Timeout) ");
+  private static final Pattern PLACEMENT_ERROR =
+      Pattern.compile("\\b(CLUSTERDOWN .*: a slot|OOM|MOVED|ASK) ");
+  private static final Pattern LOCKS_ALL_KEYS =
+      Pattern.compile("(?i)swapdb|flushdb|flushall|dbsize");
+  private static final Pattern RUNS_SCRIPT = Pattern.compile("(?i)eval|fcall");
+
+  private final SimWorld world;
+  private final boolean applies;
+
+  /** The clients that wait for a command that locks all keys, or for a transaction with one. */
+  private final Set<SimClient> locking = new HashSet<>();
+
+  private long lockedUntil = -1;
+
+  PlacementErrors(SimWorld world) {
+    this.world = world;
+    this.applies = world.plan().isPlacementOnly();
+  }
+
+  boolean applies() {
+    return applies;
+  }
+
+  /** Whether a command that is sent now must not get any error. */
+  boolean isStrict() {
+    return applies && world.now() > STARTED_NANOS && !wasLockedSince(world.now());
+  }
+
+  private boolean wasLockedSince(long time) {
+    return !locking.isEmpty() || lockedUntil >= time;
+  }
+
+  void sent(SimClient client, PendingCommand command) {
+    if (applies && locksAllKeys(command.words())) {
+      locking.add(client);
+    }
+  }
+
+  private static boolean locksAllKeys(String[] words) {
+    if (RUNS_SCRIPT.matcher(words[0]).lookingAt()) {
+      return Stream.of(words).anyMatch(word -> LOCKS_ALL_KEYS.matcher(word).find());
+    }
+    return LOCKS_ALL_KEYS.matcher(words[0]).matches()
+        || (words[0].equals("BACKUP") && words[1].equals("BEGIN"));
+  }
+
+  /** The client has no command in flight. What it has abandoned may run for two deadlines. */
+  void idle(SimClient client, boolean hasAbandoned) {
+    if (applies && locking.remove(client)) {
+      long deadline = world.plan().routerConfig().get(RouterConfig.DEADLINE) * MILLI;
+      lockedUntil = Math.max(lockedUntil, world.now() + (hasAbandoned ? 2 * deadline : 0));
+    }
+  }
+
+  /** Checks a router's reply to a command. */
+  void check(SimClient client, PendingCommand command, Reply reply) {
+    if (applies
+        && reply.isError()
+        && world.now() > STARTED_NANOS
+        && (wasLockedSince(command.sentAt()) ? PLACEMENT_ERROR : ANY_REFUSAL)
+            .matcher(reply.text())
+            .find()) {
+      throw new SimFailure(
+          "an error from placement",
+          "client" + client.number() + " got " + reply + " to " + command);
+    }
+  }
+}

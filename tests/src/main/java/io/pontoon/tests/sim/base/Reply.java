@@ -36,12 +36,6 @@ public record Reply(char kind, String text, List<Reply> elements, boolean isNilA
     return isError() && text.contains("OOM command not allowed");
   }
 
-  /** Whether an element of this array, at any depth, is such a refusal. */
-  public boolean containsOutOfMemory() {
-    return elements != null
-        && elements.stream().anyMatch(each -> each.isOutOfMemory() || each.containsOutOfMemory());
-  }
-
   /** The same reply as the command line's client has it. */
   public io.pontoon.ops.client.Reply asClientReply() {
     return new io.pontoon.ops.client.Reply(

@@ -5,6 +5,7 @@ import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandSpec.Argument;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.sample.CommandSampler;
+import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.tests.sim.base.SimRandom;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -60,6 +61,7 @@ final class CommandSource {
   private boolean sorts;
   private boolean expires;
   private boolean hasShortLifetime;
+  private int clusterVersion = ClusterVersion.CURRENT;
   private int rounds;
   private int serial;
 
@@ -89,12 +91,20 @@ final class CommandSource {
         * (row.has(CommandSpec.Flag.BLOCKING) ? 2 : 1);
   }
 
+  /** Older log entries must replay with their known faults, so the rounds leave those cases out. */
+  void clusterVersion(int version) {
+    clusterVersion = version;
+  }
+
   /** Chooses the keys of the next round: two to six, of one or two types. */
   RoundKeys beginRound(Scope of, List<Integer> databases) {
     scope = of;
     sorts = random.chance(0.1);
     // DBSIZE counts an expired key until it is swept.
-    expires = scope == Scope.KEYS && random.chance(0.25);
+    expires =
+        scope == Scope.KEYS
+            && random.chance(0.25)
+            && clusterVersion >= ClusterVersion.LAST_MILLISECOND;
     List<String> kinds = new ArrayList<>();
     if (sorts) {
       kinds.addAll(List.of(random.pick(List.of("list", "list", "set", "sorted-set")), "string"));
@@ -128,6 +138,10 @@ final class CommandSource {
 
   Call next(int database) {
     CommandSpec row = nextRow();
+    while (clusterVersion < ClusterVersion.VALIDATED_NILS
+        && row.name().matches("object\\|(idletime|freq)")) {
+      row = nextRow();
+    }
     while (true) {
       hasShortLifetime = false;
       List<String> words = sampler.next(row);

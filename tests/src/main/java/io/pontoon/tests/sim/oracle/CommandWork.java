@@ -1,5 +1,7 @@
 package io.pontoon.tests.sim.oracle;
 
+import io.pontoon.common.topology.ClusterMap;
+import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.tests.sim.SimWorld;
 import io.pontoon.tests.sim.base.FaultKind;
 import io.pontoon.tests.sim.base.Reply;
@@ -121,6 +123,8 @@ public final class CommandWork {
       return;
     }
     isRunning = true;
+    ClusterMap map = world.newestMap();
+    commands.clusterVersion(map == null ? ClusterVersion.FLOOR : map.effectiveVersion());
     RoundKeys keys = commands.beginRound(scope, two);
     List<CommandClient> ready = new ArrayList<>();
     preparing = clients.size();
@@ -213,12 +217,14 @@ public final class CommandWork {
       return; // All its connections were lost.
     }
     boolean isMisled = !clients.stream().filter(CommandClient::takeMisled).toList().isEmpty();
-    if (world.plan().hasMemoryPressure() && isChangedByMemoryLimit(keys, ended)) {
-      counts.add(Count.ROUNDS_SKIPPED_FOR_MAXMEMORY);
+    if (world.plan().hasMemoryPressure()
+        && ended.operations().stream().anyMatch(CommandWork::isUnknownScript)) {
+      counts.add(Count.ROUNDS_SKIPPED_FOR_AN_UNKNOWN_SCRIPT_AT_MAXMEMORY);
     } else if (!isMisled) {
       try {
         requireService(ended);
-        new Oracle(keys, ended.operations(), this::isDisrupted, false).check(counts);
+        new Oracle(keys, ended.operations(), this::isDisrupted, world.evictions()::hasInAnyDatabase)
+            .check(counts);
       } catch (SimFailure failed) {
         world.say(failed::getMessage);
         failure = failed;
@@ -228,15 +234,11 @@ public final class CommandWork {
     }
   }
 
-  /**
-   * The oracle's keyspace has no memory limit. It accounts for an operation that is refused as a
-   * whole, but not for an eviction, or for a refusal that a script has caught.
-   */
-  private boolean isChangedByMemoryLimit(RoundKeys keys, Round ended) {
-    return keys.names().stream().anyMatch(world.evictions()::hasInAnyDatabase)
-        || ended.operations().stream()
-            .map(operation -> operation.reply)
-            .anyMatch(reply -> reply != null && reply.containsOutOfMemory());
+  /** At {@code maxmemory} a script may have caught a refusal, and gone on with its next call. */
+  private static boolean isUnknownScript(Operation operation) {
+    return operation.outcome() == Outcome.UNKNOWN
+        && operation.writes()
+        && operation.parts.stream().anyMatch(part -> part.kind() != Part.Kind.COMMAND);
   }
 
   private void requireService(Round ended) {

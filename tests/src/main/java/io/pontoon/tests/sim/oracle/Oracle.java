@@ -31,24 +31,24 @@ final class Oracle {
   private final RoundKeys keys;
   private final List<Operation> operations;
   private final Predicate<Operation> isDisrupted;
-  private final boolean evicts;
+  private final Predicate<String> isEvicted;
 
   /**
    * Takes a finished round.
    *
    * @param operations in the order of sending
    * @param isDisrupted whether an operation need only keep its order with those on the same keys
-   * @param evicts whether the cluster may remove any key at any time
+   * @param isEvicted whether the cluster may have evicted a key of this name
    */
   Oracle(
       RoundKeys keys,
       List<Operation> operations,
       Predicate<Operation> isDisrupted,
-      boolean evicts) {
+      Predicate<String> isEvicted) {
     this.keys = keys;
     this.operations = operations.stream().filter(each -> !each.is("select")).toList();
     this.isDisrupted = isDisrupted;
-    this.evicts = evicts;
+    this.isEvicted = isEvicted;
   }
 
   /** Throws a {@link SimFailure} if there is no such order. */
@@ -63,7 +63,7 @@ final class Oracle {
           operation.mayBlock() && operations.stream().anyMatch(each -> contends(each, operation));
     }
     try (ReferenceStore store = new ReferenceStore()) {
-      Replay replay = new Replay(store, keys, evicts);
+      Replay replay = new Replay(store, keys, isEvicted);
       SerialSearch search = new SerialSearch(replay, steps(), this::precedes);
       switch (search.run()) {
         case FOUND -> count(counts);

@@ -6,6 +6,7 @@ import io.pontoon.tests.sim.oracle.CallReplay.Context;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -13,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 final class Replay {
   /** The commands that read and delete one key of the round in one database. */
-  private record Key(Call dump, Call lifetime, Call delete) {}
+  private record Key(Call dump, Call lifetime, Call delete, boolean isEvicted) {}
 
   /**
    * The data at one point of a serial order.
@@ -24,22 +25,21 @@ final class Replay {
 
   private final ReferenceStore store;
   private final CallReplay calls;
-  private final boolean evicts;
   private final List<Key> keys = new ArrayList<>();
   private String mismatch = "";
 
-  /** {@code evicts}: whether the cluster may remove any key at any time. */
-  Replay(ReferenceStore store, RoundKeys round, boolean evicts) {
+  /** {@code isEvicted}: whether the cluster may have evicted a key of this name. */
+  Replay(ReferenceStore store, RoundKeys round, Predicate<String> isEvicted) {
     this.store = store;
     this.calls = new CallReplay(store);
-    this.evicts = evicts;
     for (int database : round.databases()) {
       for (String key : round.names()) {
         keys.add(
             new Key(
                 Call.of(database, "dump", key),
                 Call.of(database, "pttl", key),
-                Call.of(database, "del", key)));
+                Call.of(database, "del", key),
+                isEvicted.test(key)));
       }
     }
   }
@@ -66,7 +66,7 @@ final class Replay {
         for (int i = dump.length() - Long.BYTES; i < dump.length(); i++) {
           hash = SimRandom.mix(hash + dump.charAt(i));
         }
-        if (evicts || Lifetimes.isShort(lifetime)) {
+        if (key.isEvicted || Lifetimes.isShort(lifetime)) {
           removals.add(key.delete);
         }
       }
@@ -125,8 +125,8 @@ final class Replay {
   }
 
   private boolean matches(Part part, Context context, Reply observed) {
-    if (isOutOfMemory(observed)) {
-      return true;
+    if (observed.isOutOfMemory()) {
+      return true; // No other refusal can hit one command of a transaction or script.
     } else if (part.kind() == Part.Kind.COMMAND) {
       return matches(part.calls().getFirst(), context, observed);
     } else if (part.kind() == Part.Kind.STOPPING_SCRIPT && observed.isError()) {
@@ -138,7 +138,7 @@ final class Replay {
     }
     for (int i = 0; i < part.calls().size(); i++) {
       Reply reply = observed.elements().get(i);
-      if (!isOutOfMemory(reply) && !matches(part.calls().get(i), Context.SCRIPT, reply)) {
+      if (!reply.isOutOfMemory() && !matches(part.calls().get(i), Context.SCRIPT, reply)) {
         return false;
       }
     }
@@ -147,11 +147,6 @@ final class Replay {
 
   private boolean matches(Call call, Context context, Reply observed) {
     return calls.matches(call, context, observed) || differs(calls.mismatch());
-  }
-
-  /** This is the only refusal that can hit one command of a transaction or script. */
-  private static boolean isOutOfMemory(Reply reply) {
-    return reply.isError() && reply.text().startsWith("OOM ");
   }
 
   private static boolean hasElements(Reply reply, int count) {

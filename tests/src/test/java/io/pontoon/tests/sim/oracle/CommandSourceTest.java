@@ -37,7 +37,7 @@ final class CommandSourceTest {
             call.words().forEach(word -> missing.remove(call.row().name() + " " + word));
           }
         }
-        new Replay(store, keys, false).reset();
+        new Replay(store, keys, _ -> false).reset();
       }
     }
     assertEquals(Set.of(), missing, "commands and options that never succeeded");

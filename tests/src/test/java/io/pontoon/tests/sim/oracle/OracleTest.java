@@ -56,7 +56,7 @@ final class OracleTest {
   private String verdict() {
     CommandCounts counts = new CommandCounts();
     try {
-      new Oracle(KEYS, history, _ -> isDisrupted, evicts).check(counts);
+      new Oracle(KEYS, history, _ -> isDisrupted, _ -> evicts).check(counts);
     } catch (SimFailure failure) {
       return failure.kind();
     }

@@ -1,5 +1,6 @@
 package io.pontoon.common.command;
 
+import io.pontoon.common.ring.Database;
 import java.util.Arrays;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.NullMarked;
@@ -27,6 +28,15 @@ public final class KeyHashes {
     crc.update(key, offset, length);
     int hash = (int) crc.getValue() & ~WRITE;
     return (hash == 0 ? 2 : hash) | (write ? WRITE : 0);
+  }
+
+  /**
+   * As {@link #access}, for the key's name without its database. Locks hold a name in all
+   * databases, so reservations must too.
+   */
+  public static int accessByName(CRC32C crc, byte[] key, int offset, int length, boolean write) {
+    int prefix = Database.prefixLength(key, offset, length);
+    return access(crc, key, offset + prefix, length - prefix, write);
   }
 
   public void add(int access) {

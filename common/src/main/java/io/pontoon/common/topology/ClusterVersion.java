@@ -167,6 +167,9 @@ public final class ClusterVersion {
   /** From here on the counted work of every command follows its cost, see {@code Work}. */
   public static final int COUNTED_WORK = 9;
 
+  /** From here on routers reserve a key's name in all databases, as locks do. */
+  public static final int RESERVED_NAMES = 9;
+
   /** From here on no budget of work stops a command that later ones may have overtaken. */
   public static final int UNBROKEN_RUNS = 9;
 

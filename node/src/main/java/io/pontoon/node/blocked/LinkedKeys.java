@@ -20,9 +20,14 @@ public final class LinkedKeys {
   /** Counts a command's keys up for a {@code sign} of 1, and down for -1. */
   void count(List<ByteBuffer> keys, int sign) {
     for (ByteBuffer key : keys) {
-      int access = KeyHashes.access(crc, key.array(), key.arrayOffset(), key.limit(), true);
-      counts.merge(access, sign, (a, b) -> a + b == 0 ? null : a + b);
+      // Reservations before cluster version 9 include the database.
+      count(KeyHashes.access(crc, key.array(), key.arrayOffset(), key.limit(), true), sign);
+      count(KeyHashes.accessByName(crc, key.array(), key.arrayOffset(), key.limit(), true), sign);
     }
+  }
+
+  private void count(int access, int sign) {
+    counts.merge(access, sign, (a, b) -> a + b == 0 ? null : a + b);
   }
 
   /** Whether the key of an access, as {@link KeyHashes} defines it, is one of them. */

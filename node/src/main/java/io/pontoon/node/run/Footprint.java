@@ -8,6 +8,7 @@ import io.pontoon.common.command.KeyHashes;
 import io.pontoon.common.command.KeyReach;
 import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.resp.Args;
+import io.pontoon.common.ring.Database;
 import java.util.Arrays;
 import java.util.function.IntPredicate;
 import java.util.zip.CRC32C;
@@ -53,11 +54,15 @@ public final class Footprint {
     anyKey = !reach.isExact(spec, args) && (spec.isWrite() || (flags & CommandCodec.ROUGHLY) == 0);
     boolean hasLinked = false;
     for (cursor.reset(spec, args); cursor.next(); ) {
-      int key = cursor.index();
-      int access =
-          KeyHashes.access(crc, args.array(), args.offset(key), args.length(key), spec.isWrite());
+      int offset = args.offset(cursor.index());
+      int length = args.length(cursor.index());
+      int access = KeyHashes.accessByName(crc, args.array(), offset, length, spec.isWrite());
       hasLinked |= isLinked.test(access);
       add(access);
+      // Recent changes, and reservations before cluster version 9, include the database.
+      if (Database.hasPrefix(args.array(), offset, length)) {
+        add(KeyHashes.access(crc, args.array(), offset, length, spec.isWrite()));
+      }
     }
     links = count > 1 && spec.id() == compound.block().id();
     if (hasLinked || links) {

@@ -3,7 +3,7 @@ package io.pontoon.node.store;
 import io.pontoon.node.store.index.Digest;
 import io.pontoon.node.store.index.KeyIndex;
 import io.pontoon.node.store.memory.CellArena;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.NullMarked;
@@ -20,7 +20,7 @@ final class RunningDigest {
   /**
    * The entries that are not in the sum. They are hashed late, since callers fill them in place.
    */
-  private Set<Long> changed = new HashSet<>();
+  private Set<Long> changed = new LinkedHashSet<>();
 
   private Digest sum = Digest.EMPTY;
 
@@ -49,7 +49,7 @@ final class RunningDigest {
   Digest get() {
     if (!changed.isEmpty()) {
       changed.forEach(this::add);
-      changed = new HashSet<>();
+      changed = new LinkedHashSet<>();
     }
     return sum;
   }

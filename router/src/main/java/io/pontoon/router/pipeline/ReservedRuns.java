@@ -4,6 +4,7 @@ import io.pontoon.common.command.KeyCursor;
 import io.pontoon.common.command.KeyHashes;
 import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.resp.Args;
+import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.router.cluster.ClusterClient;
 import io.pontoon.router.cluster.ReserveRound;
 import io.pontoon.router.cluster.group.RouteTable;
@@ -53,6 +54,9 @@ final class ReservedRuns {
   private int bytes;
   private long epoch;
   private boolean isSent;
+
+  /** Whether the collected round has {@link ClusterVersion#RESERVED_NAMES}. */
+  private boolean byName;
 
   /** The lane that leads all groups of the collected runs; 0 if there is no such lane. */
   private long lane;
@@ -151,6 +155,7 @@ final class ReservedRuns {
     long its = laneOf(steps, admitted);
     lane = runs.isEmpty() || its == lane ? its : 0;
     RouteTable routes = cluster.table();
+    byName = runs.isEmpty() ? routes.map().version() >= ClusterVersion.RESERVED_NAMES : byName;
     for (int i = 0; i < admitted; i++) {
       Step step = steps.get(i);
       Request keys = step.keys();
@@ -170,7 +175,10 @@ final class ReservedRuns {
 
   private int access(Step step, Args args) {
     int key = cursor.index();
-    return KeyHashes.access(crc, args.array(), args.offset(key), args.length(key), !step.isRead());
+    return byName
+        ? KeyHashes.accessByName(
+            crc, args.array(), args.offset(key), args.length(key), !step.isRead())
+        : KeyHashes.access(crc, args.array(), args.offset(key), args.length(key), !step.isRead());
   }
 
   /** Asks the leaders for the keys of the runs that were added, unless a round is in flight. */

@@ -256,6 +256,28 @@ final class ReservationGapsTest extends Scenario {
     assertFalse(before.equals("$null") && after.equals("$v"), "an expired key has returned");
   }
 
+  /** The transaction holds the name in all databases, so the run's first write has to wait. */
+  @ParameterizedTest
+  @CsvSource({"0, 3", "3, 0"})
+  void aKeyThatIsLockedInAnotherDatabaseIsNotReserved(int ofLock, int ofRun) {
+    startApart(3_600_000);
+    SimClient one = client();
+    SimClient other = client();
+    awaitAll(send(one, router(1), "SELECT " + ofRun));
+    awaitAll(send(other, router(2), "SELECT " + ofLock));
+    delay(router(2), leader(2), 400 * MILLI);
+    send(other, router(2), tagged("MULTI; INCR #count; INCR " + key(2) + "; EXEC"));
+    pass(80 * MILLI);
+    List<Supplier<String>> run = send(one, router(1), tagged("INCR #count; INCR " + later));
+    pass(100 * MILLI);
+
+    SimClient reader = client();
+    String second = awaitAll(send(reader, router(1), "SELECT " + ofRun + "; GET " + later)).get(1);
+
+    assertFalse(second.equals("$1") && run.getFirst().get() == null, "the later write is first");
+    assertEquals(List.of(":1", ":1"), awaitAll(run));
+  }
+
   /** The transaction has locked the key, and sees the run in the other group. */
   @ParameterizedTest
   @ValueSource(ints = {0, 3})

@@ -55,7 +55,7 @@ final class AccessCheck {
     try {
       command.run(x);
     } finally {
-      guard.depth--;
+      guard.pop();
     }
   }
 
@@ -71,7 +71,7 @@ final class AccessCheck {
       int count;
     }
 
-    /** Clearing the table of a command with more keys would slow all later ones. */
+    /** The table of a command with more keys is not kept. */
     private static final int REUSED_KEYS_MAX = 64;
 
     private final List<Frame> frames = new ArrayList<>();
@@ -86,13 +86,17 @@ final class AccessCheck {
       Frame frame = frames.get(depth++);
       frame.command = spec;
       frame.inAnyDatabase = inAnyDatabase;
-      frame.keys = frame.count > REUSED_KEYS_MAX ? new KeyHashes(0) : frame.keys;
-      frame.keys.clear();
-      frame.count = 0;
       for (cursor.reset(spec, args); cursor.next(); frame.count++) {
         int key = cursor.index();
         frame.keys.add(hash(frame, args.array(), args.offset(key), args.length(key)));
       }
+    }
+
+    void pop() {
+      Frame frame = frames.get(--depth);
+      frame.keys = frame.count > REUSED_KEYS_MAX ? new KeyHashes(0) : frame.keys;
+      frame.keys.clear();
+      frame.count = 0;
     }
 
     void allow(ByteBuffer name) {
@@ -102,8 +106,9 @@ final class AccessCheck {
     }
 
     private int hash(Frame frame, byte[] key, int offset, int length) {
-      int skipped = frame.inAnyDatabase ? Database.prefixLength(key, offset, length) : 0;
-      return KeyHashes.access(crc, key, offset + skipped, length - skipped, true);
+      return frame.inAnyDatabase
+          ? KeyHashes.accessByName(crc, key, offset, length, true)
+          : KeyHashes.access(crc, key, offset, length, true);
     }
 
     /** A staged value has such a hidden name, but only during the command that uses it. */

@@ -107,7 +107,7 @@ public final class RunState {
         key -> {
           int from = key.arrayOffset() + key.position();
           addLocked(key.array(), from, key.remaining());
-          // A lock's name lacks the database, which the hash of a reserved key includes.
+          // Reservations before cluster version 9 include the database, which a lock's name lacks.
           for (int database = 0; database < databases; database++) {
             byte[] name = Database.renamed(database, key.array(), from, key.remaining());
             addLocked(name, 0, name.length);

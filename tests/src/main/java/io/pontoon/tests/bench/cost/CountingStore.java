@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
+import io.pontoon.common.command.KeyCursor;
 import io.pontoon.common.command.ScriptRequest;
 import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.command.wire.ScriptRefusal;
@@ -19,6 +20,7 @@ import io.pontoon.node.store.Keyspace;
 import io.pontoon.node.transaction.Transactions;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
@@ -161,14 +163,22 @@ final class CountingStore implements Stage.Server, AutoCloseable {
   }
 
   private Encoded transaction(List<List<String>> commands) {
-    List<byte[]> words = new ArrayList<>(List.of(new byte[0], new byte[] {'0'}));
+    List<byte[]> words = new ArrayList<>();
+    List<byte[]> keys = new ArrayList<>();
+    KeyCursor cursor = new KeyCursor();
     boolean isWrite = false;
     for (List<String> command : commands) {
       Encoded each = encode(command);
       byte[] bytes = new byte[CommandCodec.sizeBound(each.args)];
       words.add(Arrays.copyOf(bytes, CommandCodec.write(bytes, 0, each.spec.id(), 0, each.args)));
       isWrite |= each.spec.isWrite();
+      for (cursor.reset(each.spec, each.args); cursor.next(); ) {
+        keys.add(each.args.bytes(cursor.index()));
+      }
     }
+    words.addAll(0, keys);
+    words.addAll(
+        0, List.of(new byte[0], Integer.toString(keys.size()).getBytes(StandardCharsets.US_ASCII)));
     CommandSpec spec = TABLE.internal(isWrite ? "exec" : "exec_ro");
     rows.add(spec);
     return new Encoded(spec, Args.of(words));

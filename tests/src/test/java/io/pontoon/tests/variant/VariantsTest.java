@@ -65,6 +65,7 @@ class VariantsTest {
   private static final String SCANS = "Scans while placement changes";
   private static final String TRANSACTIONS = "Transactions, and clients that wait";
   private static final String OVER_GROUPS = "Transactions over several groups";
+  private static final String COMMANDS = "Every data command, against one keyspace";
   private static final String MESSAGES = "Messages, keyspace events and client-side caching";
   private static final String SCRIPTS = "Scripts";
   private static final String RUNS = "The order of pipelines";
@@ -86,6 +87,7 @@ class VariantsTest {
           TRANSACTIONS,
           READS,
           OVER_GROUPS,
+          COMMANDS,
           MESSAGES,
           SCRIPTS,
           RUNS,
@@ -173,6 +175,11 @@ class VariantsTest {
   @TestFactory
   Stream<DynamicTest> ofTransactionsOverGroupsAreCaught() {
     return hunts(OVER_GROUPS, TransactionVariants.SIMULATION, TransactionVariants.OVER_GROUPS);
+  }
+
+  @TestFactory
+  Stream<DynamicTest> ofCommandsAreCaught() {
+    return hunts(COMMANDS, CommandVariants.SIMULATION, CommandVariants.ALL);
   }
 
   @TestFactory
@@ -294,6 +301,7 @@ class VariantsTest {
                 TransactionVariants.ALL,
                 TransactionVariants.OVER_GROUPS,
                 TransactionVariants.IN_SCENARIOS,
+                CommandVariants.ALL,
                 ReadVariants.ALL,
                 MessageVariants.ALL,
                 ScriptVariants.ALL,

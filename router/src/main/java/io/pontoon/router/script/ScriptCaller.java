@@ -30,6 +30,9 @@ public interface ScriptCaller {
   /** The script is about to call a command on these keys, named as they are stored. */
   void uses(CommandSpec spec, Args args);
 
+  /** A group is about to run the script in slices, so the router does not see its calls. */
+  void runsInSlices(GroupRequest request);
+
   /** Runs a command that the router answers itself and that changes nothing. */
   void runAtRouter(CommandSpec spec, Args args, Consumer<byte[]> reply);
 

@@ -81,6 +81,7 @@ public final class SlicedProcedure implements Procedure {
     }
 
     void begin() {
+      caller.runsInSlices(request);
       // The script decides itself what happens when memory is full.
       int flags = CommandCodec.ALLOW_OOM | database << CommandCodec.DATABASE_SHIFT;
       planner.firstSlice(request.group(), request.row(), flags, request.args(), this::sliced);

@@ -222,6 +222,22 @@ final class TransactionGapsTest extends Scenario {
     expect(CACHED + "GET #k", "$new");
   }
 
+  /** From its second call on, the router knows that the script is long and sends it in slices. */
+  @Test
+  void aLongScriptInvalidatesTheNearCache() {
+    String eval =
+        "EVAL for\ti=1,20000\tdo\tredis.call('incr',KEYS[1])for\tj=1,100\tdo\tend\tend\t"
+            + "return(redis.call('incr',ARGV[1])) 1 #count #k";
+    expect(eval, ":1");
+    for (int i = 0; i < 3; i++) {
+      expect(CACHED + "GET #k", "$1");
+    }
+
+    expect(eval, ":2");
+
+    expect(CACHED + "GET #k", "$2");
+  }
+
   @Test
   void aWokenMoveInvalidatesTheNearCache() {
     Supplier<String> move = ask(router(2), tagged("BLMOVE #from #to LEFT LEFT 0"), null);

@@ -18,6 +18,7 @@ import io.pontoon.router.request.PendingReply;
 import io.pontoon.router.request.Request;
 import io.pontoon.router.request.Routing;
 import io.pontoon.router.scatter.Countdown;
+import io.pontoon.router.script.GroupRequest;
 import io.pontoon.router.script.PublishingReply;
 import io.pontoon.router.script.ScriptCaller;
 import io.pontoon.router.script.ScriptOwner;
@@ -129,6 +130,11 @@ final class ScriptResult implements ScriptCaller, ReplySink {
   public void uses(CommandSpec spec, Args args) {
     usage.addCall(spec, args);
     writes.add(spec, args);
+  }
+
+  @Override
+  public void runsInSlices(GroupRequest request) {
+    writes.add(request.row(), request.args());
   }
 
   @Override

@@ -177,7 +177,7 @@ public final class NearCache {
               : replies.find(NearReplies.form(spec.id(), resp3));
       if (at < 0
           || now - replies.asOf(at) > maxLagMillis * 1_000_000L
-          || written.get(STRIPES) - replies.asOf(at) >= 0) {
+          || replies.generation != written.get(STRIPES)) {
         meters.miss();
         return null;
       }
@@ -222,6 +222,7 @@ public final class NearCache {
                   (same, before) ->
                       NearReplies.with(
                           before != null && before.isConfirmed() ? before : null,
+                          written.get(STRIPES),
                           form,
                           copy,
                           asOf));

@@ -17,7 +17,11 @@ final class NearReplies {
   /** Whether no write came while it was added to the cache. */
   private volatile boolean confirmed;
 
-  private NearReplies(int[] forms, long[] asOf, byte[][] replies) {
+  /** The time of the last write to all keys before its replies were requested. */
+  final long generation;
+
+  private NearReplies(long generation, int[] forms, long[] asOf, byte[][] replies) {
+    this.generation = generation;
     this.forms = forms;
     this.asOf = asOf;
     this.replies = replies;
@@ -29,9 +33,9 @@ final class NearReplies {
   }
 
   /** {@code others} with one more reply; {@code others} itself when it has a newer one. */
-  static NearReplies with(NearReplies others, int form, byte[] reply, long asOf) {
-    if (others == null) {
-      return new NearReplies(new int[] {form}, new long[] {asOf}, new byte[][] {reply});
+  static NearReplies with(NearReplies others, long generation, int form, byte[] reply, long asOf) {
+    if (others == null || others.generation != generation) {
+      return new NearReplies(generation, new int[] {form}, new long[] {asOf}, new byte[][] {reply});
     }
     int at = others.find(form);
     int size = others.forms.length;
@@ -42,6 +46,7 @@ final class NearReplies {
     int place = at >= 0 ? at : size;
     NearReplies all =
         new NearReplies(
+            generation,
             Arrays.copyOf(others.forms, wanted),
             Arrays.copyOf(others.asOf, wanted),
             Arrays.copyOf(others.replies, wanted));

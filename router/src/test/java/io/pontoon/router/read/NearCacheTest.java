@@ -153,6 +153,20 @@ class NearCacheTest {
   }
 
   @Test
+  void outdatedRepliesAreReplacedByThoseOfAReplicaThatWasCurrentEarlier() {
+    find(GET, "k", 0);
+    long current = now;
+    keep(GET, "k", "+old\r\n", now, current);
+    keep(STRLEN, "k", ":3\r\n", now, current);
+    otherLoop.outdateAll();
+    assertNull(find(GET, "k", 1000));
+    now += 1;
+    assertTrue(keep(GET, "k", "+newer\r\n", now, current));
+    assertEquals("+newer\r\n", find(GET, "k", 1000));
+    assertNull(find(STRLEN, "k", 1000));
+  }
+
+  @Test
   void itStaysWithinItsBytes() {
     NearCache small = new NearCache(clock, 4 << 10, 1 << 10, metrics);
     NearCache.ForLoop only = small.forLoop(new ReadMeters(metrics));

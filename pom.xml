@@ -242,6 +242,8 @@
               <arg>-Xlint:all,-processing,-serial,-incubating</arg>
               <arg>--add-modules=jdk.incubator.vector</arg>
               <arg>-Werror</arg>
+              <!-- The launcher of javac starts with a heap of 8 MB, which costs many full collections. -->
+              <arg>-J-Xms400m</arg>
               <arg>-J-XX:+UseSerialGC</arg>
               <arg>-J-XX:TieredStopAtLevel=1</arg>
             </compilerArgs>

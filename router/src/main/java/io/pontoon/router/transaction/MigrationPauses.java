@@ -36,8 +36,8 @@ public final class MigrationPauses {
    * A move has aborted an attempt. One slot that cannot arrive is no reason to stop the others,
    * unless it has cost a long attempt.
    *
-   * @return the time of a long attempt, which should not count against the deadline; at most one
-   *     more deadline in all, because a slot may never arrive
+   * @return the time of a long attempt, which should not count against the deadline. The first is
+   *     returned whole, and further ones up to one deadline in all, because a slot may never arrive
    */
   long aborted(Aborts aborts, long deadline, long attemptNanos) {
     ClusterClient cluster = loop.clusterClient();
@@ -51,7 +51,9 @@ public final class MigrationPauses {
     if (aborts.needsPause) {
       ask();
     }
-    long refund = wasLong ? Math.min(attemptNanos, cluster.deadline() - aborts.refundedNanos) : 0;
+    long most =
+        aborts.refundedNanos == 0 ? attemptNanos : cluster.deadline() - aborts.refundedNanos;
+    long refund = wasLong ? Math.min(attemptNanos, Math.max(0, most)) : 0;
     aborts.refundedNanos += refund;
     return refund;
   }

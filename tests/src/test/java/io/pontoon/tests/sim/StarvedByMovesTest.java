@@ -55,6 +55,31 @@ final class StarvedByMovesTest extends Scenario {
     judge();
   }
 
+  /** Each of four trials takes three seconds, which makes more than two deadlines. */
+  @Test
+  void theFirstLongAttemptDoesNotCountHoweverLongItWas() {
+    start(1, config -> config.with(NodeConfig.CLUSTER_REPLICAS, 1));
+    String last = key(1);
+    String script =
+        "EVAL local\tn=0\tfor\ti=1,4\tdo\tn=n+redis.call('INCR',KEYS[i])end\treturn(n) 4 %s %s %s %s"
+            .formatted(key(2), key(1), key(2), last);
+    ask(router(1), script, ":4");
+    judge();
+
+    delay(router(1), leader(2), 3_000 * MILLI);
+    Supplier<String> reply = ask(router(1), script, null);
+    for (int group : new int[] {1, 2, 1}) {
+      pass(2_500 * MILLI);
+      delay(router(1), leader(group), 3_500 * MILLI);
+      pass(500 * MILLI);
+    }
+    pass(SECOND);
+    move(last);
+
+    await("the reply", () -> reply.get() != null);
+    assertEquals(":8", reply.get());
+  }
+
   /** The lock of all keys stays in the source for as long as the other group is delayed. */
   @Test
   void aSlotThatWaitsForALockOfAllKeysIsNotClosedAfterwards() {

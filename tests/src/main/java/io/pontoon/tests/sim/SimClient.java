@@ -217,6 +217,7 @@ public final class SimClient {
       if (open.isEmpty()) {
         world.placementErrors().idle(this, false);
       }
+      world.bursts().replied(world.now());
       world.coverage().replied(pendingCommand, reply);
       pendingCommand.replied(reply);
     }
@@ -252,7 +253,7 @@ public final class SimClient {
     } else if (resting) {
       whenDone.run();
     } else {
-      world.after(chance.around(thinks), this::work);
+      world.after(world.bursts().pause(world.now()) + chance.around(thinks), this::work);
     }
   }
 }

@@ -4,6 +4,7 @@ import io.pontoon.common.config.NodeAddress;
 import io.pontoon.common.env.sim.PowerCut;
 import io.pontoon.common.env.sim.SimDisk;
 import io.pontoon.common.topology.ClusterMap;
+import io.pontoon.tests.sim.base.Bursts;
 import io.pontoon.tests.sim.base.Disruptions;
 import io.pontoon.tests.sim.base.EventQueue;
 import io.pontoon.tests.sim.base.Reply;
@@ -48,6 +49,7 @@ public final class SimWorld {
   private final Losses losses = new Losses();
   private final Coverage coverage = new Coverage(this);
   private final Disruptions disruptions = new Disruptions();
+  private final Bursts bursts = new Bursts();
   private final List<String> undecided = new ArrayList<>();
 
   private Supplier<Collection<String>> keysInUse = List::of;
@@ -220,6 +222,10 @@ public final class SimWorld {
 
   public Disruptions disruptions() {
     return disruptions;
+  }
+
+  public Bursts bursts() {
+    return bursts;
   }
 
   public Coverage coverage() {

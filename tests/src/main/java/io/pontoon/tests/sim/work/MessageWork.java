@@ -218,7 +218,7 @@ final class MessageWork {
         }
         default -> {
           call = new Call("SET", key, "1");
-          expect(SET, key, key.substring(0, 3) + client.number(), call);
+          expect(SET, key, key.substring(0, 3) + " of " + client.number(), call);
         }
       }
       return call;

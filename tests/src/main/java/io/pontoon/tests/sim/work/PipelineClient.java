@@ -237,7 +237,8 @@ final class PipelineClient implements Work, Asker {
   /** Nothing is in flight any more. */
   private void drained() {
     if (unsent.isEmpty() && role == Role.WRITER) {
-      wakeAfter(random.around(40 * MILLI + world.plan().thinkNanos()));
+      long pause = world.bursts().pause(world.now());
+      wakeAfter(pause + random.around(40 * MILLI + world.plan().thinkNanos()));
     } else if (unsent.isEmpty() && role == Role.POPPER && received == null) {
       wakeAfter(random.around(10 * MILLI));
     } else if (unsent.isEmpty() ? received != null : pace == Pace.SERIAL) {

@@ -46,6 +46,10 @@ record Call(List<String> words, String summary, List<Access> accesses, boolean r
     return new Call(words, String.join(" ", words), accesses, repliesEach);
   }
 
+  boolean isScript() {
+    return words.getFirst().startsWith("EVAL");
+  }
+
   String[] command() {
     return words.toArray(String[]::new);
   }

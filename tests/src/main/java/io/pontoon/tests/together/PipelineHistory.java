@@ -43,6 +43,7 @@ public final class PipelineHistory {
 
   private final History clock;
   private final boolean faultless;
+  private final boolean mayStopScripts;
   private final List<Transaction> transactions = new ArrayList<>();
   private final List<Message> messages = new ArrayList<>();
 
@@ -75,8 +76,10 @@ public final class PipelineHistory {
    *
    * @param clock in nanoseconds
    * @param faultless whether the cluster suffers no faults: then no message or item may be lost
+   * @param mayStopScripts whether {@code maxmemory} may stop a script at its first write
    */
-  public PipelineHistory(History clock, boolean faultless) {
+  public PipelineHistory(History clock, boolean faultless, boolean mayStopScripts) {
+    this.mayStopScripts = mayStopScripts;
     this.clock = clock;
     this.faultless = faultless;
   }
@@ -275,7 +278,22 @@ public final class PipelineHistory {
 
     @Override
     void unknown() {
-      failed(Fate.UNKNOWN);
+      if (!mayStopScripts || calls.stream().noneMatch(Call::isScript)) {
+        failed(Fate.UNKNOWN);
+        return;
+      }
+      // Each script may have been stopped by itself, and after it had published.
+      for (Call call : calls) {
+        List<Step> onKeys = new ArrayList<>();
+        for (Access access : call.accesses()) {
+          if (access.verb() == Verb.PUBLISH) {
+            ended(access, Fate.UNKNOWN, add(List.of(access.unanswered()), Fate.UNKNOWN));
+          } else {
+            onKeys.add(access.unanswered());
+          }
+        }
+        add(onKeys, Fate.UNKNOWN);
+      }
     }
 
     private void failed(Fate fate) {

@@ -63,7 +63,9 @@ final class PipelineWork {
   PipelineWork(SimWorld world) {
     this.world = world;
     this.faultless = world.plan().isFaultless();
-    this.history = new PipelineHistory(History.ofOneThread(world::now), faultless);
+    this.history =
+        new PipelineHistory(
+            History.ofOneThread(world::now), faultless, world.plan().hasMemoryPressure());
     this.pipelines = new Pipelines(history, this::groupOf);
     for (Role role : ROLES) {
       clients.add(new PipelineClient(world, this, FIRST_CLIENT + clients.size(), role));

@@ -42,9 +42,11 @@ final class MixedWorldsTest {
   void aThirdOfTheWorldsAreTheDefaultClusterAndASeventhHaveOnlyPlacement() {
     List<Settings> drawn =
         LongStream.range(0, 600).mapToObj(seed -> MixedSettings.draw(seed, SECONDS)).toList();
-    assertEquals(200, drawn.stream().filter(Settings::isDefaultCluster).count(), 40);
+    assertEquals(200.0, (double) drawn.stream().filter(Settings::isDefaultCluster).count(), 40);
     assertEquals(
-        86, drawn.stream().filter(each -> Plan.draw(1, each).isPlacementOnly()).count(), 25);
+        86.0,
+        (double) drawn.stream().filter(each -> Plan.draw(1, each).isPlacementOnly()).count(),
+        25);
   }
 
   @Test

@@ -119,11 +119,7 @@ public final class Nemesis {
         node.downFor(fault.lasts());
         node.stop();
       }
-      case ROUTER_KILL -> {
-        SimRouter router = world.router(chance);
-        router.die(SimProcess.End.KILLED);
-        world.after(fault.lasts(), router::start);
-      }
+      case ROUTER_KILL -> kill(world.router(chance), fault);
       case DISK_FULL, FSYNC_FAILURE, WRITE_FAILURE, LOG_ROT, SNAPSHOT_ROT, SLOW_DISK, LYING_DISK ->
           disks.strike(fault, target(chance), chance);
       case WIPE -> {
@@ -288,6 +284,11 @@ public final class Nemesis {
   private void kill(SimNode node, Fault fault, SimProcess.End how) {
     node.downFor(fault.lasts());
     node.die(how);
+  }
+
+  private void kill(SimRouter router, Fault fault) {
+    router.die(SimProcess.End.KILLED);
+    world.after(fault.lasts(), router::start);
   }
 
   private void blackout(Fault fault, SimRandom chance) {

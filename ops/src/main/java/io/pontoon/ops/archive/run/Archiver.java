@@ -6,6 +6,7 @@ import io.pontoon.common.env.ErrorText;
 import io.pontoon.common.protocol.archive.ArchiveRun;
 import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.ops.archive.ArchiveException;
+import io.pontoon.ops.archive.BaseName;
 import io.pontoon.ops.archive.Catalog;
 import io.pontoon.ops.archive.LogHeader;
 import io.pontoon.ops.archive.LogName;
@@ -160,7 +161,16 @@ public final class Archiver {
     RunState.Head head = head(catalog);
     state.head = head;
     catalog.marker().pauses().forEach(state.marker::add);
-    state.timeline.finishedBases().forEach(state.marker::add);
+    List<BaseName> written = catalog.marker().bases();
+    for (BaseName listed : state.timeline.finishedBases()) {
+      if (!catalog.unusableByName().containsKey(listed)) {
+        state.marker.add(listed);
+      } else { // Its name may be wrong, so the marker keeps the one under which it was written.
+        written.stream()
+            .filter(each -> each.sequence() == listed.sequence())
+            .forEach(state.marker::add);
+      }
+    }
     for (Range range : catalog.ranges()) {
       if (!range.bases().isEmpty()) {
         state.base = range.bases().getLast();

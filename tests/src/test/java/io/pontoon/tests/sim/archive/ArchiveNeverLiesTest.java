@@ -451,6 +451,18 @@ final class ArchiveNeverLiesTest extends ArchivedScenario {
   }
 
   @Test
+  void aRestartedArchiverDoesNotVouchForARenamedBase() throws IOException {
+    writeHistory();
+    String manifest = archiver.timeline().url(catalog().bases().getLast().name().manifest());
+    ObjectFault.POSTDATE.strike(manifest, objects.objects, objects.unlisted);
+
+    startRun(this::connect);
+    write();
+
+    assertEquals(state, strings(restore().at(Restore.LATEST, false)));
+  }
+
+  @Test
   void aRestoreSaysThatItFallsBack() throws IOException {
     writeHistory();
     String piece = catalog().bases().getLast().name().piece(1, 0);

@@ -37,7 +37,7 @@ final class Databases {
     exclusive.remove(Integer.valueOf(0));
     shared.add(0);
     while (shared.size() < SHARED) {
-      shared.add(exclusive.remove(random.below(exclusive.size())));
+      shared.add(exclusive.remove(/* index */ random.below(exclusive.size())));
     }
   }
 
@@ -48,7 +48,7 @@ final class Databases {
     if (usable.size() < 2) {
       return List.of();
     }
-    int first = usable.remove(random.below(usable.size()));
+    int first = usable.remove(/* index */ random.below(usable.size()));
     return List.of(first, random.pick(usable));
   }
 

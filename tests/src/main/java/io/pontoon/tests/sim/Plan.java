@@ -111,6 +111,20 @@ public record Plan(
         : router.with(RouterConfig.DEADLINE, deadline);
   }
 
+  /**
+   * No error is excused if placement is the only fault, so those worlds have the default timers.
+   * With drawn ones, a node that rotates a few WAL segments already counts as down.
+   */
+  private static NodeConfig withTimers(NodeConfig drawn, Settings settings) {
+    NodeConfig defaults = NodeConfig.defaults();
+    return isPlacementOnly(settings.faults())
+        ? drawn
+            .with(NodeConfig.RAFT_TICK, defaults.get(NodeConfig.RAFT_TICK))
+            .with(NodeConfig.RAFT_HEARTBEAT, defaults.get(NodeConfig.RAFT_HEARTBEAT))
+            .with(NodeConfig.RAFT_ELECTION_TIMEOUT, defaults.get(NodeConfig.RAFT_ELECTION_TIMEOUT))
+        : drawn;
+  }
+
   private static boolean isPlacementOnly(Set<FaultKind> kinds) {
     return kinds.contains(FaultKind.MAXMEMORY) && kinds.stream().allMatch(Plan::causesNoErrors);
   }
@@ -247,7 +261,7 @@ public record Plan(
     }
     long safety = safety(settings, chance);
     int replicas = nodes >= 5 && chance.chance(0.3) ? 5 : Math.min(3, nodes);
-    NodeConfig node = founded(node(addresses, replicas, chance), settings);
+    NodeConfig node = withTimers(founded(node(addresses, replicas, chance), settings), settings);
     RouterConfig router = router(addresses, chance, settings);
     int lanes = chance.chance(0.8) ? 1 : 2;
     int routerLoops = chance.chance(0.8) ? 1 : 2;

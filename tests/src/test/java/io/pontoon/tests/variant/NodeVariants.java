@@ -24,7 +24,7 @@ final class NodeVariants {
                   "header.acked() == 0 || header.acked() == router.jointRound();",
                   "true;",
                   1,
-                  "MGET")
+                  "GET")
               .under("round-behind-refused", 0),
           Variant.of(
                   "unreachable learners count as catching up",

@@ -64,7 +64,7 @@ final class SerialSearch {
     this.replay = replay;
     this.steps =
         unordered.stream()
-            .sorted(Comparator.comparing(Step::role).thenComparing(SerialSearch::likelyTime))
+            .sorted(Comparator.comparing(Step::role).thenComparingLong(SerialSearch::likelyTime))
             .toList();
     this.before = new long[steps.size()];
     for (int i = 0; i < steps.size() && steps.get(i).role == Role.REQUIRED; i++) {

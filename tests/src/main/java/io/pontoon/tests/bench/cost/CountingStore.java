@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.KeyCursor;
+import io.pontoon.common.command.KeyNames;
 import io.pontoon.common.command.ScriptRequest;
 import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.command.wire.ScriptRefusal;
@@ -159,7 +160,7 @@ final class CountingStore implements Stage.Server, AutoCloseable {
     Args args = Args.of(bytes);
     CommandSpec spec = named.isInternal() ? named : named.refine(args);
     rows.add(spec);
-    return new Encoded(spec, args);
+    return new Encoded(spec, new KeyNames().of(0, spec, args));
   }
 
   private Encoded transaction(List<List<String>> commands) {

@@ -4,10 +4,8 @@ import io.pontoon.common.command.CommandErrors;
 import io.pontoon.common.command.CommandReplies;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
-import io.pontoon.common.command.KeyNames;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
-import io.pontoon.common.ring.Database;
 import io.pontoon.node.blocked.BlockedCommands;
 import io.pontoon.node.message.EventBuffer;
 import io.pontoon.node.replica.machine.Commands;
@@ -66,11 +64,6 @@ public final class Store implements AutoCloseable {
     execution.settings().moduleTypes(false);
   }
 
-  /** Commands execute as in a log entry of this cluster version. */
-  void atClusterVersion(int version) {
-    execution.settings().entryVersion(version);
-  }
-
   /** What a sweep does that names the key. */
   void sweep(String key) {
     execution.at(now, seed);
@@ -119,24 +112,10 @@ public final class Store implements AutoCloseable {
     } else if (CommandReplies.answers(spec)) {
       ABOUT_COMMANDS.reply(spec, args, reply);
     } else {
-      nameDestinationOfCopy(spec, args);
       execution.begin(spec, now, seed++);
       COMMANDS.run(execution);
     }
     return reply.toBytes();
-  }
-
-  /** A router gives the destination of COPY the prefix of its option DB. */
-  private static void nameDestinationOfCopy(CommandSpec spec, Args args) {
-    if (spec.name().equals("copy")
-        && !Database.hasPrefix(args.array(), args.offset(0), args.length(0))
-        && !Database.hasPrefix(args.array(), args.offset(1), args.length(1))) {
-      Args named = new KeyNames().of(0, spec, args).copy();
-      args.reset(named.array());
-      for (int i = 0; i < named.count(); i++) {
-        args.add(named.offset(i), named.length(i));
-      }
-    }
   }
 
   /** Runs a row as it comes out of the log: nobody has looked at the arguments. */

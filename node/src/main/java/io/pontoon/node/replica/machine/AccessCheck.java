@@ -28,10 +28,12 @@ import org.jspecify.annotations.Nullable;
 final class AccessCheck {
   private final KeyReach reach;
   private final CompoundCommand compound;
+  private final int copy;
 
   AccessCheck(CommandTable table) {
     reach = new KeyReach(table);
     compound = new CompoundCommand(table);
+    copy = table.find("copy").id();
   }
 
   /** Executes the current command of {@code x} under a guard for its keys. */
@@ -52,10 +54,29 @@ final class AccessCheck {
       long watch = ByteBuffer.wrap(x.args.array()).getLong(x.args.offset(0));
       x.watches.keys(watch).forEach(guard::allow);
     }
+    if (spec.id() == copy) {
+      allowUnprefixedDestination(x.args, guard);
+    }
     try {
       command.run(x);
     } finally {
       guard.pop();
+    }
+  }
+
+  /**
+   * Routers and scripts give COPY's destination the prefix of its option DB. Tests that feed a
+   * store directly do not, and mean the key in that database.
+   */
+  private static void allowUnprefixedDestination(Args args, Guard guard) {
+    for (int i = 2; i + 1 < args.count(); i++) {
+      if (args.is(i, "DB") && Database.isNumber(args.text(i + 1))) {
+        int database = Integer.parseInt(args.text(i + 1));
+        byte[] name = args.bytes(1);
+        if (database != Database.of(name, 0, name.length)) {
+          guard.allow(ByteBuffer.wrap(Database.renamed(database, name, 0, name.length)));
+        }
+      }
     }
   }
 

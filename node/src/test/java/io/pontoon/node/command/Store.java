@@ -64,6 +64,11 @@ public final class Store implements AutoCloseable {
     execution.settings().moduleTypes(false);
   }
 
+  /** Commands execute as in a log entry of this cluster version. */
+  void atClusterVersion(int version) {
+    execution.settings().entryVersion(version);
+  }
+
   /** What a sweep does that names the key. */
   void sweep(String key) {
     execution.at(now, seed);

@@ -106,7 +106,7 @@ public final class Pipelines {
   /** A command on one key, which may be one that expires. */
   private Call single(Asker client, List<String> tags) {
     String tag = client.pick(tags);
-    List<String> recent = leases.computeIfAbsent(tag, unused -> new ArrayList<>());
+    List<String> recent = leases.computeIfAbsent(tag, _ -> new ArrayList<>());
     int kind = client.below(100);
     if (kind < 5) {
       recent.addFirst(tag + "lease" + elements);

@@ -28,7 +28,7 @@ public final class CommandSimulation {
       run(plan(seed, SHARDS, faults, seconds), new Trace(false));
       return null;
     } catch (SimFailure failure) {
-      return failure.getMessage().lines().findFirst().orElse("");
+      return String.valueOf(failure.getMessage()).lines().findFirst().orElse("");
     }
   }
 

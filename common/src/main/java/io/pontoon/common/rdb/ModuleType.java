@@ -8,7 +8,8 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public enum ModuleType {
   JSON("ReJSON-RL", "ReJSON", "json", 3, 4),
-  BLOOM("MBbloom--", "bf", "bf", BloomLayout.ENCODING, BloomLayout.ENCODING);
+  BLOOM("MBbloom--", "bf", "bf", BloomLayout.ENCODING, BloomLayout.ENCODING),
+  SUGGESTIONS("trietype0", "search", "suggestion", 0, 2);
 
   /** The version that MODULE LIST reports: that of the modules in Redis 8.2. */
   public static final int VERSION = 80200;

@@ -1,5 +1,7 @@
 package io.pontoon.common.rdb;
 
+import java.util.Set;
+
 import java.util.Arrays;
 import java.util.StringTokenizer;
 
@@ -43,7 +45,7 @@ public final class RdbInput {
   private StringTokenizer activeTimes;
   private HashTemplates templates;
   private boolean isRestricted;
-  private boolean skipsModules;
+  private Set<ModuleType> skippedModules = Set.of();
 
   /**
    * Reads from an array. Longer strings than {@code stringMax} are passed over, and packed ones
@@ -91,13 +93,13 @@ public final class RdbInput {
     return isRestricted;
   }
 
-  /** Treats all module types as unsupported, as RESTORE does below cluster version 8. */
-  public void skipModules() {
-    skipsModules = true;
+  /** Treats module types as unsupported, as RESTORE does below their cluster version. */
+  public void skipModules(ModuleType... types) {
+    skippedModules = Set.of(types);
   }
 
-  boolean skipsModules() {
-    return skipsModules;
+  boolean skips(ModuleType type) {
+    return skippedModules.contains(type);
   }
 
   /** Strings that were too long: they were read as empty ones. */

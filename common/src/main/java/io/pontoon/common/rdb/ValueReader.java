@@ -59,7 +59,7 @@ public final class ValueReader {
     long id = in.readNumber();
     int encoding = ModuleType.encodingIn(id);
     ModuleType type = ModuleType.named(ModuleType.nameIn(id)).orElse(null);
-    if (type == null || in.skipsModules()) {
+    if (type == null || in.skips(type)) {
       return UnsupportedValues.skipModule(in, id);
     }
     if (!type.reads(encoding)) {

@@ -222,7 +222,7 @@ public final class Pages {
     return switch (type) {
       case LIST -> keyspace.lists().pageBound(entry);
       case SET -> keyspace.sets().pages(entry);
-      case SORTED_SET -> keyspace.sortedSets().pageBound(entry);
+      case SORTED_SET, SUGGESTIONS -> keyspace.sortedSets().pageBound(entry);
       case STREAM -> keyspace.streams().pageBound(entry);
       case HASH -> keyspace.hashes().pages(entry);
       default -> NativeMemory.getInt(keyspace.valueAddress(entry) + BOUND);

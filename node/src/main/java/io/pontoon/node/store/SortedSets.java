@@ -69,6 +69,11 @@ public final class SortedSets {
     return scores.create(key, offset, length);
   }
 
+  /** As {@link #create}, for another type of value that is stored as a sorted set. */
+  public long createAs(ValueType type, byte[] key, int offset, int length) {
+    return keyspace.create(type, key, offset, length, EMPTY);
+  }
+
   /** Begins a sorted set that no key holds yet, see {@link Keyspace#give}. */
   public long draft(byte[] key, int offset, int length, long chance) {
     return keyspace

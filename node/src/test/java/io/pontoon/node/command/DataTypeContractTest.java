@@ -58,6 +58,11 @@ class DataTypeContractTest {
               "MBbloom--",
               (s, n) -> s.run("BF.INSERT", "k", "ERROR", "1e-9", "ITEMS", "v" + n),
               "DUMP k");
+      case SUGGESTIONS ->
+          new Sample(
+              "trietype0",
+              (s, n) -> s.run("FT.SUGADD", "k", "V" + n, "" + (1 + n % 7), "PAYLOAD", "p" + n),
+              "FT.SUGGET k v MAX 9999 WITHSCORES WITHPAYLOADS");
       case PAGE, LAZY_FREE -> throw new IllegalArgumentException("no key holds a " + type);
     };
   }

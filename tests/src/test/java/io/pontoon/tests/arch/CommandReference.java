@@ -55,7 +55,7 @@ final class CommandReference {
   }
 
   private static String title(String group) {
-    if (ModuleType.ofCommandGroup(group).isPresent()) {
+    if (group.equals("json") || group.equals("bf")) {
       return group.toUpperCase(Locale.ROOT);
     }
     return group.substring(0, 1).toUpperCase(Locale.ROOT) + group.substring(1).replace('-', ' ');

@@ -16,7 +16,7 @@ final class SampleValues {
 
   /** Commands for any type use the keys of these groups. */
   private static final List<String> TYPES =
-      List.of("string", "hash", "list", "set", "sorted-set", "stream", "json", "bf");
+      List.of("string", "hash", "list", "set", "sorted-set", "stream", "json", "bf", "suggestion");
 
   /** The words for an argument; "GROUP.NAME" comes before "NAME". */
   private static final Map<String, List<String>> WORDS =

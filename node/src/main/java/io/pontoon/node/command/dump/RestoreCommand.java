@@ -1,5 +1,8 @@
 package io.pontoon.node.command.dump;
 
+import io.pontoon.common.rdb.ModuleType;
+import io.pontoon.common.topology.ClusterVersion;
+
 import static io.pontoon.node.store.Keyspace.ABSENT;
 import static io.pontoon.node.store.Keyspace.NO_EXPIRY;
 
@@ -154,7 +157,9 @@ public final class RestoreCommand {
       in.restrict();
     }
     if (!x.settings().moduleTypes()) {
-      in.skipModules();
+      in.skipModules(ModuleType.values());
+    } else if (x.settings().entryVersion() < ClusterVersion.SEARCH_FEATURES) {
+      in.skipModules(ModuleType.SUGGESTIONS);
     }
     try {
       String skipped = ValueReader.readPayload(in, version(), builder);

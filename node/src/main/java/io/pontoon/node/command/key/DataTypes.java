@@ -1,5 +1,7 @@
 package io.pontoon.node.command.key;
 
+import io.pontoon.node.command.suggestion.SuggestionsType;
+
 import io.pontoon.common.rdb.ModuleType;
 import io.pontoon.node.command.bloom.BloomType;
 import io.pontoon.node.command.hash.HashType;
@@ -44,6 +46,7 @@ public final class DataTypes {
       case STREAM -> new StreamType();
       case JSON -> new JsonType();
       case BLOOM -> new BloomType();
+      case SUGGESTIONS -> new SuggestionsType();
       case PAGE, LAZY_FREE -> throw new IllegalArgumentException("no key holds a " + type);
     };
   }

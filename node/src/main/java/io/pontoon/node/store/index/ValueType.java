@@ -12,6 +12,7 @@ public enum ValueType {
   STREAM(5),
   JSON(6),
   BLOOM(7),
+  SUGGESTIONS(8),
 
   /** A part of a large value, which its key's entry names. No key finds it. */
   PAGE(14),

@@ -131,6 +131,10 @@ public final class ValuePieces implements ValueVisitor {
       filter = BloomPieces.read(fields);
       return;
     }
+    if (module == ModuleType.SUGGESTIONS) {
+      type = SuggestionPieces.send(fields, key, sink) ? type : "";
+      return;
+    }
     ValueWriter writer = new ValueWriter(256);
     ModuleOutput value = new ModuleOutput(writer, module, fields.encoding());
     value.copy(fields);

@@ -157,6 +157,10 @@ public final class ValueSummary implements ValueVisitor {
       DocumentSummary.add(fields, content);
       return;
     }
+    if (module == ModuleType.SUGGESTIONS) {
+      SuggestionPieces.summarize(fields, content);
+      return;
+    }
     while (fields.next() != ModuleInput.Field.END) {
       if (fields.next() == ModuleInput.Field.STRING) {
         content.add(content.count(), fields.readString());

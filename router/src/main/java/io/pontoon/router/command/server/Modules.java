@@ -12,8 +12,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class Modules {
   private static final List<String> NAMES =
-      Stream.concat(Stream.of(ModuleType.values()).map(ModuleType::moduleName), Stream.of("search"))
-          .toList();
+      Stream.of(ModuleType.values()).map(ModuleType::moduleName).toList();
 
   private Modules() {}
 

@@ -14,12 +14,7 @@ final class OmittedSearch {
     return switch (name.toUpperCase(Locale.ROOT)) {
       case "FT.HYBRID" -> "rank fusion; use FT.SEARCH with a filtered KNN clause";
       case "FT.PROFILE" -> "profiler; FT.EXPLAIN shows how a query is parsed";
-      case "FT.SUGADD", "FT.SUGGET", "FT.SUGDEL", "FT.SUGLEN" ->
-          "suggestion dictionaries; use a prefix query";
-      case "FT.SYNADD", "FT.SYNUPDATE", "FT.SYNDUMP" ->
-          "synonyms; join the words with | in the query";
-      case "FT.SPELLCHECK", "FT.DICTADD", "FT.DICTDEL", "FT.DICTDUMP" ->
-          "spelling correction; use a fuzzy query";
+      case "FT.SYNADD" -> "numbered synonym groups of RediSearch 1; use FT.SYNUPDATE";
       case "FT.ADD", "FT.SAFEADD", "FT.DEL", "FT.GET", "FT.MGET" ->
           "document commands of RediSearch 1; use HSET, DEL and HGETALL";
       default -> null;

@@ -1,8 +1,7 @@
 package io.pontoon.common.rdb;
 
-import java.util.Set;
-
 import java.util.Arrays;
+import java.util.Set;
 import java.util.StringTokenizer;
 
 /**

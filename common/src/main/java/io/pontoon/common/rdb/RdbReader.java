@@ -149,7 +149,8 @@ public final class RdbReader {
         in.readLength();
       }
       case FUNCTION -> to.function(in.readString());
-      case MODULE_AUX -> UnsupportedValues.skipModule(in, in.readNumber());
+      case MODULE_AUX ->
+          SpellingDictionaries.read(in, each -> to.about(SpellingDictionaries.ABOUT, each));
       default -> {
         if (code == SLOT_IMPORT && RdbVersion.isValkey(in.version())) {
           readSlotImport();

@@ -1,9 +1,9 @@
 package io.pontoon.common.rdb;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import java.util.Arrays;
 import org.jspecify.annotations.NullMarked;
-
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 /**
  * An entry of a suggestion dictionary, and its form in Redis's dumps. A dumped dictionary is the

@@ -8,10 +8,12 @@ import io.pontoon.common.search.query.SearchRequest;
 import io.pontoon.common.search.result.IndexFigures;
 import io.pontoon.common.search.result.Round;
 import io.pontoon.common.search.result.TextStatistics;
+import io.pontoon.common.search.spelling.SpellCheck;
 import io.pontoon.node.search.index.IndexContents;
 import io.pontoon.node.search.query.DeferredTask;
 import io.pontoon.node.search.query.MatchTask;
 import io.pontoon.node.search.query.SearchTask;
+import io.pontoon.node.search.query.SpellingTask;
 import io.pontoon.node.search.query.StatisticsTask;
 import io.pontoon.node.search.query.TagValuesTask;
 import io.pontoon.node.search.table.Dictionary;
@@ -169,6 +171,11 @@ public final class SearchIndex implements AutoCloseable {
   /** Its result is for {@code TagValues}. */
   public QueryTask tagValues(Field field, Scope scope) {
     return new DeferredTask(contents, () -> new TagValuesTask(contents, field, scope));
+  }
+
+  /** Its result is for {@code Corrections}. */
+  public QueryTask spelling(SpellCheck check, Scope scope) {
+    return new DeferredTask(contents, () -> new SpellingTask(contents, check, scope));
   }
 
   /** Frees a part of the memory; returns true when all is free. Nothing else may be called then. */

@@ -144,6 +144,12 @@ final class KeyWriter implements AutoCloseable {
     new IndexWriter(pipelines.all().getFirst(), report, replaces, false).restore(catalog);
   }
 
+  /** Recreates a spelling dictionary of a dump of Redis. */
+  void dictionary(String nameAndWords) {
+    new IndexWriter(pipelines.all().getFirst(), report, replaces, false)
+        .addDictionary(nameAndWords);
+  }
+
   /** Loads a script that later commands may call by its hash. */
   void script(String source) {
     pipelines.all().getFirst().insist(Words.of("SCRIPT", "LOAD", source), true);

@@ -1,6 +1,7 @@
 package io.pontoon.ops.transfer;
 
 import io.pontoon.common.rdb.RdbWriter;
+import io.pontoon.common.rdb.SpellingDictionaries;
 import io.pontoon.common.rdb.ValueVisitor;
 import io.pontoon.ops.transfer.key.IgnoredValue;
 import io.pontoon.ops.transfer.key.Key;
@@ -63,6 +64,8 @@ final class SnapshotLoad implements Snapshots.Keys {
       writer.script(value);
     } else if (name.equals(RdbWriter.SEARCH_CATALOG)) {
       writer.indexes(value);
+    } else if (name.equals(SpellingDictionaries.ABOUT)) {
+      writer.dictionary(value);
     }
   }
 }

@@ -31,11 +31,11 @@ final class AggregateCommand {
     List<String> all = call.words();
     this.call = call;
     this.index = call.index(all.getFirst());
-    this.request =
-        AggregateRequest.parse(
-            all.subList(1, all.size()), index.definition(), call.defaultDialect());
+    List<String> expanded =
+        SynonymCommands.expandAggregate(call, index, all.subList(1, all.size()));
+    this.request = AggregateRequest.parse(expanded, index.definition(), call.defaultDialect());
     // Nodes do not know the default dialect.
-    this.words = new ArrayList<>(all.subList(1, all.size()));
+    this.words = new ArrayList<>(expanded);
     words.addAll(List.of("DIALECT", String.valueOf(request.query().dialect())));
   }
 

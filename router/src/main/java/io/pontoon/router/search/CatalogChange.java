@@ -127,9 +127,17 @@ final class CatalogChange implements Procedure {
               + SearchCatalog.INDEXES_MAX
               + " indexes; drop one first");
     }
+    if (CatalogShare.dictionaries(catalog, _ -> true) > SearchCatalog.DICTIONARIES_MAX) {
+      throw new SearchException(
+          "ERR a cluster can have at most "
+              + SearchCatalog.DICTIONARIES_MAX
+              + " dictionaries; empty one first");
+    }
     if (catalog.encode().length > SearchCatalog.BYTES_MAX) {
       throw new SearchException(
-          "ERR the definitions and aliases of all indexes would exceed 4 MiB; drop some first");
+          "ERR the definitions and aliases of all indexes would exceed 4 MiB"
+              + (catalog.lists().isEmpty() ? "" : ", with synonyms and dictionaries")
+              + "; drop some first");
     }
     return catalog;
   }

@@ -3,7 +3,8 @@ package io.pontoon.router.search;
 import io.pontoon.common.search.SearchException;
 import io.pontoon.common.search.catalog.IndexEntry;
 import io.pontoon.common.search.catalog.SearchCatalog;
-import java.util.function.ToLongFunction;
+import io.pontoon.common.search.catalog.WordList;
+import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -25,13 +26,20 @@ final class CatalogShare {
     if (keyspace.isEmpty()) {
       return after;
     }
-    if (exceeds(before, after, keyspace, index -> 1, SearchCatalog.INDEXES_MAX)) {
+    if (exceeds(before, after, keyspace, CatalogShare::indexes, SearchCatalog.INDEXES_MAX)) {
       throw new SearchException(
           "ERR this keyspace has its share of the cluster's "
               + SearchCatalog.INDEXES_MAX
               + " indexes; drop one first");
     }
-    if (exceeds(before, after, keyspace, index -> index.encode().length, SearchCatalog.BYTES_MAX)) {
+    if (exceeds(
+        before, after, keyspace, CatalogShare::dictionaries, SearchCatalog.DICTIONARIES_MAX)) {
+      throw new SearchException(
+          "ERR this keyspace has its share of the cluster's "
+              + SearchCatalog.DICTIONARIES_MAX
+              + " dictionaries; empty one first");
+    }
+    if (exceeds(before, after, keyspace, CatalogShare::bytes, SearchCatalog.BYTES_MAX)) {
       throw new SearchException(
           "ERR this keyspace would exceed its share of the 4 MiB for definitions and aliases of"
               + " indexes; drop some first");
@@ -40,21 +48,36 @@ final class CatalogShare {
   }
 
   private static boolean exceeds(
-      SearchCatalog before,
-      SearchCatalog after,
-      String keyspace,
-      ToLongFunction<IndexEntry> size,
-      long max) {
-    long own = sum(after, keyspace, size);
-    long free = max - after.indexes().stream().mapToLong(size).sum();
-    return own > sum(before, keyspace, size)
+      SearchCatalog before, SearchCatalog after, String keyspace, Size size, long max) {
+    long own = size.of(after, keyspace::equals);
+    long free = max - size.of(after, _ -> true);
+    return own > size.of(before, keyspace::equals)
         && (own > free / FREE_DIVISOR || free < max / RESERVE_DIVISOR);
   }
 
-  private static long sum(SearchCatalog catalog, String keyspace, ToLongFunction<IndexEntry> size) {
+  /** Measures what some keyspaces have in a catalog. */
+  private interface Size {
+    long of(SearchCatalog catalog, Predicate<String> keyspaces);
+  }
+
+  private static long indexes(SearchCatalog catalog, Predicate<String> keyspaces) {
+    return catalog.indexes().stream().map(IndexEntry::keyspace).filter(keyspaces).count();
+  }
+
+  static long dictionaries(SearchCatalog catalog, Predicate<String> keyspaces) {
+    return catalog.lists().stream()
+        .filter(list -> list.kind() == WordList.Kind.DICTIONARY && keyspaces.test(list.keyspace()))
+        .count();
+  }
+
+  private static long bytes(SearchCatalog catalog, Predicate<String> keyspaces) {
     return catalog.indexes().stream()
-        .filter(index -> index.keyspace().equals(keyspace))
-        .mapToLong(size)
-        .sum();
+            .filter(index -> keyspaces.test(index.keyspace()))
+            .mapToLong(index -> index.encode().length)
+            .sum()
+        + catalog.lists().stream()
+            .filter(list -> keyspaces.test(list.keyspace()))
+            .mapToLong(WordList::bytes)
+            .sum();
   }
 }

@@ -1,7 +1,6 @@
 package io.pontoon.router.search;
 
 import io.pontoon.common.resp.RespWriter;
-import io.pontoon.common.search.IndexDefinition;
 import io.pontoon.common.search.catalog.QueryKind;
 import io.pontoon.common.search.query.Explanation;
 import io.pontoon.common.search.query.SearchRequest;
@@ -21,7 +20,9 @@ final class QueryCommands {
     KnownIndex index = call.index(words.getFirst());
     SearchRequest request =
         SearchRequest.parse(
-            words.subList(1, words.size()), index.definition(), call.defaultDialect());
+            SynonymCommands.expandSearch(call, index, words.subList(1, words.size())),
+            index.definition(),
+            call.defaultDialect());
     call.timeout(request.query().timeoutMillis());
     new Search(call, index, request).nextRound();
   }
@@ -95,7 +96,8 @@ final class QueryCommands {
 
   private static String explanation(SearchCall call) {
     List<String> words = call.words();
-    IndexDefinition definition = call.index(words.getFirst()).definition();
-    return Explanation.of(words.subList(1, words.size()), definition, call.defaultDialect());
+    KnownIndex index = call.index(words.getFirst());
+    List<String> query = SynonymCommands.expandSearch(call, index, words.subList(1, words.size()));
+    return Explanation.of(query, index.definition(), call.defaultDialect());
   }
 }

@@ -394,6 +394,11 @@ public final class SearchCall {
 
   /** The same, with an action that runs once the change is committed. */
   void change(UnaryOperator<SearchCatalog> change, Runnable committed) {
+    change(change, committed, this::replyOk);
+  }
+
+  /** The same, with another reply than OK. */
+  void change(UnaryOperator<SearchCatalog> change, Runnable committed, Runnable replying) {
     CatalogChange.run(
         context,
         port,
@@ -405,7 +410,7 @@ public final class SearchCall {
               reply,
               () -> {
                 port.afterCommit(committed);
-                replyOk();
+                replying.run();
               });
         });
   }

@@ -27,6 +27,12 @@ public final class SearchCommands {
     bind("ft.search", QueryCommands::search);
     bind("ft.aggregate", AggregateCommand::run);
     bind("ft.cursor", CursorCommand::run);
+    bind("ft.synupdate", SynonymCommands::update);
+    bind("ft.syndump", SynonymCommands::dump);
+    bind("ft.dictadd", DictionaryCommands::add);
+    bind("ft.dictdel", DictionaryCommands::delete);
+    bind("ft.dictdump", DictionaryCommands::dump);
+    bind("ft.spellcheck", SpellCheckCommand::run);
     bind("ft.tagvals", QueryCommands::tagValues);
     bind("ft.explain", QueryCommands::explain);
     bind("ft.explaincli", QueryCommands::explainInLines);

@@ -2,7 +2,6 @@ package io.pontoon.tests.arch;
 
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
-import io.pontoon.common.rdb.ModuleType;
 import io.pontoon.ops.shell.CommandHelp;
 import java.util.Comparator;
 import java.util.List;

@@ -87,6 +87,9 @@ final class BackupAndRestoreTest {
       client.ask("FT.CREATE idx SKIPINITIALSCAN SCHEMA name TEXT PHONETIC dm:en".split(" "));
       client.ask("FT.CREATE keyspace:t:own SCHEMA name TAG".split(" "));
       client.ask("FT.ALIASADD", "people", "idx");
+      client.ask("FT.SYNUPDATE", "idx", "names", "john", "jack");
+      client.ask("FT.DICTADD", "keyspace:t:words", "oar");
+      client.ask("FT.SUGADD", "completions", "Oar", "2", "PAYLOAD", "wood");
       for (int i = 0; i < ENTRIES; i++) {
         client.ask("HSET", "person:" + i, "name", "John");
       }
@@ -100,6 +103,11 @@ final class BackupAndRestoreTest {
 
       Processes.Ended restored = restore(cluster, file);
       assertEquals(0, restored.exit(), restored.text());
+      assertEquals(
+          "*[$jack, *[$names], $john, *[$names]]", client.ask("FT.SYNDUMP", "idx").toString());
+      assertEquals("*[$oar]", client.ask("FT.DICTDUMP", "keyspace:t:words").toString());
+      assertEquals(
+          "*[$Oar, $wood]", client.ask("FT.SUGGET", "completions", "o", "WITHPAYLOADS").toString());
       assertEquals(ENTRIES, client.ask("FT.SEARCH", "people", "jon").parts().getFirst().number());
       assertEquals(
           "*[:1, $one]", client.ask("FT.SEARCH", "keyspace:t:own", "*", "NOCONTENT").toString());
@@ -113,8 +121,15 @@ final class BackupAndRestoreTest {
       client.ask(
           "FT.CREATE idx PREFIX 1 p: SCHEMA name TEXT WEIGHT 2 age NUMERIC SORTABLE".split(" "));
       client.ask("FT.ALIASADD", "people", "idx");
+      client.ask("FT.SYNUPDATE", "idx", "names", "john", "jack");
       Map<String, Reply> source =
-          Map.of("FT._LIST", client.ask("FT._LIST"), "FT.INFO", client.ask("FT.INFO", "idx"));
+          Map.of(
+              "FT._LIST",
+              client.ask("FT._LIST"),
+              "FT.INFO",
+              client.ask("FT.INFO", "idx"),
+              "FT.SYNDUMP",
+              client.ask("FT.SYNDUMP", "idx"));
       client.ask("FLUSHALL");
       client.ask("HSET", "p:1", "name", "John", "age", "40");
 
@@ -125,7 +140,7 @@ final class BackupAndRestoreTest {
       assertTrue(report.isWhole(), report.problems());
       assertEquals(
           "*[:1, $p:1]",
-          client.ask("FT.SEARCH", "people", "john @age:[40 40]", "NOCONTENT").toString());
+          client.ask("FT.SEARCH", "people", "jack @age:[40 40]", "NOCONTENT").toString());
 
       client.ask("FT.ALTER idx SCHEMA ADD city TAG".split(" "));
       writer.copy(command -> source.get(command[0]), new HashSet<>());

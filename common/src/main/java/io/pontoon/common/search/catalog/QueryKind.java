@@ -16,5 +16,7 @@ public enum QueryKind {
   TAG_VALUES,
   /** The text statistics for the query of an FT.AGGREGATE. */
   AGGREGATE_STATISTICS,
-  AGGREGATE
+  AGGREGATE,
+  /** The words that are near those of an FT.SPELLCHECK. */
+  SPELLING
 }

@@ -16,16 +16,27 @@ import org.jspecify.annotations.Nullable;
  * The decoded value of the {@link SearchKey}. Immutable.
  *
  * @param settings the options that FT.CONFIG has set
+ * @param lists are encoded behind the indexes, so a flush drops them too
  */
 @NullMarked
 public record SearchCatalog(
-    long revision, SortedMap<String, String> settings, List<IndexEntry> indexes) {
+    long revision,
+    SortedMap<String, String> settings,
+    List<IndexEntry> indexes,
+    List<WordList> lists) {
   public static final SearchCatalog EMPTY = new SearchCatalog(0, new TreeMap<>(), List.of());
 
   public static final int INDEXES_MAX = 1000;
 
+  public static final int DICTIONARIES_MAX = 1000;
+
   /** Every group and every router loop keeps a copy. */
   public static final int BYTES_MAX = 4 << 20;
+
+  public SearchCatalog(
+      long revision, SortedMap<String, String> settings, List<IndexEntry> indexes) {
+    this(revision, settings, indexes, List.of());
+  }
 
   /** Throws {@link IllegalArgumentException} if the value is damaged. */
   public static SearchCatalog decode(byte[] value) {
@@ -38,10 +49,16 @@ public record SearchCatalog(
       settings.put(from.nextText(), from.nextText());
     }
     List<IndexEntry> indexes = new ArrayList<>();
+    List<WordList> lists = new ArrayList<>();
     for (ByteReader from = new ByteReader(value, indexesAt, value.length); from.hasMore(); ) {
-      indexes.add(IndexEntry.read(from));
+      if (WordList.beginsAt(value, from.skip(0))) {
+        lists.add(WordList.read(from));
+      } else {
+        indexes.add(IndexEntry.read(from));
+      }
     }
-    return new SearchCatalog(SearchKey.revision(value), settings, List.copyOf(indexes));
+    return new SearchCatalog(
+        SearchKey.revision(value), settings, List.copyOf(indexes), List.copyOf(lists));
   }
 
   public byte[] encode() {
@@ -54,6 +71,7 @@ public record SearchCatalog(
         });
     ByteBuffer.wrap(to.array()).putLong(revision).putInt(to.length() - SearchKey.HEADER);
     indexes.forEach(index -> index.write(to));
+    lists.forEach(list -> list.write(to));
     return to.toBytes();
   }
 
@@ -93,18 +111,44 @@ public record SearchCatalog(
     } else {
       changed.set(changed.indexOf(old), index);
     }
-    return new SearchCatalog(revision, settings, List.copyOf(changed));
+    return new SearchCatalog(revision, settings, List.copyOf(changed), lists);
   }
 
   public SearchCatalog without(IndexEntry index) {
-    return new SearchCatalog(
-        revision, settings, indexes.stream().filter(each -> each.id() != index.id()).toList());
+    List<IndexEntry> others = indexes.stream().filter(each -> each.id() != index.id()).toList();
+    return new SearchCatalog(revision, settings, others, lists)
+        .with(synonyms(index).withWords(SortedWords.EMPTY));
+  }
+
+  /** The dictionary with this name; without words if there is none. */
+  public WordList dictionary(String keyspace, String name) {
+    return stored(new WordList(WordList.Kind.DICTIONARY, keyspace, name, SortedWords.EMPTY));
+  }
+
+  public WordList synonyms(IndexEntry index) {
+    return stored(
+        new WordList(WordList.Kind.SYNONYMS, index.keyspace(), index.name(), SortedWords.EMPTY));
+  }
+
+  private WordList stored(WordList empty) {
+    return lists.stream().filter(empty::isNamedLike).findFirst().orElse(empty);
+  }
+
+  /** Adds or replaces a list, or removes it if it has no words. */
+  public SearchCatalog with(WordList list) {
+    List<WordList> changed = new ArrayList<>(lists);
+    if (lists.stream().noneMatch(list::isNamedLike)) {
+      changed.add(list);
+    }
+    changed.replaceAll(each -> each.isNamedLike(list) ? list : each);
+    changed.removeIf(each -> each.words().isEmpty());
+    return new SearchCatalog(revision, settings, indexes, List.copyOf(changed));
   }
 
   public SearchCatalog withSetting(String name, String value) {
     SortedMap<String, String> changed = new TreeMap<>(settings);
     changed.put(name, value);
-    return new SearchCatalog(revision, changed, indexes);
+    return new SearchCatalog(revision, changed, indexes, lists);
   }
 
   /**
@@ -112,6 +156,6 @@ public record SearchCatalog(
    * the copies of a catalog that was lost with its group.
    */
   public SearchCatalog next(long unixMillis) {
-    return new SearchCatalog(Math.max(revision + 1, unixMillis), settings, indexes);
+    return new SearchCatalog(Math.max(revision + 1, unixMillis), settings, indexes, lists);
   }
 }

@@ -57,6 +57,13 @@ public final class Clause {
     return inOrder != null && inOrder;
   }
 
+  /** This clause and all below it, each before its children. */
+  public List<Clause> subtree() {
+    List<Clause> all = new ArrayList<>();
+    visit(all::add);
+    return all;
+  }
+
   /** Visits this clause and then all below it. */
   void visit(Consumer<Clause> visitor) {
     visitor.accept(this);

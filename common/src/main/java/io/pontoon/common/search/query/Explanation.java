@@ -27,7 +27,12 @@ public final class Explanation {
 
   /** Explains the arguments of FT.EXPLAIN that follow the index's name. */
   public static String of(List<String> words, IndexDefinition definition, int defaultDialect) {
-    return of(new SearchRequest(words, definition, defaultDialect, false).query());
+    return of(query(words, definition, defaultDialect));
+  }
+
+  /** Parses those arguments, with vectors of any size. */
+  public static Query query(List<String> words, IndexDefinition definition, int defaultDialect) {
+    return new SearchRequest(words, definition, defaultDialect, false).query();
   }
 
   public static String of(Query query) {

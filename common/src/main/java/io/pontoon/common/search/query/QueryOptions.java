@@ -13,6 +13,8 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -21,8 +23,12 @@ import org.jspecify.annotations.Nullable;
 public final class QueryOptions {
   public static final int DIALECT_MAX = 4;
 
+  /** The option by which routers pass pairs of a query's word and one of its synonyms. */
+  public static final String SYNONYMS = "_SYNONYMS";
+
   private final Map<String, String> params = new LinkedHashMap<>();
   private final List<Clause> filters = new ArrayList<>();
+  private final Map<String, Set<String>> synonyms = new LinkedHashMap<>();
   private int dialect;
   private boolean verbatim;
   private boolean keepsStopWords;
@@ -66,6 +72,10 @@ public final class QueryOptions {
     } else if (words.accept("EXPANDER")) {
       // Redis also uses its default expansion for a name that no extension has registered.
       words.next("EXPANDER");
+    } else if (words.accept(SYNONYMS)) {
+      for (Words pairs = new Words(words.counted(SYNONYMS)); pairs.hasNext(); ) {
+        synonyms.computeIfAbsent(pairs.next(), _ -> new TreeSet<>()).add(pairs.next(SYNONYMS));
+      }
     } else if (words.accept("INFIELDS")) {
       inFields = words.counted("INFIELDS");
     } else if (words.accept("INKEYS")) {
@@ -110,7 +120,7 @@ public final class QueryOptions {
     }
     Language stemming = language == null ? definition.language() : language;
     if (!verbatim && operands.hasText()) {
-      new WordExpansion(definition, stemming).expand(root, null);
+      new WordExpansion(definition, stemming, synonyms).expand(root, null);
     }
     VectorClause knn = parser.knn();
     return new Query(

@@ -11,19 +11,30 @@ import io.pontoon.common.search.query.Operator.Term;
 import io.pontoon.common.search.text.WordForms;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Collection;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** Replaces each word of a query by the union of itself, its stem and its phonetic code. */
+/**
+ * Replaces each word of a query by the union of itself, its synonyms, its stem and its phonetic
+ * code.
+ */
 @NullMarked
 final class WordExpansion {
+  private static final int ADDED_MAX = 20_000;
+
   private final WordForms forms = new WordForms();
   private final BitSet stemmed = new BitSet();
   private final BitSet sounded = new BitSet();
   private final Language language;
+  private final Map<String, Set<String>> synonyms;
+  private int added;
 
-  WordExpansion(IndexDefinition definition, Language language) {
+  WordExpansion(IndexDefinition definition, Language language, Map<String, Set<String>> synonyms) {
+    this.synonyms = synonyms;
     this.language = language;
     for (Field field : definition.fields()) {
       stemmed.set(field.number(), field.type() == FieldType.TEXT && !field.has(Field.Flag.NOSTEM));
@@ -46,6 +57,8 @@ final class WordExpansion {
   private void expandWord(Clause clause, Term term, @Nullable Boolean phonetic) {
     BitSet fields = clause.fields;
     List<Clause> variants = new ArrayList<>();
+    // A word is among its own synonyms, so it ranks above them, as in Redis.
+    variants.addAll(added(synonyms.getOrDefault(term.text(), Set.of()), fields));
     boolean canSound = fields == null ? !sounded.isEmpty() : fields.intersects(sounded);
     if (phonetic != null && !canSound) {
       throw new SearchException("field does not support phonetics");
@@ -72,6 +85,12 @@ final class WordExpansion {
       clause.children = variants;
       clause.weight = 1;
     }
+  }
+
+  private List<Clause> added(Collection<String> texts, @Nullable BitSet fields) {
+    added += texts.size();
+    Operands.limit(added, ADDED_MAX, "synonyms and parts of Chinese words");
+    return texts.stream().map(text -> variant(text, fields)).toList();
   }
 
   private BitSet stemmedAmong(BitSet fields) {

@@ -1,16 +1,15 @@
 package io.pontoon.node.command.dump;
 
-import io.pontoon.common.rdb.ModuleType;
-import io.pontoon.common.topology.ClusterVersion;
-
 import static io.pontoon.node.store.Keyspace.ABSENT;
 import static io.pontoon.node.store.Keyspace.NO_EXPIRY;
 
+import io.pontoon.common.rdb.ModuleType;
 import io.pontoon.common.rdb.RdbException;
 import io.pontoon.common.rdb.RdbInput;
 import io.pontoon.common.rdb.ValueReader;
 import io.pontoon.common.rdb.ValueWriter;
 import io.pontoon.common.resp.Args;
+import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.node.command.Errors;
 import io.pontoon.node.command.Execution;
 import io.pontoon.node.command.type.ModuleDataType;

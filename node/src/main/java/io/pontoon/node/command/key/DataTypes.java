@@ -1,7 +1,5 @@
 package io.pontoon.node.command.key;
 
-import io.pontoon.node.command.suggestion.SuggestionsType;
-
 import io.pontoon.common.rdb.ModuleType;
 import io.pontoon.node.command.bloom.BloomType;
 import io.pontoon.node.command.hash.HashType;
@@ -10,6 +8,7 @@ import io.pontoon.node.command.list.ListType;
 import io.pontoon.node.command.set.SetType;
 import io.pontoon.node.command.stream.StreamType;
 import io.pontoon.node.command.string.StringType;
+import io.pontoon.node.command.suggestion.SuggestionsType;
 import io.pontoon.node.command.type.DataType;
 import io.pontoon.node.command.type.ModuleDataType;
 import io.pontoon.node.command.zset.SortedSetType;

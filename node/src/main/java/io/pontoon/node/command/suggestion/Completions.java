@@ -1,6 +1,5 @@
 package io.pontoon.node.command.suggestion;
 
-import io.pontoon.common.search.ByteStrings;
 import io.pontoon.node.command.Execution;
 import io.pontoon.node.command.Work;
 import java.util.Comparator;
@@ -37,7 +36,7 @@ final class Completions {
   Completions(Execution x, Suggestions dictionary, String typed, long most) {
     this.x = x;
     this.dictionary = dictionary;
-    this.prefix = Suggestions.fold(typed);
+    this.prefix = Texts.fold(typed);
     this.typedBytes = typed.length();
     this.typedCharacters = Suggestions.characters(typed);
     this.most = most;
@@ -116,7 +115,7 @@ final class Completions {
   /** Redis puts the typed word first, and recognizes it by its length and its first half. */
   private boolean isTypedWord(Suggestions.Entry entry) {
     return entry.characters() == typedCharacters
-        && ByteStrings.decode(entry.text())
-            .regionMatches(0, ByteStrings.decode(prefix), 0, (typedCharacters + 1) / 2);
+        && Texts.decode(entry.text())
+            .regionMatches(0, Texts.decode(prefix), 0, (typedCharacters + 1) / 2);
   }
 }

@@ -1,22 +1,22 @@
 package io.pontoon.node.command.suggestion;
 
-import io.pontoon.common.rdb.Suggestion;
-import io.pontoon.common.resp.DoubleText;
-import io.pontoon.common.search.ByteStrings;
-import io.pontoon.common.search.SearchException;
-import io.pontoon.node.command.Binder;
-import io.pontoon.node.command.Execution;
-import java.util.EnumSet;
-import java.util.List;
-import java.util.Set;
-import java.util.function.Consumer;
-import org.jspecify.annotations.NullMarked;
-
 import static io.pontoon.node.command.Execution.WRONG_TYPE;
 import static io.pontoon.node.store.Keyspace.ABSENT;
 import static io.pontoon.node.store.index.ValueType.SUGGESTIONS;
-import io.pontoon.common.search.Words;
+
+import io.pontoon.common.rdb.Suggestion;
+import io.pontoon.common.resp.DoubleText;
+import io.pontoon.node.command.Binder;
+import io.pontoon.node.command.Doubles;
+import io.pontoon.node.command.Execution;
 import io.pontoon.node.command.suggestion.Completions.Completion;
+import java.nio.charset.StandardCharsets;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** FT.SUGADD, FT.SUGGET, FT.SUGDEL and FT.SUGLEN. */
 @NullMarked
@@ -26,6 +26,8 @@ final class SuggestionCommands {
 
   static final String PAYLOAD_TOO_LARGE = "Payload too large: the limit is 1 MiB";
 
+  private static final String MISSING = "Expected an argument, but none provided";
+  private static final int EXCERPT_MAX = 128;
   private static final int PREFIX_MAX = 100;
   private static final int DEFAULT_COUNT = 5;
 
@@ -44,53 +46,66 @@ final class SuggestionCommands {
   private SuggestionCommands() {}
 
   static void bind(Binder binder) {
-    binder.bind("ft.sugadd", x -> refusing(x, 6, SuggestionCommands::add));
-    binder.bind("ft.sugget", x -> refusing(x, 9, SuggestionCommands::get));
+    binder.bind("ft.sugadd", SuggestionCommands::add);
+    binder.bind("ft.sugget", SuggestionCommands::get);
     binder.bind("ft.sugdel", SuggestionCommands::delete);
     binder.bind("ft.suglen", SuggestionCommands::length);
   }
 
-  /** Runs a command that throws a {@link SearchException} before it changes or writes anything. */
-  private static void refusing(Execution x, int argumentsMax, Consumer<Execution> command) {
-    try {
-      if (x.args.count() > argumentsMax) {
-        throw new SearchException(
-            "ERR wrong number of arguments for '" + x.spec().name() + "' command");
-      }
-      command.accept(x);
-    } catch (SearchException refused) {
-      x.reply.error(refused.reply());
+  private static boolean hasAtMost(Execution x, int arguments) {
+    if (x.args.count() > arguments) {
+      x.reply.error("ERR wrong number of arguments for " + x.spec().quoted() + " command");
     }
+    return x.args.count() <= arguments;
+  }
+
+  private static String excerpt(Execution x, int i) {
+    return new String(
+        x.args.array(),
+        x.args.offset(i),
+        Math.min(x.args.length(i), EXCERPT_MAX),
+        StandardCharsets.ISO_8859_1);
+  }
+
+  private static double number(Execution x, int i) {
+    return Doubles.parse(x.args.array(), x.args.offset(i), x.args.length(i));
   }
 
   private static void add(Execution x) {
-    Words words = new Words(Words.of(x.args, 1));
-    String text = Suggestions.normalized(words.next());
-    double score = ByteStrings.number(words.next());
+    if (!hasAtMost(x, 6)) {
+      return;
+    }
     boolean increments = false;
     String payload = "";
-    while (words.hasNext()) {
-      if (words.accept("INCR")) {
+    for (int i = 3; i < x.args.count(); i++) {
+      if (x.args.is(i, "INCR")) {
         increments = true;
-      } else if (!words.accept("PAYLOAD")) {
-        throw new SearchException(
-            "Unknown argument `" + SearchException.excerpt(words.next()) + "`");
-      } else if (words.hasNext()) {
-        payload = words.next();
+      } else if (!x.args.is(i, "PAYLOAD")) {
+        x.reply.error("Unknown argument `" + excerpt(x, i) + "`");
+        return;
+      } else if (++i == x.args.count()) {
+        x.reply.error("Invalid payload: " + MISSING);
+        return;
+      } else if (x.args.length(i) > PAYLOAD_MAX) {
+        x.reply.error(PAYLOAD_TOO_LARGE);
+        return;
       } else {
-        throw new SearchException("Invalid payload: Expected an argument, but none provided");
+        payload = Texts.of(x.args.bytes(i));
       }
     }
     long entry = x.use(0, SUGGESTIONS);
     if (entry == WRONG_TYPE) {
       return;
     }
-    if (Double.isNaN(score) || payload.length() > PAYLOAD_MAX) {
-      throw new SearchException(Double.isNaN(score) ? "ERR invalid score" : PAYLOAD_TOO_LARGE);
+    float score = (float) number(x, 2);
+    if (Float.isNaN(score)) {
+      x.reply.error("ERR invalid score");
+      return;
     }
+    String text = Suggestions.normalized(Texts.of(x.args.bytes(1)));
     Suggestions dictionary = new Suggestions(x.keyspace, entry);
-    if ((float) score != 0 && Suggestions.isStorable(text)) {
-      dictionary.put(x, new Suggestion(text, (float) score, payload), increments);
+    if (score != 0 && Suggestions.isStorable(text)) {
+      dictionary.put(x, new Suggestion(text, score, payload), increments);
       x.changes.changed(0);
     }
     x.reply.integer(dictionary.size());
@@ -101,7 +116,7 @@ final class SuggestionCommands {
     if (entry == WRONG_TYPE) {
       return;
     }
-    String text = Suggestions.normalized(ByteStrings.of(x.args.bytes(1)));
+    String text = Suggestions.normalized(Texts.of(x.args.bytes(1)));
     boolean removed =
         Suggestions.isStorable(text) && new Suggestions(x.keyspace, entry).remove(text);
     if (removed) {
@@ -118,27 +133,25 @@ final class SuggestionCommands {
   }
 
   private static void get(Execution x) {
+    if (!hasAtMost(x, 9)) {
+      return;
+    }
     if (x.args.length(1) >= 2 * PREFIX_MAX) {
-      throw new SearchException("Invalid query length");
+      x.reply.error("Invalid query length");
+      return;
     }
-    Words words = new Words(Words.of(x.args, 1));
-    String prefix = Suggestions.normalized(words.next());
     Set<Option> options = EnumSet.noneOf(Option.class);
-    long most = DEFAULT_COUNT;
-    while (words.hasNext()) {
-      if (words.accept("MAX")) {
-        most = count(words);
-      } else {
-        options.add(option(words));
-      }
+    long most = readOptions(x, options);
+    long entry = most == 0 ? WRONG_TYPE : x.use(0, SUGGESTIONS);
+    if (entry == WRONG_TYPE) {
+      return;
     }
-    long entry = x.use(0, SUGGESTIONS);
+    String prefix = Suggestions.normalized(Texts.of(x.args.bytes(1)));
     if (entry == ABSENT) {
       x.reply.array(0);
-    } else if (entry != WRONG_TYPE) {
-      if (Suggestions.characters(prefix) >= PREFIX_MAX) {
-        throw new SearchException("Invalid query");
-      }
+    } else if (Suggestions.characters(prefix) >= PREFIX_MAX) {
+      x.reply.error("Invalid query");
+    } else {
       Suggestions dictionary = new Suggestions(x.keyspace, entry);
       List<Completion> found =
           new Completions(x, dictionary, prefix, most).find(options.contains(Option.FUZZY));
@@ -148,27 +161,38 @@ final class SuggestionCommands {
     }
   }
 
-  private static long count(Words words) {
-    if (!words.hasNext()) {
-      throw new SearchException("MAX: Expected an argument, but none provided");
-    }
-    double count = ByteStrings.number(words.next());
-    if (!(count >= 1)) {
-      throw new SearchException(
-          Double.isNaN(count)
-              ? "MAX: Could not convert argument to expected type"
-              : "MAX: Value is outside acceptable bounds");
-    }
-    return (long) count;
-  }
-
-  private static Option option(Words words) {
-    for (Option option : Option.values()) {
-      if (words.accept(option.name())) {
-        return option;
+  /** Returns the value of MAX, or 0 if an error is the reply. */
+  private static long readOptions(Execution x, Set<Option> options) {
+    double most = DEFAULT_COUNT;
+    for (int i = 2; i < x.args.count(); i++) {
+      Option option = option(x, i);
+      if (option != null) {
+        options.add(option);
+      } else if (!x.args.is(i, "MAX")) {
+        x.reply.error("Unrecognized argument: " + excerpt(x, i));
+        return 0;
+      } else if (++i == x.args.count()) {
+        x.reply.error("MAX: " + MISSING);
+        return 0;
+      } else {
+        most = number(x, i);
+        if (!(most >= 1)) {
+          x.reply.error(
+              Double.isNaN(most)
+                  ? "MAX: Could not convert argument to expected type"
+                  : "MAX: Value is outside acceptable bounds");
+          return 0;
+        }
       }
     }
-    throw new SearchException("Unrecognized argument: " + SearchException.excerpt(words.next()));
+    return (long) most;
+  }
+
+  private static @Nullable Option option(Execution x, int i) {
+    return Stream.of(Option.values())
+        .filter(each -> x.args.is(i, each.name()))
+        .findFirst()
+        .orElse(null);
   }
 
   private static List<Completion> trimmed(List<Completion> found) {

@@ -1,5 +1,7 @@
 package io.pontoon.node.command.suggestion;
 
+import static io.pontoon.node.store.Keyspace.ABSENT;
+
 import io.pontoon.common.rdb.Suggestion;
 import io.pontoon.common.resp.Args;
 import io.pontoon.node.command.Execution;
@@ -12,9 +14,6 @@ import java.util.Arrays;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
-
-import static io.pontoon.node.store.Keyspace.ABSENT;
-import io.pontoon.common.search.ByteStrings;
 
 /**
  * One stored dictionary, for the duration of a command. It is a sorted set whose members all have
@@ -103,12 +102,8 @@ final class Suggestions {
   }
 
   static int characters(String text) {
-    String unicode = ByteStrings.decode(text);
+    String unicode = Texts.decode(text);
     return unicode.codePointCount(0, unicode.length());
-  }
-
-  static String fold(String text) {
-    return ByteStrings.encode(CaseFolding.of(ByteStrings.decode(text)));
   }
 
   long size() {
@@ -119,7 +114,7 @@ final class Suggestions {
   void put(Execution x, Suggestion given, boolean increments) {
     String name = name(given.text());
     byte[] old = find(name);
-    ByteBuffer member = ByteBuffer.allocate(name.length() + TAIL).put(ByteStrings.bytes(name));
+    ByteBuffer member = ByteBuffer.allocate(name.length() + TAIL).put(Texts.bytes(name));
     if (old == null) {
       member.putFloat(given.score()).putInt((int) size()).put((byte) characters(given.text()));
     } else {
@@ -134,8 +129,9 @@ final class Suggestions {
     }
     replace(old, member.array(), x.seed);
     if (!given.payload().isEmpty()) {
+      x.spend(given.payload().length());
       String key = payloadName(given.text());
-      replace(find(key), ByteStrings.bytes(key + given.payload()), x.seed);
+      replace(find(key), Texts.bytes(key + given.payload()), x.seed);
     }
   }
 
@@ -151,7 +147,7 @@ final class Suggestions {
   String payload(String text) {
     String name = payloadName(text);
     byte[] member = find(name);
-    return member == null ? "" : ByteStrings.of(member).substring(name.length());
+    return member == null ? "" : Texts.of(member).substring(name.length());
   }
 
   /** The number of entries whose folded text precedes this one. */
@@ -184,7 +180,7 @@ final class Suggestions {
   }
 
   private static String name(String text) {
-    String folded = fold(text);
+    String folded = Texts.fold(text);
     return ENTRY + folded + '\0' + (folded.equals(text) ? "" : text) + '\0';
   }
 
@@ -193,7 +189,7 @@ final class Suggestions {
   }
 
   private long rank(String member) {
-    return set == ABSENT ? 0 : sets.rank(set, 0, ByteStrings.bytes(member), 0, member.length());
+    return set == ABSENT ? 0 : sets.rank(set, 0, Texts.bytes(member), 0, member.length());
   }
 
   /** The member that begins with this name. */

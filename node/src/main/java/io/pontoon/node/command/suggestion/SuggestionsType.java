@@ -46,7 +46,7 @@ public final class SuggestionsType implements ModuleDataType {
     ModuleOutput out = new ModuleOutput(to.writer(), module(), Suggestion.ENCODING);
     out.writeUnsigned(size);
     for (long place : order) {
-      Suggestions.Entry next = dictionary.at((int) place);
+      Suggestions.Entry next = dictionary.at(place & Integer.MAX_VALUE);
       Suggestion dumped =
           new Suggestion(next.text(), next.score(), dictionary.payload(next.text()));
       if (!to.fits(dumped.dumpedBytes())) {

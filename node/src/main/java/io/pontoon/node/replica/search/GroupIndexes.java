@@ -4,6 +4,7 @@ import io.pontoon.common.ring.Database;
 import io.pontoon.common.search.SearchException;
 import io.pontoon.common.search.catalog.IndexEntry;
 import io.pontoon.common.search.catalog.SearchCatalog;
+import io.pontoon.common.search.catalog.WordList;
 import io.pontoon.node.command.IndexDefinitions;
 import io.pontoon.node.search.SearchIndex;
 import io.pontoon.node.search.task.Budget;
@@ -336,6 +337,12 @@ public final class GroupIndexes implements KeyObserver {
       if (!index.entry().keyspace().isEmpty()) {
         usage.merge(index.entry().keyspace(), index.usage(), IndexDefinitions.Usage::plus);
       }
+    }
+    for (WordList list : catalog.lists()) { // held encoded and decoded
+      usage.merge(
+          list.keyspace(),
+          new IndexDefinitions.Usage(0, 2 * list.bytes(), 0),
+          IndexDefinitions.Usage::plus);
     }
     return usage;
   }

@@ -17,6 +17,7 @@ import io.pontoon.common.search.query.QueryOptions;
 import io.pontoon.common.search.query.SearchRequest;
 import io.pontoon.common.search.result.TagValues;
 import io.pontoon.common.search.result.TextStatistics;
+import io.pontoon.common.search.spelling.SpellCheck;
 import io.pontoon.node.search.SearchIndex;
 import io.pontoon.node.search.task.Budget;
 import io.pontoon.node.search.task.QueryTask;
@@ -53,6 +54,7 @@ final class QueryTasks {
           index.statistics(AggregateRequest.parse(words, definition, 1).query(), scope);
       case AGGREGATE ->
           new AggregateTask(index, AggregateRequest.parse(words, definition, 1), extra, scope);
+      case SPELLING -> index.spelling(SpellCheck.parse(words, definition, 1), scope);
       default -> throw new SearchException("ERR a node cannot evaluate a query of kind " + kind);
     };
   }

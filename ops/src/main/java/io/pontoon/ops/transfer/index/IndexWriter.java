@@ -48,6 +48,7 @@ public final class IndexWriter {
       words.set(0, index.qualified(index.name()));
       create(words, index.aliases().stream().map(index::qualified).toList(), true);
     }
+    catalog.lists().forEach(list -> addWords(WordListCommands.of(list)));
     catalog
         .settings()
         .forEach(
@@ -58,6 +59,12 @@ public final class IndexWriter {
                     "FT.CONFIG SET " + name + " " + value + " was refused: " + reply.utf8());
               }
             });
+  }
+
+  /** Takes the value of {@link SpellingDictionaries#ABOUT}. */
+  public void addDictionary(String nameAndWords) {
+    List<String> words = List.of(nameAndWords.split("\0", -1));
+    addWords(WordListCommands.dictionary(words.getFirst(), words.subList(1, words.size())));
   }
 
   private static SearchCatalog decode(String encoded) {
@@ -120,8 +127,36 @@ public final class IndexWriter {
       }
       if (reply.isError() || !create(info.words(name), info.aliases(), false)) {
         failed.add(name);
+      } else {
+        Reply synonyms = source.apply(new String[] {"FT.SYNDUMP", listed.utf8()});
+        if (synonyms.isError()
+            && !synonyms.utf8().matches("(?s).*(unknown command|cluster version).*")) {
+          report.note(
+              "the synonyms of "
+                  + listed.utf8()
+                  + ", if any, were not copied, because FT.SYNDUMP fails: "
+                  + synonyms.utf8());
+        }
+        if (!addWords(WordListCommands.ofSynonymDump(name, synonyms))) {
+          failed.add(name);
+        }
       }
     }
+  }
+
+  /** Executes commands that add synonyms or words, up to the first that is refused. */
+  private boolean addWords(List<List<String>> commands) {
+    for (List<String> command : commands) {
+      Reply reply = call(command.getFirst(), command.subList(1, command.size()));
+      if (reply.isError()) {
+        report.unsupported(
+            "synonyms or dictionaries, since Pontoon answers: " + reply.utf8(),
+            command.get(1),
+            skipsUnsupported);
+        return false;
+      }
+    }
+    return true;
   }
 
   /** {@code isExact}: whether the words have all options, also those that FT.INFO lacks. */

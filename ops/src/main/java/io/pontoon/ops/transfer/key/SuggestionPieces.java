@@ -1,5 +1,7 @@
 package io.pontoon.ops.transfer.key;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import io.pontoon.common.rdb.ModuleInput;
 import io.pontoon.common.rdb.ModuleOutput;
 import io.pontoon.common.rdb.ModuleType;
@@ -8,8 +10,6 @@ import io.pontoon.common.rdb.ValueWriter;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
-
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 /** Moves a suggestion dictionary: its first entries as a payload, and the others by FT.SUGADD. */
 @NullMarked

@@ -46,8 +46,7 @@ final class SearchCommandsTest extends SearchScenario {
         "[[+DEFAULT_DIALECT, $2]]");
     checkStart("FT.CREATE bad ON JSON SCHEMA $[ AS a TAG", "-");
     check("FT._LIST", "[]");
-    checkStart(
-        "FT.SUGADD a b 1", "-ERR unknown command 'FT.SUGADD': Pontoon's search has no suggestion");
+    checkStart("FT.GET a b", "-ERR unknown command 'FT.GET': Pontoon's search has no document");
   }
 
   /** node-redis 4 reads FT.INFO by position, and fails on a reply with fewer than 24 entries. */

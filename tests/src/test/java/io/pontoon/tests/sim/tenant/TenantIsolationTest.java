@@ -52,7 +52,7 @@ class TenantIsolationTest extends TenantScenario {
               Map.entry("counter", "PFADD counter LONG"),
               Map.entry("json", "JSON.SET json $ {\"s\":\"LONG\",\"n\":2,\"b\":true,\"a\":[1,2]}"),
               Map.entry("suggestions", "FT.SUGADD suggestions a 1 PAYLOAD LONG"),
-Map.entry("filter", "BF.RESERVE filter 0.01 100000; BF.ADD filter a"),
+              Map.entry("filter", "BF.RESERVE filter 0.01 100000; BF.ADD filter a"),
               Map.entry(
                   "stream",
                   "XADD stream 1-1 f LONG; XADD stream 2-1 f LONG; XGROUP CREATE stream group 0;"

@@ -1,0 +1,65 @@
+package io.pontoon.common.search.catalog;
+
+import io.pontoon.common.search.ByteStrings;
+import io.pontoon.common.search.SearchException;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * The synonym groups of an index. Each membership is stored twice, to be found by its term and by
+ * its group.
+ */
+@NullMarked
+public record Synonyms(SortedWords words) {
+  private static final String BY_TERM = "t";
+  private static final String BY_GROUP = "g";
+
+  /** UTF-8 never has this byte. */
+  private static final char SEPARATOR = 0xff;
+
+  private static final int WORD_MAX = 4096;
+
+  public record Member(String term, String group) {}
+
+  /** Adds terms to a group. */
+  public Synonyms with(String givenGroup, List<String> terms) {
+    String group = checked(givenGroup);
+    if ((long) terms.size() * group.length() > SearchCatalog.BYTES_MAX) {
+      throw new SearchException("Maximum synonym terms limit reached");
+    }
+    SortedSet<String> added = new TreeSet<>();
+    for (String given : terms) {
+      String term = ByteStrings.lowerCase(checked(given));
+      added.add(BY_TERM + term + SEPARATOR + group);
+      added.add(BY_GROUP + group + SEPARATOR + term);
+    }
+    return new Synonyms(words.with(added, true));
+  }
+
+  /** The terms of all groups of a lower-case word, itself included; a term may repeat. */
+  public Stream<String> of(String word) {
+    return words
+        .after(BY_TERM + word + SEPARATOR)
+        .flatMap(group -> words.after(BY_GROUP + group + SEPARATOR));
+  }
+
+  /** All memberships, with those of one term together. */
+  public Stream<Member> members() {
+    return words
+        .after(BY_TERM)
+        .map(pair -> pair.split(String.valueOf(SEPARATOR), 2))
+        .map(parts -> new Member(parts[0], parts[1]));
+  }
+
+  private static String checked(String given) {
+    String word = SortedWords.normalized(given);
+    if (word.length() > WORD_MAX || word.indexOf(SEPARATOR) >= 0) {
+      throw new SearchException(
+          "A synonym or group ID must be UTF-8 text of at most " + WORD_MAX + " bytes");
+    }
+    return word;
+  }
+}

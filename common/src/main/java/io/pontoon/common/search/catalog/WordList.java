@@ -1,0 +1,73 @@
+package io.pontoon.common.search.catalog;
+
+import io.pontoon.common.codec.ByteReader;
+import io.pontoon.common.codec.ByteWriter;
+import io.pontoon.common.ring.PrefixRules;
+import java.nio.ByteBuffer;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * A spelling dictionary, or the synonyms of an index, in the {@link SearchCatalog}.
+ *
+ * @param keyspace the private keyspace that it belongs to; empty for the common one
+ * @param name of the dictionary or the index
+ */
+@NullMarked
+public record WordList(Kind kind, String keyspace, String name, SortedWords words) {
+  /** The byte that begins a list among the catalog's indexes, behind an ID of 0. */
+  private static final int MARK = 0xff;
+
+  /** The names are stored. */
+  public enum Kind {
+    DICTIONARY,
+    /** In the encoding of {@link Synonyms}. */
+    SYNONYMS
+  }
+
+  /** Its name as users of the common keyspace write it. */
+  public String qualifiedName() {
+    return keyspace.isEmpty() ? name : PrefixRules.PRIVATE_KEYSPACE + keyspace + ":" + name;
+  }
+
+  public WordList withWords(SortedWords changed) {
+    return new WordList(kind, keyspace, name, changed);
+  }
+
+  /** About its size in the catalog. */
+  public long bytes() {
+    return 32L + keyspace.length() + name.length() + words.packed().length();
+  }
+
+  boolean isNamedLike(WordList other) {
+    return kind == other.kind && name.equals(other.name) && keyspace.equals(other.keyspace);
+  }
+
+  void write(ByteWriter to) {
+    to.putLong(0);
+    to.putByte(MARK);
+    to.putText(kind.name());
+    to.putText(keyspace);
+    to.putText(name);
+    to.putText(words.packed());
+  }
+
+  /** Whether a list begins here. An index has a random ID in this place. */
+  static boolean beginsAt(byte[] value, int at) {
+    return at + Long.BYTES < value.length
+        && ByteBuffer.wrap(value).getLong(at) == 0
+        && value[at + Long.BYTES] == (byte) MARK;
+  }
+
+  /** Throws {@link IllegalArgumentException} if the bytes are damaged. */
+  static WordList read(ByteReader from) {
+    from.skip(Long.BYTES + 1);
+    Kind kind = Kind.valueOf(from.nextText());
+    String keyspace = from.nextText();
+    String name = from.nextText();
+    String packed = from.nextText();
+    if ( !packed.endsWith("\0")) {
+      throw new IllegalArgumentException("a damaged list of words");
+    }
+    return new WordList(kind, keyspace, name, new SortedWords(packed));
+  }
+}

@@ -1,0 +1,137 @@
+package io.pontoon.common.search.spelling;
+
+import io.pontoon.common.codec.ByteReader;
+import io.pontoon.common.resp.DoubleText;
+import io.pontoon.common.resp.RespWriter;
+import io.pontoon.common.search.ByteStrings;
+import io.pontoon.common.search.catalog.SortedWords;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.NullMarked;
+
+/** The router's side of FT.SPELLCHECK: merges the groups' candidates and the dictionaries. */
+@NullMarked
+public final class Corrections {
+  /** About the comparisons of two words in a millisecond. */
+  private static final int SLICE = 4096;
+
+  private static final int CANDIDATE_BYTES = 160;
+  private static final Comparator<Candidate> BEST_FIRST =
+      Comparator.comparingLong(Candidate::documents).reversed().thenComparing(Candidate::word);
+
+  private record Dictionary(Iterator<String> words, boolean excludes) {}
+
+  private final List<SpellCheck.Term> terms;
+  private final long maxBytes;
+  private final Deque<ByteReader> answers = new ArrayDeque<>();
+  private final Deque<Dictionary> dictionaries = new ArrayDeque<>();
+  private final List<Map<String, Candidate>> candidates = new ArrayList<>();
+  private final BitSet correct = new BitSet();
+  private long documents;
+  private long bytes;
+
+  public Corrections(SpellCheck check, long maxBytes) {
+    this.terms = check.terms();
+    this.maxBytes = maxBytes;
+    terms.forEach(_ -> candidates.add(new TreeMap<>()));
+  }
+
+  public void addAnswer(byte[] answer) {
+    answers.add(new ByteReader(answer, 0, answer.length));
+    documents += answers.getLast().nextVarint();
+  }
+
+  public void addDictionary(SortedWords words, boolean excludes) {
+    dictionaries.add(new Dictionary(words.after("").iterator(), excludes));
+  }
+
+  /** Merges a slice; returns true when {@link #reply} may be called. */
+  public boolean merge() {
+    for (int left = SLICE; left > 0; left--) {
+      if (!answers.isEmpty()) {
+        if (answers.getFirst().hasMore()) {
+          Candidate next = Candidate.read(answers.getFirst());
+          if (next.word().equals(terms.get(next.term()).text())) {
+            correct.set(next.term());
+          }
+          add(next);
+        } else {
+          answers.removeFirst();
+        }
+      } else if (dictionaries.isEmpty()) {
+        return true;
+      } else if (dictionaries.getFirst().words().hasNext()) {
+        compare(dictionaries.getFirst().words().next(), dictionaries.getFirst().excludes());
+        left -= terms.size();
+      } else {
+        dictionaries.removeFirst();
+      }
+    }
+    return false;
+  }
+
+  private void compare(String word, boolean excludes) {
+    String lower = ByteStrings.lowerCase(word);
+    for (int i = correct.nextClearBit(0); i < terms.size(); i = correct.nextClearBit(i + 1)) {
+      if (excludes) {
+        correct.set(i, lower.equals(terms.get(i).text()));
+      } else if (!candidates.get(i).containsKey(word) && terms.get(i).isNear(lower)) {
+        add(new Candidate(i, word, 0, true));
+      }
+    }
+  }
+
+  private void add(Candidate candidate) {
+    Map<String, Candidate> known = candidates.get(candidate.term());
+    bytes += known.containsKey(candidate.word()) ? 0 : CANDIDATE_BYTES + candidate.word().length();
+    if (bytes > maxBytes) {
+      throw Candidate.tooMany(maxBytes);
+    }
+    known.merge(candidate.word(), candidate, Candidate::plus);
+  }
+
+  public void reply(RespWriter out) {
+    int misspelled = terms.size() - correct.cardinality();
+    if (out.resp3()) {
+      out.map(1);
+      out.simple("results");
+      out.map(misspelled);
+    } else {
+      out.array(misspelled);
+    }
+    for (int i = correct.nextClearBit(0); i < terms.size(); i = correct.nextClearBit(i + 1)) {
+      if (!out.resp3()) {
+        out.array(3);
+        out.simple("TERM");
+      }
+      out.bulk(terms.get(i).text());
+      List<Candidate> found =
+          candidates.get(i).values().stream()
+              .filter(Candidate::isInFields)
+              .sorted(BEST_FIRST)
+              .toList();
+      out.array(found.size());
+      found.forEach(each -> write(each, out));
+    }
+  }
+
+  private void write(Candidate candidate, RespWriter out) {
+    String score = DoubleText.of((double) candidate.documents() / Math.max(1, documents));
+    if (out.resp3()) {
+      out.map(1);
+      out.bulk(candidate.word());
+      out.number(score);
+    } else {
+      out.array(2);
+      out.number(score);
+      out.bulk(candidate.word());
+    }
+  }
+}

@@ -1,0 +1,69 @@
+package io.pontoon.ops.transfer.index;
+
+import io.pontoon.common.search.catalog.Synonyms;
+import io.pontoon.common.search.catalog.WordList;
+import io.pontoon.ops.client.Reply;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.stream.Gatherers;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+
+/** The commands that recreate synonyms and spelling dictionaries, each as its words. */
+@NullMarked
+final class WordListCommands {
+  private static final int WORDS_OF_COMMAND = 10_000;
+
+  private WordListCommands() {}
+
+  static List<List<String>> of(WordList list) {
+    return switch (list.kind()) {
+      case DICTIONARY -> dictionary(list.qualifiedName(), list.words().after("").toList());
+      case SYNONYMS ->
+          synonyms(list.qualifiedName(), new Synonyms(list.words()).members().toList());
+    };
+  }
+
+  static List<List<String>> dictionary(String name, List<String> words) {
+    return batches(List.of("FT.DICTADD", name), words);
+  }
+
+  /** From a reply to FT.SYNDUMP in RESP2. */
+  static List<List<String>> ofSynonymDump(String index, Reply dump) {
+    List<Reply> parts = Objects.requireNonNullElse(dump.parts(), List.of());
+    List<Synonyms.Member> members = new ArrayList<>();
+    for (int i = 0; i + 1 < parts.size(); i += 2) {
+      for (Reply group : Objects.requireNonNullElse(parts.get(i + 1).parts(), List.<Reply>of())) {
+        members.add(new Synonyms.Member(text(parts.get(i)), text(group)));
+      }
+    }
+    return synonyms(index, members);
+  }
+
+  private static String text(Reply reply) {
+    return Objects.requireNonNullElse(reply.text(), "");
+  }
+
+  private static List<List<String>> synonyms(String index, List<Synonyms.Member> members) {
+    Map<String, List<String>> groups = new TreeMap<>();
+    members.forEach(
+        each -> groups.computeIfAbsent(each.group(), _ -> new ArrayList<>()).add(each.term()));
+    List<List<String>> commands = new ArrayList<>();
+    // The option has no effect here, but keeps a term with its name from being taken for it.
+    groups.forEach(
+        (group, terms) ->
+            commands.addAll(
+                batches(List.of("FT.SYNUPDATE", index, group, "SKIPINITIALSCAN"), terms)));
+    return commands;
+  }
+
+  private static List<List<String>> batches(List<String> head, List<String> words) {
+    return words.stream()
+        .gather(Gatherers.windowFixed(WORDS_OF_COMMAND))
+        .map(batch -> Stream.concat(head.stream(), batch.stream()).toList())
+        .toList();
+  }
+}

@@ -182,6 +182,9 @@ public final class ClusterVersion {
   /** From here on private keyspaces keep their own scripts, and groups report expected growth. */
   public static final int TENANT_ISOLATION = 9;
 
+  /** From here on commands have the options and results of Redis 8.8 that version 8 lacks. */
+  public static final int REDIS_8 = 9;
+
   /** From here on a reply that may differ between replicas counts for a constant. */
   public static final int CONSTANT_CHARGES = 9;
 

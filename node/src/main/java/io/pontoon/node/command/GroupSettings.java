@@ -33,6 +33,7 @@ public final class GroupSettings {
   private int entryVersion = ClusterVersion.CURRENT;
   private boolean extendedCommands = true;
   private boolean moduleTypes = true;
+  private boolean followsRedis8 = true;
 
   public GroupSettings(Keyspace keyspace) {
     this.keyspace = keyspace;
@@ -69,6 +70,7 @@ public final class GroupSettings {
     entryVersion = version;
     extendedCommands = version >= ClusterVersion.EXTENDED_COMMANDS;
     moduleTypes = version >= ClusterVersion.MODULE_TYPES;
+    followsRedis8 = version >= ClusterVersion.REDIS_8;
   }
 
   /**
@@ -91,6 +93,18 @@ public final class GroupSettings {
 
   public void moduleTypes(boolean allowed) {
     moduleTypes = allowed;
+  }
+
+  /**
+   * See {@link ClusterVersion#REDIS_8}. Unlike {@link #entryVersion}, it stays as it was for a part
+   * that is prepared before an upgrade and committed after it.
+   */
+  public boolean followsRedis8() {
+    return followsRedis8;
+  }
+
+  public void followsRedis8(boolean follows) {
+    followsRedis8 = follows;
   }
 
   /**

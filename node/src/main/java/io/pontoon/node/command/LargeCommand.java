@@ -27,6 +27,9 @@ public final class LargeCommand {
   /** Marks a prepared part that was tried with {@code GroupSettings.moduleTypes}. */
   public static final int TRIED_WITH_MODULES = CommandCodec.ORDERED_READ;
 
+  /** Marks a prepared part that was tried with {@code GroupSettings.followsRedis8}. */
+  public static final int TRIED_AS_REDIS_8 = CommandCodec.NO_TOUCH;
+
   /** A key must fit one block of a snapshot. */
   private static final int KEY_MAX = 15 << 20;
 
@@ -276,7 +279,8 @@ public final class LargeCommand {
     if (waiting == 0 && (flags & TRIED_WITH_MODULES) != 0) {
       Args words = new Args();
       CommandCodec.readArgs(reference, 0, reference.length, words);
-      reference = copy(run, CommandCodec.flags(reference, 0) | TRIED_WITH_MODULES, words);
+      int marks = flags & (TRIED_WITH_MODULES | TRIED_AS_REDIS_8);
+      reference = copy(run, CommandCodec.flags(reference, 0) | marks, words);
     }
     upload.reference = reference;
     upload.waiting = waiting;

@@ -275,6 +275,7 @@ public final class PreparedTransactions {
     int flags = x.reply.resp3() ? CommandCodec.RESP3 : 0;
     flags |= x.settings().extendedCommands() ? TRIED_EXTENDED : 0;
     flags |= x.settings().moduleTypes() ? LargeCommand.TRIED_WITH_MODULES : 0;
+    flags |= x.settings().followsRedis8() ? LargeCommand.TRIED_AS_REDIS_8 : 0;
     return x.large().encode(x.spec(), flags, x.args, 0);
   }
 
@@ -342,6 +343,8 @@ public final class PreparedTransactions {
     boolean modules = x.settings().moduleTypes();
     x.settings()
         .moduleTypes((CommandCodec.flags(command, 0) & LargeCommand.TRIED_WITH_MODULES) != 0);
+    boolean followsRedis8 = x.settings().followsRedis8();
+    x.settings().followsRedis8(CommandCodec.isNoTouch(command, 0)); // the bit of TRIED_AS_REDIS_8
 
     if (compound.isPlanned(x.args)) {
       planned.commit(x, part.id());
@@ -350,6 +353,7 @@ public final class PreparedTransactions {
     }
     x.settings().extendedCommands(extended);
     x.settings().moduleTypes(modules);
+    x.settings().followsRedis8(followsRedis8);
     x.events.invalidateInTrial(false);
     boolean same = wanted && x.result.isAlike();
     final byte[] replies =

@@ -143,6 +143,7 @@ public final class ValueCommands {
       on.on(fetched);
       on.settings().extendedCommands(x.settings().extendedCommands());
       on.settings().moduleTypes(x.settings().moduleTypes());
+      on.settings().followsRedis8(x.settings().followsRedis8());
       on.events(EventBuffer.recording());
       on.now = x.now;
       on.seed = x.seed;

@@ -177,12 +177,16 @@ public final class BloomLayout {
     return fields.getLong(ITEMS);
   }
 
-  private long items(int layer) {
+  public long items(int layer) {
     return fields.getLong(at(layer, LAYER_ITEMS));
   }
 
-  private long capacity(int layer) {
+  public long capacity(int layer) {
     return fields.getLong(at(layer, CAPACITY));
+  }
+
+  public double errorRate(int layer) {
+    return fields.getDouble(at(layer, ERROR_RATE));
   }
 
   /** The capacity of all layers. */

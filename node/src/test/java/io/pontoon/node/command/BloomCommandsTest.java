@@ -3,8 +3,10 @@ package io.pontoon.node.command;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.pontoon.common.command.option.ConfigOption;
 import io.pontoon.common.rdb.BloomLayout;
 import io.pontoon.common.rdb.Crc64;
 import io.pontoon.node.store.index.Digest;
@@ -55,6 +57,31 @@ class BloomCommandsTest {
       bytes[i] = words[i].getBytes(ISO_8859_1);
     }
     return new String(at.runRaw(bytes), ISO_8859_1);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "0.5,0.125",
+    "0.0002,0.0001",
+    "0.00003,1.5e-05",
+    "0.123456789,0.0617284",
+    "2e-30,1e-30"
+  })
+  void debugPrintsErrorRatesAsCDoes(String rate, String printed) {
+    assertEquals("-ERR not found", run("BF.DEBUG k"));
+    run("BF.RESERVE k " + rate + " 1");
+    String reply = run("BF.DEBUG k");
+    assertTrue(reply.endsWith(" capacity:1 size:0 ratio:" + printed), reply);
+  }
+
+  @Test
+  void theDefaultErrorRateIsCheckedAndCapped() {
+    ConfigOption option = ConfigOption.find("bf-error-rate");
+    assertEquals("1e-3", option.normalize("1e-3", ""));
+    assertEquals("0.25", option.normalize(".9", ""));
+    for (String invalid : List.of("0", "1", "-0.1", "nan", "0.1f", "")) {
+      assertThrows(IllegalArgumentException.class, () -> option.normalize(invalid, ""), invalid);
+    }
   }
 
   private String dump(String key) {

@@ -65,7 +65,7 @@ public final class Store implements AutoCloseable {
   }
 
   /** Commands execute as in a log entry of this cluster version. */
-  void atClusterVersion(int version) {
+  public void atClusterVersion(int version) {
     execution.settings().entryVersion(version);
   }
 

@@ -68,6 +68,19 @@ class GroupSettingsTest {
   }
 
   @Test
+  void aNewBloomFilterHasTheConfiguredDefaults() {
+    set("bf-error-rate", "0.125");
+    set("bf-initial-size", "7");
+    set("bf-expansion-factor", "0");
+    group.write("bf.add k a");
+    assertEquals(
+        "*2 $6 size:1 $67 bytes:8 bits:64 hashes:4 hashwidth:64 capacity:7 size:1 ratio:0.125",
+        group.read("bf.debug k"));
+    group.write("bf.reserve r 0.1 5 expansion 3");
+    assertEquals("*1 :3", group.read("bf.info r expansion"));
+  }
+
+  @Test
   void aHyperLogLogIsDenseAboveItsLimit() {
     set("hll-sparse-max-bytes", "0");
     group.write("pfadd k a");

@@ -65,6 +65,22 @@ class PreparedPartsTest {
   }
 
   @Test
+  void aPartCommitsWithTheFiltersThatItWasTriedWith() {
+    String delete = "json.del k $[?(@[*]!=1)]";
+    group.clusterVersion(8);
+    group.write("json.set k $ [[1,2],[3],[1]]");
+    assertEquals("*1 :2", group.write(prepare(1, 0, delete)));
+    group.clusterVersion(9);
+    group.write(commit(1));
+    assertEquals("$5 [[1]]", group.read("json.get k"));
+    group.write("json.set k $ [[1,2],[3]]");
+    assertEquals("*1 :1", group.write(prepare(2, 0, delete)));
+    group.restore();
+    group.write(commit(2));
+    assertEquals("$7 [[1,2]]", group.read("json.get k"));
+  }
+
+  @Test
   void aPartThatIsGivenUpHasDoneNothingAndNeverWill() {
     group.write(prepare(1, 0, "set k v"));
     group.write(abort(1));

@@ -234,4 +234,18 @@ final class UploadsTest {
 
     assertEquals(triedAtVersion8 ? ":1" : ":0", group.read("EXISTS d"));
   }
+
+  @ParameterizedTest
+  @ValueSource(ints = {8, 9})
+  void anUploadedPartCommitsWithTheOptionsThatItWasTriedWith(int version) {
+    group.limit(SMALL);
+    group.clusterVersion(version);
+    byte[] set = CommandLine.encode("JSON.SET d $ [1] FPHA FP16");
+    upload(1, PartCommand.prepareAll(5, 0, "SET k v", set));
+
+    group.clusterVersion(9);
+    assertEquals("+OK", group.write(PartCommand.commit(5)));
+
+    assertEquals(version == 9 ? ":1" : ":0", group.read("EXISTS d"));
+  }
 }

@@ -64,6 +64,7 @@ public record ConfigOption(
   public int clusterVersion() {
     return switch (name()) {
       case "default-expiry" -> ClusterVersion.DEFAULT_EXPIRY;
+      case "bf-error-rate", "bf-expansion-factor", "bf-initial-size" -> ClusterVersion.REDIS_8;
       case "expiry-paused-until" -> ClusterVersion.EXPIRY_PAUSE;
       case "seed-compat" -> ClusterVersion.POSITIONAL_EXPIRY;
       case "auto-shards", "leader-zone" -> ClusterVersion.LOAD_REPORTS;

@@ -14,6 +14,8 @@ public enum ConfigSyntax {
   /** {@code yes} or {@code no}. */
   FLAG,
   INTEGER,
+  /** A number between 0 and 1; one above the allowed maximum is lowered to it. */
+  RATE,
   /** Bytes, with one of the units b, k, kb, m, mb, g and gb or without. */
   MEMORY,
   /** As {@link #MEMORY}, or a percentage. */
@@ -51,6 +53,7 @@ public enum ConfigSyntax {
       case INTEGER ->
           within(integer(value, "argument couldn't be parsed into an integer"), allowed);
       case MEMORY -> within(bytes(lower, "argument must be a memory value"), allowed);
+      case RATE -> rate(value, allowed);
       case SHARE -> share(lower);
       case WORD -> among(List.of(lower), allowed);
       case WORDS -> among(words(lower), allowed);
@@ -101,6 +104,13 @@ public enum ConfigSyntax {
         number >= min && number <= max,
         "argument must be between " + min + " and " + max + " inclusive");
     return Long.toString(number);
+  }
+
+  private static String rate(String value, String most) {
+    require(value.matches("([0-9]+\\.?[0-9]*|\\.[0-9]+)([eE][-+]?[0-9]+)?"), "Invalid value");
+    double rate = Double.parseDouble(value);
+    require(rate > 0 && rate < 1, "Value must be in the range (0.000000, 1.000000)");
+    return rate > Double.parseDouble(most) ? most : value;
   }
 
   private static String share(String value) {

@@ -49,8 +49,8 @@ final class SampleValues {
           "error_rate error: 0.01 0.3",
           "capacity: 2 50",
           "iterator: 0 1 1",
-          "path: $ . $.a $.n $.s $.b .a .n .s .b $..n $.a[*] $.a[?(@>1)] $.o",
-          "json.value: 1 2.5 \"x\" true null [1,2] {\"n\":1} "
+          "path: $ . $.a $.n $.s $.b .a .n .s .b $..n $.a[*] $.a[?(@>1)] $.o $.x.y $[?(@.*!=2)]",
+          "json.value: 1 2.5 \"x\" true null [1,2] [0.1234567,1e5] {\"n\":1} "
               + "{\"a\":[1,2,3],\"n\":1,\"s\":\"x\",\"b\":true,\"o\":{\"n\":2}}");
 
   private static final List<String> INTEGERS = List.of("0", "1", "1", "2", "3", "10", "-1", "-2");

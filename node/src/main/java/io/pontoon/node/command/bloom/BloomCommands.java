@@ -8,7 +8,11 @@ import io.pontoon.common.rdb.BloomLayout;
 import io.pontoon.node.command.Binder;
 import io.pontoon.node.command.Execution;
 import io.pontoon.node.command.bloom.BloomFilter.Added;
+import java.math.BigDecimal;
+import java.math.MathContext;
+import java.math.RoundingMode;
 import java.util.List;
+import java.util.Locale;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +26,9 @@ final class BloomCommands {
 
   /** The longest reply for one item, as in {@code :1\r\n}. */
   private static final int ITEM_REPLY_BYTES = 4;
+
+  /** The longest line of BF.DEBUG. */
+  private static final int DEBUG_LINE_BYTES = 160;
 
   // What BF.INFO counts beside the bits: the sizes of Redis's structures.
   private static final int CHAIN_BYTES = 32;
@@ -53,6 +60,7 @@ final class BloomCommands {
     binder.bind("bf.mexists", x -> exists(x, true));
     binder.bind("bf.card", BloomCommands::card);
     binder.bind("bf.info", BloomCommands::info);
+    binder.bind("bf.debug", BloomCommands::debug);
   }
 
   private static void reserve(Execution x) {
@@ -204,6 +212,40 @@ final class BloomCommands {
         writeField(x, field, filter.layout());
       }
     }
+  }
+
+  private static void debug(Execution x) {
+    BloomFilter filter = existing(x);
+    if (filter == null || !x.result.fits((long) filter.layout().layers() * DEBUG_LINE_BYTES)) {
+      return;
+    }
+    BloomLayout layout = filter.layout();
+    x.spend((long) layout.layers() * DEBUG_LINE_BYTES);
+    x.reply.array(1 + layout.layers());
+    x.reply.bulk("size:" + layout.items());
+    for (int layer = 0; layer < layout.layers(); layer++) {
+      x.reply.bulk(
+          String.format(
+              Locale.ROOT,
+              "bytes:%d bits:%d hashes:%d hashwidth:64 capacity:%d size:%d ratio:%s",
+              layout.bytes(layer),
+              layout.bits(layer),
+              layout.hashes(layer),
+              layout.capacity(layer),
+              layout.items(layer),
+              rateText(layout.errorRate(layer))));
+    }
+  }
+
+  /** A number between 0 and 1 as C's {@code %g} prints it. */
+  private static String rateText(double rate) {
+    BigDecimal rounded =
+        new BigDecimal(rate).round(new MathContext(6, RoundingMode.HALF_EVEN)).stripTrailingZeros();
+    int exponent = rounded.scale() - rounded.precision() + 1;
+    if (exponent <= 4) {
+      return rounded.toPlainString();
+    }
+    return rounded.movePointRight(exponent) + (exponent < 10 ? "e-0" : "e-") + exponent;
   }
 
   private static void writeField(Execution x, Field field, BloomLayout layout) {

@@ -1,5 +1,6 @@
 package io.pontoon.node.command.bloom;
 
+import io.pontoon.common.command.option.ClusterSettings;
 import io.pontoon.common.rdb.BloomLayout;
 import io.pontoon.common.resp.Args;
 import io.pontoon.node.command.Doubles;
@@ -9,13 +10,15 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The parameters of a new filter, with Redis's defaults. A method that returns false or null has
- * written the error reply, in the words that Redis uses for that command.
+ * The parameters of a new filter, whose defaults are the {@code bf-} options of CONFIG. A method
+ * that returns false or null has written the error reply, in the words that Redis uses for that
+ * command.
  */
 @NullMarked
 final class BloomOptions {
   private static final long CAPACITY_MAX = 1 << 30;
   private static final int EXPANSION_MAX = 32_768;
+  private static final int NOT_GIVEN = -1;
 
   /** A higher error rate is accepted, and lowered to this. */
   private static final double ERROR_RATE_CAP = 0.25;
@@ -25,9 +28,9 @@ final class BloomOptions {
 
   private final Execution x;
   private final Args args;
-  private long capacity = 100;
-  private double errorRate = 0.01;
-  private long expansion = 2;
+  private long capacity = NOT_GIVEN;
+  private double errorRate = NOT_GIVEN;
+  private long expansion = NOT_GIVEN;
   private boolean isNonScaling;
   private boolean mayCreate = true;
   private int firstItem = 1;
@@ -128,6 +131,10 @@ final class BloomOptions {
 
   /** The layout of the filter to create. */
   @Nullable BloomLayout layout() {
+    ClusterSettings defaults = x.settings().current();
+    capacity = capacity < 0 ? defaults.number("bf-initial-size") : capacity;
+    errorRate = errorRate < 0 ? Double.parseDouble(defaults.text("bf-error-rate")) : errorRate;
+    expansion = expansion < 0 ? defaults.number("bf-expansion-factor") : expansion;
     BloomLayout layout =
         BloomLayout.of(
             capacity,

@@ -6,18 +6,32 @@ import io.pontoon.node.store.json.text.Slice;
 import java.math.BigInteger;
 import org.jspecify.annotations.NullMarked;
 
-/** The operations of the number commands. Two integers give an exact integer, or an error. */
+/** The operations of the number commands. Two signed longs give an exact integer, or an error. */
 @NullMarked
 enum Arithmetic {
   ADD,
   MULTIPLY,
   POWER;
 
-  Slice apply(Slice number, Slice operand) {
+  /** How integers from 2^63 on are treated. */
+  enum Range {
+    /** An operand among them gives a double, and a result among them is an error. */
+    SIGNED,
+    /** They are exact, as in Redis's arrays of integers. */
+    UNSIGNED,
+    /** They are exact if an operand is among them, as in entries of cluster version 8. */
+    AS_OPERANDS
+  }
+
+  Slice apply(Slice number, Slice operand, Range range) {
     boolean isFraction = this == POWER && operand.first() == '-';
     if (JsonNumbers.isInteger(number) && JsonNumbers.isInteger(operand) && !isFraction) {
-      return Slice.of(
-          exact(new BigInteger(number.toString()), new BigInteger(operand.toString())).toString());
+      BigInteger a = new BigInteger(number.toString());
+      BigInteger b = new BigInteger(operand.toString());
+      boolean hasUnsigned = Math.max(a.bitLength(), b.bitLength()) == Long.SIZE;
+      if (!hasUnsigned || range != Range.SIGNED) {
+        return Slice.of(exact(a, b, hasUnsigned || range == Range.UNSIGNED).toString());
+      }
     }
     double a = JsonNumbers.toDouble(number);
     double b = JsonNumbers.toDouble(operand);
@@ -28,13 +42,15 @@ enum Arithmetic {
           case POWER -> StrictMath.pow(a, b); // Math.pow may differ between replicas.
         };
     if (!Double.isFinite(result)) {
-      throw new JsonException("ERR result is not a number");
+      throw new JsonException(
+          range == Range.UNSIGNED
+              ? "ERR numeric overflow: result is not a number"
+              : "ERR result is not a number");
     }
     return Slice.of(JsonNumbers.text(result));
   }
 
-  /** A result must fit a signed long, unless an operand needed the unsigned range already. */
-  private BigInteger exact(BigInteger a, BigInteger b) {
+  private BigInteger exact(BigInteger a, BigInteger b, boolean isUnsigned) {
     BigInteger result =
         switch (this) {
           case ADD -> a.add(b);
@@ -42,7 +58,6 @@ enum Arithmetic {
           // Above 64 only the parity matters: 0, 1 and -1 stay in range, and all else overflows.
           case POWER -> a.pow(b.bitLength() <= 6 ? b.intValue() : b.testBit(0) ? 65 : 66);
         };
-    boolean isUnsigned = Math.max(a.bitLength(), b.bitLength()) == Long.SIZE;
     if (isUnsigned ? !JsonNumbers.fits(result) : result.bitLength() >= Long.SIZE) {
       throw new JsonException("ERR numeric overflow: the result does not fit 64 bits");
     }

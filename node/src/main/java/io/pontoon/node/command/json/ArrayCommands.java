@@ -1,6 +1,8 @@
 package io.pontoon.node.command.json;
 
+import io.pontoon.common.resp.Args;
 import io.pontoon.node.command.Binder;
+import io.pontoon.node.store.encoding.Numbers;
 import io.pontoon.node.store.json.JsonKind;
 import io.pontoon.node.store.json.JsonNode;
 import io.pontoon.node.store.json.path.JsonPath;
@@ -28,7 +30,11 @@ final class ArrayCommands {
   }
 
   private static void editEach(JsonCall call, Consumer<JsonNode> each) {
-    call.editEach(call.path(1), match -> match.kind() == JsonKind.ARRAY, " or not an array", each);
+    editEach(call, call.path(1), each);
+  }
+
+  private static void editEach(JsonCall call, JsonPath path, Consumer<JsonNode> each) {
+    call.editEach(path, match -> match.kind() == JsonKind.ARRAY, " or not an array", each);
   }
 
   private static long fromStart(long index, int size) {
@@ -59,11 +65,37 @@ final class ArrayCommands {
         });
   }
 
+  /** JSON.ARRPOP key [FORMAT format] [path [index]]. */
   private static void pop(JsonCall call) {
-    call.atMost(3);
-    long given = call.integer(2, -1);
+    call.usesAtMost(3);
+    if (!call.followsRedis8) {
+      long index = call.integer(2, -1);
+      pop(call, call.path(1), index, ReplyFormat.STRINGS);
+      return;
+    }
+    Args args = call.x.args;
+    ReplyFormat format = ReplyFormat.STRINGS;
+    int at = 1;
+    if (args.count() > 2 && args.is(1, "FORMAT")) {
+      format = ReplyFormat.read(call, 2, ReplyFormat.STRINGS);
+      ReplyFormat.requireResp3(call);
+      at = 3;
+    }
+    JsonPath path = call.path(at);
+    if (path.isLegacy() && format.expands()) {
+      throw new JsonException("ERR Legacy paths are supported only with FORMAT STRINGS");
+    }
+    // Redis takes an index that is no integer for the default.
+    boolean hasIndex =
+        at + 1 < args.count()
+            && Numbers.isNumber(args.array(), args.offset(at + 1), args.length(at + 1));
+    pop(call, path, hasIndex ? call.integer(at + 1, -1) : -1, format);
+  }
+
+  private static void pop(JsonCall call, JsonPath path, long given, ReplyFormat format) {
     editEach(
         call,
+        path,
         array -> {
           int size = array.size();
           if (size == 0) {
@@ -75,7 +107,7 @@ final class ArrayCommands {
               index,
               index + 1,
               element -> {
-                call.bulk(element::write);
+                format.write(call, element, out -> out);
                 element.edit().remove();
                 return true;
               });
@@ -105,7 +137,7 @@ final class ArrayCommands {
     long stop = call.integer(4, 0);
     JsonNode root = call.root(0);
     if (root == null) {
-      throw JsonCall.noKey();
+      throw call.followsRedis8 ? JsonCall.noPath(path, "") : JsonCall.noKey();
     }
     JsonReads.replyFor(
         call,

@@ -14,10 +14,15 @@ import io.pontoon.node.store.json.text.JsonBudget;
 import io.pontoon.node.store.json.text.JsonException;
 import io.pontoon.node.store.json.text.JsonParser;
 import io.pontoon.node.store.json.text.JsonParser.Parsed;
+import io.pontoon.node.store.json.text.JsonStrings;
+import io.pontoon.node.store.json.text.JsonText;
 import io.pontoon.node.store.json.text.Slice;
 import io.pontoon.node.store.json.text.TextSink;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -39,12 +44,17 @@ final class JsonCall {
   final Execution x;
   final RespWriter reply;
   final JsonBudget budget;
+
+  /** False in log entries of cluster version 8, which must replay as they did. */
+  final boolean followsRedis8;
+
   private long steps;
   private long announced;
 
   private JsonCall(Execution x) {
     this.x = x;
     this.reply = x.reply;
+    this.followsRedis8 = x.settings().followsRedis8();
     long bytes = argumentBytes(x);
     x.announce(bytes);
     long heapMax = Math.min(heapLeft(x), x.limits.transientMax() + ARGUMENT_COPIES * bytes);
@@ -115,20 +125,67 @@ final class JsonCall {
     }
   }
 
+  /** Redis ignores the arguments beyond so many, and cluster version 8 refuses them. */
+  void usesAtMost(int arguments) {
+    if (!followsRedis8) {
+      atMost(arguments);
+    }
+  }
+
+  /** The argument that an option needs. */
+  Slice optionValue(int i) {
+    if (i == x.args.count()) {
+      throw wrongArity();
+    }
+    return argument(i);
+  }
+
   JsonException wrongArity() {
     return new JsonException(CommandErrors.wrongArity(x.spec()));
   }
 
   /** The path in an argument, or the default if the command has no such argument. */
   JsonPath path(int i) {
-    return JsonPath.parse(i < x.args.count() ? argument(i) : JsonPath.DEFAULT, budget);
+    return path(i < x.args.count() ? argument(i) : JsonPath.DEFAULT);
+  }
+
+  JsonPath path(Slice text) {
+    return followsRedis8
+        ? JsonPath.parseLeniently(text, budget)
+        : JsonPath.parseAtVersion8(text, budget);
+  }
+
+  /** Redis reads some operands only once a match needs them, and cluster version 8 at once. */
+  <T> Supplier<T> onFirstUse(Supplier<T> operand) {
+    List<T> read = new ArrayList<>(1);
+    if (!followsRedis8) {
+      read.add(operand.get());
+    }
+    return () -> {
+      if (read.isEmpty()) {
+        read.add(operand.get());
+      }
+      return read.getFirst();
+    };
   }
 
   Parsed value(int i) {
     x.spend(x.args.length(i)); // Numbers, the slowest text, take about a step for each byte.
-    Parsed value = JsonParser.parse(argument(i), sizeMax(), x.seed, budget);
-    x.work().add(x.args.length(i), 0);
-    return value;
+    try {
+      Parsed value = JsonParser.parse(argument(i), sizeMax(), x.seed, budget);
+      x.work().add(x.args.length(i), 0);
+      return value;
+    } catch (JsonException invalid) {
+      if (followsRedis8 && !invalid.reply().isEmpty() && !JsonStrings.isUtf8(argument(i))) {
+        throw new JsonException("ERR Couldn't parse as UTF-8 string");
+      }
+      throw invalid;
+    }
+  }
+
+  /** Whether a value may be put where so many containers surround it. Redis skips other places. */
+  boolean mayNest(int depth, Parsed value) {
+    return !followsRedis8 || depth + value.depth() <= JsonText.DEPTH_MAX;
   }
 
   long integer(int i, long otherwise) {

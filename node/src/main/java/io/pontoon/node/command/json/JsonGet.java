@@ -31,6 +31,7 @@ final class JsonGet {
   private Slice indent = Slice.EMPTY;
   private Slice newline = Slice.EMPTY;
   private Slice space = Slice.EMPTY;
+  private ReplyFormat format = ReplyFormat.STRING;
 
   /** All paths are legacy paths, so each stands for one value. */
   private boolean isLegacy = true;
@@ -49,13 +50,13 @@ final class JsonGet {
     Args args = call.x.args;
     for (int i = 1; i < args.count(); i++) {
       if (args.is(i, "INDENT")) {
-        indent = option(++i);
+        indent = call.optionValue(++i);
       } else if (args.is(i, "NEWLINE")) {
-        newline = option(++i);
+        newline = call.optionValue(++i);
       } else if (args.is(i, "SPACE")) {
-        space = option(++i);
+        space = call.optionValue(++i);
       } else if (args.is(i, "FORMAT") && i + 1 < args.count()) {
-        throw new JsonException("ERR FORMAT is not supported; values are returned as JSON text");
+        readFormat(++i);
       } else if (!args.is(i, "NOESCAPE")) { // Old clients send it, and Redis ignores it.
         call.budget.hold(PATH_HEAP_BYTES);
         paths.add(call.argument(i));
@@ -67,24 +68,48 @@ final class JsonGet {
     }
   }
 
-  private Slice option(int i) {
-    if (i == call.x.args.count()) {
-      throw call.wrongArity();
+  /** In RESP2 Redis refuses the option before the first path, and ignores it later. */
+  private void readFormat(int i) {
+    if (!call.followsRedis8) {
+      throw new JsonException("ERR FORMAT is not supported; values are returned as JSON text");
+    } else if (paths.isEmpty()) {
+      ReplyFormat.requireResp3(call);
     }
-    return call.argument(i);
+    format = ReplyFormat.read(call, i, ReplyFormat.STRING);
+  }
+
+  private boolean isCompact() {
+    return indent.length() == 0 && newline.length() == 0 && space.length() == 0;
+  }
+
+  private TextSink layOut(TextSink out) {
+    return isCompact() ? out : new JsonFormatter(out, indent, newline, space);
   }
 
   private void reply() {
     long entry = call.entry(0);
-    boolean isCompact = indent.length() == 0 && newline.length() == 0 && space.length() == 0;
     if (entry == ABSENT) {
       call.reply.nil();
-    } else if (isCompact && paths.size() == 1 && isWholeCell(entry, paths.getFirst())) {
+    } else if (format.expands() && call.reply.resp3()) {
+      replyExpanded(call.open(entry).root());
+    } else if (isCompact() && paths.size() == 1 && isWholeCell(entry, paths.getFirst())) {
       replyWithCell(entry);
     } else {
       JsonNode root = call.open(entry).root();
-      call.bulk(
-          out -> write(root, isCompact ? out : new JsonFormatter(out, indent, newline, space)));
+      call.bulk(out -> write(root, layOut(out)));
+    }
+  }
+
+  /** Each path gets an array of its matches, even a legacy path or an invalid one. */
+  private void replyExpanded(JsonNode root) {
+    call.reply.array(paths.size());
+    for (Slice text : paths) {
+      JsonPath path = call.path(text);
+      if (path.isValid()) {
+        call.replyForEach(path, root, _ -> true, match -> format.write(call, match, this::layOut));
+      } else {
+        call.reply.array(0);
+      }
     }
   }
 
@@ -108,18 +133,22 @@ final class JsonGet {
 
   private void write(JsonNode root, TextSink out) {
     if (paths.size() == 1) {
-      write(JsonPath.parse(paths.getFirst(), call.budget), root, out);
+      write(call.path(paths.getFirst()), root, out);
       return;
     }
-    Set<ByteBuffer> written = new TreeSet<>();
+    Set<ByteBuffer> seen = new TreeSet<>();
+    int written = 0;
     for (Slice path : paths) {
-      if (written.add(path.asKey())) {
-        JsonPath parsed = JsonPath.parse(path, call.budget);
-        out.write(written.size() == 1 ? '{' : ',');
+      JsonPath parsed = seen.add(path.asKey()) ? call.path(path) : null;
+      if (parsed != null && parsed.isValid()) { // Redis leaves out an invalid path.
+        out.write(written++ == 0 ? '{' : ',');
         out.write(JsonStrings.quote(path));
         out.write(':');
         write(parsed, root, out);
       }
+    }
+    if (written == 0) {
+      out.write('{');
     }
     out.write('}');
   }
@@ -152,7 +181,7 @@ final class JsonGet {
     out.write(']');
   }
 
-  /** A key of another type counts as missing. */
+  /** A key of another type counts as missing, and so does every key for an invalid path. */
   static void multiGet(JsonCall call) {
     Execution x = call.x;
     int keys = x.args.count() - 1;
@@ -160,7 +189,7 @@ final class JsonGet {
     call.reply.array(keys);
     for (int key = 0; key < keys; key++) {
       long entry = x.use(key);
-      if (entry == ABSENT || x.keyspace.type(entry) != ValueType.JSON) {
+      if (entry == ABSENT || x.keyspace.type(entry) != ValueType.JSON || !path.isValid()) {
         call.reply.nil();
         continue;
       }

@@ -6,6 +6,7 @@ import io.pontoon.node.command.Binder;
 import io.pontoon.node.store.json.JsonKind;
 import io.pontoon.node.store.json.JsonNode;
 import io.pontoon.node.store.json.path.JsonPath;
+import io.pontoon.node.store.json.text.JsonException;
 import io.pontoon.node.store.json.text.JsonStrings;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
@@ -31,7 +32,7 @@ final class JsonReads {
   }
 
   private static void type(JsonCall call) {
-    call.atMost(2);
+    call.usesAtMost(2);
     JsonPath path = call.path(1);
     JsonNode root = call.root(0);
     if (call.reply.resp3()) {
@@ -41,7 +42,7 @@ final class JsonReads {
       call.replyForEach(path, root, match -> true, match -> call.reply.bulk(match.kind().word()));
       return;
     }
-    JsonNode match = root == null ? null : path.first(root);
+    JsonNode match = root == null || !path.isValid() ? null : path.first(root);
     if (match != null) {
       call.reply.bulk(match.kind().word());
     } else {
@@ -50,13 +51,14 @@ final class JsonReads {
   }
 
   private static void length(JsonCall call, JsonKind kind) {
-    describe(call, kind, match -> call.reply.integer(match.size()));
+    describe(call, kind, false, match -> call.reply.integer(match.size()));
   }
 
   private static void keys(JsonCall call) {
     describe(
         call,
         JsonKind.OBJECT,
+        true,
         object -> {
           call.reply.array(object.size());
           object.forEachChild(
@@ -67,27 +69,35 @@ final class JsonReads {
         });
   }
 
-  private static void describe(JsonCall call, JsonKind kind, Consumer<JsonNode> each) {
-    call.atMost(2);
+  private static void describe(
+      JsonCall call, JsonKind kind, boolean listsKeys, Consumer<JsonNode> each) {
+    call.usesAtMost(2);
     JsonPath path = call.path(1);
     JsonNode root = call.root(0);
     if (!path.isLegacy()) {
       if (root == null) {
-        throw JsonCall.noKey();
+        boolean isObjLen = kind == JsonKind.OBJECT && !listsKeys;
+        throw isObjLen && call.followsRedis8 ? notA(kind, path) : JsonCall.noKey();
       }
       call.replyForEach(path, root, match -> match.kind() == kind, each);
       return;
     }
-    JsonNode match = root == null ? null : path.first(root);
+    boolean ignoresPath = kind == JsonKind.OBJECT && !path.isValid();
+    JsonNode match = root == null || ignoresPath ? null : path.first(root);
     if (root == null || (match == null && kind == JsonKind.OBJECT)) {
       call.reply.nil();
     } else if (match == null) {
       throw JsonCall.noPath(path, "");
     } else if (match.kind() != kind) {
-      throw JsonCall.wrongKind(kind.word(), match);
+      boolean blamesPath = call.followsRedis8 && (listsKeys || kind == JsonKind.ARRAY);
+      throw blamesPath ? notA(kind, path) : JsonCall.wrongKind(kind.word(), match);
     } else {
       each.accept(match);
     }
+  }
+
+  private static JsonException notA(JsonKind container, JsonPath path) {
+    return JsonCall.noPath(path, " or not an " + container.word());
   }
 
   /** Replies for all matches of a JSONPath, or for the first of a legacy path. */
@@ -100,7 +110,7 @@ final class JsonReads {
   }
 
   private static void resp(JsonCall call) {
-    call.atMost(2);
+    call.usesAtMost(2);
     JsonPath path = call.path(1);
     JsonNode root = call.root(0);
     if (root != null) {
@@ -135,7 +145,7 @@ final class JsonReads {
 
   /** A whole document counts as in MEMORY USAGE, and a part of it as the length of its text. */
   private static void memory(JsonCall call) {
-    call.atMost(3);
+    call.usesAtMost(3);
     JsonPath path = call.path(2);
     long entry = call.entry(1);
     if (entry != ABSENT) {

@@ -2,9 +2,8 @@ package io.pontoon.node.command.json;
 
 import static io.pontoon.node.store.Keyspace.ABSENT;
 
-import io.pontoon.common.resp.Args;
 import io.pontoon.node.command.Binder;
-import io.pontoon.node.command.Errors;
+import io.pontoon.node.command.json.SetOptions.Condition;
 import io.pontoon.node.store.json.JsonDocument;
 import io.pontoon.node.store.json.JsonKind;
 import io.pontoon.node.store.json.JsonNode;
@@ -16,6 +15,8 @@ import io.pontoon.node.store.json.text.Slice;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
+import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -28,12 +29,6 @@ final class JsonWrites {
 
   /** What JSON.MSET keeps for a key, beside the text of its root. */
   private static final int DOCUMENT_HEAP_BYTES = 384;
-
-  private enum Condition {
-    NONE,
-    IF_ABSENT,
-    IF_PRESENT
-  }
 
   /** A document of JSON.MSET, and the argument that names its key. */
   private record Pending(int key, JsonDocument document) {}
@@ -50,9 +45,10 @@ final class JsonWrites {
   }
 
   private static void set(JsonCall call) {
-    Condition condition = condition(call.x.args);
+    SetOptions options = SetOptions.ofSet(call);
+    Condition condition = options.condition();
     JsonPath path = call.path(1);
-    Parsed value = call.value(2);
+    Parsed value = options.value();
     long entry = call.entry(0);
     boolean isRefused =
         entry == ABSENT
@@ -65,24 +61,9 @@ final class JsonWrites {
       call.reply.ok();
     } else {
       JsonDocument document = call.open(entry);
-      assign(path, document.root(), value, condition);
+      assign(call, path, document.root(), value, condition);
       commitOrNil(call, entry, document);
     }
-  }
-
-  private static Condition condition(Args args) {
-    for (int i = 3; i < args.count(); i++) {
-      if (args.is(i, "FORMAT") || args.is(i, "FPHA")) {
-        throw new JsonException(
-            "ERR " + args.text(i) + " is not supported; send JSON text without it");
-      }
-    }
-    if (args.count() == 3) {
-      return Condition.NONE;
-    } else if (args.count() > 4 || !(args.is(3, "NX") || args.is(3, "XX"))) {
-      throw new JsonException(Errors.SYNTAX);
-    }
-    return args.is(3, "NX") ? Condition.IF_ABSENT : Condition.IF_PRESENT;
   }
 
   private static JsonDocument create(JsonCall call, JsonPath path, Parsed value) {
@@ -101,33 +82,49 @@ final class JsonWrites {
     }
   }
 
-  private static void assign(JsonPath path, JsonNode root, Parsed value, Condition condition) {
+  private static void assign(
+      JsonCall call, JsonPath path, JsonNode root, Parsed value, Condition condition) {
     boolean exists =
         condition == Condition.IF_ABSENT
             ? path.first(root) != null
-            : path.forEach(root, match -> match.edit().replace(value)) > 0;
+            : replace(call, path, root, value);
     if (!exists && condition != Condition.IF_PRESENT) {
-      add(path, root, value);
+      JsonNode parent = objectFor(path, root);
+      if (parent != null && call.mayNest(parent.depth() + 1, value)) {
+        addMember(parent, path, value);
+      }
     }
   }
 
-  /** Adds the member that a path without a match names, if the object for it exists. */
-  private static void add(JsonPath path, JsonNode root, Parsed value) {
+  /** Returns whether the path has a match. */
+  private static boolean replace(JsonCall call, JsonPath path, JsonNode root, Parsed value) {
+    Consumer<JsonNode> replace =
+        match -> {
+          if (call.mayNest(match.depth(), value)) {
+            match.edit().replace(value);
+          }
+        };
+    return path.forEach(root, replace) > 0;
+  }
+
+  private static void addMember(JsonNode object, JsonPath path, Parsed value) {
+    object.edit().addMember(Objects.requireNonNull(path.lastName()), value);
+  }
+
+  /** The object that would get the member which a path without a match names, if it exists. */
+  private static @Nullable JsonNode objectFor(JsonPath path, JsonNode root) {
     if (!path.isSingular()) {
       throw new JsonException(
           "ERR wrong static path: only a path of names and indexes can add a value");
     }
-    Slice name = path.lastName();
-    if (name == null) {
+    if (path.lastName() == null) {
       throw new JsonException("ERR array index out of range");
     }
     JsonNode parent = path.parent().first(root);
-    if (parent != null && parent.kind() == JsonKind.OBJECT) {
-      parent.edit().addMember(name, value);
-    }
+    return parent != null && parent.kind() == JsonKind.OBJECT ? parent : null;
   }
 
-  /** Each triple sees the earlier ones. If any cannot be set, none is. */
+  /** Each triple sees the earlier ones. One that JSON.SET would answer with nil is skipped. */
   private static void multiSet(JsonCall call) {
     if (call.x.args.count() % 3 != 0) {
       throw call.wrongArity();
@@ -136,14 +133,19 @@ final class JsonWrites {
     for (int key = 0; key < call.x.args.count(); key += 3) {
       Pending earlier = documents.get(call.argument(key).asKey());
       JsonDocument document = setOne(call, key, earlier == null ? null : earlier.document);
-      call.budget.hold(earlier == null ? DOCUMENT_HEAP_BYTES + document.root().text().length() : 0);
-      documents.put(call.argument(key).asKey(), new Pending(key, document));
+      if (document != null) {
+        call.budget.hold(
+            earlier == null ? DOCUMENT_HEAP_BYTES + document.root().text().length() : 0);
+        documents.put(call.argument(key).asKey(), new Pending(key, document));
+      }
     }
     documents.values().forEach(each -> call.commit(each.key, call.x.find(each.key), each.document));
     call.reply.ok();
   }
 
-  private static JsonDocument setOne(JsonCall call, int key, @Nullable JsonDocument earlier) {
+  /** Null if the triple is skipped. */
+  private static @Nullable JsonDocument setOne(
+      JsonCall call, int key, @Nullable JsonDocument earlier) {
     JsonPath path = call.path(key + 1);
     Parsed value = call.value(key + 2);
     long entry = call.entry(key);
@@ -151,20 +153,29 @@ final class JsonWrites {
       return create(call, path, value);
     }
     JsonDocument document = earlier == null ? call.open(entry) : earlier;
-    assign(path, document.root(), value, Condition.NONE);
-    if (!document.applyEdits(call.sizeMax())) {
-      throw JsonCall.noPath(path, "");
+    // Redis checks a path against the stored document, so no earlier triple makes it an error.
+    boolean onlyReplaces =
+        call.followsRedis8
+            && earlier != null
+            && entry != ABSENT
+            && path.isValid()
+            && (!path.isSingular() || path.lastName() == null)
+            && path.first(call.open(entry).root()) != null;
+    assign(
+        call, path, document.root(), value, onlyReplaces ? Condition.IF_PRESENT : Condition.NONE);
+    if (document.applyEdits(call.sizeMax())) {
+      return document;
+    } else if (call.followsRedis8) {
+      return null;
     }
-    return document;
+    throw JsonCall.noPath(path, "");
   }
 
   /** As in Redis, a value for a new key or a new member is stored as it is, with its nulls. */
   private static void merge(JsonCall call) {
-    if (call.x.args.count() > 3) {
-      throw new JsonException(Errors.SYNTAX);
-    }
+    SetOptions options = SetOptions.ofMerge(call);
     JsonPath path = call.path(1);
-    Parsed value = call.value(2);
+    Parsed value = options.value();
     long entry = call.entry(0);
     if (entry == ABSENT) {
       call.commit(0, entry, create(call, path, value));
@@ -172,14 +183,24 @@ final class JsonWrites {
       return;
     }
     JsonDocument document = call.open(entry);
-    if (path.forEach(document.root(), new MergePatch(value, call.budget)::applyTo) == 0) {
-      add(path, document.root(), value);
+    MergePatch patch = new MergePatch(value, call.budget);
+    Consumer<JsonNode> merge =
+        match -> {
+          if (call.mayNest(match.depth(), value)) {
+            patch.applyTo(match);
+          }
+        };
+    if (path.forEach(document.root(), merge) == 0) {
+      JsonNode parent = objectFor(path, document.root());
+      if (parent != null) {
+        addMember(parent, path, value);
+      }
     }
     commitOrNil(call, entry, document);
   }
 
   private static void delete(JsonCall call) {
-    call.atMost(2);
+    call.usesAtMost(2);
     JsonPath path = call.path(1);
     long entry = call.entry(0);
     if (entry == ABSENT) {

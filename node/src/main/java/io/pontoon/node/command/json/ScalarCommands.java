@@ -1,6 +1,7 @@
 package io.pontoon.node.command.json;
 
 import io.pontoon.node.command.Binder;
+import io.pontoon.node.command.Doubles;
 import io.pontoon.node.store.json.JsonKind;
 import io.pontoon.node.store.json.JsonNode;
 import io.pontoon.node.store.json.path.JsonPath;
@@ -10,7 +11,8 @@ import io.pontoon.node.store.json.text.JsonParser.Parsed;
 import io.pontoon.node.store.json.text.Slice;
 import io.pontoon.node.store.json.text.TextSink;
 import java.math.BigInteger;
-import java.util.function.UnaryOperator;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 
 /** The commands that change numbers, booleans and strings. */
@@ -34,11 +36,9 @@ final class ScalarCommands {
   /** RESP3 gets an array of numbers for either kind of path, and RESP2 gets JSON text. */
   private static void calculate(JsonCall call, Arithmetic operation) {
     JsonPath path = call.path(1);
-    Slice operand = call.value(2).text();
-    if (!JsonNode.of(operand, call.budget).kind().isNumeric()) {
-      throw new JsonException("ERR bad input number");
-    }
-    UnaryOperator<Slice> calculation = number -> operation.apply(number, operand);
+    Supplier<Slice> operand = call.onFirstUse(() -> operand(call));
+    Function<JsonNode, Slice> calculation =
+        number -> operation.apply(number.text(), operand.get(), range(call, number));
     if (call.reply.resp3()) {
       call.edit(
           root -> {
@@ -47,7 +47,7 @@ final class ScalarCommands {
                 root,
                 ScalarCommands::isNumeric,
                 match -> writeNumber(call, update(match, calculation)));
-            if (path.isLegacy() && root.countOverwritten() == 0) {
+            if (!call.followsRedis8 && path.isLegacy() && root.countOverwritten() == 0) {
               throw JsonCall.noPath(path, NO_NUMBER);
             }
           });
@@ -62,8 +62,23 @@ final class ScalarCommands {
     }
   }
 
+  private static Slice operand(JsonCall call) {
+    Slice operand = call.value(2).text();
+    if (!JsonNode.of(operand, call.budget).kind().isNumeric()) {
+      throw new JsonException("ERR bad input number");
+    }
+    return operand;
+  }
+
+  private static Arithmetic.Range range(JsonCall call, JsonNode number) {
+    if (!call.followsRedis8) {
+      return Arithmetic.Range.AS_OPERANDS;
+    }
+    return number.isElement() ? Arithmetic.Range.UNSIGNED : Arithmetic.Range.SIGNED;
+  }
+
   private static void writeResults(
-      JsonPath path, JsonNode root, UnaryOperator<Slice> calculation, TextSink out) {
+      JsonPath path, JsonNode root, Function<JsonNode, Slice> calculation, TextSink out) {
     JsonGet.writeArray(
         path, root, out, match -> out.write(isNumeric(match) ? update(match, calculation) : NULL));
   }
@@ -72,8 +87,8 @@ final class ScalarCommands {
     return value.kind().isNumeric();
   }
 
-  private static Slice update(JsonNode number, UnaryOperator<Slice> calculation) {
-    Slice result = calculation.apply(number.text());
+  private static Slice update(JsonNode number, Function<JsonNode, Slice> calculation) {
+    Slice result = calculation.apply(number);
     number.edit().replace(new Parsed(result, 0));
     return result;
   }
@@ -83,6 +98,8 @@ final class ScalarCommands {
     String text = number.toString();
     if (JsonNumbers.isInteger(number) && new BigInteger(text).bitLength() < Long.SIZE) {
       call.reply.integer(Long.parseLong(text));
+    } else if (call.followsRedis8) {
+      call.reply.number(Doubles.text(JsonNumbers.toDouble(number)));
     } else {
       call.reply.number(text.endsWith(".0") ? text.substring(0, text.length() - 2) : text);
     }
@@ -109,21 +126,27 @@ final class ScalarCommands {
 
   /** JSON.STRAPPEND key [path] value. */
   private static void append(JsonCall call) {
-    call.atMost(3);
-    int last = call.x.args.count() - 1;
-    JsonPath path = last == 2 ? call.path(1) : JsonPath.parse(JsonPath.DEFAULT, call.budget);
-    JsonNode suffix = JsonNode.of(call.value(last).text(), call.budget);
-    if (suffix.kind() != JsonKind.STRING) {
-      throw JsonCall.wrongKind("string", suffix);
-    }
-    int added = suffix.size();
+    call.usesAtMost(3);
+    int last = Math.min(2, call.x.args.count() - 1);
+    JsonPath path = last == 2 ? call.path(1) : call.path(JsonPath.DEFAULT);
+    Supplier<Suffix> suffix = call.onFirstUse(() -> suffix(call, last));
     call.editEach(
         path,
         match -> match.kind() == JsonKind.STRING,
         " or not a string",
         match -> {
-          match.edit().append(suffix.text());
-          call.reply.integer((long) match.size() + added);
+          match.edit().append(suffix.get().text());
+          call.reply.integer((long) match.size() + suffix.get().size());
         });
+  }
+
+  private record Suffix(Slice text, int size) {}
+
+  private static Suffix suffix(JsonCall call, int i) {
+    JsonNode suffix = JsonNode.of(call.value(i).text(), call.budget);
+    if (suffix.kind() != JsonKind.STRING) {
+      throw JsonCall.wrongKind("string", suffix);
+    }
+    return new Suffix(suffix.text(), suffix.size());
   }
 }

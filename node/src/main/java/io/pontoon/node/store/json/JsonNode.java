@@ -110,6 +110,11 @@ public final class JsonNode {
     return new Slice(bytes, itemFrom, from - 1);
   }
 
+  /** Whether its parent is an array. */
+  public boolean isElement() {
+    return parent != null && parent.kind() == JsonKind.ARRAY;
+  }
+
   /** The index of an element. */
   public int index() {
     return (int) place;
@@ -254,9 +259,21 @@ public final class JsonNode {
 
   /** Whether two values are equal, whatever the order of members. 1 and 1.0 are different. */
   public boolean isEqualTo(JsonNode other) {
+    return isEqualTo(other, false);
+  }
+
+  /** As {@link #isEqualTo}, but 1 and 1.0 are equal, at any depth. */
+  public boolean hasValueOf(JsonNode other) {
+    return isEqualTo(other, true);
+  }
+
+  private boolean isEqualTo(JsonNode other, boolean byValue) {
     JsonKind kind = kind();
     if (kind != other.kind()) {
-      return false;
+      return byValue
+          && kind.isNumeric()
+          && other.kind().isNumeric()
+          && JsonNumbers.compare(text(), other.text()) == 0;
     }
     return switch (kind) {
       case NULL, BOOLEAN, INTEGER -> text().isSameAs(other.text());
@@ -265,19 +282,19 @@ public final class JsonNode {
           (bytes[from] == '"' && other.bytes[other.from] == '"')
               ? text().isSameAs(other.text())
               : size() == other.size() && string().isSameAs(other.string());
-      case ARRAY -> size() == other.size() && hasElementsOf(other);
-      case OBJECT -> size() == other.size() && other.forEachChild(this::hasMember);
+      case ARRAY -> size() == other.size() && hasElementsOf(other, byValue);
+      case OBJECT -> size() == other.size() && other.forEachChild(its -> hasMember(its, byValue));
     };
   }
 
-  private boolean hasMember(JsonNode wanted) {
+  private boolean hasMember(JsonNode wanted, boolean byValue) {
     JsonNode own = member(wanted.name());
-    return own != null && own.isEqualTo(wanted);
+    return own != null && own.isEqualTo(wanted, byValue);
   }
 
-  private boolean hasElementsOf(JsonNode other) {
+  private boolean hasElementsOf(JsonNode other, boolean byValue) {
     return other.forEachChild(
-        its -> forEachElement(its.index(), its.index() + 1, own -> own.isEqualTo(its)));
+        its -> forEachElement(its.index(), its.index() + 1, own -> own.isEqualTo(its, byValue)));
   }
 
   /** The length of the value's text. */

@@ -44,9 +44,11 @@ class HostileJsonTest {
     set(nested(127, "{}"));
     String deepest = "$" + "[0]".repeat(127);
     assertEquals("+OK", documents.run("JSON.SET", "k", deepest + ".a", "1"));
-    assertRefused("128 levels", "JSON.SET", "k", deepest + ".b", "[]");
-    assertRefused("128 levels", "JSON.SET", "k", "$[0]", nested(128, ""));
-    assertRefused("128 levels", "JSON.MERGE", "k", deepest, "{\"a\":{}}");
+    Digest before = documents.store.keyspace.digest();
+    assertEquals("$-1", documents.run("JSON.SET", "k", deepest + ".b", "[]"));
+    assertEquals("$-1", documents.run("JSON.SET", "k", "$[0]", nested(128, "")));
+    assertEquals("$-1", documents.run("JSON.MERGE", "k", deepest, "{\"a\":{}}"));
+    assertEquals(before, documents.store.keyspace.digest());
     assertRefused("128 levels", "JSON.ARRAPPEND", "k", "$..*", "[[]]");
   }
 

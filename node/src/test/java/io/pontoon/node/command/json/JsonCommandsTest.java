@@ -44,7 +44,6 @@ class JsonCommandsTest {
         SET k $..a null -> +OK
         SET k $['x␣y'] "z" -> +OK
         SET k $ 1 NX XX -> -ERR syntax error
-        SET k $ 1 FPHA FP32 -> -ERR FPHA is not supported; send JSON text without it
         GET k -> {"a":null,"b":{"a":null},"c":3,"x y":"z"}
         """);
   }
@@ -74,7 +73,7 @@ class JsonCommandsTest {
         """
         MSET a $ {} b . 1 a $.x 2 -> +OK
         MSET a $.x 3 c $.x 1 -> -ERR new objects must be created at the root
-        MSET a $.x 3 a $.y.z 1 -> -ERR Path '$.y.z' does not exist
+        MSET a $.x 3 a $.y[0] 1 -> -ERR array index out of range
         MSET a $.x 3 b $ tru -> -ERR EOF while parsing a value at line 1 column 3
         MSET a $.x 3 string $ 1 -> -WRONGTYPE Existing key has wrong Redis type
         MSET a $.x 3 b -> -ERR wrong number of arguments for 'json.mset' command
@@ -153,8 +152,8 @@ class JsonCommandsTest {
         NUMINCRBY k s 1 -> -ERR Path '$.s' does not exist or does not contains a number
         NUMINCRBY k i "1" -> -ERR bad input number
         SET k $ [1,9223372036854775807,1e308,18446744073709551614,-1] -> +OK
-        NUMINCRBY k $[0,1] 1 -> -ERR numeric overflow: the result does not fit 64 bits
-        NUMMULTBY k $[0,2] 10 -> -ERR result is not a number
+        NUMINCRBY k $[0,3] 2 -> -ERR numeric overflow: the result does not fit 64 bits
+        NUMMULTBY k $[0,2] 10 -> -ERR numeric overflow: result is not a number
         NUMPOWBY k $[1] 9223372036854775807 -> -ERR numeric overflow: the result does not fit 64 bits
         NUMPOWBY k $[0,4] 9223372036854775807 -> [1,-1]
         NUMINCRBY k $[3] 1 -> [18446744073709551615]
@@ -186,10 +185,12 @@ class JsonCommandsTest {
         SET k $ 1e999 -> -ERR number out of range at line 1 column 5
         SET k $ "\\ud800" -> -ERR lone surrogate in hex escape at line 1 column 8
         SET k $ 1␣1 -> -ERR trailing characters at line 1 column 3
-        SET k $.a[ 1 -> -ERR JSON Path error at position 5: expected an index, a slice, a quoted name, '*' or '?'
-        SET k $[?(@.a==)] 1 -> -ERR JSON Path error at position 10: expected a value or a path
-        SET k $[?(@=~"(")] 1 -> -ERR JSON Path error at position 11: invalid regular expression
         TYPE k -> $-1
+        SET k $ {} -> +OK
+        SET k $.a[ 1 -> -ERR Error occurred at position 5, expected one of the following: an index, a slice, a quoted name, '*' or '?'
+        SET k $[?(@.a==)] 1 -> -ERR Error occurred at position 10, expected a value or a path
+        SET k $[?(@=~"(")] 1 -> -ERR Error occurred at position 11, invalid regular expression
+        GET k -> {}
         """);
   }
 

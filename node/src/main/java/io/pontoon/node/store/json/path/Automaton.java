@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Tells whether a {@link RegexProgram} matches a part of one text. It keeps the sets of
  * instructions that it reaches as the states of a lazy DFA, so most characters cost one look-up.
- * Old log entries must replay as they did, so its results are exactly those of RE2/J 1.8.
+ * Old log entries must replay as they did, so its results are exactly those of RE2/J 1.8, unless it
+ * is told to follow Unicode.
  */
 @NullMarked
 final class Automaton {
@@ -24,19 +25,20 @@ final class Automaton {
   private static final int END_LINE = 2;
   private static final int BEGIN_TEXT = 4;
   private static final int END_TEXT = 8;
-  private static final int WORD_BOUNDARY = 16;
-  private static final int NO_WORD_BOUNDARY = 32;
+  static final int WORD_BOUNDARY = 16;
+  static final int NO_WORD_BOUNDARY = 32;
 
   private static final int END = -1;
   private static final int DECODED_AT_ONCE = 4096;
 
   /** Bounds the heap to a few megabytes; further transitions are computed each time. */
-  private static final int TRANSITIONS_MAX = 4096;
+  static final int TRANSITIONS_MAX = 4096;
 
   /** The instructions that follow the last character. */
   private record State(BitSet instructions, Map<Integer, State> transitions) {}
 
   private final RegexProgram program;
+  private final boolean followsUnicode;
   private final Map<BitSet, State> states = new LinkedHashMap<>();
   private final int[] stack;
 
@@ -49,6 +51,15 @@ final class Automaton {
   private int transitions;
 
   Automaton(RegexProgram program) {
+    this(program, false);
+  }
+
+  /**
+   * @param followsUnicode whether words have the letters of all scripts, and the text has only one
+   *     beginning
+   */
+  Automaton(RegexProgram program, boolean followsUnicode) {
+    this.followsUnicode = followsUnicode;
     this.program = program;
     stack = new int[2 * program.operations.length + 1];
     visitedIn = new int[program.operations.length];
@@ -92,16 +103,19 @@ final class Automaton {
   }
 
   /** RE2/J takes the position behind any character outside ASCII for the beginning of the text. */
-  private static int conditions(int before, int after) {
-    return (before == END || before >= 0x80 ? BEGIN_TEXT | BEGIN_LINE : 0)
+  private int conditions(int before, int after) {
+    return (before == END || (before >= 0x80 && !followsUnicode) ? BEGIN_TEXT | BEGIN_LINE : 0)
         | (before == '\n' ? BEGIN_LINE : 0)
         | (after == END ? END_TEXT | END_LINE : 0)
         | (after == '\n' ? END_LINE : 0)
         | (isWord(before) == isWord(after) ? NO_WORD_BOUNDARY : WORD_BOUNDARY);
   }
 
-  private static boolean isWord(int rune) {
-    return rune == '_' || (rune >= 0 && rune < 0x80 && Character.isLetterOrDigit(rune));
+  private boolean isWord(int rune) {
+    if (rune >= 0x80) {
+      return followsUnicode && program.testsWords && UnicodeClasses.isWord(rune);
+    }
+    return rune == '_' || (rune >= 0 && Character.isLetterOrDigit(rune));
   }
 
   /** The state behind a character; null if a match ends before it. */

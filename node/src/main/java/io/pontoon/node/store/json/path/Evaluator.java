@@ -7,10 +7,9 @@ import io.pontoon.node.store.json.path.Filter.Query;
 import io.pontoon.node.store.json.path.Filter.Term;
 import io.pontoon.node.store.json.text.JsonBudget;
 import io.pontoon.node.store.json.text.JsonException;
-import io.pontoon.node.store.json.text.JsonNumbers;
 import io.pontoon.node.store.json.text.Slice;
-import java.util.Arrays;
 import java.util.List;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -112,8 +111,10 @@ final class Evaluator {
       case Filter.All(List<Filter> filters) -> !anyIs(false, filters, current);
       case Filter.Not(Filter inner) -> !holds(inner, current);
       case Filter.Exists(Query query) -> !walk(query, current, found -> false);
+      case Filter.AnyPair(Term left, BiPredicate<JsonNode, JsonNode> test, Term right) ->
+          anyValue(left, current, one -> anyValue(right, current, other -> test.test(one, other)));
       case Filter.Comparison(Term left, Operator operator, Term right) ->
-          compare(value(left, current), operator, value(right, current));
+          Comparisons.atVersion8(value(left, current), operator, value(right, current));
       case Filter.Match(Term text, Term pattern, Regex regex) -> {
         Slice subject = string(text, current);
         Slice source = subject == null ? null : string(pattern, current);
@@ -135,6 +136,13 @@ final class Evaluator {
     return walk(query.segments(), 0, query.isAbsolute() ? root : current, visitor);
   }
 
+  private boolean anyValue(Term term, JsonNode current, Predicate<JsonNode> test) {
+    return switch (term) {
+      case Filter.Literal(JsonNode literal) -> test.test(literal);
+      case Query query -> !walk(query, current, value -> !test.test(value));
+    };
+  }
+
   /** Null unless the term has exactly one value. */
   private @Nullable JsonNode value(Term term, JsonNode current) {
     if (term instanceof Filter.Literal(JsonNode literal)) {
@@ -153,38 +161,5 @@ final class Evaluator {
   private @Nullable Slice string(Term term, JsonNode current) {
     JsonNode node = value(term, current);
     return node != null && node.kind() == JsonKind.STRING ? node.string() : null;
-  }
-
-  /** A missing value equals nothing, and only numbers and strings are ordered. */
-  private static boolean compare(
-      @Nullable JsonNode left, Operator operator, @Nullable JsonNode right) {
-    if (left == null || right == null) {
-      return operator == Operator.NOT_EQUAL;
-    }
-    return switch (operator) {
-      case EQUAL -> isEqual(left, right);
-      case NOT_EQUAL -> !isEqual(left, right);
-      case LESS -> isLess(left, right);
-      case GREATER -> isLess(right, left);
-      case AT_MOST -> isLess(left, right) || isEqual(left, right);
-      case AT_LEAST -> isLess(right, left) || isEqual(left, right);
-    };
-  }
-
-  private static boolean isEqual(JsonNode one, JsonNode other) {
-    return (one.kind().isNumeric() && other.kind().isNumeric())
-        ? JsonNumbers.compare(one.text(), other.text()) == 0
-        : one.isEqualTo(other);
-  }
-
-  private static boolean isLess(JsonNode smaller, JsonNode larger) {
-    if (smaller.kind() == JsonKind.STRING && larger.kind() == JsonKind.STRING) {
-      Slice a = smaller.string();
-      Slice b = larger.string();
-      return Arrays.compareUnsigned(a.bytes(), a.from(), a.to(), b.bytes(), b.from(), b.to()) < 0;
-    }
-    return smaller.kind().isNumeric()
-        && larger.kind().isNumeric()
-        && JsonNumbers.compare(smaller.text(), larger.text()) < 0;
   }
 }

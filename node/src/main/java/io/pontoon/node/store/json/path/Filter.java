@@ -2,6 +2,7 @@ package io.pontoon.node.store.json.path;
 
 import io.pontoon.node.store.json.JsonNode;
 import java.util.List;
+import java.util.function.BiPredicate;
 import org.jspecify.annotations.NullMarked;
 
 /** A condition in a path. */
@@ -15,8 +16,13 @@ sealed interface Filter {
 
   record Exists(Query query) implements Filter {}
 
+  /** Holds if it does for any pair of values that the terms select; {@code !=} is a negation. */
+  record AnyPair(Term left, BiPredicate<JsonNode, JsonNode> test, Term right) implements Filter {}
+
+  /** In entries of cluster version 8, where a term with several values counts as missing. */
   record Comparison(Term left, Operator operator, Term right) implements Filter {}
 
+  /** In entries of cluster version 8, like {@link Comparison}. */
   record Match(Term text, Term pattern, Regex regex) implements Filter {}
 
   /** An operator precedes those whose symbol is a prefix of its own. */

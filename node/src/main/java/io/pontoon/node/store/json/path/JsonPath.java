@@ -23,10 +23,15 @@ public final class JsonPath {
   private final List<Segment> segments;
   private final JsonBudget budget;
 
-  private JsonPath(Slice text, List<Segment> segments, JsonBudget budget) {
+  /** The syntax error of a path from {@link #parseLeniently}. */
+  private final @Nullable JsonException mistake;
+
+  private JsonPath(
+      Slice text, List<Segment> segments, JsonBudget budget, @Nullable JsonException mistake) {
     this.text = text;
     this.segments = segments;
     this.budget = budget;
+    this.mistake = mistake;
   }
 
   /**
@@ -35,14 +40,51 @@ public final class JsonPath {
    * @throws JsonException naming the position of the mistake, or the exceeded limit
    */
   public static JsonPath parse(Slice text, JsonBudget budget) {
+    return parse(text, budget, true);
+  }
+
+  /** As {@link #parse}, with the syntax and the filters of log entries of cluster version 8. */
+  public static JsonPath parseAtVersion8(Slice text, JsonBudget budget) {
+    return parse(text, budget, false);
+  }
+
+  /**
+   * As {@link #parse}, but a syntax error is thrown only when the path is evaluated, because Redis
+   * looks at the key first.
+   */
+  public static JsonPath parseLeniently(Slice text, JsonBudget budget) {
+    try {
+      return parse(text, budget);
+    } catch (JsonException failure) {
+      if (!failure.isInvalidPath()) {
+        throw failure;
+      }
+      return new JsonPath(text, List.of(), budget, failure);
+    }
+  }
+
+  private static JsonPath parse(Slice text, JsonBudget budget, boolean followsRedis8) {
     if (text.length() > LENGTH_MAX) {
       throw new JsonException("ERR a JSON path may have " + LENGTH_MAX + " bytes");
     }
     budget.step(1 + text.length() / 4);
-    return new JsonPath(
-        text,
-        isRoot(text) ? List.of() : new PathParser(text, budget).parse(isLegacy(text)),
-        budget);
+    List<Segment> segments =
+        isRoot(text)
+            ? List.of()
+            : new PathParser(text, budget, followsRedis8).parse(isLegacy(text));
+    return new JsonPath(text, segments, budget, null);
+  }
+
+  /** Whether it can be evaluated. */
+  public boolean isValid() {
+    return mistake == null;
+  }
+
+  private Evaluator evaluator(JsonNode root) {
+    if (mistake != null) {
+      throw mistake;
+    }
+    return new Evaluator(root, budget);
   }
 
   /** A legacy name may begin with a dollar sign. */
@@ -65,7 +107,7 @@ public final class JsonPath {
   }
 
   public boolean isRoot() {
-    return segments.isEmpty();
+    return segments.isEmpty() && isValid();
   }
 
   /** Whether it has only single names and indexes. */
@@ -75,7 +117,7 @@ public final class JsonPath {
 
   /** The path without its last step; it may not be the root. */
   public JsonPath parent() {
-    return new JsonPath(text, segments.subList(0, segments.size() - 1), budget);
+    return new JsonPath(text, segments.subList(0, segments.size() - 1), budget, mistake);
   }
 
   /** The quoted name in the last step of a singular path; null if that is an index. */
@@ -88,7 +130,7 @@ public final class JsonPath {
   /** Visits all matches in a document, and returns their number. */
   public int forEach(JsonNode root, Consumer<JsonNode> visitor) {
     int[] count = {0};
-    new Evaluator(root, budget)
+    evaluator(root)
         .walk(
             segments,
             0,
@@ -103,7 +145,7 @@ public final class JsonPath {
 
   public @Nullable JsonNode first(JsonNode root) {
     JsonNode[] first = new JsonNode[1];
-    new Evaluator(root, budget)
+    evaluator(root)
         .walk(
             segments,
             0,

@@ -7,6 +7,7 @@ import io.pontoon.node.store.json.path.Filter.Operator;
 import io.pontoon.node.store.json.path.Filter.Query;
 import io.pontoon.node.store.json.path.Filter.Term;
 import io.pontoon.node.store.json.text.JsonBudget;
+import io.pontoon.node.store.json.text.JsonException;
 import io.pontoon.node.store.json.text.Slice;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,10 +24,12 @@ final class PathParser {
 
   private final PathScanner in;
   private final JsonBudget budget;
+  private final boolean followsRedis8;
   private int nesting;
 
-  PathParser(Slice path, JsonBudget budget) {
-    this.in = new PathScanner(path, budget);
+  PathParser(Slice path, JsonBudget budget, boolean followsRedis8) {
+    this.in = new PathScanner(path, budget, followsRedis8);
+    this.followsRedis8 = followsRedis8;
     this.budget = budget;
   }
 
@@ -39,7 +42,7 @@ final class PathParser {
     }
     addSegments(segments);
     if (in.peek() >= 0) {
-      throw in.error("expected '.' or '['");
+      throw in.expectedOneOf("'.' or '['");
     }
     return segments;
   }
@@ -49,6 +52,9 @@ final class PathParser {
       boolean descends = in.take("..");
       if (!descends) {
         in.take(".");
+      }
+      if (followsRedis8) {
+        in.skipSpace();
       }
       segments.add(in.take("[") ? bracketed(descends) : dotted(descends));
     }
@@ -83,14 +89,16 @@ final class PathParser {
       Long step = in.skipSpace().take(":") ? in.integer() : null;
       return new Selector.Range(start, end, step == null ? 1 : step);
     } else if (start == null) {
-      throw in.error("expected an index, a slice, a quoted name, '*' or '?'");
+      throw in.expectedOneOf("an index, a slice, a quoted name, '*' or '?'");
     }
     return new Selector.Index(start);
   }
 
   private Filter disjunction() {
     if (++nesting > NESTING_MAX) {
-      throw in.error("filters may be nested " + NESTING_MAX + " levels deep");
+      // This is a limit and no syntax error, so no command may take it for a missing value.
+      throw new JsonException(
+          in.error("filters may be nested " + NESTING_MAX + " levels deep").reply());
     }
     List<Filter> filters = new ArrayList<>(1);
     do {
@@ -120,11 +128,17 @@ final class PathParser {
     }
     for (Operator operator : Operator.values()) {
       if (in.take(operator.symbol)) {
-        return new Filter.Comparison(left, operator, term());
+        return followsRedis8
+            ? Comparisons.of(left, operator, term())
+            : new Filter.Comparison(left, operator, term());
       }
     }
     if (left instanceof Query query) {
       return new Filter.Exists(query);
+    }
+    // Redis takes any constant for true. For false that would surprise, so it stays an error.
+    if (followsRedis8 && left instanceof Literal(JsonNode value) && value.text().first() != 'f') {
+      return new Filter.All(List.of());
     }
     throw in.error("expected a comparison");
   }
@@ -136,13 +150,19 @@ final class PathParser {
         && !regex.compile(value.string())) {
       throw in.error("invalid regular expression");
     }
-    return new Filter.Match(text, pattern, regex);
+    return followsRedis8
+        ? Comparisons.matching(text, regex, pattern)
+        : new Filter.Match(text, pattern, regex);
   }
 
   private Term term() {
     boolean isAbsolute = in.skipSpace().take("$");
     if (isAbsolute || in.take("@")) {
-      return new Query(isAbsolute, addSegments(new ArrayList<>(1)));
+      List<Segment> segments = new ArrayList<>(1);
+      if (followsRedis8 && (in.isAtName() || in.peek() == '*')) { // Redis needs no first dot.
+        segments.add(dotted(false));
+      }
+      return new Query(isAbsolute, addSegments(segments));
     }
     return new Literal(JsonNode.of(in.isAtString() ? in.string() : in.scalar(), budget));
   }

@@ -18,9 +18,11 @@ final class PathScanner {
 
   private final Slice path;
   private final JsonBudget budget;
+  private final boolean followsRedis8;
   private int at;
 
-  PathScanner(Slice path, JsonBudget budget) {
+  PathScanner(Slice path, JsonBudget budget, boolean followsRedis8) {
+    this.followsRedis8 = followsRedis8;
     this.path = path;
     this.budget = budget;
     this.at = path.from();
@@ -67,10 +69,17 @@ final class PathScanner {
     return c >= '0' && c <= '9';
   }
 
+  private static boolean isOfName(int c) {
+    return c >= 0x80 || Character.isLetterOrDigit(c) || NAME_SYMBOLS.indexOf(c) >= 0;
+  }
+
+  boolean isAtName() {
+    return peek() >= 0 && isOfName(peek());
+  }
+
   /** A name without quotes. */
   Slice name() {
-    Slice name =
-        takeWhile(c -> c >= 0x80 || Character.isLetterOrDigit(c) || NAME_SYMBOLS.indexOf(c) >= 0);
+    Slice name = takeWhile(PathScanner::isOfName);
     if (name.length() == 0) {
       throw error("expected a name");
     }
@@ -152,7 +161,14 @@ final class PathScanner {
   }
 
   JsonException error(String mistake) {
-    return new JsonException(
-        "ERR JSON Path error at position " + (at - path.from() + 1) + ": " + mistake);
+    int offset = at - path.from();
+    return JsonException.invalidPath(
+        followsRedis8
+            ? "ERR Error occurred at position " + (offset + 1) + ", " + mistake
+            : "ERR JSON Path error at position " + (offset + 1) + ": " + mistake);
+  }
+
+  JsonException expectedOneOf(String choices) {
+    return error((followsRedis8 ? "expected one of the following: " : "expected ") + choices);
   }
 }

@@ -48,6 +48,7 @@ final class Regex {
   private @Nullable Slice source;
   private @Nullable Pattern compiled;
   private @Nullable RegexProgram program;
+  private @Nullable RegexProgram unicodeProgram;
 
   Regex(JsonBudget budget) {
     this.budget = budget;
@@ -62,6 +63,7 @@ final class Regex {
     if (source == null || !source.isSameAs(pattern)) {
       source = pattern;
       program = null;
+      unicodeProgram = null;
       if (pattern.length() > 4 * EXPANDED_MAX) {
         throw tooLong();
       }
@@ -94,6 +96,31 @@ final class Regex {
       program = new RegexProgram(compiled);
     }
     return new Automaton(program).finds(text);
+  }
+
+  /**
+   * As {@link #finds}, with Redis's meaning of {@code \w}, {@code \d}, {@code \s} and {@code \b}.
+   * Those classes are slow to compile, so that waits for a text in which they matter.
+   */
+  boolean findsInUnicode(Slice pattern, Slice text) {
+    if (UnicodeClasses.agreeWithAscii(text)) {
+      return finds(pattern, text);
+    } else if (!compile(pattern) || compiled == null) {
+      return false;
+    }
+    if (unicodeProgram == null) {
+      String widened = UnicodeClasses.widen(pattern.toString());
+      budget.step((long) STEPS_OF_INSTRUCTION * compiled.programSize());
+      budget.step(STEPS_OF_CLASS * UNICODE_CLASS.matcher(widened).results().count());
+      try {
+        unicodeProgram = new RegexProgram(Pattern.compile(widened));
+      } catch (RuntimeException unexpected) { // Any other exception would stop every replica.
+        throw new JsonException("ERR a regular expression cannot be applied to text beyond ASCII");
+      }
+    }
+    long work = unicodeProgram.operations.length * (text.length() + 1L);
+    budget.step(1 + work / MATCH_WORK_OF_STEP + Math.min(text.length(), Automaton.TRANSITIONS_MAX));
+    return new Automaton(unicodeProgram, true).finds(text);
   }
 
   /**

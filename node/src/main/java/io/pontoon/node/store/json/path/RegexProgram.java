@@ -10,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -44,6 +45,9 @@ final class RegexProgram {
 
   /** What must hold at the beginning of every match. */
   final int startCondition;
+
+  /** Whether any instruction asks for a word boundary or its absence. */
+  final boolean testsWords;
 
   final int[] operations;
   final int[] next;
@@ -82,6 +86,10 @@ final class RegexProgram {
         arguments[i] = known.computeIfAbsent(key, _ -> addClass(instruction, operation, runes));
       }
     }
+    int boundaries = Automaton.WORD_BOUNDARY | Automaton.NO_WORD_BOUNDARY;
+    testsWords =
+        IntStream.range(0, operations.length)
+            .anyMatch(i -> operations[i] == EMPTY_WIDTH && (arguments[i] & boundaries) != 0);
   }
 
   private int addClass(Object instruction, int operation, int[] runes) {

@@ -96,6 +96,16 @@ public final class JsonStrings {
     return second >= least && second <= most ? length : 0;
   }
 
+  public static boolean isUtf8(Slice text) {
+    for (int at = text.from(), length; at < text.to(); at += length) {
+      length = text.bytes()[at] >= 0 ? 1 : sequenceLength(text.bytes(), at, text.to());
+      if (length == 0) {
+        return false;
+      }
+    }
+    return true;
+  }
+
   /** The character that a backslash and this letter stand for; -1 if they are no short escape. */
   static int unescaped(int letter) {
     int index = SHORT_ESCAPES.indexOf(letter);

@@ -10,6 +10,7 @@ import io.pontoon.common.ring.Database;
 import io.pontoon.ops.client.CommandBytes;
 import io.pontoon.ops.transfer.key.Key;
 import io.pontoon.ops.transfer.key.Snapshots;
+import io.pontoon.ops.transfer.key.TypedArrays;
 import io.pontoon.ops.transfer.key.ValuePieces;
 import io.pontoon.ops.transfer.key.Words;
 import java.util.ArrayList;
@@ -87,6 +88,7 @@ final class SourceCommand {
           "FT._DROPINDEXIFX" ->
           words.set(0, CommandBytes.utf8(name.replaceAll("_|IFN?X$", "")));
       case "BLESS" -> setsNoEvictMark = is(1, "SET");
+      case "JSON.SET" -> TypedArrays.applyOption(words);
       case "XADD", "XTRIM" -> adaptStreamOptions();
       case "HPEXPIREAT" -> limitFieldDeadline(2);
       case "HSETEX", "HGETEX" -> {

@@ -65,7 +65,7 @@ public record WordList(Kind kind, String keyspace, String name, SortedWords word
     String keyspace = from.nextText();
     String name = from.nextText();
     String packed = from.nextText();
-    if ( !packed.endsWith("\0")) {
+    if (!packed.endsWith("\0")) {
       throw new IllegalArgumentException("a damaged list of words");
     }
     return new WordList(kind, keyspace, name, new SortedWords(packed));

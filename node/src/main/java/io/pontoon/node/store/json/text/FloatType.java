@@ -33,6 +33,15 @@ public enum FloatType {
    * element of another kind stay as they are.
    */
   public Slice roundArrays(Slice value, int lengthMax, JsonBudget budget) {
+    return roundArrays(value, true, lengthMax, budget);
+  }
+
+  /** As {@link #roundArrays}, with all digits of each float, as a dump of Redis has them. */
+  public Slice roundArraysExactly(Slice value, int lengthMax, JsonBudget budget) {
+    return roundArrays(value, false, lengthMax, budget);
+  }
+
+  private Slice roundArrays(Slice value, boolean shortens, int lengthMax, JsonBudget budget) {
     byte[] text = value.bytes();
     budget.hold(value.length());
     ByteWriter out = new ByteWriter(value.length());
@@ -41,9 +50,9 @@ public enum FloatType {
       byte next = text[at];
       at = next == '"' ? JsonStrings.end(text, at) : at + 1;
       int end = next == '[' ? endOfNumbers(text, at) : at;
-      while (at < end) {
+      while (at < end) { // Redis shortens the digits only if the array has nothing but numbers.
         Slice number = new Slice(text, at, JsonText.valueEnd(text, at));
-        Slice rounded = Slice.of(JsonNumbers.text(round(number, text[end] == ']')));
+        Slice rounded = Slice.of(JsonNumbers.text(round(number, shortens && text[end] == ']')));
         budget.step(STEPS_OF_NUMBER);
         budget.hold(3L * Math.max(0, rounded.length() - number.length())); // The buffer doubles.
         Slice.append(text, copied, at, out);
@@ -71,13 +80,12 @@ public enum FloatType {
     return end;
   }
 
-  /** Redis prints the fewest digits only for an array that has nothing but numbers. */
-  private double round(Slice number, boolean hasOnlyNumbers) {
+  private double round(Slice number, boolean shortens) {
     double exact = narrow(JsonNumbers.toDouble(number));
     if (!Double.isFinite(exact)) {
       throw new JsonException("ERR value out of range for " + nameInErrors);
     }
-    return hasOnlyNumbers ? shortest(exact) : exact;
+    return shortens ? shortest(exact) : exact;
   }
 
   private double narrow(double number) {

@@ -1,0 +1,41 @@
+package io.pontoon.ops.transfer.key;
+
+import io.pontoon.node.store.json.text.FloatType;
+import io.pontoon.node.store.json.text.JsonBudget;
+import io.pontoon.node.store.json.text.JsonException;
+import io.pontoon.node.store.json.text.JsonParser;
+import io.pontoon.node.store.json.text.Slice;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Gives a replicated JSON.SET with FPHA the numbers that the source's dump of the document has.
+ * Pontoon's own rounding keeps fewer digits, which the comparison would report as a difference.
+ */
+@NullMarked
+public final class TypedArrays {
+  private static final int VALUE = 3;
+
+  private TypedArrays() {}
+
+  /** Replaces the option by its result. Other commands, and invalid ones, stay as they are. */
+  public static void applyOption(List<byte[]> words) {
+    for (int i = words.size() - 2; i > VALUE; i--) {
+      if (Words.keyword(words.get(i)).equals("FPHA")) {
+        try {
+          words.set(VALUE, round(words.get(VALUE), Words.keyword(words.get(i + 1))));
+          words.subList(i, i + 2).clear();
+        } catch (JsonException | IllegalArgumentException invalid) {
+          return; // Pontoon's refusal is reported.
+        }
+        return;
+      }
+    }
+  }
+
+  private static byte[] round(byte[] json, String type) {
+    JsonBudget budget = JsonBudget.unlimited();
+    Slice text = JsonParser.parse(Slice.of(json), DumpInput.STRING_MAX, 0, budget).text();
+    return FloatType.valueOf(type).roundArraysExactly(text, DumpInput.STRING_MAX, budget).copy();
+  }
+}

@@ -125,7 +125,7 @@ final class CursorCommand {
     }
   }
 
-  private static Cursor.Owner owner(SearchCall call, KnownIndex index) {
+  static Cursor.Owner owner(SearchCall call, KnownIndex index) {
     return new Cursor.Owner(
         call.caller().user(),
         call.caller().permissions().keyspace(),

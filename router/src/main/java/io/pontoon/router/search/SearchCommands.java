@@ -27,6 +27,7 @@ public final class SearchCommands {
     bind("ft.search", QueryCommands::search);
     bind("ft.aggregate", AggregateCommand::run);
     bind("ft.cursor", CursorCommand::run);
+    bind("ft.hybrid", HybridCommand::run);
     bind("ft.synupdate", SynonymCommands::update);
     bind("ft.syndump", SynonymCommands::dump);
     bind("ft.dictadd", DictionaryCommands::add);

@@ -53,7 +53,7 @@ public final class ResultRows {
   private ByteWriter filling = new ByteWriter(256);
   private long bytes = 1024;
   private long count;
-  private long total;
+  long total;
 
   ResultRows(Plan plan) {
     this.columns = plan.columns();
@@ -167,7 +167,10 @@ public final class ResultRows {
     private int offset;
     private long itemsLeft;
 
-    private Reader(Position from) {
+    /** Whether a row is only the map of its properties, also in RESP3. */
+    boolean isBare;
+
+    Reader(Position from) {
       this.row = from.row();
       this.chunk = from.chunk();
       this.offset = from.offset();
@@ -192,7 +195,7 @@ public final class ResultRows {
           itemsLeft += length;
         }
         default -> {
-          if (out.resp3()) {
+          if (out.resp3() && !isBare) {
             out.map(2);
             out.simple("extra_attributes");
           }
@@ -205,7 +208,7 @@ public final class ResultRows {
       if (--itemsLeft > 0) {
         return false;
       }
-      if (out.resp3()) {
+      if (out.resp3() && !isBare) {
         out.simple("values");
         out.array(0);
       }

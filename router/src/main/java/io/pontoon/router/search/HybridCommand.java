@@ -1,0 +1,137 @@
+package io.pontoon.router.search;
+
+import io.pontoon.common.resp.RespWriter;
+import io.pontoon.common.search.aggregate.AggregateRequest;
+import io.pontoon.common.search.aggregate.HybridFusion;
+import io.pontoon.common.search.aggregate.HybridFusion.Ranking;
+import io.pontoon.common.search.aggregate.HybridReply;
+import io.pontoon.common.search.aggregate.HybridRequest;
+import io.pontoon.common.search.aggregate.ResultRows;
+import io.pontoon.common.search.catalog.QueryKind;
+import io.pontoon.common.search.result.TextStatistics;
+import io.pontoon.common.search.row.MemoryAccount;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.jspecify.annotations.NullMarked;
+
+/** FT.HYBRID: runs its two subqueries as aggregations, and fuses their rankings. */
+@NullMarked
+final class HybridCommand {
+  private final SearchCall call;
+  private final KnownIndex index;
+  private final HybridRequest request;
+  private final MemoryAccount memory;
+  private final long began;
+
+  private HybridCommand(SearchCall call) {
+    List<String> words = call.words();
+    this.call = call;
+    this.began = call.now();
+    this.index = call.index(words.getFirst());
+    this.request =
+        new HybridRequest(
+            words.subList(1, words.size()), index.definition(), call.defaultDialect());
+    this.memory = AggregateCommand.account(call);
+  }
+
+  static void run(SearchCall call) {
+    new HybridCommand(call).start();
+  }
+
+  private void start() {
+    // The vector comes first, because its arguments have not all been checked yet.
+    rank(request.vectorWords(), vector -> rank(request.textWords(), text -> finish(text, vector)));
+  }
+
+  private void rank(List<String> subquery, Consumer<Ranking> then) {
+    List<String> words = SynonymCommands.expandAggregate(call, index, subquery);
+    AggregateRequest parsed =
+        AggregateRequest.parse(words, index.definition(), call.defaultDialect());
+    Consumer<byte[]> gather =
+        statistics ->
+            call.scatter(
+                index,
+                QueryKind.AGGREGATE,
+                words,
+                statistics,
+                parts -> {
+                  parts.forEach(part -> memory.add(part.length));
+                  then.accept(new Ranking(parsed, List.copyOf(parts)));
+                });
+    call.timeout(parsed.query().timeoutMillis());
+    if (!parsed.query().needsStatistics()) {
+      gather.accept(new byte[0]);
+      return;
+    }
+    call.scatter(
+        index,
+        QueryKind.AGGREGATE_STATISTICS,
+        words,
+        new byte[0],
+        parts -> {
+          TextStatistics sum = new TextStatistics();
+          parts.forEach(part -> sum.add(TextStatistics.decode(part)));
+          gather.accept(sum.encode());
+        });
+  }
+
+  private void finish(Ranking text, Ranking vector) {
+    if (request.cursor() == null) {
+      fuse(List.of(text, vector), this::reply);
+    } else {
+      fuse(
+          List.of(text), first -> fuse(List.of(vector), second -> replyWithCursors(first, second)));
+    }
+  }
+
+  private void fuse(List<Ranking> rankings, Consumer<ResultRows> then) {
+    AggregateCommand.<ResultRows>inSlices(
+        call, new HybridFusion(request, rankings, memory)::step, then);
+  }
+
+  private void reply(ResultRows rows) {
+    HybridReply reply = new HybridReply(rows, call.writer(), memory);
+    AggregateCommand.<RespWriter>inSlices(
+        call, budget -> reply.step(budget, call.now() - began), call::reply);
+  }
+
+  private void replyWithCursors(ResultRows text, ResultRows vector) {
+    memory.release();
+    String refusal = call.caller().quota().keep(text.bytes() + vector.bytes());
+    if (refusal != null) {
+      call.fail(refusal);
+      return;
+    }
+    // Nobody learns the IDs if the second cursor is refused or the transaction aborts.
+    List<Runnable> closers = new ArrayList<>();
+    call.atEnd(() -> closers.forEach(Runnable::run));
+    RespWriter out = call.writer();
+    out.map(3);
+    out.simple("SEARCH");
+    out.integer(open(text, closers));
+    out.simple("VSIM");
+    out.integer(open(vector, closers));
+    out.simple("warnings");
+    out.array(0);
+    closers.forEach(call.port()::afterAbort);
+    closers.clear();
+    call.reply(out);
+  }
+
+  private long open(ResultRows rows, List<Runnable> closers) {
+    Cursors cursors = call.context().cursors;
+    Cursor cursor =
+        new Cursor(
+            CursorCommand.owner(call, index),
+            index.entry().id(),
+            rows,
+            Objects.requireNonNull(request.cursor()),
+            cursors.newAccount(call.caller().permissions().keyspace()),
+            call.now());
+    long id = cursors.open(cursor, call.context().randomness::nextLong, call.now());
+    closers.add(() -> cursors.remove(id, cursor));
+    return id;
+  }
+}

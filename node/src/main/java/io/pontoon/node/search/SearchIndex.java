@@ -9,6 +9,8 @@ import io.pontoon.common.search.result.IndexFigures;
 import io.pontoon.common.search.result.Round;
 import io.pontoon.common.search.result.TextStatistics;
 import io.pontoon.common.search.spelling.SpellCheck;
+import io.pontoon.node.search.index.Deadlines;
+import io.pontoon.node.search.index.DocumentTable;
 import io.pontoon.node.search.index.IndexContents;
 import io.pontoon.node.search.query.DeferredTask;
 import io.pontoon.node.search.query.MatchTask;
@@ -17,23 +19,20 @@ import io.pontoon.node.search.query.SpellingTask;
 import io.pontoon.node.search.query.StatisticsTask;
 import io.pontoon.node.search.query.TagValuesTask;
 import io.pontoon.node.search.table.Dictionary;
-import io.pontoon.node.search.table.Window;
 import io.pontoon.node.search.task.Budget;
 import io.pontoon.node.search.task.QueryTask;
 import io.pontoon.node.search.task.Scope;
 import io.pontoon.node.search.vector.VectorIndex;
 import io.pontoon.node.store.Keyspace;
-import java.util.ArrayList;
 import java.util.Collections;
-import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One index over the keys of one group. Its owner tells it which keys have changed, and runs its
- * queries in slices. Any number of queries may be open, but the index must not be updated between
- * the first and the last step of one. Owned by one lane.
+ * One index over the keys of the replicas of one lane. Its owner tells it which keys have changed,
+ * and runs its queries in slices. Any number of queries may be open, but the index must not be
+ * updated between the first and the last step of one. Owned by one lane.
  */
 @NullMarked
 public final class SearchIndex implements AutoCloseable {
@@ -60,9 +59,10 @@ public final class SearchIndex implements AutoCloseable {
    * document that cannot be indexed is left out and counted. Returns the units of work.
    *
    * @param key as clients name it; it must begin with one of the index's prefixes
+   * @param place see {@link DocumentTable#place(int, int)}
    */
-  public long update(byte[] key, int slot, Keyspace keyspace, long entry, long now) {
-    return contents.update(key, slot, keyspace, entry, now);
+  public long update(byte[] key, int place, Keyspace keyspace, long entry, long now) {
+    return contents.update(key, place, keyspace, entry, now);
   }
 
   /**
@@ -70,8 +70,8 @@ public final class SearchIndex implements AutoCloseable {
    * no other update may begin; the key itself may change.
    */
   public void beginUpdate(
-      byte[] key, int slot, Keyspace keyspace, long entry, long now, Budget budget) {
-    contents.beginUpdate(key, slot, keyspace, entry, now, budget);
+      byte[] key, int place, Keyspace keyspace, long entry, long now, Budget budget) {
+    contents.beginUpdate(key, place, keyspace, entry, now, budget);
     contents.continueUpdate(budget);
   }
 
@@ -88,25 +88,25 @@ public final class SearchIndex implements AutoCloseable {
     return contents.updateBytes();
   }
 
-  public boolean contains(byte[] key) {
-    return contents.documents().find(key) != Dictionary.ABSENT;
+  public boolean contains(byte[] key, int source) {
+    return contents.documents().find(key, source) != Dictionary.ABSENT;
+  }
+
+  /** Begins to remove a document; see {@link #beginUpdate}. */
+  public void beginRemoval(int document, Budget budget) {
+    contents.beginRemoval(document);
+    contents.continueUpdate(budget);
+  }
+
+  public DocumentTable documents() {
+    return contents.documents();
   }
 
   /**
-   * Up to {@code max} keys that have expired, or have an expired field. Queries skip them until
-   * they are updated, so a hash that has lost one field is found again only after that.
+   * Queries skip expired documents, so a hash that has lost a field must be updated to be found.
    */
-  public List<byte[]> dueKeys(Keyspace keyspace, long now, int max) {
-    List<byte[]> keys = new ArrayList<>();
-    long time = keyspace.expiry().expiryTime(now);
-    int windows = Window.count(contents.documents().end());
-    for (int window = 0; window < windows && keys.size() < max; window++) {
-      contents
-          .deadlines()
-          .visitExpired(
-              window, time, id -> keys.add(contents.documents().key(id)) && keys.size() < max);
-    }
-    return keys;
+  public Deadlines deadlines() {
+    return contents.deadlines();
   }
 
   /** Builds and repairs graphs, and returns idle memory. Returns whether there is more to do. */
@@ -128,7 +128,11 @@ public final class SearchIndex implements AutoCloseable {
 
   /** The number of vectors that are not yet in a graph. */
   public int pendingVectors() {
-    return contents.vectors().values().stream().mapToInt(VectorIndex::pending).sum();
+    int pending = 0;
+    for (VectorIndex index : contents.vectors().values()) {
+      pending += index.pending();
+    }
+    return pending;
   }
 
   /** The number of documents, in all slots and whether expired or not. */

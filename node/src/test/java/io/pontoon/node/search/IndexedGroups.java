@@ -10,6 +10,7 @@ import io.pontoon.common.search.SearchException;
 import io.pontoon.common.search.query.SearchRequest;
 import io.pontoon.common.search.result.SearchRounds;
 import io.pontoon.node.command.Store;
+import io.pontoon.node.search.index.DocumentTable;
 import io.pontoon.node.search.task.Budget;
 import io.pontoon.node.search.task.Documents;
 import io.pontoon.node.search.task.QueryTask;
@@ -24,10 +25,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 
-/** Groups with one index each, which are searched in rounds as a router does it. */
+/** Groups with one index for each lane, which are searched in rounds as a router does it. */
 final class IndexedGroups implements AutoCloseable {
   final IndexDefinition definition;
   final List<Group> groups = new ArrayList<>();
+  private final int groupsOfLane;
   long slice = Budget.SLICE;
   int maxBytes = 16 << 20;
   boolean resp3;
@@ -44,7 +46,8 @@ final class IndexedGroups implements AutoCloseable {
   /** One keyspace, its index and the slots that it answers for. */
   final class Group implements Documents {
     final Store store = new Store();
-    final SearchIndex index = new SearchIndex(definition);
+    final int source = groups.size() % groupsOfLane;
+    final SearchIndex index = source == 0 ? new SearchIndex(definition) : groups.getLast().index;
     final BitSet slots = new BitSet();
     final Map<String, State> states = new HashMap<>();
 
@@ -64,7 +67,7 @@ final class IndexedGroups implements AutoCloseable {
     }
 
     Scope scope() {
-      return new Scope(this, slots, store.now, maxBytes);
+      return new Scope(List.of(new Scope.Part(source, this, slots, store.now)), maxBytes);
     }
 
     /** Runs a command whose first argument is a key, and indexes that key. */
@@ -77,12 +80,22 @@ final class IndexedGroups implements AutoCloseable {
     }
 
     void update(byte[] key) {
-      index.update(key, slotOf(ByteStrings.of(key)), store.keyspace, find(key), store.now);
+      index.update(
+          key,
+          DocumentTable.place(source, slotOf(ByteStrings.of(key))),
+          store.keyspace,
+          find(key),
+          store.now);
     }
   }
 
   /** {@code arguments} are those of FT.CREATE behind the name, separated by spaces. */
   IndexedGroups(int count, String arguments) {
+    this(count, 1, arguments);
+  }
+
+  IndexedGroups(int count, int groupsOfLane, String arguments) {
+    this.groupsOfLane = groupsOfLane;
     definition = IndexDefinition.parse(List.of(("idx " + arguments).split(" ")));
     for (int i = 0; i < count; i++) {
       groups.add(new Group());
@@ -111,10 +124,12 @@ final class IndexedGroups implements AutoCloseable {
   void advance(long millis) {
     for (Group group : groups) {
       group.store.now += millis;
+      List<byte[]> due = new ArrayList<>();
       group
           .index
-          .dueKeys(group.keyspace(), group.store.now, Integer.MAX_VALUE)
-          .forEach(group::update);
+          .deadlines()
+          .visitExpired(group.store.now, id -> due.add(group.index.documents().key(id)));
+      due.forEach(group::update);
     }
   }
 
@@ -136,8 +151,11 @@ final class IndexedGroups implements AutoCloseable {
     SearchRequest sent = SearchRequest.parse(request.words(), definition, 4);
     SearchRounds rounds = new SearchRounds(request, expectsOneGroup, maxBytes);
     for (byte[] round = rounds.next(); round != null; round = rounds.next()) {
-      for (Group group : groups) {
-        rounds.accept(run(group.index.search(sent, round, group.scope())));
+      for (List<Group> asked : pairs()) {
+        Scope scope =
+            new Scope(
+                asked.stream().map(group -> group.scope().parts().getFirst()).toList(), maxBytes);
+        rounds.accept(run(asked.getFirst().index.search(sent, round, scope)));
       }
       finish(rounds::merge);
     }
@@ -145,6 +163,18 @@ final class IndexedGroups implements AutoCloseable {
     wasShort = rounds.isShort();
     finish(() -> rounds.reply(out));
     return (List<?>) parse(out);
+  }
+
+  /** Two groups of a lane are searched as one, as if the others were led elsewhere. */
+  private List<List<Group>> pairs() {
+    List<List<Group>> pairs = new ArrayList<>();
+    for (Group group : groups) {
+      if (group.source % 2 == 0) {
+        pairs.add(new ArrayList<>());
+      }
+      pairs.getLast().add(group);
+    }
+    return pairs;
   }
 
   /** Repeats a slice of the router's work until it is done. */
@@ -177,7 +207,9 @@ final class IndexedGroups implements AutoCloseable {
   @Override
   public void close() {
     for (Group group : groups) {
-      group.index.close();
+      if (group.source == 0) {
+        group.index.close();
+      }
       group.store.close();
     }
   }

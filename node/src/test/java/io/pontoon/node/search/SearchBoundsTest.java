@@ -5,11 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.pontoon.common.search.query.Match;
+import io.pontoon.common.search.query.MatchSink;
 import io.pontoon.common.search.query.SearchRequest;
 import io.pontoon.common.search.result.SearchRounds;
 import io.pontoon.node.search.task.Budget;
 import io.pontoon.node.search.task.Documents.State;
 import io.pontoon.node.search.task.QueryTask;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -114,18 +117,38 @@ class SearchBoundsTest {
     for (int i = 14; i < 40; i++) {
       change("DEL", "k" + i);
     }
-    one.show("*", "SORTBY n LIMIT 0 3");
-    assertTrue(one.wasShort);
+    assertEquals(
+        "[13, k13, [n, 1], k12, [n, 12], k40, [n, 40]]", one.show("*", "SORTBY n LIMIT 0 3"));
   }
 
   @Test
-  void aNeighborThatIsGoneMakesTheRouterRepeatTheQuery() {
-    for (int i = 0; i < 3; i++) {
-      one.write("HSET", "k" + i, "v", IndexedGroups.blob(i));
+  void neighborsThatAreGoneAreReplaced() {
+    for (int i = 0; i < 100; i++) {
+      one.write("HSET", "k" + i, "v", IndexedGroups.blob(i), "n", "" + i);
     }
-    change("DEL", "k0");
-    one.show("*=>[KNN 2 @v $q]", "DIALECT 2 PARAMS 2 q " + IndexedGroups.blob(0));
-    assertTrue(one.wasShort);
+    IntStream.range(1, 60).forEach(i -> change("DEL", "k" + i));
+    String knn = "*=>[KNN 2 @v $q AS d]";
+    String options = "RETURN 1 n DIALECT 2 PARAMS 2 q " + IndexedGroups.blob(0);
+    assertEquals("[2, k0, [n, 0], k60, [n, 60]]", one.show(knn, "SORTBY d " + options));
+    assertEquals("[2, k60, [n, 60], k0, [n, 0]]", one.show(knn, "SORTBY n DESC " + options));
+    List<String> aggregated = new ArrayList<>();
+    MatchSink sink =
+        new MatchSink() {
+          @Override
+          public boolean accept(Match match) {
+            return aggregated.add(match.key());
+          }
+
+          @Override
+          public boolean loadsValues() {
+            return true;
+          }
+        };
+    List<String> words = List.of(knn, "PARAMS", "2", "q", IndexedGroups.blob(0));
+    one.run(
+        group.index.matches(
+            SearchRequest.parse(words, one.definition, 2).query(), null, group.scope(), sink));
+    assertEquals(List.of("k0", "k60"), aggregated);
   }
 
   @Test

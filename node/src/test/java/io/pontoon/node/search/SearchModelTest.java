@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Compares random queries with a scan of all documents, between random writes. The same documents
- * are in one group and in five, whose replies must be equal, scores included.
+ * are in one group and in five on two lanes, whose replies must be equal, scores included.
  */
 class SearchModelTest {
   private static final int ROUNDS = Integer.getInteger("search.rounds", 12);
@@ -26,7 +26,7 @@ class SearchModelTest {
 
   private final SplittableRandom random = new SplittableRandom(SEED);
   private final IndexedGroups one = new IndexedGroups(1, "ON JSON " + RandomCorpus.SCHEMA);
-  private final IndexedGroups five = new IndexedGroups(5, "ON JSON " + RandomCorpus.SCHEMA);
+  private final IndexedGroups five = new IndexedGroups(5, 3, "ON JSON " + RandomCorpus.SCHEMA);
   private final Map<String, Document> model = new TreeMap<>();
   private final List<String> expiring = new ArrayList<>();
 

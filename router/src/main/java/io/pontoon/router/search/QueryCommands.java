@@ -29,13 +29,11 @@ final class QueryCommands {
 
   /** The rounds of one FT.SEARCH. They begin again if rows of the page have changed meanwhile. */
   private static final class Search {
-    private static final int ATTEMPTS_MAX = 4;
 
     private final SearchCall call;
     private final KnownIndex index;
     private final SearchRequest request;
     private SearchRounds rounds;
-    private int attempts = 1;
 
     Search(SearchCall call, KnownIndex index, SearchRequest request) {
       this.call = call;
@@ -48,8 +46,13 @@ final class QueryCommands {
       byte[] round = rounds.next();
       if (round != null) {
         call.scatter(index, QueryKind.SEARCH, request.words(), round, this::accept);
-      } else if (rounds.isShort() && attempts++ < ATTEMPTS_MAX && call.hasTimeToRepeat()) {
+      } else if (rounds.isShort() && call.isOverdue()) {
+        call.fail(
+            "BUSY other clients kept changing the page's documents until the deadline; not"
+                + " executed");
+      } else if (rounds.isShort()) {
         rounds = new SearchRounds(request, call.expectsOneResult(), call.bytesMax());
+        rounds.loadAtOnce();
         nextRound();
       } else {
         RespWriter out = call.writer();

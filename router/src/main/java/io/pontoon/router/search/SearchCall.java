@@ -479,10 +479,6 @@ public final class SearchCall {
     return context.loop.now() - began > timeLimit();
   }
 
-  boolean hasTimeToRepeat() {
-    return context.loop.now() - began < timeLimit() / 3;
-  }
-
   boolean isConfirmed() {
     return isConfirmed;
   }

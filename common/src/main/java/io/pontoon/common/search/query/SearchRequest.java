@@ -31,7 +31,7 @@ public final class SearchRequest {
     EXPLAINSCORE,
     WITHPAYLOADS,
     WITHSORTKEYS,
-    /** Accepted without effect, like {@link #WITHOUTCOUNT}: totals are always exact. */
+
     WITHCOUNT,
     WITHOUTCOUNT
   }
@@ -138,6 +138,11 @@ public final class SearchRequest {
   /** Whether a row has more than its key, score and sort key. */
   public boolean loadsContents() {
     return !has(Flag.NOCONTENT) || has(Flag.WITHPAYLOADS) || has(Flag.EXPLAINSCORE);
+  }
+
+  /** Whether the reply has the number of all matches, and not only that of its rows. */
+  public boolean countsAll() {
+    return !has(Flag.WITHOUTCOUNT) || has(Flag.WITHCOUNT) || count == 0;
   }
 
   /** The number of best rows that the merge needs from each group. */

@@ -10,7 +10,7 @@ import org.jspecify.annotations.NullMarked;
 /**
  * The sizes and failures of an index for FT.INFO, of one group or summed over several.
  *
- * @param terms the distinct text terms of each group, so a sum counts common terms repeatedly
+ * @param terms the distinct text terms of each lane, so a sum counts common terms repeatedly
  * @param records the pairs of a document and one of its terms, tags or numbers
  * @param failures how often a document was left out because a field could not be indexed
  * @param lastError the cause of the last failure, or empty
@@ -54,6 +54,20 @@ public record IndexFigures(
     ByteStrings.write(lastError, out);
     ByteStrings.write(lastErrorKey, out);
     return out.toBytes();
+  }
+
+  /** The share of some documents in a lane's index, which also has those of its followers. */
+  public IndexFigures shareOf(long some, long theirFailures) {
+    double share = (double) some / Math.max(1, documents);
+    return new IndexFigures(
+        some,
+        Math.round(share * terms),
+        Math.round(share * records),
+        Math.round(share * invertedBytes),
+        Math.round(share * vectorBytes),
+        theirFailures,
+        lastError,
+        lastErrorKey);
   }
 
   public IndexFigures plus(IndexFigures other) {

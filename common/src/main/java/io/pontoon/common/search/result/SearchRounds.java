@@ -52,6 +52,8 @@ public final class SearchRounds {
   private @Nullable SearchReply reply;
   private boolean lostRows;
   private boolean pageChanged;
+  private boolean loadsAtOnce;
+  private int pageRows;
   private int answerCount;
   private int skipped;
   private long total;
@@ -66,6 +68,11 @@ public final class SearchRounds {
     this.maxBytes = maxBytes;
     knn = request.query().knn();
     rows = new TreeSet<>(Row.order(request.descending()));
+  }
+
+  /** Has the groups load all rows as they rank them, so that none can change between two rounds. */
+  public void loadAtOnce() {
+    loadsAtOnce = true;
   }
 
   /** Ends the current round and returns the next; null when the reply is ready. */
@@ -132,7 +139,8 @@ public final class SearchRounds {
 
   /** Whether rows changed before they were loaded, so that others may belong in their place. */
   public boolean isShort() {
-    boolean hasOthers = knn != null || total > rows.size() + unloaded.size();
+    boolean hasOthers =
+        knn != null || !request.countsAll() || total > rows.size() + unloaded.size();
     return lostRows || (hasOthers && (pageChanged || !unloaded.isEmpty()));
   }
 
@@ -140,6 +148,7 @@ public final class SearchRounds {
   public boolean reply(RespWriter out) {
     if (reply == null) {
       reply = new SearchReply(request, out);
+      pageRows = rows.size();
       reply.begin(rows.size(), matches());
     }
     long left = SLICE_BYTES;
@@ -156,11 +165,15 @@ public final class SearchRounds {
 
   /** A row that has stopped matching between two rounds does not count. */
   private long matches() {
+    if (!request.countsAll()) {
+      return pageRows;
+    }
     return (knn == null ? total : Math.min(total, knn.k())) - unloaded.size();
   }
 
   private boolean loadsLater() {
-    return request.loadsContents()
+    return !loadsAtOnce
+        && request.loadsContents()
         && request.count() <= LOADED_KEYS_MAX
         && request.rowsPerGroup() > EAGER_ROWS_MAX + (oneGroup ? request.count() : 0);
   }

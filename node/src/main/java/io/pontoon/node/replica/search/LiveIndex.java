@@ -12,6 +12,7 @@ import io.pontoon.node.store.Keyspace;
 import io.pontoon.node.store.index.ValueType;
 import io.pontoon.node.transaction.Transactions;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.function.Consumer;
@@ -408,7 +409,12 @@ final class LiveIndex {
 
   /** Marks documents whose key or field has expired by this time; returns whether there are any. */
   boolean markDue(long time) {
-    List<byte[]> due = index.dueKeys(group.keyspace(), time, DUE_AT_ONCE);
+    List<byte[]> due = new ArrayList<>();
+    index
+        .deadlines()
+        .visitExpired(
+            group.keyspace().expiry().expiryTime(time),
+            id -> due.add(index.documents().key(id)) && due.size() < DUE_AT_ONCE);
     due.forEach(key -> dirty.mark(new String(key, StandardCharsets.ISO_8859_1)));
     return !due.isEmpty();
   }

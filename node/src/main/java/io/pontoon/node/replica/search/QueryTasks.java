@@ -23,6 +23,7 @@ import io.pontoon.node.search.task.Budget;
 import io.pontoon.node.search.task.QueryTask;
 import io.pontoon.node.search.task.Scope;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.NullMarked;
 
@@ -68,7 +69,7 @@ final class QueryTasks {
                 new PartialInfo(
                     group,
                     TextStatistics.decode(statistics).documents(),
-                    live.unindexed(scope.slots()),
+                    live.unindexed(Objects.requireNonNull(scope.parts().getFirst().slots())),
                     index.pendingVectors(),
                     index.figures().encode())));
   }

@@ -269,7 +269,7 @@ final class RunningQuery {
             context.group(),
             index,
             args,
-            new Scope(documents, slots, stamp, bytesMax));
+            new Scope(List.of(new Scope.Part(0, documents, slots, stamp)), bytesMax));
     index.addQueries(1);
   }
 

@@ -1,5 +1,6 @@
 package io.pontoon.node.search.index;
 
+import io.pontoon.node.search.table.Bits;
 import io.pontoon.node.search.table.Column;
 import io.pontoon.node.search.table.TableMemory;
 import io.pontoon.node.search.table.Window;
@@ -17,12 +18,46 @@ public final class Deadlines {
 
   private final Column words;
   private final Column windows;
+
+  /** The documents whose deadline is that of a field, so that they must be indexed again then. */
+  private final Bits ofFields;
+
   private int end;
+  private int count;
+  private int fieldCount;
 
   Deadlines(TableMemory memory) {
     documents = memory.longs();
     words = memory.longs();
     windows = memory.longs();
+    ofFields = new Bits(memory);
+  }
+
+  /** Whether no document has a deadline. */
+  public boolean isEmpty() {
+    return count == 0;
+  }
+
+  public boolean hasAnyOfField() {
+    return fieldCount > 0;
+  }
+
+  public boolean isOfField(int document) {
+    return ofFields.get(document);
+  }
+
+  public boolean hasExpired(int document, long time) {
+    return documents.get(document) > Long.MAX_VALUE - Math.max(time, 0);
+  }
+
+  /** As the other method, for all windows. */
+  public boolean visitExpired(long time, IntPredicate visitor) {
+    for (int window = 0; count > 0 && window < Window.count(end); window++) {
+      if (!visitExpired(window, time, visitor)) {
+        return false;
+      }
+    }
+    return true;
   }
 
   /**
@@ -56,13 +91,17 @@ public final class Deadlines {
   void fit(int newEnd) {
     end = newEnd;
     documents.fit(end);
+    ofFields.fit(end);
     words.fit(Math.ceilDiv(end, Long.SIZE));
     windows.fit(Window.count(end));
   }
 
-  void set(int document, long lastsUntil) {
+  void set(int document, long lastsUntil, boolean isOfField) {
     long distance = Long.MAX_VALUE - Math.max(lastsUntil, 0);
     int window = document >>> Window.SHIFT;
+    count += Long.signum(distance) - Long.signum(documents.get(document));
+    fieldCount += Boolean.compare(isOfField, ofFields.get(document));
+    ofFields.set(document, isOfField);
     documents.set(document, distance);
     words.set(document >>> 6, Math.max(distance, words.get(document >>> 6)));
     windows.set(window, Math.max(distance, windows.get(window)));

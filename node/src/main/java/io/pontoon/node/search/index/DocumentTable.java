@@ -6,37 +6,36 @@ import io.pontoon.node.search.table.CodeColumn;
 import io.pontoon.node.search.table.Column;
 import io.pontoon.node.search.table.Dictionary;
 import io.pontoon.node.search.table.TableMemory;
+import io.pontoon.node.search.table.Window;
+import io.pontoon.node.search.task.Budget;
 import java.util.BitSet;
 import java.util.List;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.NullMarked;
 
-/** The ID, key, slot and score of each document. A document keeps its ID until it is removed. */
+/** The ID, key, place and score of each document. A document keeps its ID until it is removed. */
 @NullMarked
 public final class DocumentTable {
-  /** From this size on, documents are counted by slot, so that queries need not check each one. */
-  private static final int COUNTED_FROM = 4096;
 
-  /** A slot, a score, the head of a key and a deadline. */
+  /** A place, a score, the head of a key and a deadline. */
   private static final int ROW_BYTES = 2 * Integer.BYTES + 2 * Long.BYTES;
 
   private final Dictionary keys;
-  private final Column slots;
+  private final Column places;
   private final Column scores;
 
   /** The first bytes of each key behind the shared prefix, which decide most comparisons. */
   private final CodeColumn heads;
 
-  private final Column slotSizes;
-  private final BitSet occupied = new BitSet(0);
+  private final Sources sources = new Sources();
   private final int sharedPrefix;
-  private boolean countsSlots;
 
   DocumentTable(TableMemory memory, List<String> prefixes) {
     keys = new Dictionary(memory, ROW_BYTES);
-    slots = memory.ints();
+    places = memory.ints();
     scores = memory.ints();
     heads = new CodeColumn(memory);
-    slotSizes = memory.ints();
+
     String first = prefixes.getFirst();
     int shared = first.length();
     for (String prefix : prefixes) {
@@ -45,6 +44,23 @@ public final class DocumentTable {
       }
     }
     sharedPrefix = shared;
+  }
+
+  /** A source and a slot as one number. */
+  public static int place(int source, int slot) {
+    return source * Slots.COUNT + slot;
+  }
+
+  public int place(int document) {
+    return places.getInt(document);
+  }
+
+  static int sourceOf(int place) {
+    return place / Slots.COUNT;
+  }
+
+  public Sources sources() {
+    return sources;
   }
 
   public int size() {
@@ -60,9 +76,14 @@ public final class DocumentTable {
     return keys.used();
   }
 
-  /** The ID of a key, or {@link Dictionary#ABSENT}. */
-  public int find(byte[] key) {
-    return keys.find(key);
+  /** The ID of a source's key, or {@link Dictionary#ABSENT}. */
+  public int find(byte[] key, int source) {
+    return keys.find(key, document -> source(document) == source);
+  }
+
+  /** The accepted ID among those of a key, or {@link Dictionary#ABSENT}. */
+  public int find(byte[] key, IntPredicate accepted) {
+    return keys.find(key, accepted);
   }
 
   public byte[] key(int document) {
@@ -70,7 +91,11 @@ public final class DocumentTable {
   }
 
   public int slot(int document) {
-    return slots.getInt(document);
+    return place(document) % Slots.COUNT;
+  }
+
+  public int source(int document) {
+    return sourceOf(place(document));
   }
 
   public float score(int document) {
@@ -88,60 +113,47 @@ public final class DocumentTable {
     return heads.select(first, candidates, 1, heads.get(last));
   }
 
-  /** Whether it is known, without a scan, that all documents are in these slots. */
-  public boolean isWithin(BitSet allowed) {
-    BitSet outside = (BitSet) occupied.clone();
-    outside.andNot(allowed);
-    return countsSlots && outside.isEmpty();
+  /** Overwrites a bitmap with the documents of these sources in a window; the set is kept. */
+  public void copy(BitSet wanted, int window, long[] bits, Budget budget) {
+    long[] cached = sources.bitmap(wanted, window, () -> select(wanted, window, budget));
+    System.arraycopy(cached, 0, bits, 0, bits.length);
   }
 
-  int add(byte[] key, int slot) {
+  private long[] select(BitSet wanted, int window, Budget budget) {
+    long[] bits = new long[Window.WORDS];
+    live().copy(window, bits);
+    budget.spend(Window.size(bits) / 2);
+    for (int at = Window.next(bits, 0); at >= 0; at = Window.next(bits, at + 1)) {
+      if (!wanted.get(source(Window.first(window, 0) + at))) {
+        Window.clear(bits, at);
+      }
+    }
+    return bits;
+  }
+
+  int add(byte[] key, int place) {
     int document = keys.add(key);
     fit();
     heads.set(document, Dictionary.head(key, sharedPrefix) | 1);
-    slots.setInt(document, slot);
-    if (countsSlots) {
-      count(slot, 1);
-    } else if (size() == COUNTED_FROM) {
-      countsSlots = true;
-      slotSizes.fit(Slots.COUNT);
-      for (int id = 0; id < end(); id++) {
-        count(slot(id), live().get(id) ? 1 : 0);
-      }
-    }
+    places.setInt(document, place);
+    sources.added(sourceOf(place), document);
     return document;
   }
 
-  void update(int document, int slot, float score) {
-    if (countsSlots && slot != slot(document)) {
-      count(slot(document), -1);
-      count(slot, 1);
-    }
-    slots.setInt(document, slot);
+  void update(int document, int place, float score) {
+    places.setInt(document, place);
     scores.setInt(document, Float.floatToIntBits(score));
   }
 
   void remove(int document) {
-    if (countsSlots) {
-      count(slot(document), -1);
-    }
+    sources.removed(source(document), document);
     heads.set(document, 0);
     keys.remove(document);
     fit();
-    if (size() == 0) {
-      countsSlots = false;
-      slotSizes.fit(0);
-    }
-  }
-
-  private void count(int slot, int change) {
-    int size = slotSizes.getInt(slot) + change;
-    slotSizes.setInt(slot, size);
-    occupied.set(slot, size > 0);
   }
 
   private void fit() {
-    slots.fit(end());
+    places.fit(end());
     scores.fit(end());
     heads.fit(end());
   }

@@ -42,6 +42,11 @@ public final class FieldIndex {
     return tags == null ? null : tags.terms();
   }
 
+  /** Keeps those of the first {@code count} documents that have a tag, and returns how many. */
+  public int retainTagged(int tag, int[] documents, int count) {
+    return tags == null ? 0 : tags.retain(tag, documents, count);
+  }
+
   public @Nullable NumberIndex numbers() {
     return numbers;
   }

@@ -44,6 +44,7 @@ public final class IndexContents implements AutoCloseable {
   private final Stems stems;
   private final List<FieldIndex> fields;
   private final List<Field> textFields;
+  private final TextFingerprints fingerprints;
   private final Map<String, VectorIndex> vectors = new LinkedHashMap<>();
 
   /** What remains of the update in progress, in order. */
@@ -73,6 +74,7 @@ public final class IndexContents implements AutoCloseable {
         definition.fields().stream()
             .filter(field -> field.type() == FieldType.TEXT && !field.has(Field.Flag.NOINDEX))
             .toList();
+    fingerprints = new TextFingerprints(memory, textFields);
     definition
         .fields()
         .forEach(field -> vectors.compute(field.name(), (_, _) -> field(field).vectors()));
@@ -119,24 +121,25 @@ public final class IndexContents implements AutoCloseable {
   }
 
   /** Makes the index agree with a key's entry at once, and returns the units of work. */
-  public long update(byte[] key, int slot, Keyspace keyspace, long entry, long now) {
+  public long update(byte[] key, int place, Keyspace keyspace, long entry, long now) {
     Budget whole = new Budget(Long.MAX_VALUE);
-    beginUpdate(key, slot, keyspace, entry, now, whole);
+    beginUpdate(key, place, keyspace, entry, now, whole);
     continueUpdate(whole);
     return Long.MAX_VALUE - whole.left();
   }
 
   /** Copies what the index needs of an entry, so that the rest of the update reads no key. */
   public void beginUpdate(
-      byte[] key, int slot, Keyspace keyspace, long entry, long now, Budget budget) {
+      byte[] key, int place, Keyspace keyspace, long entry, long now, Budget budget) {
     if (isUpdating()) {
       throw new IllegalStateException("the update before is not complete");
     }
+    int source = DocumentTable.sourceOf(place);
     StoredDocument stored = reader.open(keyspace, entry, now, ParsedDocument.BYTES_MAX);
-    ParsedDocument parsed = stored == null ? null : parse(key, stored);
+    ParsedDocument parsed = stored == null ? null : parse(key, source, stored);
     budget.spend(UNITS_OF_DOCUMENT + fields.size() + reader.takeWork());
     if (stored == null || parsed == null) {
-      beginRemoval(key);
+      beginRemoval(documents.find(key, source));
       return;
     }
     updateBytes = HEAP_OF_BYTE * (ParsedDocument.BYTES_MAX - reader.bytesLeft());
@@ -144,13 +147,17 @@ public final class IndexContents implements AutoCloseable {
     if (documents.size() == 0) {
       memory.seed(keyspace.hash(key, 0, key.length));
     }
-    int document = documents.find(key);
+    int document = documents.find(key, source);
     if (document == Dictionary.ABSENT) {
-      document = documents.add(key, slot);
+      document = documents.add(key, place);
       fit();
     }
-    documents.update(document, slot, parsed.score());
-    deadlines.set(document, stored.lastsUntil());
+    documents.update(document, place, parsed.score());
+    long lastsUntil = stored.lastsUntil();
+    deadlines.set(
+        document,
+        lastsUntil,
+        lastsUntil != Long.MAX_VALUE && lastsUntil != keyspace.expiry().expireAt(entry));
     write(document, parsed);
   }
 
@@ -174,8 +181,8 @@ public final class IndexContents implements AutoCloseable {
     return isUpdating() ? updateBytes : 0;
   }
 
-  private void beginRemoval(byte[] key) {
-    int document = documents.find(key);
+  /** Begins an update that removes a document, unless it is {@link Dictionary#ABSENT}. */
+  public void beginRemoval(int document) {
     if (document == Dictionary.ABSENT) {
       return;
     }
@@ -185,7 +192,7 @@ public final class IndexContents implements AutoCloseable {
     todo.add(
         Work.once(
             () -> {
-              deadlines.set(document, Long.MAX_VALUE);
+              deadlines.set(document, Long.MAX_VALUE, false);
               documents.remove(document);
               fit();
             }));
@@ -244,12 +251,13 @@ public final class IndexContents implements AutoCloseable {
   }
 
   /** Returns null for a document that the filter rejects, or that cannot be indexed. */
-  private @Nullable ParsedDocument parse(byte[] key, StoredDocument stored) {
+  private @Nullable ParsedDocument parse(byte[] key, int source, StoredDocument stored) {
     try {
       boolean wanted = filter == null || filter.test(name -> property(name, key, stored));
       return wanted ? ParsedDocument.of(definition, stored) : null;
     } catch (SearchException e) {
       failures++;
+      documents.sources().failed(source);
       lastError = e.reply();
       lastErrorKey = SearchException.excerpt(ByteStrings.of(key));
       return null;
@@ -268,12 +276,16 @@ public final class IndexContents implements AutoCloseable {
     for (Field field : definition.fields()) {
       field(field).set(document, parsed.of(field), todo);
     }
-    if (!textFields.isEmpty()) {
+    if (!textFields.isEmpty() && fingerprints.changes(document, parsed)) {
+      int before = text.length(document);
       Occurrences occurrences =
           new Occurrences(definition, text.terms(), forms, stems, parsed.language());
       textFields.forEach(field -> todo.add(occurrences.add(field, parsed.of(field).read)));
       todo.add(Work.once(() -> text.set(document, occurrences, todo)));
       todo.add(Work.once(stems::fit));
+      int source = documents.source(document);
+      todo.add(
+          Work.once(() -> documents.sources().addLength(source, text.length(document) - before)));
     }
   }
 
@@ -281,6 +293,7 @@ public final class IndexContents implements AutoCloseable {
     int end = documents.end();
     deadlines.fit(end);
     text.fit(end);
+    fingerprints.fit(end);
     fields.forEach(field -> field.fit(end));
   }
 

@@ -31,6 +31,7 @@ public final class NumberIndex {
 
   private final Bits several;
   private long records;
+  private int severalCount;
 
   NumberIndex(TableMemory memory) {
     cells = memory.cells();
@@ -97,7 +98,17 @@ public final class NumberIndex {
     return codes.select(first, candidates, min, max) | (candidates & several(first));
   }
 
-  long records() {
+  /** Whether no document has more than one code. */
+  public boolean isSingleValued() {
+    return severalCount == 0;
+  }
+
+  /** See {@link CodeColumn#retain}; the field must be single-valued. */
+  public int retain(int[] documents, int count, long min, long max) {
+    return codes.retain(documents, count, min, max);
+  }
+
+  public long records() {
     return records;
   }
 
@@ -119,6 +130,7 @@ public final class NumberIndex {
     if (before.length > 1) {
       cells.free(codes.get(document));
     }
+    severalCount += Boolean.compare(after.length > 1, before.length > 1);
     several.set(document, after.length > 1);
     codes.set(document, write(after));
   }

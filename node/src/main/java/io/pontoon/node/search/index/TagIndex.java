@@ -21,6 +21,8 @@ final class TagIndex {
   /** Holds 0 for no tag, the complement of the only tag's ID, or a cell with a count and IDs. */
   private final Column lists;
 
+  private int severalCount;
+
   TagIndex(TableMemory memory) {
     cells = memory.cells();
     lists = memory.longs();
@@ -50,6 +52,20 @@ final class TagIndex {
 
   Terms terms() {
     return terms;
+  }
+
+  /** See {@link FieldIndex#retainTagged}. */
+  int retain(int tag, int[] documents, int count) {
+    if (severalCount == 0) {
+      return lists.retain(documents, count, ~(long) tag, ~(long) tag);
+    }
+    int kept = 0;
+    for (int i = 0; i < count; i++) {
+      if (terms.postings().contains(tag, documents[i])) {
+        documents[kept++] = documents[i];
+      }
+    }
+    return kept;
   }
 
   void fit(int end) {
@@ -83,6 +99,7 @@ final class TagIndex {
         cells.free(lists.get(document));
       }
       lists.set(document, write(after));
+      severalCount += Boolean.compare(after.length > 1, before.length > 1);
     }
     return terms.replace(document, before, after);
   }

@@ -28,7 +28,6 @@ public final class TextIndex {
   private final CellArena cells;
   private final Terms terms;
   private final Column records;
-  private long totalLength;
 
   /** Receives the occurrences of a term in order, until it returns false. */
   @FunctionalInterface
@@ -44,10 +43,6 @@ public final class TextIndex {
 
   public Terms terms() {
     return terms;
-  }
-
-  public long totalLength() {
-    return totalLength;
   }
 
   public int length(int document) {
@@ -123,7 +118,7 @@ public final class TextIndex {
   private Work replace(int document, Encoding encoding) {
     long cell = encoding.count == 0 ? 0 : write(encoding);
     int[] before = termsOf(records.get(document));
-    totalLength += encoding.occurrences.length() - length(document);
+
     if (before.length > 0) {
       cells.free(records.get(document));
     }

@@ -72,6 +72,15 @@ final class AndMatcher extends Matcher {
     return children;
   }
 
+  @Override
+  boolean addRequired(List<Listable> required) {
+    boolean suffice = !comparesPositions();
+    for (Matcher child : children) {
+      suffice &= child.addRequired(required);
+    }
+    return suffice;
+  }
+
   private boolean comparesPositions() {
     return children.size() > 1 && (inOrder || slop != Clause.ANY_SLOP);
   }

@@ -39,6 +39,11 @@ abstract class Matcher {
     return evaluation.contents.documents().size();
   }
 
+  /** Adds conditions that every match meets, and returns whether they are sufficient too. */
+  boolean addRequired(List<Listable> required) {
+    return false;
+  }
+
   /** The children that matched in the last {@link #evaluate}, in the query's order. */
   List<Matcher> matchedChildren() {
     return List.of();

@@ -160,7 +160,7 @@ final class MatcherTree {
     preparations.add(
         () -> {
           byte[] key = ByteStrings.bytes(keys.next());
-          int document = contents.documents().find(key);
+          int document = contents.documents().find(key, visibility::sees);
           if (document != Dictionary.ABSENT) {
             matcher.members.add(document);
           }

@@ -5,6 +5,8 @@ import io.pontoon.common.search.query.Query;
 import io.pontoon.common.search.query.VectorClause;
 import io.pontoon.common.search.result.TextStatistics;
 import io.pontoon.node.search.index.IndexContents;
+import io.pontoon.node.search.index.NumberIndex;
+import io.pontoon.node.search.table.Dictionary;
 import io.pontoon.node.search.table.Window;
 import io.pontoon.node.search.task.Budget;
 import io.pontoon.node.search.task.Scope;
@@ -16,14 +18,17 @@ import io.pontoon.node.search.vector.VectorSearch;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.IntPredicate;
+import java.util.function.LongPredicate;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.BitSetUtil;
 import org.roaringbitmap.RoaringBitmap;
 
 /**
- * A resumable cursor over the documents that match a query: in the order of their IDs, or nearest
- * first for a KNN query. Each slice must begin with {@link #prepare}.
+ * A resumable cursor over the documents that match a query: in any order, or nearest first for a
+ * KNN query. Each slice must begin with {@link #prepare}.
  */
 @NullMarked
 public final class Matches {
@@ -44,6 +49,13 @@ public final class Matches {
     long keep(int first, long candidates);
   }
 
+  /**
+   * The first rows in the order of a numeric field.
+   *
+   * @param wanted whether a document with this code could still be among them
+   */
+  public record Top(NumberIndex numbers, boolean descending, int rows, LongPredicate wanted) {}
+
   private final IndexContents contents;
   private final Query query;
   private final Visibility visibility;
@@ -55,6 +67,17 @@ public final class Matches {
   private @Nullable MatcherTree tree;
   private @Nullable RoaringBitmap filter;
   private @Nullable NearestSearch nearest;
+  private @Nullable Top top;
+  private @Nullable Selection selection;
+  private boolean isPlanned;
+
+  /** The neighbors that earlier searches of this query have returned; null during the first. */
+  private @Nullable RoaringBitmap returned;
+
+  /** How many neighbors are wanted beyond k, and how many the last search was asked for. */
+  private int spareNeighbors;
+
+  private int searched;
   private Budget budget = new Budget(0);
   private int window = -1;
   private boolean narrowing;
@@ -77,13 +100,23 @@ public final class Matches {
     word = bits.length;
   }
 
+  /** Lets it skip the matches behind these rows, which then do not count in the total. */
+  public void limitTo(Top rows) {
+    top = rows;
+  }
+
+  /** Makes a KNN query return more neighbors, in place of some that no longer match. */
+  public void addNeighbors(int count) {
+    spareNeighbors += count;
+  }
+
   /** Begins a slice. Returns false if its budget went into preparing the query. */
   public boolean prepare(Budget slice) {
     budget = slice;
-    if (!visibility.prepare(budget)) {
-      return false;
-    }
     if (statistics == null) {
+      if (!visibility.prepare(budget)) {
+        return false;
+      }
       counter = counter == null ? new TermCounter(contents, query, visibility) : counter;
       if (!counter.step(budget)) {
         return false;
@@ -95,7 +128,12 @@ public final class Matches {
     }
     evaluation.budget = budget;
     tree = tree == null ? new MatcherTree(evaluation, query.root(), statistics, visibility) : tree;
-    return tree.prepare();
+    if (!isPlanned && tree.prepare()) {
+      isPlanned = true;
+      selection =
+          query.knn() == null ? Selection.of(tree.root(), contents.documents().size(), top) : null;
+    }
+    return isPlanned;
   }
 
   /** The next match that the pruner keeps, {@link #PAUSED} or {@link #END}. KNN is not pruned. */
@@ -103,6 +141,9 @@ public final class Matches {
     VectorClause knn = query.knn();
     if (knn != null) {
       return nextNearest(knn);
+    }
+    if (selection != null) {
+      return nextSelected(selection, pruner);
     }
     while (!budget.isSpent()) {
       if (rest != 0) {
@@ -126,6 +167,11 @@ public final class Matches {
   /** The number of matches, once {@link #next} has returned {@link #END}. */
   public long total() {
     return total;
+  }
+
+  /** The visible document with this key, or {@link Dictionary#ABSENT}. */
+  public int find(byte[] key) {
+    return contents.documents().find(key, visibility::sees);
   }
 
   /** Tests one document against the query's condition, without its KNN clause. */
@@ -204,6 +250,17 @@ public final class Matches {
     return Objects.requireNonNull(tree).root();
   }
 
+  private int nextSelected(Selection from, Pruner pruner) {
+    int document = from.next(visibility, budget);
+    for (; document >= 0; document = from.next(visibility, budget)) {
+      total++;
+      if (pruner.keep(document & -Long.SIZE, 1L << document) != 0) {
+        break;
+      }
+    }
+    return document;
+  }
+
   private void pruneNextWord(Pruner pruner) {
     while (rest == 0 && word < bits.length) {
       long candidates = bits[word++];
@@ -221,7 +278,7 @@ public final class Matches {
   /** Continues with the next window; returns true when {@link #bits} holds its matches. */
   private boolean scanWindow() {
     if (!narrowing) {
-      visibility.copy(++window, bits);
+      visibility.copy(++window, bits, budget);
       budget.spend(4 * Evaluation.UNITS_OF_PASS);
     }
     narrowing = !root().narrow(bits, window);
@@ -229,29 +286,41 @@ public final class Matches {
   }
 
   private int nextNearest(VectorClause knn) {
-    if (knn.k() == 0) {
+    int lacking = (int) (knn.k() + spareNeighbors - total);
+    if (lacking == 0) {
       return END;
     }
-    if (nearest == null) {
+    if (nearest == null || rank == searched) {
       if (query.root().operator() != Operator.Logic.ALL && !collectFilter()) {
         return PAUSED;
       }
-      Candidates candidates = new Candidates(filter, visibility::sees, knn.exact());
-      nearest =
-          vectors(contents, knn)
-              .nearest(
-                  knn.blob(),
-                  knn.k(),
-                  knn.efRuntime(),
-                  candidates,
-                  contents.documents()::compareKeys);
+      nearest = search(knn, nearest == null ? lacking : Math.max(2 * lacking, spareNeighbors));
     }
     if (!advance(nearest, budget) || budget.isSpent()) {
       return PAUSED;
     }
+    if (rank == nearest.size()) {
+      return END;
+    }
     budget.spend(1);
-    total = nearest.size();
-    return rank == total ? END : nearest.document(rank++);
+    total++;
+    return nearest.document(rank++);
+  }
+
+  /** Begins a search for the nearest documents that have not been returned. */
+  private NearestSearch search(VectorClause knn, int count) {
+    IntPredicate visible = visibility::sees;
+    if (nearest != null) {
+      RoaringBitmap earlier = returned == null ? new RoaringBitmap() : returned;
+      IntStream.range(0, rank).map(nearest::document).forEach(earlier::add);
+      returned = earlier;
+      visible = visible.and(document -> !earlier.contains(document));
+    }
+    rank = 0;
+    searched = count;
+    Candidates candidates = new Candidates(filter, visible, knn.exact(), visibility.share());
+    return vectors(contents, knn)
+        .nearest(knn.blob(), count, knn.efRuntime(), candidates, contents.documents()::compareKeys);
   }
 
   private boolean collectFilter() {

@@ -87,6 +87,11 @@ final class OrMatcher extends Matcher {
     matching.forEach(child -> child.visitTerms(visitor));
   }
 
+  @Override
+  boolean addRequired(List<Listable> required) {
+    return children.size() == 1 && children.getFirst().addRequired(required);
+  }
+
   /** The children that may match a document, in the query's order. */
   private List<Matcher> candidates(int document) {
     byTerm = byTerm == null ? indexTerms() : byTerm;

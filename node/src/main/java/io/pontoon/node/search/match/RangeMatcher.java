@@ -6,6 +6,7 @@ import io.pontoon.node.search.index.NumberIndex;
 import io.pontoon.node.search.table.OrderedIds;
 import io.pontoon.node.search.table.Window;
 import java.util.Arrays;
+import java.util.List;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -109,6 +110,15 @@ final class RangeMatcher extends Matcher {
       estimate = ordered.distance(position, end);
     }
     return estimate;
+  }
+
+  @Override
+  boolean addRequired(List<Listable> required) {
+    if (circle != null || !numbers.isSingleValued()) {
+      return false;
+    }
+    required.add(new RangeList(numbers, min, max, estimate()));
+    return true;
   }
 
   /** Returns false if it has kept documents with several values, which need a closer look. */

@@ -7,6 +7,7 @@ import io.pontoon.node.search.table.Dictionary;
 import io.pontoon.node.search.table.Window;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -90,6 +91,17 @@ final class TermMatcher extends Matcher {
     if (tagField == null) {
       visitor.accept(this);
     }
+  }
+
+  @Override
+  boolean addRequired(List<Listable> required) {
+    if (id == Dictionary.ABSENT) {
+      return false;
+    }
+    required.add(
+        new TermList(
+            terms.postings(), id, tagField == null ? null : evaluation.contents.field(tagField)));
+    return isExact();
   }
 
   /** Visits the occurrences in the allowed fields of the document that has just matched. */

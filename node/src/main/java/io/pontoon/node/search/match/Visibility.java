@@ -6,6 +6,7 @@ import io.pontoon.node.search.index.Terms;
 import io.pontoon.node.search.table.Window;
 import io.pontoon.node.search.task.Budget;
 import io.pontoon.node.search.task.Scope;
+import io.pontoon.node.store.memory.KeyHash;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -14,65 +15,108 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the documents that a query must not see, because they have expired or are in other slots.
- * Usually there are none, and finding that out takes no scan.
+ * Decides which documents a query sees: those of its sources and slots that have not expired. Only
+ * the counts need a pass over the index, and only while slots move or documents expire.
  */
 @NullMarked
 public final class Visibility {
+  private static final int SAMPLES = 256;
+
+  /** A term with fewer documents in a window is counted by document, not by bitmap. */
+  private static final int LISTED_OF_WINDOW = 32;
+
   private final IndexContents contents;
   private final DocumentTable documents;
-  private final BitSet slots;
-  private final long time;
-  private final boolean checksSlots;
+  private final BitSet sources = new BitSet();
 
-  /** The hidden documents of each window so far, or null if it has none. */
+  /** By source, as are the times. */
+  private final @Nullable BitSet[] slots;
+
+  private final long[] times;
+  private final boolean checksSources;
+  private final boolean checksTimes;
+
+  /** By window: the documents of the sources that are hidden, or null if there are none. */
   private final List<long @Nullable []> hidden = new ArrayList<>();
 
-  private final long[] scratch;
-  private long hiddenCount;
-  private long hiddenLength;
+  private long[] scratch = {};
+  private long[] visible = {};
+  private boolean checksSlots;
+  private long latest = Long.MIN_VALUE;
+  private long count;
+  private long length;
 
   public Visibility(IndexContents contents, Scope scope) {
     this.contents = contents;
     documents = contents.documents();
-    slots = scope.slots();
-    time = scope.documents().keyspace().expiry().expiryTime(scope.now());
-    checksSlots = !documents.isWithin(slots);
-    scratch = Window.bitmap(documents.end());
+    scope.parts().forEach(part -> sources.set(part.source()));
+    slots = new BitSet[sources.length()];
+    times = new long[slots.length];
+    for (Scope.Part part : scope.parts()) {
+      int source = part.source();
+      slots[source] = part.slots();
+      checksSlots |= part.slots() != null;
+      times[source] = part.documents().keyspace().expiry().expiryTime(part.now());
+      latest = Math.max(latest, times[source]);
+      count += documents.sources().size(source);
+      length += documents.sources().length(source);
+    }
+    checksSources = count < documents.size();
+    checksTimes = !contents.deadlines().isEmpty();
   }
 
-  /** Returns true once the other methods may be called. */
+  /** Returns true once the counts and frequencies are available. */
   public boolean prepare(Budget budget) {
     while (hidden.size() < Window.count(documents.end())) {
       if (budget.isSpent()) {
         return false;
       }
-      int window = hidden.size();
-      hidden.add(null);
-      budget.spend(1);
-      contents.deadlines().visitExpired(window, time, document -> hide(document, budget));
-      if (checksSlots) {
-        documents.live().copy(window, scratch);
-        for (int at = Window.next(scratch, 0); at >= 0; at = Window.next(scratch, at + 1)) {
-          int document = Window.first(window, 0) + at;
-          if (!slots.get(documents.slot(document))) {
-            hide(document, budget);
-          }
-        }
-        budget.spend(Window.size(scratch) / 2);
-      }
+      findHidden(budget);
     }
     return true;
   }
 
   public boolean sees(int document) {
-    long[] bits = hidden.get(document >>> Window.SHIFT);
-    return bits == null || !Window.contains(bits, document);
+    return isInScope(document)
+        && !(checksTimes
+            && contents.deadlines().hasExpired(document, times[documents.source(document)]));
+  }
+
+  private boolean isInScope(int document) {
+    if (!checksSources && !checksSlots) {
+      return true;
+    }
+    int source = documents.source(document);
+    if (!sources.get(source)) {
+      return false;
+    }
+    BitSet allowed = slots[source];
+    return allowed == null || allowed.get(documents.slot(document));
+  }
+
+  /** About the share of the index's documents that are in the query's sources and slots. */
+  double share() {
+    if (!checksSlots || documents.size() == 0) {
+      return checksSources ? (double) count / documents.size() : 1;
+    }
+    int live = 0;
+    int inScope = 0;
+    for (int i = 0; i < SAMPLES; i++) {
+      int document = Math.floorMod(KeyHash.mix(i), documents.end());
+      if (documents.live().get(document)) {
+        live++;
+        inScope += isInScope(document) ? 1 : 0;
+      }
+    }
+    return live == 0 ? 1 : (double) inScope / live;
   }
 
   /** Overwrites a bitmap with the visible documents of a window. */
-  void copy(int window, long[] bits) {
-    documents.live().copy(window, bits);
+  void copy(int window, long[] bits, Budget budget) {
+    while (hidden.size() <= window) {
+      findHidden(budget);
+    }
+    copySources(window, bits, budget);
     long[] unseen = hidden.get(window);
     if (unseen != null) {
       Window.andNot(bits, unseen);
@@ -80,40 +124,91 @@ public final class Visibility {
   }
 
   public long documentCount() {
-    return documents.size() - hiddenCount;
+    return count;
   }
 
   long totalLength() {
-    return contents.text().totalLength() - hiddenLength;
+    return length;
   }
 
   /** The number of visible documents that have a term. */
   public long frequency(Terms terms, int term, Budget budget) {
-    long count = terms.postings().size(term);
-    for (int window = 0; hiddenCount > 0 && window < hidden.size(); window++) {
-      long[] unseen = hidden.get(window);
-      if (unseen != null) {
-        Arrays.fill(scratch, 0);
-        budget.spend(20 + terms.postings().addTo(term, window, scratch) / 8);
-        Window.and(scratch, unseen);
-        count -= Window.size(scratch);
-      }
+    int size = terms.postings().size(term);
+    if (count == documents.size()) {
+      return size;
     }
-    return count;
+    if (size < LISTED_OF_WINDOW * hidden.size()) {
+      int[] listed = new int[size];
+      budget.spend(10L + terms.postings().read(term, 0, listed));
+      return Arrays.stream(listed).filter(this::sees).count();
+    }
+    allocateBitmaps();
+    long found = 0;
+    for (int window = 0; window < hidden.size(); window++) {
+      copy(window, visible, budget);
+      Arrays.fill(scratch, 0);
+      budget.spend(30 + terms.postings().addTo(term, window, scratch) / 8);
+      Window.and(scratch, visible);
+      found += Window.size(scratch);
+    }
+    return found;
   }
 
-  private boolean hide(int document, Budget budget) {
+  private void allocateBitmaps() {
+    if (scratch.length == 0) {
+      scratch = Window.bitmap(documents.end());
+      visible = new long[scratch.length];
+    }
+  }
+
+  private void copySources(int window, long[] bits, Budget budget) {
+    if (checksSources) {
+      documents.copy(sources, window, bits, budget);
+    } else {
+      documents.live().copy(window, bits);
+    }
+  }
+
+  /** Examines the next window. */
+  private void findHidden(Budget budget) {
+    int window = hidden.size();
+    hidden.add(null);
+    budget.spend(1);
+    if (checksSlots || checksSources) {
+      // This also fills the cache of the sources' bitmaps within the budget.
+      allocateBitmaps();
+      copySources(window, scratch, budget);
+    }
+    if (checksSlots) {
+      for (int at = Window.next(scratch, 0); at >= 0; at = Window.next(scratch, at + 1)) {
+        hideIfUnseen(Window.first(window, 0) + at, budget);
+      }
+      budget.spend(Window.size(scratch) / 2);
+    } else if (checksTimes) {
+      contents
+          .deadlines()
+          .visitExpired(
+              window,
+              latest,
+              document -> {
+                hideIfUnseen(document, budget);
+                return true;
+              });
+    }
+  }
+
+  private void hideIfUnseen(int document, Budget budget) {
+    if (sees(document) || !sources.get(documents.source(document))) {
+      return;
+    }
     long[] bits = hidden.getLast();
     if (bits == null) {
-      bits = new long[scratch.length];
+      bits = Window.bitmap(documents.end());
       hidden.set(hidden.size() - 1, bits);
     }
-    if (!Window.contains(bits, document)) {
-      Window.set(bits, document);
-      hiddenCount++;
-      hiddenLength += contents.text().length(document);
-    }
+    Window.set(bits, document);
+    count--;
+    length -= contents.text().length(document);
     budget.spend(5);
-    return true;
   }
 }

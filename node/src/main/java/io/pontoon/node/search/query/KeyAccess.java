@@ -10,6 +10,9 @@ import io.pontoon.node.search.match.Matches;
 import io.pontoon.node.search.task.Budget;
 import io.pontoon.node.search.task.Documents;
 import io.pontoon.node.search.task.Scope;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.Objects;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -23,25 +26,31 @@ final class KeyAccess {
   private final IndexContents contents;
   private final Query query;
   private final Scope scope;
-  private final Documents keys;
+
   private final DocumentReader reader;
+
+  /** The key that was read last, and its replica. */
+  private byte @Nullable [] lastKey;
+
+  private Scope.Part lastPart;
 
   KeyAccess(IndexContents contents, Query query, Scope scope) {
     this.contents = contents;
     this.query = query;
     this.scope = scope;
-    keys = scope.documents();
+    lastPart = scope.parts().getFirst();
+
     reader =
         new DocumentReader(
             query.definition().json(), () -> SearchException.tooLarge(scope.maxBytes()));
   }
 
   boolean isHeld(byte[] key) {
-    return keys.state(key) == Documents.State.HELD;
+    return partOf(key).documents().state(key) == Documents.State.HELD;
   }
 
   boolean hasChanged(byte[] key) {
-    return keys.state(key) != Documents.State.INDEXED;
+    return partOf(key).documents().state(key) != Documents.State.INDEXED;
   }
 
   /**
@@ -56,8 +65,10 @@ final class KeyAccess {
       BiConsumer<IndexContents, Matches> visitor) {
     // An index of this one key gives the answer that the real one will give after its update.
     try (IndexContents single = new IndexContents(query.definition())) {
-      int slot = contents.documents().slot(document);
-      budget.spend(single.update(key, slot, keys.keyspace(), keys.find(key), scope.now()));
+      Scope.Part part = partOf(key);
+      Documents keys = part.documents();
+      int place = contents.documents().place(document);
+      budget.spend(single.update(key, place, keys.keyspace(), keys.find(key), part.now()));
       Matches again = new Matches(single, query, matches.statistics(), scope);
       Budget whole = new Budget(Long.MAX_VALUE);
       boolean found = single.documents().size() == 1 && again.prepare(whole) && again.contains(0);
@@ -72,7 +83,30 @@ final class KeyAccess {
 
   /** Opens a key's current value; null if it is gone. {@code usedBytes} count against the bound. */
   @Nullable StoredDocument open(byte[] key, long usedBytes) {
-    return reader.open(keys.keyspace(), keys.find(key), scope.now(), scope.maxBytes() - usedBytes);
+    Scope.Part part = partOf(key);
+    Documents keys = part.documents();
+    return reader.open(keys.keyspace(), keys.find(key), part.now(), scope.maxBytes() - usedBytes);
+  }
+
+  /** The replica that has the key of a match. */
+  private Scope.Part partOf(byte[] key) {
+    if (scope.parts().size() > 1 && !Arrays.equals(key, lastKey)) {
+      int document = contents.documents().find(key, each -> partWith(each) != null);
+      lastPart = Objects.requireNonNull(partWith(document));
+      lastKey = key;
+    }
+    return lastPart;
+  }
+
+  private Scope.@Nullable Part partWith(int document) {
+    int source = contents.documents().source(document);
+    for (Scope.Part part : scope.parts()) {
+      if (part.source() == source) {
+        BitSet slots = part.slots();
+        return slots == null || slots.get(contents.documents().slot(document)) ? part : null;
+      }
+    }
+    return null;
   }
 
   /** Charges the reads since the last call. */

@@ -66,6 +66,7 @@ public final class MatchTask implements QueryTask, Match {
       changed = sink.loadsValues() && access.hasChanged(keyBytes());
       boolean wanted =
           !changed || access.stillMatches(document, keyBytes(), matches, budget, (_, _) -> {});
+      matches.addNeighbors(wanted ? 0 : 1);
       document = !wanted || sink.accept(this) ? Matches.PAUSED : Matches.END;
       if (key != null) {
         access.charge(budget);

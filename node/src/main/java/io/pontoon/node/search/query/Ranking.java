@@ -39,6 +39,18 @@ final class Ranking {
     this.values = values;
     this.maxBytes = maxBytes;
     rows = new TopRows(table, capacity, request.descending());
+    if (!request.countsAll() && values.numbers != null) {
+      matches.limitTo(new Matches.Top(values.numbers, request.descending(), capacity, this::wants));
+    }
+  }
+
+  /** A tie with the worst row is wanted, because its key decides. */
+  private boolean wants(long code) {
+    if (!rows.isFull()) {
+      return true;
+    }
+    int order = Long.compareUnsigned(code, NumberIndex.code(rows.number(0)));
+    return request.descending() ? order >= 0 : order <= 0;
   }
 
   /** Returns true when {@link #rows} is complete and sorted. */

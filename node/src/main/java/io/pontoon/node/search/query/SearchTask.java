@@ -19,7 +19,7 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers one round of FT.SEARCH with rows: the group's best ones, or those that the round names.
+ * Answers one round of FT.SEARCH with rows: the lane's best ones, or those that the round names.
  */
 @NullMarked
 public final class SearchTask implements QueryTask {
@@ -28,15 +28,20 @@ public final class SearchTask implements QueryTask {
   /** So many more rows are ranked, to replace those whose keys change before they are loaded. */
   private static final int SPARE_ROWS = 16;
 
+  private final IndexContents contents;
+  private final Scope scope;
   private final SearchRequest request;
   private final Round round;
   private final DocumentTable table;
   private final int maxBytes;
   private final boolean loads;
-  private final Matches matches;
+
   private final KeyAccess access;
-  private final SortValues values;
-  private final @Nullable Ranking ranking;
+  private Matches matches;
+  private SortValues values;
+  private @Nullable Ranking ranking;
+  private int spareRows;
+  private int spareNeighbors;
 
   /** It begins with room for the header, which is known only after the last row. */
   private final ByteWriter out = new ByteWriter(256);
@@ -53,19 +58,32 @@ public final class SearchTask implements QueryTask {
   private int moved;
 
   public SearchTask(IndexContents contents, SearchRequest request, Round round, Scope scope) {
+    this.contents = contents;
+    this.scope = scope;
     this.request = request;
     this.round = round;
     table = contents.documents();
     maxBytes = scope.maxBytes();
     loads = request.loadsContents() && round.kind() != Round.Kind.KEYS;
-    matches = new Matches(contents, request.query(), round.statistics(), scope);
     access = new KeyAccess(contents, request.query(), scope);
+    // Without a total the cost follows the rows, so spare ones are ranked only when needed.
+    spareRows = loads && request.rowsPerGroup() > 0 && request.countsAll() ? SPARE_ROWS : 0;
+    begin();
+  }
+
+  private void begin() {
+    matches = new Matches(contents, request.query(), round.statistics(), scope);
+    matches.addNeighbors(spareNeighbors);
     values = new SortValues(contents, request, matches, access);
-    int capacity = request.rowsPerGroup() + (loads && request.rowsPerGroup() > 0 ? SPARE_ROWS : 0);
+    int capacity = request.rowsPerGroup() + spareRows;
     ranking =
         round.kind() == Round.Kind.LOAD
             ? null
             : new Ranking(table, request, matches, values, capacity, maxBytes);
+    next = 0;
+    dropped = 0;
+    moved = 0;
+    out.truncate(0);
     Row.writeHeader(0, false, out);
   }
 
@@ -76,23 +94,29 @@ public final class SearchTask implements QueryTask {
     }
     while (ranking == null
         ? next < round.keys().size()
-        : next < ranking.rows().size() && lacksRows()) {
+        : next < ranking.rows().size() && (lacksRows() || spareNeighbors > 0)) {
       if (budget.isSpent() || (row == null && !beginRow(budget)) || !finishRow(budget)) {
         return false;
       }
       next++;
       budget.spend(UNITS_OF_ROW);
     }
+    if (ranking != null && lacksRows() && (ranking.rows().isFull() || mayHaveMoreNeighbors())) {
+      // The index does not change during the query, so more spare rows outnumber the changed keys.
+      spareRows = 2 * (spareRows + dropped + moved) + SPARE_ROWS;
+      spareNeighbors = request.query().knn() == null ? 0 : spareRows;
+      begin();
+      return false;
+    }
     return true;
   }
 
   @Override
   public byte[] result() {
-    VectorClause knn = request.query().knn();
-    boolean hasUnranked = knn == null ? next < matches.total() : knn.k() == matches.total();
+
     int length = out.length();
     out.truncate(0);
-    Row.writeHeader(matches.total() - dropped, ranking != null && lacksRows() && hasUnranked, out);
+    Row.writeHeader(matches.total() - (mayHaveMoreNeighbors() ? 0 : dropped), false, out);
     out.extend(length - out.length());
     return out.toBytes();
   }
@@ -104,6 +128,11 @@ public final class SearchTask implements QueryTask {
         + (ranking == null ? 0 : ranking.rows().bytes());
   }
 
+  private boolean mayHaveMoreNeighbors() {
+    VectorClause knn = request.query().knn();
+    return knn != null && matches.total() == (long) knn.k() + spareNeighbors;
+  }
+
   private boolean lacksRows() {
     return next - dropped - moved < request.rowsPerGroup();
   }
@@ -112,7 +141,7 @@ public final class SearchTask implements QueryTask {
   private boolean beginRow(Budget budget) {
     int document =
         ranking == null
-            ? table.find(ByteStrings.bytes(round.keys().get(next)))
+            ? matches.find(ByteStrings.bytes(round.keys().get(next)))
             : ranking.rows().document(next);
     if (ranking == null && (document == Dictionary.ABSENT || !matches.contains(document))) {
       return true;

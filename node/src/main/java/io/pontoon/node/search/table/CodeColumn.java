@@ -58,6 +58,11 @@ public final class CodeColumn {
     return apart ? 0 : codes.select(first, candidates, min, max);
   }
 
+  /** See {@link Column#retain}. */
+  public int retain(int[] ids, int count, long min, long max) {
+    return codes.retain(ids, count, min, max);
+  }
+
   private void widen(int word, long code) {
     if (code != 0 && Long.compareUnsigned(code, ~lows.get(word)) < 0) {
       lows.set(word, ~code);

@@ -79,4 +79,23 @@ public final class Column {
     }
     return selected;
   }
+
+  /**
+   * Keeps those of the first {@code count} IDs whose elements are from {@code min} to {@code max},
+   * as unsigned numbers, and returns how many. The loop has no branch, so its cache misses overlap.
+   */
+  public int retain(int[] ids, int count, long min, long max) {
+    long base = address;
+    long width = max - min;
+    int kept = 0;
+    for (int i = 0; i < count; i++) {
+      int id = ids[i];
+      assert id < capacity;
+      long value = NativeMemory.getLong(base + (long) id * Long.BYTES) - min;
+      long borrow = (~width & value) | (~(width ^ value) & (width - value));
+      ids[kept] = id;
+      kept += (int) (~borrow >>> 63);
+    }
+    return kept;
+  }
 }

@@ -3,6 +3,7 @@ package io.pontoon.node.search.table;
 import io.pontoon.node.store.memory.CellArena;
 import io.pontoon.node.store.memory.KeyHash;
 import io.pontoon.node.store.memory.NativeMemory;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -70,18 +71,24 @@ public final class Dictionary {
   }
 
   public int find(byte[] string) {
+    return find(string, _ -> true);
+  }
+
+  /** The accepted ID of a string that may have been added several times. */
+  public int find(byte[] string, IntPredicate accepted) {
     if (size == 0) {
       return ABSENT;
     }
     int hash = hash(string);
     int id = buckets.getInt(bucket(hash, size)) - 1;
-    while (id != ABSENT && (hashes.getInt(id) != hash || compare(string, id) != 0)) {
+    while (id != ABSENT
+        && (hashes.getInt(id) != hash || compare(string, id) != 0 || !accepted.test(id))) {
       id = next.getInt(id) - 1;
     }
     return id;
   }
 
-  /** Adds a string that is absent, and returns its ID. */
+  /** Adds a string, and returns its new ID. */
   public int add(byte[] string) {
     int id = takeId();
     strings.set(id, memory.store(string));

@@ -57,6 +57,15 @@ public final class OrderedIds {
     return leaf + 1 == leafCount ? END : position(leaf + 1, 0);
   }
 
+  /** The position before one that is not the first. */
+  public long previous(long position) {
+    if (position != END && (int) position > 0) {
+      return position - 1;
+    }
+    int leaf = (position == END ? leafCount : leaf(position)) - 1;
+    return position(leaf, sizes[leaf] - 1);
+  }
+
   public long key(long position) {
     return NativeMemory.getLong(address(leaf(position), (int) position));
   }

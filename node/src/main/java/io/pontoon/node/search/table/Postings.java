@@ -103,6 +103,30 @@ public final class Postings {
     return 8 + at - first;
   }
 
+  /** Fills an array with a term's documents from an ID on, and returns how many there are. */
+  public int read(int term, int from, int[] into) {
+    long handle = handles.get(term);
+    int size = size(term);
+    int count = 0;
+    if (handle < 0) {
+      int end = windowCount(handle);
+      for (int window = from >>> Window.SHIFT; window < end && count < into.length; window++) {
+        int first = Window.first(window, 0);
+        count =
+            windows.read(windowSet(handle, window), first, Math.max(0, from - first), into, count);
+      }
+    } else if (size == 1) {
+      into[0] = (int) handle;
+      count = handle >= from ? 1 : 0;
+    } else {
+      long address = cells.address(handle);
+      for (int at = lowerBound(address, size, from); at < size && count < into.length; at++) {
+        into[count++] = NativeMemory.getInt(address + 4L * at);
+      }
+    }
+    return count;
+  }
+
   private long addToArray(long handle, int size, int document) {
     if (size == 0) {
       return document;

@@ -73,7 +73,7 @@ public final class TableMemory {
     return true;
   }
 
-  long seed() {
+  public long seed() {
     return seed;
   }
 

@@ -94,6 +94,32 @@ final class WindowSets {
     return size;
   }
 
+  /**
+   * Appends {@code first} plus each member from an offset on, and returns the array's new count.
+   */
+  int read(long set, int first, int from, int[] into, int filled) {
+    if (set == 0) {
+      return filled;
+    }
+    long address = address(set);
+    if (set > 0) {
+      int at = from == 0 ? 0 : lowerBound(address, size(set), from);
+      int more = Math.min(size(set) - at, into.length - filled);
+      for (int i = 0; i < more; i++) {
+        into[filled + i] = first + NativeMemory.getShort(address + 2L * (at + i));
+      }
+      return filled + more;
+    }
+    int count = filled;
+    for (int at = from; at < Window.SIZE && count < into.length; at = (at | 63) + 1) {
+      long rest = NativeMemory.getLong(word(address, at)) >>> at;
+      for (; rest != 0 && count < into.length; rest &= rest - 1) {
+        into[count++] = first + at + Long.numberOfTrailingZeros(rest);
+      }
+    }
+    return count;
+  }
+
   void free(long set) {
     if (set != 0) {
       cells.free(set & CELL_MASK);

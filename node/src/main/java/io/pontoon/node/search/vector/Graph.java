@@ -2,6 +2,7 @@ package io.pontoon.node.search.vector;
 
 import io.pontoon.node.store.memory.KeyHash;
 import java.util.Arrays;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
@@ -23,6 +24,7 @@ final class Graph {
   private final Nodes nodes;
   private final Links links;
   private final Linker linker;
+  private final Copies copies;
   private final RoaringBitmap pending = new RoaringBitmap();
 
   /** For each level, the live nodes that are linked and have it as their highest. */
@@ -47,6 +49,7 @@ final class Graph {
     this.nodes = nodes;
     links = new Links(options.m());
     linker = new Linker(space, nodes, links);
+    copies = new Copies(nodes, links);
     Arrays.setAll(byLevel, level -> new RoaringBitmap());
   }
 
@@ -64,6 +67,10 @@ final class Graph {
 
   Linker linker() {
     return linker;
+  }
+
+  Copies copies() {
+    return copies;
   }
 
   RoaringBitmap pending() {
@@ -96,17 +103,28 @@ final class Graph {
   }
 
   /** A vector without finite distances stays out of the graph: only a scan can return it. */
-  void add(int node) {
+  void add(int node, byte[] stored) {
     long vector = nodes.vector(node);
     space.setOrigin(vector);
     if (Float.isFinite(space.graphDistanceTo(vector))) {
       links.setHash(node, KeyHash.of(vector, space.storedBytes(), HASH_SEED));
-      setPending(node, true);
+      setPending(node, !copies.add(node, stored));
+      if (IntStream.range(0, stored.length).allMatch(i -> stored[i] == 0)) {
+        linker.setZeroHash(links.hash(node));
+      }
     }
   }
 
   /** Deletes a node that no document has any more. */
   void delete(int node) {
+    int copy = copies.isCopy(node) ? Nodes.NONE : copies.next(node);
+    if (copy != Nodes.NONE) {
+      // The node has the links, so it takes over the document of a copy.
+      nodes.substitute(copy, node);
+      delete(copy);
+      return;
+    }
+    copies.remove(node);
     setPending(node, false);
     int level = links.level(node);
     if (level < 0) {
@@ -293,5 +311,6 @@ final class Graph {
     pending.clear();
     pendingCount = 0;
     links.clear();
+    copies.clear();
   }
 }

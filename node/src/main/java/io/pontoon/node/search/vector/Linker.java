@@ -18,6 +18,7 @@ final class Linker {
   private final int[] targets;
   private final int[] ordered;
   private final long[] byDistance;
+  private long zeroHash;
 
   Linker(Space space, Nodes nodes, Links links) {
     this.space = space;
@@ -28,6 +29,14 @@ final class Linker {
     byDistance = new long[targets.length];
   }
 
+  /**
+   * Under L2 the zero vector is nearer to most vectors than they are to each other. It would make
+   * all their long links redundant, so the rule ignores it.
+   */
+  void setZeroHash(long hash) {
+    zeroHash = hash;
+  }
+
   /** Whether a link to a candidate at this distance adds nothing to the first chosen targets. */
   boolean isRedundant(int candidate, float distance, int[] chosen, int count) {
     space.setOrigin(nodes.vector(candidate));
@@ -36,7 +45,9 @@ final class Linker {
       long other = nodes.vector(chosen[i]);
       // Copies of one vector would otherwise fill each other's lists, and trap every search.
       if (links.hash(chosen[i]) == hash
-          || (other != 0 && space.graphDistanceTo(other) < distance)) {
+          || (other != 0
+              && links.hash(chosen[i]) != zeroHash
+              && space.graphDistanceTo(other) < distance)) {
         return true;
       }
     }

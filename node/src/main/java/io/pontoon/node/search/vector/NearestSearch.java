@@ -11,6 +11,9 @@ public final class NearestSearch extends VectorSearch {
   private static final int HEAP_WORK = 200;
   private static final int MAX_WIDENINGS = 3;
 
+  /** A node with more copies is assumed to have a candidate among them. */
+  private static final int COPIES_TESTED = 16;
+
   private final int k;
   private final IntBinaryOperator tieOrder;
   private final RoaringBitmap held = new RoaringBitmap();
@@ -108,7 +111,17 @@ public final class NearestSearch extends VectorSearch {
 
   @Override
   void enterLowestLevel(Walk walk) {
-    walk.descend(ef, node -> candidates.contains(nodes.document(node)));
+    walk.descend(ef, this::hasCandidate);
+  }
+
+  private boolean hasCandidate(int original) {
+    int tested = 0;
+    for (int node = original; node != Nodes.NONE; node = nextCopy(node)) {
+      if (candidates.contains(nodes.document(node)) || ++tested > COPIES_TESTED) {
+        return true;
+      }
+    }
+    return false;
   }
 
   @Override
@@ -122,12 +135,15 @@ public final class NearestSearch extends VectorSearch {
     // Pending vectors can fill the heap although the walk found too few documents.
     NodeSet found = new NodeSet();
     for (int i = 0; i < walk.best().size() && found.size() < k; i++) {
-      int document = nodes.document(NodeHeap.node(walk.best().get(i)));
-      if (document != Nodes.NONE) {
-        found.add(document);
+      int node = NodeHeap.node(walk.best().get(i));
+      for (int left = k + COPIES_TESTED; left > 0 && node != Nodes.NONE; left--) {
+        if (candidates.contains(nodes.document(node))) {
+          found.add(nodes.document(node));
+        }
+        node = nextCopy(node);
       }
     }
-    return found.size() == k && size == k && (k == 0 || Double.isFinite(distances[0]));
+    return found.size() >= k && size == k && (k == 0 || Double.isFinite(distances[0]));
   }
 
   /** The nodes of a walk can belong to fewer than k documents, if those have several vectors. */

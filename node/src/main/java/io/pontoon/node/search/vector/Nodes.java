@@ -126,6 +126,23 @@ final class Nodes {
     return node;
   }
 
+  /** Gives a node's document, and its position among that document's nodes, to one without any. */
+  void substitute(int node, int successor) {
+    int document = document(node);
+    rows.set((long) successor * ROW + DOCUMENT, document + 1);
+    rows.set((long) successor * ROW + NEXT, next(node) + 1);
+    rows.set((long) node * ROW + DOCUMENT, 0);
+    int before = first(document);
+    if (before == node) {
+      firstOfDocument.set(document, successor + 1);
+      return;
+    }
+    while (next(before) != node) {
+      before = next(before);
+    }
+    rows.set((long) before * ROW + NEXT, successor + 1);
+  }
+
   /** Frees a node that has no document. */
   void free(int node) {
     long address = vector(node);

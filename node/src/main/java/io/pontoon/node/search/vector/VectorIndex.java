@@ -1,7 +1,9 @@
 package io.pontoon.node.search.vector;
 
 import io.pontoon.node.store.memory.KeyHash;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.function.IntBinaryOperator;
 import org.jspecify.annotations.NullMarked;
@@ -49,6 +51,7 @@ public final class VectorIndex implements AutoCloseable {
     while (contains(document)) {
       old.add(nodes.detachFirst(document));
     }
+    Deque<Integer> replaced = new ArrayDeque<>(0);
     // The last vector is attached first, so that the nodes are in the order of the vectors.
     for (int i = Math.max(vectors.size(), old.size()) - 1; i >= 0; i--) {
       byte[] vector = i < vectors.size() ? vectors.get(i) : null;
@@ -57,13 +60,17 @@ public final class VectorIndex implements AutoCloseable {
         nodes.attach(node, document);
         continue;
       }
-      if (node != Nodes.NONE) {
-        delete(node);
+      if (node != Nodes.NONE && graph != null && graph.copies().isCopy(node)) {
+        // Copies are deleted first, so that no original takes over one without a document.
+        replaced.addFirst(node);
+      } else if (node != Nodes.NONE) {
+        replaced.addLast(node);
       }
       if (vector != null) {
         add(document, vector);
       }
     }
+    replaced.forEach(this::delete);
     if (nodes.size() == 0 && !old.isEmpty()) {
       close();
     }
@@ -81,7 +88,7 @@ public final class VectorIndex implements AutoCloseable {
     int node = nodes.add(vector);
     nodes.attach(node, document);
     if (graph != null) {
-      graph.add(node);
+      graph.add(node, vector);
     }
   }
 
@@ -105,7 +112,9 @@ public final class VectorIndex implements AutoCloseable {
    */
   public NearestSearch nearest(
       byte[] blob, int k, int efRuntime, Candidates candidates, IntBinaryOperator tieOrder) {
-    int ef = Math.max(Math.max(1, k), efRuntime > 0 ? efRuntime : options.efRuntime());
+    // Other lanes return the rest of the neighbors, so the walk need not be wider than over all.
+    double kept = candidates.share() * (efRuntime > 0 ? efRuntime : options.efRuntime());
+    int ef = Math.max(Math.max(1, k), (int) Math.ceil(kept));
     return new NearestSearch(this, blob, k, ef, candidates, tieOrder);
   }
 
@@ -181,7 +190,8 @@ public final class VectorIndex implements AutoCloseable {
 
   /** The memory in use outside the heap. */
   public long bytes() {
-    return nodes.bytes() + (graph == null ? 0 : nodes.usedPart(graph.links().bytes()));
+    return nodes.bytes()
+        + (graph == null ? 0 : nodes.usedPart(graph.links().bytes() + graph.copies().bytes()));
   }
 
   /** Removes all vectors and frees the memory. */

@@ -1,5 +1,7 @@
 package io.pontoon.node.search.vector;
 
+import java.util.ArrayDeque;
+import java.util.Deque;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.PeekableIntIterator;
@@ -40,6 +42,10 @@ public abstract sealed class VectorSearch permits NearestSearch, RangeSearch {
   private final @Nullable Graph graph;
   private final byte[] query;
   private final int maxVisits;
+
+  /** For each offered node with copies, the next copy to offer. */
+  private final Deque<Integer> copies = new ArrayDeque<>(0);
+
   private @Nullable Walk walk;
   private Phase phase = Phase.SCAN;
   private long[] found = new long[0];
@@ -55,7 +61,10 @@ public abstract sealed class VectorSearch permits NearestSearch, RangeSearch {
     graph = index.graph();
     query = space.prepare(blob);
     RoaringBitmap filter = candidates.filter();
-    int count = Math.min(nodes.size(), filter == null ? nodes.size() : filter.getCardinality());
+    int count =
+        Math.min(
+            nodes.size(),
+            filter == null ? (int) (nodes.size() * candidates.share()) : filter.getCardinality());
     maxVisits = Math.min(count, MAX_VISITS);
     if (graph != null && graph.isSearchable() && !candidates.exact() && count > ALWAYS_SCANNED) {
       double visits = (double) ef * VISITS_PER_EF * (nodes.size() + graph.deletedCount()) / count;
@@ -93,6 +102,11 @@ public abstract sealed class VectorSearch permits NearestSearch, RangeSearch {
     long limit = space.limit(budget);
     space.setOrigin(query);
     while (phase != Phase.DONE && space.work() < limit) {
+      if (!copies.isEmpty()) {
+        space.charge(DOCUMENT_WORK);
+        offerNode(copies.pop());
+        continue;
+      }
       switch (phase) {
         case SCAN -> scan(limit);
         case FINISH -> phase = finish(limit) ? Phase.DONE : Phase.FINISH;
@@ -165,6 +179,13 @@ public abstract sealed class VectorSearch permits NearestSearch, RangeSearch {
     if (candidates.contains(document)) {
       offer(document, nodes.distance(space, document));
     }
+    if (nextCopy(node) != Nodes.NONE) {
+      copies.push(nextCopy(node));
+    }
+  }
+
+  final int nextCopy(int node) {
+    return graph == null ? Nodes.NONE : graph.copies().next(node);
   }
 
   private void descend(Walk walk) {

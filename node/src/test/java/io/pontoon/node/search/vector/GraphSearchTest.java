@@ -6,9 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -218,5 +220,68 @@ class GraphSearchTest {
       assertTrue(all.step(10_000) < 20_000);
     }
     assertEquals(index.size(), all.size());
+  }
+
+  @Test
+  void everyCopyOfAVectorIsFoundWhileCopiesComeAndGo() {
+    build();
+    byte[] copied = fixture.documents.get(0).getFirst();
+    RoaringBitmap expected = RoaringBitmap.bitmapOf(0);
+    for (int i = 1; i <= 2000; i++) {
+      int document = fixture.random.nextInt(400);
+      int count = fixture.random.nextInt(4);
+      fixture.put(document, Collections.nCopies(count, copied));
+      if (count == 0) {
+        expected.remove(document);
+      } else {
+        expected.add(document);
+      }
+      if (i % 200 == 0) {
+        IndexFixture.settle(index);
+        RangeSearch range = index.within(copied, 1e-6, 0, Candidates.ALL);
+        IndexFixture.run(range);
+        assertEquals(expected, range.documents());
+        IndexFixture.assertConsistent(index);
+      }
+    }
+  }
+
+  @Test
+  void aVectorThatMovesToAnotherDocumentKeepsItsLinks() {
+    build();
+    for (int document = 0; document < SIZE; document++) {
+      fixture.put(SIZE + document, fixture.documents.get(document));
+      fixture.remove(document);
+    }
+    assertFalse(index.hasWork());
+    fixture.assertRecall(index, null);
+  }
+
+  @Test
+  void zeroVectorsDoNotThinOutTheGraph() {
+    assertTrue(linksAmongUnitVectors(20) > 0.9 * linksAmongUnitVectors(0));
+  }
+
+  private static int linksAmongUnitVectors(int zeros) {
+    Random random = new Random(1);
+    try (VectorIndex graph =
+        new VectorIndex(
+            new VectorOptions(VectorType.FLOAT32, 64, Metric.L2, true, 6, 24, 24, 0.01))) {
+      for (int document = 0; document < zeros + 300; document++) {
+        double length = document < zeros ? 0 : 0.125;
+        graph.put(
+            document,
+            List.of(
+                VectorType.FLOAT32.encode(
+                    random
+                        .ints(64, 0, 2)
+                        .mapToDouble(bit -> length - 2 * bit * length)
+                        .toArray())));
+      }
+      IndexFixture.settle(graph);
+      return IntStream.range(zeros, zeros + 300)
+          .map(document -> graph.graph().links().count(graph.nodes().first(document), 0))
+          .sum();
+    }
   }
 }

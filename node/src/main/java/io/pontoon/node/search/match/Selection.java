@@ -1,0 +1,117 @@
+package io.pontoon.node.search.match;
+
+import io.pontoon.node.search.index.NumberIndex;
+import io.pontoon.node.search.task.Budget;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the matches of a selective query without a pass over all windows. It lists the documents of
+ * one required condition, and tests them against the others in batches.
+ */
+@NullMarked
+final class Selection {
+  private static final int BATCH = 256;
+
+  /** Bounds the work of one batch. */
+  private static final int CONDITIONS_MAX = 32;
+
+  /** Testing a listed document costs about as much as so many documents of a bitmap. */
+  private static final int LISTING_COST = 32;
+
+  /** Evaluating all clauses for one document costs so many times more than a batched test. */
+  private static final int EVALUATION_COST = 16;
+
+  private final Listable.Listing listing;
+  private final List<Listable> others;
+
+  /** Null if the listable conditions are all that the query has. */
+  private final @Nullable Matcher rest;
+
+  private final int[] batch = new int[BATCH];
+  private int count;
+  private int next;
+
+  private Selection(Listable.Listing listing, List<Listable> others, @Nullable Matcher rest) {
+    this.listing = listing;
+    this.others = others;
+    this.rest = rest;
+  }
+
+  /**
+   * Returns null if scanning the windows is probably cheaper.
+   *
+   * @param top null if all matches are needed
+   */
+  static @Nullable Selection of(Matcher root, int documents, Matches.@Nullable Top top) {
+    List<Listable> required = new ArrayList<>();
+    Matcher rest = root.addRequired(required) ? null : root;
+    if (required.size() > CONDITIONS_MAX) {
+      return null;
+    }
+    required.sort(Comparator.comparingLong(Listable::estimate));
+    long affordable = documents / LISTING_COST / (rest == null ? 1 : EVALUATION_COST);
+    long rarest = required.isEmpty() ? documents : required.getFirst().estimate();
+    RangeList sorted = top == null ? null : sortedRange(top.numbers(), required, documents);
+    if (top != null && sorted != null) {
+      List<Listable> others = new ArrayList<>(required);
+      others.remove(sorted);
+      double listed = top.rows();
+      for (Listable other : others) {
+        listed *= Math.max(1, (double) documents / Math.max(1, other.estimate()));
+      }
+      if (root.estimate() < rarest) {
+        listed = Math.max(listed, (double) top.rows() * documents / Math.max(1, root.estimate()));
+      }
+      if (listed < Math.min(rarest, affordable)) {
+        return new Selection(sorted.inOrder(top.descending(), top.wanted()), others, rest);
+      }
+    }
+    return rarest < affordable
+        ? new Selection(required.removeFirst().list(), required, rest)
+        : null;
+  }
+
+  /** A range of the sorted field that has all matches; null if some may lack a single value. */
+  private static @Nullable RangeList sortedRange(
+      NumberIndex numbers, List<Listable> required, int documents) {
+    for (Listable condition : required) {
+      if (condition instanceof RangeList range && range.numbers().equals(numbers)) {
+        return range;
+      }
+    }
+    boolean isComplete = numbers.isSingleValued() && numbers.records() == documents;
+    return isComplete ? new RangeList(numbers, 1, -1, documents) : null;
+  }
+
+  /** The next match, {@link Matches#PAUSED} or {@link Matches#END}. */
+  int next(Visibility visibility, Budget budget) {
+    while (!budget.isSpent()) {
+      if (next < count) {
+        int document = batch[next++];
+        budget.spend(1);
+        if (visibility.sees(document) && (rest == null || rest.evaluate(document))) {
+          return document;
+        }
+      } else if (!readBatch(budget)) {
+        return Matches.END;
+      }
+    }
+    return Matches.PAUSED;
+  }
+
+  private boolean readBatch(Budget budget) {
+    int listed = listing.read(batch);
+    budget.spend(10 + listed / 4);
+    next = 0;
+    count = listed;
+    for (int i = 0; i < others.size() && count > 0; i++) {
+      budget.spend(count);
+      count = others.get(i).retain(batch, count);
+    }
+    return listed > 0;
+  }
+}

@@ -41,6 +41,8 @@
     <lucene.version>10.6.0</lucene.version>
     <commons-codec.version>1.23.0</commons-codec.version>
     <roaring.version>1.6.30</roaring.version>
+    <icu.version>78.3</icu.version>
+    <jts.version>1.20.0</jts.version>
     <aws-sdk.version>2.59.7</aws-sdk.version>
     <jspecify.version>1.0.0</jspecify.version>
     <slf4j.version>2.0.17</slf4j.version>
@@ -158,6 +160,9 @@
       <dependency><groupId>org.apache.lucene</groupId><artifactId>lucene-analysis-common</artifactId><version>${lucene.version}</version></dependency>
       <dependency><groupId>commons-codec</groupId><artifactId>commons-codec</artifactId><version>${commons-codec.version}</version></dependency>
       <dependency><groupId>org.roaringbitmap</groupId><artifactId>RoaringBitmap</artifactId><version>${roaring.version}</version></dependency>
+      <!-- Search: Chinese words and Unicode's case folding; the relations of GEOSHAPE polygons. -->
+      <dependency><groupId>com.ibm.icu</groupId><artifactId>icu4j</artifactId><version>${icu.version}</version></dependency>
+      <dependency><groupId>org.locationtech.jts</groupId><artifactId>jts-core</artifactId><version>${jts.version}</version></dependency>
       <!-- S3 for archives and dumps, and STS for web identity tokens. Only ops uses them, through the JDK's HTTP client. -->
       <dependency>
         <groupId>software.amazon.awssdk</groupId><artifactId>s3</artifactId><version>${aws-sdk.version}</version>

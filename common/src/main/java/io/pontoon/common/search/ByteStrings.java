@@ -3,6 +3,7 @@ package io.pontoon.common.search;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.ibm.icu.lang.UCharacter;
 import io.pontoon.common.codec.ByteReader;
 import io.pontoon.common.codec.ByteWriter;
 import java.math.BigDecimal;
@@ -61,6 +62,12 @@ public final class ByteStrings {
       }
     }
     return of(bytes);
+  }
+
+  /** Unicode's case folding, by which SORTABLE texts are ordered: "Maße" equals "MASSE". */
+  public static String folded(String text) {
+    boolean isUnicode = !isAscii(text) && encode(decode(text)).equals(text);
+    return isUnicode ? encode(UCharacter.foldCase(decode(text), true)) : lowerCase(text);
   }
 
   /** Parses a decimal number or an infinity; returns NaN for anything else. */

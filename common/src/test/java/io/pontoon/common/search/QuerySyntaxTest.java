@@ -33,7 +33,7 @@ class QuerySyntaxTest {
 
   @Test
   void everyKindOfClauseIsExplained() {
-    assertTree("TAG:@g { b c PREFIX{de*} f-1 }", "@g:{b c | de* | 'F-1'}", 2);
+    assertTree("TAG:@g { INTERSECT { b c } PREFIX{de*} F-1 }", "@g:{b c | de* | 'F-1'}", 2);
     assertTree("NUMERIC {-1.500000 < @n <= inf}", "@n:[(-1.5 +inf]", 1);
     assertTree("NOT{ NUMERIC {-3.000000 <= @n <= -3.000000} }", "@n!=-$three", 2);
     assertTree("GEO p:{1.000000,2.000000 --> 3.000000 km}", "@p:[1 2 $three KM]", 2);
@@ -58,7 +58,9 @@ class QuerySyntaxTest {
     assertError("Syntax error", "@n:[1 two]");
     assertError("Syntax error", "(x");
     assertError("Syntax error", "*=>[KNN 1 @v $q]", "DIALECT", "1");
-    assertError("Syntax error: a query is limited to 128 levels", "(".repeat(129) + "x");
+    assertError(
+        "Syntax error at offset 129 near x: Parser stack overflow. A query is limited to 128",
+        "(".repeat(129) + "x");
     assertError("Expected a TEXT field at offset 0 near n", "@n:x");
     assertError("No such parameter `absent`", "@n>$absent");
     assertError(
@@ -72,7 +74,7 @@ class QuerySyntaxTest {
     assertError("Syntax error", "@g:{x}}");
     assertError("Need an argument for DIALECT", "*", "DIALECT");
     assertError("DIALECT requires a non negative integer >=1 and <= 4", "*", "DIALECT", "0");
-    assertError("FORMAT EXPAND is not supported", "*", "FORMAT", "EXPAND");
+    assertError("FORMAT BINARY is not supported", "*", "FORMAT", "BINARY");
     assertError("Property `x` not loaded nor in schema", "*", "SORTBY", "x");
     assertError("LIMIT exceeds maximum of 1000000", "*", "LIMIT", "1", "1000000");
     assertError("Unknown argument `FOO`", "*", "FOO");

@@ -7,6 +7,7 @@ import io.pontoon.common.search.query.Query;
 import io.pontoon.common.search.query.SearchRequest;
 import io.pontoon.common.search.result.IndexFigures;
 import io.pontoon.common.search.result.Round;
+import io.pontoon.common.search.result.Survey;
 import io.pontoon.common.search.result.TextStatistics;
 import io.pontoon.common.search.spelling.SpellCheck;
 import io.pontoon.node.search.index.Deadlines;
@@ -17,6 +18,7 @@ import io.pontoon.node.search.query.MatchTask;
 import io.pontoon.node.search.query.SearchTask;
 import io.pontoon.node.search.query.SpellingTask;
 import io.pontoon.node.search.query.StatisticsTask;
+import io.pontoon.node.search.query.SurveyTask;
 import io.pontoon.node.search.query.TagValuesTask;
 import io.pontoon.node.search.table.Dictionary;
 import io.pontoon.node.search.task.Budget;
@@ -170,6 +172,16 @@ public final class SearchIndex implements AutoCloseable {
       Query query, @Nullable TextStatistics statistics, Scope scope, MatchSink sink) {
     return new DeferredTask(
         contents, () -> new MatchTask(contents, query, statistics, scope, sink));
+  }
+
+  /** {@code statistics}: those of all groups, encoded, unless the survey is to find them. */
+  public QueryTask survey(Survey survey, Query query, byte[] statistics, Scope scope) {
+    return survey == Survey.STATISTICS
+        ? statistics(query, scope)
+        : new DeferredTask(
+            contents,
+            () ->
+                new SurveyTask(contents, survey, query, TextStatistics.decode(statistics), scope));
   }
 
   /** Its result is for {@code TagValues}. */

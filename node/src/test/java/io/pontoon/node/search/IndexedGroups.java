@@ -7,6 +7,7 @@ import io.pontoon.common.ring.Slots;
 import io.pontoon.common.search.ByteStrings;
 import io.pontoon.common.search.IndexDefinition;
 import io.pontoon.common.search.SearchException;
+import io.pontoon.common.search.query.QuerySettings;
 import io.pontoon.common.search.query.SearchRequest;
 import io.pontoon.common.search.result.SearchRounds;
 import io.pontoon.node.command.Store;
@@ -30,6 +31,7 @@ final class IndexedGroups implements AutoCloseable {
   final IndexDefinition definition;
   final List<Group> groups = new ArrayList<>();
   private final int groupsOfLane;
+  final Map<String, String> settings = new HashMap<>();
   long slice = Budget.SLICE;
   int maxBytes = 16 << 20;
   boolean resp3;
@@ -147,7 +149,8 @@ final class IndexedGroups implements AutoCloseable {
   }
 
   List<?> search(List<String> words) {
-    SearchRequest request = SearchRequest.parse(words, definition, 1);
+    SearchRequest request =
+        SearchRequest.parse(QuerySettings.addTo(words, settings), definition, 1);
     SearchRequest sent = SearchRequest.parse(request.words(), definition, 4);
     SearchRounds rounds = new SearchRounds(request, expectsOneGroup, maxBytes);
     for (byte[] round = rounds.next(); round != null; round = rounds.next()) {

@@ -106,7 +106,7 @@ class SearchModelTest {
       query = "(" + query + ")=>[KNN " + k + " @v $q]";
       matches =
           matches.stream().sorted(Comparator.comparingInt(Document::distance)).limit(k).toList();
-      checkPage(query, "", matches);
+      checkPage(query, "SORTBY __v_score", matches);
     }
     boolean descending = random.nextBoolean();
     Comparator<Integer> numbers =
@@ -115,6 +115,8 @@ class SearchModelTest {
         Comparator.comparing(
             d -> d.numbers().isEmpty() ? null : d.numbers().getFirst(),
             Comparator.nullsLast(numbers));
+    byNumber =
+        descending ? byNumber.thenComparing(Document::key, Comparator.reverseOrder()) : byNumber;
     checkPage(query, descending ? "SORTBY n DESC" : "SORTBY n", sorted(matches, byNumber));
     boolean sortable = random.nextBoolean();
     Comparator<Document> byText =

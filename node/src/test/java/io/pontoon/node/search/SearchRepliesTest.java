@@ -165,7 +165,7 @@ class SearchRepliesTest {
         "[1, a, [play, Henry ... , txt, [Kings] one two... ten of [Henry], lord one... ]]",
         index.show("henry king", "HIGHLIGHT FIELDS 1 txt TAGS [ ] SUMMARIZE LEN 4"));
     assertEquals(
-        "[1, a, [txt, Kings one]]",
+        "[1, a, [txt, Kings one two]]",
         index.show("@play:henry", "RETURN 1 txt SUMMARIZE FRAGS 1 LEN 2"));
   }
 

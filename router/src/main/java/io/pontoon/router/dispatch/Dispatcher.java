@@ -113,7 +113,7 @@ public final class Dispatcher implements CommandDispatcher {
     new PubSubCommands(table, loop.bus(), routing.pipelines()).register(handlers);
     new TrackingCommands(loop.bus()).register(handlers);
     routing.register();
-    new RouterCommands(facts, loop, routing, fanOut).register(handlers);
+    new RouterCommands(facts, loop, routing, fanOut).register(handlers, routing.search());
     handlers.checkComplete();
 
     cluster.rerouter(new Resubmitter(table, cluster, fanOut, coordinator));

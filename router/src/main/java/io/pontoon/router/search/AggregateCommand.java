@@ -5,7 +5,6 @@ import io.pontoon.common.search.aggregate.AggregateRequest;
 import io.pontoon.common.search.aggregate.ResultRows;
 import io.pontoon.common.search.aggregate.RouterAggregation;
 import io.pontoon.common.search.catalog.QueryKind;
-import io.pontoon.common.search.result.TextStatistics;
 import io.pontoon.common.search.row.MemoryAccount;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,27 +19,35 @@ final class AggregateCommand {
   /** About half a millisecond of work. */
   private static final long SLICE = 50_000;
 
-  private static final byte[] NO_STATISTICS = {};
-
   private final SearchCall call;
   private final KnownIndex index;
   private final AggregateRequest request;
-  private final List<String> words;
+  private final PreparedQuery query;
 
-  private AggregateCommand(SearchCall call) {
-    List<String> all = call.words();
+  /** {@code all}: the index's name and the arguments behind it. */
+  AggregateCommand(SearchCall call, List<String> all) {
     this.call = call;
     this.index = call.index(all.getFirst());
     List<String> expanded =
         SynonymCommands.expandAggregate(call, index, all.subList(1, all.size()));
     this.request = AggregateRequest.parse(expanded, index.definition(), call.defaultDialect());
     // Nodes do not know the default dialect.
-    this.words = new ArrayList<>(expanded);
+    List<String> words = new ArrayList<>(expanded);
     words.addAll(List.of("DIALECT", String.valueOf(request.query().dialect())));
+    this.query = new PreparedQuery(call, index, QueryKind.AGGREGATE, words, request.query());
+    request.query().checkFormat(call.caller().resp3());
+  }
+
+  PreparedQuery query() {
+    return query;
+  }
+
+  boolean hasCursor() {
+    return request.cursor() != null;
   }
 
   static void run(SearchCall call) {
-    new AggregateCommand(call).start();
+    new AggregateCommand(call, call.words()).start(call::reply);
   }
 
   /** An account that is released when the command ends. */
@@ -62,43 +69,28 @@ final class AggregateCommand {
         () -> then.accept(result.getFirst()));
   }
 
-  private void start() {
+  /** {@code then} takes the reply, unless the command opens a cursor. */
+  void start(Consumer<RespWriter> then) {
     call.timeout(request.query().timeoutMillis());
-    if (!request.query().needsStatistics()) {
-      gather(NO_STATISTICS);
-      return;
-    }
-    call.scatter(
-        index,
-        QueryKind.AGGREGATE_STATISTICS,
-        words,
-        NO_STATISTICS,
-        parts -> {
-          TextStatistics sum = new TextStatistics();
-          parts.forEach(part -> sum.add(TextStatistics.decode(part)));
-          gather(sum.encode());
-        });
-  }
-
-  private void gather(byte[] statistics) {
-    call.scatter(
-        index,
-        QueryKind.AGGREGATE,
-        words,
-        statistics,
-        parts -> {
+    query.gather(
+        (parts, warnings) -> {
           MemoryAccount memory = account(call);
           RouterAggregation aggregation = new RouterAggregation(request, parts, memory);
           AggregateCommand.<ResultRows>inSlices(
-              call, aggregation::step, rows -> reply(rows, memory));
+              call,
+              aggregation::step,
+              rows -> {
+                rows.warn(warnings);
+                reply(rows, memory, then);
+              });
         });
   }
 
-  private void reply(ResultRows rows, MemoryAccount memory) {
+  private void reply(ResultRows rows, MemoryAccount memory, Consumer<RespWriter> then) {
     AggregateRequest.CursorOptions options = request.cursor();
     if (options == null) {
       AggregateCommand.<RespWriter>inSlices(
-          call, rows.all(call.caller().resp3(), memory)::step, call::reply);
+          call, rows.all(call.caller().resp3(), memory)::step, then);
     } else {
       memory.release();
       CursorCommand.open(call, index, rows, options);

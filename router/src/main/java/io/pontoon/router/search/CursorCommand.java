@@ -2,6 +2,7 @@ package io.pontoon.router.search;
 
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.common.search.SearchException;
+import io.pontoon.common.search.SearchSetting;
 import io.pontoon.common.search.Words;
 import io.pontoon.common.search.aggregate.AggregateReply;
 import io.pontoon.common.search.aggregate.AggregateRequest;
@@ -41,7 +42,7 @@ final class CursorCommand {
             options,
             cursors.newAccount(call.caller().permissions().keyspace()),
             call.now());
-    long id = cursors.open(cursor, call.context().randomness::nextLong, call.now());
+    long id = cursors.open(cursor, limit(call), call.context().randomness::nextLong, call.now());
     // Nobody knows the ID if the first reply fails or its transaction aborts.
     call.port().afterAbort(() -> cursors.remove(id, cursor));
     call.atEnd(
@@ -53,10 +54,14 @@ final class CursorCommand {
     new CursorCommand(call, id, cursor).read();
   }
 
+  static int limit(SearchCall call) {
+    return SearchSetting.INDEX_CURSOR_LIMIT.number(call.catalog().settings());
+  }
+
   static void run(SearchCall call) {
     Words words = new Words(call.words());
     String action = words.next().toUpperCase(Locale.ROOT);
-    if (!List.of("READ", "DEL", "GC").contains(action)) {
+    if (!List.of("READ", "DEL", "GC", "PROFILE").contains(action)) {
       throw new SearchException("Unknown subcommand");
     }
     if (words.remaining() < 2) {
@@ -82,6 +87,8 @@ final class CursorCommand {
       call.reply(out);
     } else if (cursor == null) {
       throw action.equals("DEL") ? new SearchException("Cursor does not exist") : notFound(id);
+    } else if (action.equals("PROFILE")) {
+      throw new SearchException("cursor request is not profile, id: " + id);
     } else if (action.equals("DEL")) {
       new CursorCommand(call, id, cursor).move(cursor.position(), Cursor.CLOSED);
       call.replyOk();

@@ -1,19 +1,22 @@
 package io.pontoon.router.search;
 
 import io.pontoon.common.search.SearchException;
+import io.pontoon.common.search.catalog.IndexEntry;
+import io.pontoon.common.search.catalog.SearchCatalog;
 import io.pontoon.common.search.row.MemoryAccount;
 import io.pontoon.common.search.row.MemoryPool;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /** The cursors of all loops of a router, and the heap that they share with running aggregations. */
 @NullMarked
 public final class Cursors {
-  static final int PER_INDEX_MAX = 128;
 
   private static final long SWEEP_NANOS = 1_000_000_000;
 
@@ -45,16 +48,16 @@ public final class Cursors {
   }
 
   /** Registers a cursor and returns its ID, which fits the integers of every client library. */
-  long open(Cursor cursor, LongSupplier random, long now) {
-    if (count(cursor.indexId) >= PER_INDEX_MAX) {
+  long open(Cursor cursor, int perIndexMax, LongSupplier random, long now) {
+    if (count(cursor.indexId) >= perIndexMax) {
       sweep(now);
     }
     cursor.memory.add(cursor.rows.bytes());
-    if (countByIndex.merge(cursor.indexId, 1, Integer::sum) > PER_INDEX_MAX) {
+    if (countByIndex.merge(cursor.indexId, 1, Integer::sum) > perIndexMax) {
       release(cursor);
       throw new SearchException(
           "INDEX_CURSOR_LIMIT of "
-              + PER_INDEX_MAX
+              + perIndexMax
               + " has been reached for an index; read cursors to their end or delete them");
     }
     long id;
@@ -81,10 +84,13 @@ public final class Cursors {
   }
 
   /** The cursors that users of this keyspace may know of; the common keyspace knows of all. */
-  long countVisibleTo(String keyspace) {
-    return keyspace.isEmpty()
-        ? byId.size()
-        : byId.values().stream().filter(cursor -> cursor.owner.keyspace().equals(keyspace)).count();
+  long countVisibleTo(String keyspace, SearchCatalog catalog) {
+    // A flush drops indexes without telling the routers, so their cursors stay until they expire.
+    Set<Long> indexes = catalog.indexes().stream().map(IndexEntry::id).collect(Collectors.toSet());
+    return byId.values().stream()
+        .filter(cursor -> indexes.contains(cursor.indexId))
+        .filter(cursor -> keyspace.isEmpty() || cursor.owner.keyspace().equals(keyspace))
+        .count();
   }
 
   /** Frees the cursors of a dropped index, which no command could delete any more. */

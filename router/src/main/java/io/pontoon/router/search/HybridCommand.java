@@ -8,7 +8,6 @@ import io.pontoon.common.search.aggregate.HybridReply;
 import io.pontoon.common.search.aggregate.HybridRequest;
 import io.pontoon.common.search.aggregate.ResultRows;
 import io.pontoon.common.search.catalog.QueryKind;
-import io.pontoon.common.search.result.TextStatistics;
 import io.pontoon.common.search.row.MemoryAccount;
 import java.util.ArrayList;
 import java.util.List;
@@ -49,32 +48,13 @@ final class HybridCommand {
     List<String> words = SynonymCommands.expandAggregate(call, index, subquery);
     AggregateRequest parsed =
         AggregateRequest.parse(words, index.definition(), call.defaultDialect());
-    Consumer<byte[]> gather =
-        statistics ->
-            call.scatter(
-                index,
-                QueryKind.AGGREGATE,
-                words,
-                statistics,
-                parts -> {
-                  parts.forEach(part -> memory.add(part.length));
-                  then.accept(new Ranking(parsed, List.copyOf(parts)));
-                });
     call.timeout(parsed.query().timeoutMillis());
-    if (!parsed.query().needsStatistics()) {
-      gather.accept(new byte[0]);
-      return;
-    }
-    call.scatter(
-        index,
-        QueryKind.AGGREGATE_STATISTICS,
-        words,
-        new byte[0],
-        parts -> {
-          TextStatistics sum = new TextStatistics();
-          parts.forEach(part -> sum.add(TextStatistics.decode(part)));
-          gather.accept(sum.encode());
-        });
+    new PreparedQuery(call, index, QueryKind.AGGREGATE, words, parsed.query())
+        .gather(
+            (parts, _) -> {
+              parts.forEach(part -> memory.add(part.length));
+              then.accept(new Ranking(parsed, List.copyOf(parts)));
+            });
   }
 
   private void finish(Ranking text, Ranking vector) {
@@ -130,7 +110,9 @@ final class HybridCommand {
             Objects.requireNonNull(request.cursor()),
             cursors.newAccount(call.caller().permissions().keyspace()),
             call.now());
-    long id = cursors.open(cursor, call.context().randomness::nextLong, call.now());
+    long id =
+        cursors.open(
+            cursor, CursorCommand.limit(call), call.context().randomness::nextLong, call.now());
     closers.add(() -> cursors.remove(id, cursor));
     return id;
   }

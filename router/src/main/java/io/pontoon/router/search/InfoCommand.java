@@ -81,7 +81,7 @@ final class InfoCommand {
   /** Only the cursors of this router are known. */
   private static void writeCursors(SearchCall call, KnownIndex index, RespWriter out) {
     Cursors cursors = call.context().cursors;
-    long visible = cursors.countVisibleTo(call.caller().permissions().keyspace());
+    long visible = cursors.countVisibleTo(call.caller().permissions().keyspace(), call.catalog());
     out.simple("cursor_stats");
     out.map(4);
     out.simple("global_idle");
@@ -89,7 +89,7 @@ final class InfoCommand {
     out.simple("global_total");
     out.integer(visible);
     out.simple("index_capacity");
-    out.integer(Cursors.PER_INDEX_MAX);
+    out.integer(CursorCommand.limit(call));
     out.simple("index_total");
     out.integer(cursors.count(index.entry().id()));
   }

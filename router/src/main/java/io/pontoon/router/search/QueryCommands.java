@@ -7,6 +7,8 @@ import io.pontoon.common.search.query.SearchRequest;
 import io.pontoon.common.search.result.SearchRounds;
 import io.pontoon.common.search.result.TagValues;
 import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
@@ -16,7 +18,12 @@ final class QueryCommands {
   private QueryCommands() {}
 
   static void search(SearchCall call) {
-    List<String> words = call.words();
+    search(call, call.words(), (_, out) -> call.reply(out));
+  }
+
+  /** {@code words}: the index's name and the arguments behind it; {@code then} takes the reply. */
+  static void search(
+      SearchCall call, List<String> words, BiConsumer<PreparedQuery, RespWriter> then) {
     KnownIndex index = call.index(words.getFirst());
     SearchRequest request =
         SearchRequest.parse(
@@ -24,7 +31,19 @@ final class QueryCommands {
             index.definition(),
             call.defaultDialect());
     call.timeout(request.query().timeoutMillis());
-    new Search(call, index, request).nextRound();
+    request.query().checkFormat(call.caller().resp3());
+    PreparedQuery query =
+        new PreparedQuery(call, index, QueryKind.SEARCH, request.words(), request.query());
+    Consumer<SearchRequest> run =
+        complete -> new Search(call, index, complete, out -> then.accept(query, out)).nextRound();
+    if (request.query().needsTopScore()) {
+      query.withStatistics(
+          statistics ->
+              query.withTopScore(
+                  statistics, all -> run.accept(SearchRequest.parse(all, index.definition(), 1))));
+    } else {
+      run.accept(request);
+    }
   }
 
   /** The rounds of one FT.SEARCH. They begin again if rows of the page have changed meanwhile. */
@@ -33,13 +52,20 @@ final class QueryCommands {
     private final SearchCall call;
     private final KnownIndex index;
     private final SearchRequest request;
+    private final Consumer<RespWriter> then;
+    private final boolean skipsStatistics;
     private SearchRounds rounds;
 
-    Search(SearchCall call, KnownIndex index, SearchRequest request) {
+    Search(SearchCall call, KnownIndex index, SearchRequest request, Consumer<RespWriter> then) {
+      this.then = then;
+      // RESP3 warns of a pattern that was cut, which only the statistics show.
+      this.skipsStatistics =
+          call.expectsOneResult()
+              && (!call.caller().resp3() || request.query().patterns().isEmpty());
       this.call = call;
       this.index = index;
       this.request = request;
-      this.rounds = new SearchRounds(request, call.expectsOneResult(), call.bytesMax());
+      this.rounds = new SearchRounds(request, skipsStatistics, call.bytesMax());
     }
 
     void nextRound() {
@@ -51,12 +77,12 @@ final class QueryCommands {
             "BUSY other clients kept changing the page's documents until the deadline; not"
                 + " executed");
       } else if (rounds.isShort()) {
-        rounds = new SearchRounds(request, call.expectsOneResult(), call.bytesMax());
+        rounds = new SearchRounds(request, skipsStatistics, call.bytesMax());
         rounds.loadAtOnce();
         nextRound();
       } else {
         RespWriter out = call.writer();
-        call.inSlices(() -> rounds.reply(out), () -> call.reply(out));
+        call.inSlices(() -> rounds.reply(out), () -> then.accept(out));
       }
     }
 

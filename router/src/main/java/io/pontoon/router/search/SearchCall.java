@@ -8,6 +8,7 @@ import io.pontoon.common.resp.RespWriter;
 import io.pontoon.common.ring.PrefixRules;
 import io.pontoon.common.search.IndexDefinition;
 import io.pontoon.common.search.SearchException;
+import io.pontoon.common.search.SearchSetting;
 import io.pontoon.common.search.Words;
 import io.pontoon.common.search.catalog.IndexEntry;
 import io.pontoon.common.search.catalog.QueryKind;
@@ -188,13 +189,17 @@ public final class SearchCall {
   }
 
   public int defaultDialect() {
-    return (int) SearchSetting.DEFAULT_DIALECT.number(catalog);
+    return SearchSetting.DEFAULT_DIALECT.number(catalog.settings());
   }
 
   /** Lets queries take so long in all, in place of {@code router.deadline}; 0 for the default. */
   public void timeout(long millis) {
-    long chosen = millis > 0 ? millis : SearchSetting.TIMEOUT.number(catalog);
+    long chosen = millis > 0 ? millis : SearchSetting.TIMEOUT.number(catalog.settings());
     timeoutNanos = Math.min(chosen, TIMEOUT_MILLIS_MAX) * 1_000_000;
+    if (hasTimeout() && !SearchSetting.ON_TIMEOUT.value(catalog.settings()).equals("fail")) {
+      // The client wants rows and no error. A result is never partial, so the query goes on.
+      timeoutNanos = Math.max(timeoutNanos, context.loop.clusterClient().deadline());
+    }
   }
 
   /** The index that a query names; throws if there is none, or the user may not read its keys. */

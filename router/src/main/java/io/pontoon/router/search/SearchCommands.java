@@ -37,7 +37,7 @@ public final class SearchCommands {
     bind("ft.tagvals", QueryCommands::tagValues);
     bind("ft.explain", QueryCommands::explain);
     bind("ft.explaincli", QueryCommands::explainInLines);
-    bind("ft.config", SearchSetting::run);
+    bind("ft.config", ConfigCommand::run);
   }
 
   private void bind(String name, SearchCommand handler) {
@@ -52,6 +52,17 @@ public final class SearchCommands {
     SearchCommand handler =
         handlers.getOrDefault(
             spec.id(), call -> call.fail("ERR " + spec.title() + " is not supported"));
+    run(port, caller, spec, args, handler, done);
+  }
+
+  /** The same with a handler for a command of another kind. */
+  public void run(
+      SearchPort port,
+      Caller caller,
+      CommandSpec spec,
+      Args args,
+      SearchCommand handler,
+      Consumer<byte[]> done) {
     new SearchCall(context, port, caller, spec, args, handler, done).start();
   }
 

@@ -4,6 +4,8 @@ import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.env.Randomness;
 import io.pontoon.common.ring.Slots;
+import io.pontoon.common.search.SearchException;
+import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.router.cluster.group.RouteTable;
 import io.pontoon.router.transaction.TransactionLoop;
 import java.util.BitSet;
@@ -55,6 +57,20 @@ public final class SearchContext {
 
   public Randomness randomness() {
     return randomness;
+  }
+
+  /** Whether all members know what cluster version 9 has added to search. */
+  boolean hasFeatures() {
+    return loop.clusterClient().table().map().effectiveVersion() >= ClusterVersion.SEARCH_FEATURES;
+  }
+
+  void requireFeatures(String what) {
+    if (!hasFeatures()) {
+      throw new SearchException(
+          "ERR "
+              + what
+              + " needs a newer cluster version: upgrade all members, then run UPGRADE FINISH");
+    }
   }
 
   long unixMillis() {

@@ -11,12 +11,13 @@ import io.pontoon.common.search.query.Explanation;
 import io.pontoon.common.search.query.Operator;
 import io.pontoon.common.search.query.Query;
 import io.pontoon.common.search.query.QueryOptions;
+import io.pontoon.common.search.query.QuerySettings;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
@@ -74,19 +75,22 @@ final class SynonymCommands {
   }
 
   /**
-   * Returns a query's arguments with the option that gives the synonyms of its words, if there are
-   * any.
+   * Returns a query's arguments with the options that give its settings and its words' synonyms.
    *
    * @param parsed parses the arguments; it is called only for an index with synonyms
    */
   static List<String> expand(
-      SearchCall call, KnownIndex index, List<String> words, Supplier<Query> parsed) {
+      SearchCall call, KnownIndex index, List<String> given, Function<List<String>, Query> parsed) {
+    List<String> words =
+        call.context().hasFeatures()
+            ? QuerySettings.addTo(given, call.catalog().settings())
+            : given;
     SortedWords stored = call.catalog().synonyms(index.entry()).words();
     if (stored.isEmpty()) {
       return words;
     }
     List<String> pairs =
-        parsed.get().root().subtree().stream()
+        parsed.apply(words).root().subtree().stream()
             .map(
                 clause ->
                     clause.operator() instanceof Operator.Term term
@@ -118,7 +122,7 @@ final class SynonymCommands {
         call,
         index,
         words,
-        () -> Explanation.query(words, index.definition(), call.defaultDialect()));
+        all -> Explanation.query(all, index.definition(), call.defaultDialect()));
   }
 
   /** The same for FT.AGGREGATE. */
@@ -127,6 +131,6 @@ final class SynonymCommands {
         call,
         index,
         words,
-        () -> AggregateRequest.parse(words, index.definition(), call.defaultDialect()).query());
+        all -> AggregateRequest.parse(all, index.definition(), call.defaultDialect()).query());
   }
 }

@@ -3,6 +3,7 @@ package io.pontoon.common.search.aggregate;
 import io.pontoon.common.search.ByteStrings;
 import io.pontoon.common.search.IndexDefinition;
 import io.pontoon.common.search.SearchException;
+import io.pontoon.common.search.SearchSetting;
 import io.pontoon.common.search.Words;
 import io.pontoon.common.search.query.Query;
 import io.pontoon.common.search.query.QueryOptions;
@@ -25,7 +26,6 @@ final class AggregateParser {
   private static final int SORT_KEYS_MAX = 8;
   private static final int OFFSET_MAX = 1_000_000;
   private static final int CURSOR_COUNT = 1000;
-  private static final long CURSOR_IDLE_MILLIS = 300_000;
 
   /** As in Redis, SORTBY without MAX or LIMIT keeps this many rows. */
   private static final int SORTED_ROWS = 10;
@@ -45,6 +45,8 @@ final class AggregateParser {
   private @Nullable Arrangement arrangement;
   private AggregateRequest.@Nullable CursorOptions cursor;
   private boolean addsScores;
+  private boolean hasContent = true;
+  private boolean hasSortKeys;
   private boolean readsTerms;
   private long stepWords;
   private long expressionBytes;
@@ -67,7 +69,11 @@ final class AggregateParser {
     Query query = options.parse(text, definition, addsScores || readsTerms);
     Planner planner = new Planner(definition, query, addsScores);
     steps.forEach(step -> step.accept(planner));
-    return new AggregateRequest(query, planner.plan(), cursor);
+    return new AggregateRequest(
+        query,
+        planner.plan(),
+        cursor,
+        new RowLayout(hasContent, query.expands(), hasSortKeys, planner.sortColumn()));
   }
 
   private void checkSize() {
@@ -93,6 +99,8 @@ final class AggregateParser {
       case "SORTBY" -> sortBy();
       case "LIMIT" -> limit();
       case "WITHCURSOR" -> withCursor();
+      case "NOCONTENT" -> hasContent = false;
+      case "WITHSORTKEYS" -> hasSortKeys = true;
       case "ADDSCORES" -> addsScores = true;
       case "WITHCOUNT", "WITHOUTCOUNT" -> {} // The count is always exact.
       case "RETURN", "SUMMARIZE", "HIGHLIGHT", "WITHSCORES" ->
@@ -103,7 +111,7 @@ final class AggregateParser {
               "Unknown argument `"
                   + SearchException.excerpt(keyword)
                   + "` at position "
-                  + (words.position() - 1)
+                  + (words.position() - 1 - options.settings().wordCount())
                   + " for <main>");
     }
   }
@@ -179,7 +187,7 @@ final class AggregateParser {
     }
     List<Planner.SortProperty> keys = new ArrayList<>();
     Words list = new Words(counted("SORTBY"));
-    long max = 0;
+    long max = -1;
     while (list.hasNext()) {
       String word = list.next();
       boolean descending = word.equalsIgnoreCase("DESC");
@@ -199,8 +207,9 @@ final class AggregateParser {
       throw new SearchException("Cannot sort by more than " + SORT_KEYS_MAX + " fields");
     }
     max = words.accept("MAX") ? words.nextLong("MAX", 0, Long.MAX_VALUE) : max;
-    if (max > 0) {
-      arrangement().count = max;
+    // MAX replaces an earlier LIMIT, unless that asks only for the count.
+    if ((max > 0 || (max == 0 && !keys.isEmpty())) && arrangement().count > 0) {
+      arrangement().count = max == 0 ? SORTED_ROWS : max;
     }
     if (!keys.isEmpty()) {
       arrangement().keys.addAll(keys);
@@ -218,6 +227,10 @@ final class AggregateParser {
     }
     if (count == 0 && offset != 0) {
       throw new SearchException("The `offset` of the LIMIT must be 0 when `num` is 0");
+    }
+    int most = options.settings().number(SearchSetting.MAXAGGREGATERESULTS);
+    if (most < Integer.MAX_VALUE && count > most) {
+      throw new SearchException("LIMIT exceeds maximum of " + most);
     }
     if (offset > OFFSET_MAX) {
       throw new SearchException("OFFSET exceeds maximum of " + OFFSET_MAX);
@@ -237,12 +250,13 @@ final class AggregateParser {
 
   private void withCursor() {
     int count = CURSOR_COUNT;
-    long idleMillis = CURSOR_IDLE_MILLIS;
+    long idleMax = options.settings().number(SearchSetting.CURSOR_MAX_IDLE);
+    long idleMillis = idleMax;
     while (true) {
       if (words.accept("COUNT")) {
         count = (int) Math.min(words.nextLong("COUNT", 1, Long.MAX_VALUE), Integer.MAX_VALUE);
       } else if (words.accept("MAXIDLE")) {
-        idleMillis = Math.min(words.nextLong("MAXIDLE", 1, Long.MAX_VALUE), CURSOR_IDLE_MILLIS);
+        idleMillis = Math.min(words.nextLong("MAXIDLE", 1, Long.MAX_VALUE), idleMax);
       } else {
         cursor = new AggregateRequest.CursorOptions(count, idleMillis);
         return;

@@ -1,6 +1,7 @@
 package io.pontoon.common.search.aggregate;
 
 import io.pontoon.common.resp.RespWriter;
+import io.pontoon.common.search.SearchException;
 import io.pontoon.common.search.row.MemoryAccount;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +32,9 @@ public final class AggregateReply {
     this.total = total;
     this.cursorId = cursorId;
     this.memory = memory;
+    if (rows.layout().expands() && !resp3) {
+      throw new SearchException("EXPAND format is only supported with RESP3");
+    }
     out.protocol(resp3);
     if (cursorId >= 0) {
       out.array(2);
@@ -40,11 +44,11 @@ public final class AggregateReply {
       out.simple("attributes");
       out.array(0);
       out.simple("format");
-      out.simple("STRING");
+      out.simple(rows.layout().expands() ? "EXPAND" : "STRING");
       out.simple("results");
       out.array(Math.toIntExact(count));
     } else {
-      out.array(Math.toIntExact(count + 1));
+      out.array(Math.toIntExact(count * rows.layout().parts() + 1));
       out.integer(total);
     }
   }
@@ -66,7 +70,8 @@ public final class AggregateReply {
       out.simple("total_results");
       out.integer(total);
       out.simple("warning");
-      out.array(0);
+      out.array(rows.warnings().size());
+      rows.warnings().forEach(out::simple);
     }
     if (cursorId >= 0) {
       out.integer(cursorId);

@@ -18,9 +18,15 @@ public final class AggregateRequest {
 
   private final Query query;
   private final Plan plan;
+  final RowLayout layout;
   private final @Nullable CursorOptions cursor;
 
   AggregateRequest(Query query, Plan plan, @Nullable CursorOptions cursor) {
+    this(query, plan, cursor, RowLayout.PLAIN);
+  }
+
+  AggregateRequest(Query query, Plan plan, @Nullable CursorOptions cursor, RowLayout layout) {
+    this.layout = layout;
     this.query = query;
     this.plan = plan;
     this.cursor = cursor;

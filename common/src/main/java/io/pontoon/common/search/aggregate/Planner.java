@@ -36,6 +36,7 @@ final class Planner {
 
   private final IndexDefinition definition;
   private final boolean loadsArrays;
+  private final Query query;
   private final List<Plan.Load> loads = new ArrayList<>();
   private final List<Plan.Stage> stages = new ArrayList<>();
   private final List<Plan.Evaluation> evaluations = new ArrayList<>();
@@ -49,13 +50,15 @@ final class Planner {
   private Map<String, Integer> columns = new LinkedHashMap<>();
   private long work = STEP_WORK;
   private int width;
+  private int sortColumn = -1;
   private int allFieldsColumn = -1;
   private boolean grouped;
   private boolean readsKeys;
 
   Planner(IndexDefinition definition, Query query, boolean addsScores) {
     this.definition = definition;
-    this.loadsArrays = definition.json() && query.dialect() >= 3;
+    this.loadsArrays = definition.json() && query.loadsArrays();
+    this.query = query;
     List<String> distances = query.distanceNames();
     for (int i = 0; i < distances.size(); i++) {
       int position = i;
@@ -77,7 +80,7 @@ final class Planner {
     Integer present = columns.get(name);
     if (present == null || normalized.get(present)) {
       columns.put(
-          name, path.equals(KEY) ? addLoad(match -> Value.of(match.key())) : addField(path));
+          name, path.equals(KEY) ? addLoad(match -> Value.of(match.key())) : addNamed(path));
     }
   }
 
@@ -85,7 +88,7 @@ final class Planner {
     checkDocuments();
     readsKeys = true;
     if (allFieldsColumn < 0) {
-      allFieldsColumn = addLoad(Planner::allFields);
+      allFieldsColumn = addLoad(this::allFields);
     }
   }
 
@@ -105,7 +108,16 @@ final class Planner {
       keys.add(new RowOrder.Key(column, property.descending()));
     }
     long kept = Math.min(count, Plan.Arrange.UNLIMITED);
-    endStage(new Plan.Arrange(new RowOrder(keys), offset, kept, false));
+    sortColumn = keys.isEmpty() ? sortColumn : keys.getFirst().column();
+    // Redis orders equal documents in the direction of the last key, and has no rule for groups.
+    boolean reversesTies =
+        query.settings().arePresent() && !grouped && !keys.isEmpty() && keys.getLast().descending();
+    endStage(new Plan.Arrange(new RowOrder(keys, reversesTies), offset, kept, false));
+  }
+
+  /** The first column that the final rows are sorted by, or -1. */
+  int sortColumn() {
+    return sortColumn;
   }
 
   void group(List<String> properties, List<Reduction> reductions) {
@@ -129,6 +141,7 @@ final class Planner {
     width = output.size();
     allFieldsColumn = -1;
     grouped = true;
+    sortColumn = -1;
   }
 
   Plan plan() {
@@ -194,9 +207,23 @@ final class Planner {
     normalized.set(width);
     return addLoad(
         match ->
-            match.value(name) instanceof String text
-                ? Value.of(ByteStrings.lowerCase(text))
-                : null);
+            match.value(name) instanceof String text ? Value.of(ByteStrings.folded(text)) : null);
+  }
+
+  /** LOAD gives a JSON array of numbers as its text, where a step would read the first number. */
+  private int addNamed(String path) {
+    Field field = definition.field(path);
+    if (loadsArrays || !definition.json() || field == null || field.type() != FieldType.NUMERIC) {
+      return addField(path);
+    }
+    readsKeys = true;
+    return addLoad(
+        match -> {
+          String text = match.load(path);
+          return text != null && text.startsWith("[")
+              ? Value.of(text)
+              : Values.from(match.value(path));
+        });
   }
 
   private int addField(String path) {
@@ -240,12 +267,13 @@ final class Planner {
     return Double.isNaN(distance) ? null : Value.of(distance);
   }
 
-  private static Value allFields(Match match) {
+  private Value allFields(Match match) {
     List<Value> namesAndValues = new ArrayList<>();
     match.loadAll(
         (name, value) -> {
           namesAndValues.add(Value.of(name));
-          namesAndValues.add(Value.of(value));
+          namesAndValues.add(
+              query.expands() ? new Value.Matches(Values.NULL, value) : Value.of(value));
         });
     return new Value.Array(namesAndValues);
   }

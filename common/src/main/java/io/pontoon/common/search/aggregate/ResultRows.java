@@ -3,8 +3,10 @@ package io.pontoon.common.search.aggregate;
 import io.pontoon.common.codec.ByteReader;
 import io.pontoon.common.codec.ByteWriter;
 import io.pontoon.common.codec.Varint;
+import io.pontoon.common.resp.DoubleText;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.common.search.ByteStrings;
+import io.pontoon.common.search.ExpandedJson;
 import io.pontoon.common.search.row.MemoryAccount;
 import io.pontoon.common.search.row.Row;
 import io.pontoon.common.search.row.Value;
@@ -15,7 +17,9 @@ import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The finished rows of an aggregation, as a compact sequence of items: a row's header, then its
@@ -34,7 +38,7 @@ public final class ResultRows {
   private static final int NUMBER_WORK = 60;
 
   /**
-   * An item begins with a number, whose two lowest bits are one of these, and the rest a length.
+   * An item begins with a number, whose three lowest bits are one of these, and the rest a length.
    */
   private static final int NIL = 0;
 
@@ -42,8 +46,16 @@ public final class ResultRows {
   private static final int ARRAY = 2;
   private static final int ROW = 3;
 
+  /** A value that is already in RESP3. */
+  private static final int ENCODED = 4;
+
+  /** It precedes its row, and is empty if the row has none. */
+  private static final int SORT_KEY = 5;
+
   private final List<byte[]> chunks = new ArrayList<>();
   private final boolean reorders;
+  private final RowLayout layout;
+  private List<String> warnings = List.of();
   private final int allFieldsColumn;
   private Map<String, Integer> columns;
 
@@ -55,10 +67,16 @@ public final class ResultRows {
   private long count;
   long total;
 
-  ResultRows(Plan plan) {
+  ResultRows(Plan plan, RowLayout layout) {
+    this.layout = layout;
     this.columns = plan.columns();
     this.allFieldsColumn = plan.allFieldsColumn();
     this.reorders = plan.reorders();
+  }
+
+  /** Sets the warnings of its replies, before the first one. */
+  public void warn(List<String> texts) {
+    warnings = texts;
   }
 
   public long count() {
@@ -77,12 +95,13 @@ public final class ResultRows {
 
   /**
    * Begins a cursor's reply with up to {@code most} rows. As in Redis, only the first reply of a
-   * sorted or grouped result has its total; the others count their own rows.
+   * sorted or grouped result has its total; its later ones have 0. Other results count each reply's
+   * rows.
    */
   public AggregateReply page(
       Position from, long most, long cursorId, boolean resp3, MemoryAccount memory) {
     long rows = Math.min(most, count - from.row());
-    long reported = from.row() == 0 && (reorders || count == 0) ? total : rows;
+    long reported = from.row() == 0 && (reorders || count == 0) ? total : reorders ? 0 : rows;
     return new AggregateReply(new Reader(from), rows, reported, cursorId, resp3, memory);
   }
 
@@ -104,9 +123,25 @@ public final class ResultRows {
         items.addAll(fields.subList(i, i + 2));
       }
     }
+    if (layout.hasSortKey()) {
+      String key = sortKey(layout.sortColumn() < 0 ? null : row.get(layout.sortColumn()));
+      append(SORT_KEY, key.length(), key, memory);
+    }
+    if (!layout.hasContent()) {
+      items.clear();
+    }
     count++;
     unwritten.push(items.iterator());
     return columns.size() + fields.size() + append(ROW, items.size() / 2, "", memory);
+  }
+
+  private static String sortKey(@Nullable Value value) {
+    return switch (value == null ? Values.NULL : value.plain()) {
+      case Value.Numeric(double number) ->
+          "#" + (Double.isNaN(number) ? "nan" : DoubleText.of(number));
+      case Value.Text(String text) -> "$" + text;
+      default -> "";
+    };
   }
 
   boolean isWithinRow() {
@@ -121,6 +156,10 @@ public final class ResultRows {
     Value value = unwritten.getFirst().next();
     return switch (value) {
       case Value.Null _ -> append(NIL, 0, "", memory);
+      case Value.Numeric(double number) when layout.expands() ->
+          appendEncoded(out -> ExpandedJson.number(number, out), memory);
+      case Value.Matches matches when layout.expands() ->
+          appendEncoded(out -> ExpandedJson.write(matches.json(), out), memory);
       case Value.Numeric _ -> NUMBER_WORK + appendString(Values.text(value), memory);
       case Value.Text(String text) -> appendString(text, memory);
       case Value.Matches matches -> appendString(matches.json(), memory);
@@ -137,12 +176,20 @@ public final class ResultRows {
     seal();
   }
 
+  private long appendEncoded(Consumer<RespWriter> value, MemoryAccount memory) {
+    RespWriter out = new RespWriter(64).protocol(true);
+    value.accept(out);
+    return NUMBER_WORK
+        + append(ENCODED, out.length(), ByteStrings.of(out.toBytes()), memory)
+        + out.length();
+  }
+
   private long appendString(String text, MemoryAccount memory) {
     return append(STRING, text.length(), text, memory);
   }
 
   private long append(int kind, long length, String content, MemoryAccount memory) {
-    long header = length << 2 | kind;
+    long header = length << 3 | kind;
     long added = (long) Varint.size(header) + content.length();
     memory.add(added);
     bytes += added;
@@ -176,6 +223,27 @@ public final class ResultRows {
       this.offset = from.offset();
     }
 
+    RowLayout layout() {
+      return layout;
+    }
+
+    List<String> warnings() {
+      return warnings;
+    }
+
+    private void beginContent(int properties, RespWriter out) {
+      boolean isLabelled = out.resp3() && !isBare;
+      if (isLabelled && !layout.hasSortKey()) {
+        out.map(1 + layout.parts());
+      }
+      if (layout.hasContent()) {
+        if (isLabelled) {
+          out.simple("extra_attributes");
+        }
+        out.map(properties);
+      }
+    }
+
     /** Valid between rows. */
     Position position() {
       return new Position(row, chunk, offset);
@@ -186,8 +254,21 @@ public final class ResultRows {
       byte[] array = chunks.get(chunk);
       ByteReader in = new ByteReader(array, offset, array.length);
       long header = in.nextVarint();
-      int length = (int) (header >>> 2);
-      switch ((int) header & 3) {
+      int length = (int) (header >>> 3);
+      switch ((int) header & 7) {
+        case ENCODED -> out.raw(array, in.skip(length), length);
+        case SORT_KEY -> {
+          if (out.resp3()) {
+            out.map(1 + layout.parts());
+            out.simple("sortkey");
+          }
+          if (length == 0) {
+            out.nil();
+          } else {
+            out.bulk(array, in.skip(length), length);
+          }
+          itemsLeft = 2;
+        }
         case NIL -> out.nil();
         case STRING -> out.bulk(array, in.skip(length), length);
         case ARRAY -> {
@@ -195,11 +276,7 @@ public final class ResultRows {
           itemsLeft += length;
         }
         default -> {
-          if (out.resp3() && !isBare) {
-            out.map(2);
-            out.simple("extra_attributes");
-          }
-          out.map(length);
+          beginContent(length, out);
           itemsLeft = 1 + 2L * length;
         }
       }

@@ -36,7 +36,7 @@ public final class RouterAggregation {
     this.plan = request.plan();
     this.memory = memory;
     this.parts = new ArrayDeque<>(parts);
-    this.result = new ResultRows(plan);
+    this.result = new ResultRows(plan, request.layout);
     this.source =
         switch (plan.firstBarrier()) {
           case Plan.Arrange arrange -> new RunMerge(arrange.order(), memory);

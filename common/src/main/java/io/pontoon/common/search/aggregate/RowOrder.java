@@ -9,7 +9,11 @@ import org.jspecify.annotations.NullMarked;
 
 /** The order of SORTBY. Missing values come last in both directions, and ties go by rank. */
 @NullMarked
-record RowOrder(List<Key> keys) implements Comparator<Row> {
+record RowOrder(List<Key> keys, boolean reversesTies) implements Comparator<Row> {
+  RowOrder(List<Key> keys) {
+    this(keys, false);
+  }
+
   record Key(int column, boolean descending) {}
 
   @Override
@@ -28,6 +32,6 @@ record RowOrder(List<Key> keys) implements Comparator<Row> {
         return order;
       }
     }
-    return left.rank().compareTo(right.rank());
+    return reversesTies ? right.rank().compareTo(left.rank()) : left.rank().compareTo(right.rank());
   }
 }

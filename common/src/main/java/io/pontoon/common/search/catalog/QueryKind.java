@@ -18,5 +18,7 @@ public enum QueryKind {
   AGGREGATE_STATISTICS,
   AGGREGATE,
   /** The words that are near those of an FT.SPELLCHECK. */
-  SPELLING
+  SPELLING,
+  /** A {@code Survey} of the query of an FT.SEARCH or FT.AGGREGATE. */
+  SURVEY
 }

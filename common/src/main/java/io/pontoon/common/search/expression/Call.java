@@ -44,7 +44,22 @@ record Call(String function, List<Value> arguments, Row row) {
   }
 
   private SearchException invalid(int i, String expected) {
+    // Redis's errors name types by these numbers.
+    int type =
+        switch (get(i)) {
+          case Value.Numeric _ -> 1;
+          case Value.Text _ -> 3;
+          case Value.Array _ -> 6;
+          default -> 4;
+        };
     return new SearchException(
-        "Invalid type for argument " + i + " in function '" + function + "'. Expected " + expected);
+        "Invalid type ("
+            + type
+            + ") for argument "
+            + i
+            + " in function '"
+            + function
+            + "'. Expected "
+            + expected);
   }
 }

@@ -16,7 +16,7 @@ public final class Condition {
   private final Expression expression;
 
   private Condition(String text) {
-    expression = ExpressionParser.parse(text, this::column);
+    expression = ExpressionParser.parseCondition(text, this::column);
   }
 
   public static Condition parse(String text) {

@@ -23,6 +23,7 @@ public final class ExpressionParser {
 
   private final Tokens tokens;
   private final ToIntFunction<String> columns;
+  private boolean isCondition;
   private int depth;
   private int operators;
 
@@ -39,6 +40,13 @@ public final class ExpressionParser {
     // The first pass binds nothing, so that a syntax error is reported before an unknown property.
     new ExpressionParser(text, _ -> 0).whole();
     return new ExpressionParser(text, columns).whole();
+  }
+
+  /** Compiles the FILTER of an index, in which a comparison with a missing field is false. */
+  static Expression parseCondition(String text, ToIntFunction<String> columns) {
+    ExpressionParser parser = new ExpressionParser(text, columns);
+    parser.isCondition = true;
+    return parser.whole();
   }
 
   private Expression whole() {
@@ -64,7 +72,8 @@ public final class ExpressionParser {
       }
       tokens.take();
       int tighter = operator == Operator.POWER ? 0 : 1;
-      left = operator.join(left, binary(operator.precedence() + tighter));
+      Expression right = binary(operator.precedence() + tighter);
+      left = isCondition ? operator.joinLeniently(left, right) : operator.join(left, right);
     }
     depth--;
     return left;

@@ -67,6 +67,23 @@ enum Operator {
     };
   }
 
+  /** As {@link #join}, but a missing property is false, and so is a comparison with one. */
+  Expression joinLeniently(Expression left, Expression right) {
+    if (this == OR || this == AND) {
+      return join(falseWithout(left, left), falseWithout(right, right));
+    }
+    Expression joined = join(left, right);
+    return precedence == EQUAL.precedence
+        ? falseWithout(left, falseWithout(right, joined))
+        : joined;
+  }
+
+  private static Expression falseWithout(Expression operand, Expression otherwise) {
+    return operand instanceof Expression.Property property
+        ? row -> row.get(property.column()) == null ? Value.of(false) : otherwise.evaluate(row)
+        : otherwise;
+  }
+
   private static boolean isTrue(Expression expression, Row row) {
     return Values.isTrue(expression.evaluate(row));
   }

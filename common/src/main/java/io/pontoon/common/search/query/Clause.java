@@ -21,6 +21,12 @@ public final class Clause {
   @Nullable Boolean inOrder;
   @Nullable Boolean phonetic;
 
+  /** Where it begins in the query. */
+  int offset;
+
+  /** The words of a tag as the query has them, for FT.EXPLAIN. */
+  List<String> written = List.of();
+
   Clause(Operator operator) {
     this.operator = operator;
     this.children = List.of();
@@ -91,6 +97,16 @@ public final class Clause {
     return weight != 1
         || operator == Operator.Logic.OPTIONAL
         || children.stream().anyMatch(Clause::boosts);
+  }
+
+  /** Whether it has tags of which some documents may match more, or rarer ones, than others. */
+  boolean hasAlternativeTags(boolean inUnion) {
+    if (operator instanceof Operator.Tags) {
+      return inUnion || children.size() > 1;
+    }
+    return operator != Operator.Logic.NOT
+        && children.stream()
+            .anyMatch(child -> child.hasAlternativeTags(inUnion || operator == Operator.Logic.OR));
   }
 
   boolean hasAttributes() {

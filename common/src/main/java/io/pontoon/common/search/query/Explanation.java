@@ -5,6 +5,7 @@ import io.pontoon.common.search.IndexDefinition;
 import io.pontoon.common.search.SearchException;
 import io.pontoon.common.search.query.Operator.Logic;
 import io.pontoon.common.search.text.TermPattern;
+import io.pontoon.common.search.text.Tokenizer;
 import io.pontoon.common.search.text.WordForms;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -67,7 +68,14 @@ public final class Explanation {
               .collect(Collectors.joining("|"));
       out.append('@').append(fields.isEmpty() ? "NULL" : names).append(':');
     }
-    out.append(head(clause.operator));
+    out.append(clause.written.isEmpty() ? head(clause.operator) : tag(clause.written, depth));
+    if (clause.operator instanceof Operator.Term) {
+      out.append(
+          clause.weight == 1
+              ? "\n"
+              : " => {$weight: " + ByteStrings.shortNumber(clause.weight) + ";}\n");
+      return;
+    }
     if (!clause.children.isEmpty()) {
       out.append('\n');
       clause.children.forEach(child -> print(child, depth + 1));
@@ -85,6 +93,16 @@ public final class Explanation {
     }
     out.append(attributes.isEmpty() ? "" : " => { " + String.join(" ", attributes) + " }");
     out.append('\n');
+  }
+
+  /** Redis shows a tag with spaces as the intersection of its words. */
+  private static String tag(List<String> written, int depth) {
+    List<String> words = written.stream().map(word -> word.isEmpty() ? "\"\"" : word).toList();
+    String line = "\n" + "  ".repeat(depth);
+    if ((long) words.size() * line.length() > BYTES_MAX || words.size() == 1) {
+      return String.join(" ", words);
+    }
+    return "INTERSECT {" + line + "  " + String.join(line + "  ", words) + line + "}";
   }
 
   private static String head(Operator operator) {
@@ -136,7 +154,7 @@ public final class Explanation {
       case PREFIX -> "PREFIX{" + terms.text() + "*}";
       case SUFFIX -> "SUFFIX{*" + terms.text() + "}";
       case INFIX -> "INFIX{*" + terms.text() + "*}";
-      case WILDCARD -> "WILDCARD{" + terms.text() + "}";
+      case WILDCARD -> "WILDCARD{" + Tokenizer.unescape(terms.text()) + "}";
       case FUZZY -> "FUZZY{" + terms.text() + "}";
     };
   }

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.function.DoubleSupplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -79,9 +80,7 @@ final class FieldParser {
       throw lexer.unexpected();
     }
     double radius = number();
-    if (lexer.peek().kind() == Kind.NUMBER) {
-      throw lexer.unexpected();
-    }
+
     String unit = operands.nextValue();
     lexer.expect("]");
     Field field = operands.field(name, FieldType.GEO);
@@ -125,17 +124,29 @@ final class FieldParser {
       throw Lexer.error("Syntax error: Expecting Vector Similarity command", lexer.peek());
     }
     lexer.next();
-    Token count = lexer.peek();
-    double k = number();
-    if (k < 0 || k != Math.rint(k)) {
-      throw Lexer.error("Syntax error: K must be a whole number that is not negative", count);
-    }
-    Operands.limit((long) k, SearchRequest.ROWS_MAX, "nearest neighbors");
-    VectorClause knn = vector(lexer.expect(Kind.FIELD), true, k);
+    Token count =
+        lexer.expect(lexer.peek().kind() == Kind.PARAMETER ? Kind.PARAMETER : Kind.NUMBER);
+    Token name = lexer.expect(Kind.FIELD);
+    VectorClause knn = vector(name, true, () -> neighbors(count));
     while (!lexer.accept("]")) {
       knn.set(lexer.expect(Kind.WORD).text(), operands.nextValue());
     }
     return knn;
+  }
+
+  private double neighbors(Token count) {
+    double k = parameterNumber(count, operands.value(count));
+    if (k < 0 || k != Math.rint(k)) {
+      String cause = count.kind() == Kind.PARAMETER ? "Invalid numeric value" : "Syntax error";
+      throw Lexer.error(cause + ": K must be a whole number that is not negative", count);
+    }
+    if (k > SearchRequest.ROWS_MAX) {
+      throw new SearchException(
+          "Syntax error: KNN K parameter is too large: a query is limited to "
+              + SearchRequest.ROWS_MAX
+              + " nearest neighbors");
+    }
+    return k;
   }
 
   private Clause vectorRange(Token name) {
@@ -147,15 +158,15 @@ final class FieldParser {
               + ByteStrings.shortNumber(radius)
               + ") given in a range query");
     }
-    VectorClause vector = vector(name, false, radius);
+    VectorClause vector = vector(name, false, () -> radius);
     lexer.expect("]");
     return operands.leaf(new Operator.VectorRange(vector));
   }
 
-  private VectorClause vector(Token name, boolean nearest, double limit) {
+  private VectorClause vector(Token name, boolean nearest, DoubleSupplier limit) {
     Field field = Objects.requireNonNull(operands.field(name, FieldType.VECTOR));
     Token blob = lexer.expect(Kind.PARAMETER);
-    return new VectorClause(field, blob.text(), operands.value(blob), nearest, limit);
+    return new VectorClause(field, blob.text(), operands.value(blob), nearest, limit.getAsDouble());
   }
 
   private @Nullable Clause tag(@Nullable Field field) {
@@ -165,17 +176,15 @@ final class FieldParser {
       return field == null ? null : operands.pattern(field, first);
     }
     List<String> words = new ArrayList<>();
-    if (first.kind() == Kind.STRING) {
-      words.add(lexer.next().text());
-    } else {
-      while (lexer.peek().isPlain() || lexer.peek().kind() == Kind.PARAMETER) {
-        words.add(operands.value(lexer.expect(lexer.peek().kind())));
-      }
+    while (lexer.peek().isPlain()
+        || lexer.peek().kind() == Kind.PARAMETER
+        || lexer.peek().kind() == Kind.STRING) {
+      words.add(operands.value(lexer.expect(lexer.peek().kind())));
     }
     if (words.isEmpty()) {
       throw lexer.unexpected();
     }
-    return field == null ? null : operands.tag(field, String.join(" ", words));
+    return field == null ? null : operands.tag(field, words);
   }
 
   private Clause range(Token name, Bound min, Bound max) {

@@ -21,6 +21,7 @@ final class Lexer {
   private final List<Token> ahead = new ArrayList<>();
   private int at;
   private boolean afterField;
+  private boolean afterComparison;
   private Token last = new Token(Kind.END, "", 0);
 
   Lexer(String text, int dialect) {
@@ -43,6 +44,7 @@ final class Lexer {
   Token peek(int distance) {
     while (ahead.size() <= distance) {
       Token token = scan();
+      afterComparison = afterField && COMPARISONS.contains(token.text());
       afterField = token.kind() == Kind.FIELD;
       ahead.add(token);
     }
@@ -104,7 +106,10 @@ final class Lexer {
         at++;
         return new Token(Kind.SYMBOL, "=>", start);
       }
-      if (SYMBOLS.indexOf(text.charAt(start)) >= 0) {
+      // If a stray sign were skipped, "!>=" would be read as its opposite.
+      boolean isStray =
+          (afterField || afterComparison) && dialect > 1 && "=<>!".indexOf(text.charAt(start)) >= 0;
+      if (isStray || SYMBOLS.indexOf(text.charAt(start)) >= 0) {
         return new Token(Kind.SYMBOL, text.substring(start, at), start);
       }
     }
@@ -199,8 +204,9 @@ final class Lexer {
     if (end == digits) {
       return from;
     }
-    if (charAt(end) == 'e' || charAt(end) == 'E') {
-      int exponent = charAt(end + 1) == '-' || charAt(end + 1) == '+' ? end + 2 : end + 1;
+    int letter = dialect > 1 && charAt(end) == '.' && digitsEnd(digits) == end ? end + 1 : end;
+    if (charAt(letter) == 'e' || charAt(letter) == 'E') {
+      int exponent = letter + (charAt(letter + 1) == '-' || charAt(letter + 1) == '+' ? 2 : 1);
       end = digitsEnd(exponent) > exponent ? digitsEnd(exponent) : end;
     }
     return end;

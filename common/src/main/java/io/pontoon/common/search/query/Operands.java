@@ -106,11 +106,14 @@ final class Operands {
     return leaf(new Operator.Term(null, text, origin));
   }
 
-  Clause tag(Field field, String escaped) {
+  Clause tag(Field field, List<String> written) {
+    String escaped = String.join(" ", written);
     if (escaped.isEmpty() && !field.has(Field.Flag.INDEXEMPTY)) {
       throw emptyNotIndexed();
     }
-    return leaf(new Operator.Term(field, normalize(field, escaped), Origin.QUOTED));
+    Clause tag = leaf(new Operator.Term(field, normalize(field, escaped), Origin.QUOTED));
+    tag.written = written;
+    return tag;
   }
 
   /** Refuses an empty word that is limited to text fields of which none has INDEXEMPTY. */
@@ -141,7 +144,12 @@ final class Operands {
 
   Clause pattern(@Nullable Field tagField, TermPattern terms) {
     limit(patterns.size() + 1, PATTERNS_MAX, "prefix, suffix, wildcard and fuzzy terms");
-    limit(terms.text().length(), TermPattern.LENGTH_MAX, "bytes in one pattern");
+    if (terms.text().length() > TermPattern.LENGTH_MAX) {
+      String kind = terms.kind() == TermPattern.Kind.WILDCARD ? "Wildcard" : terms.kind().name();
+      throw new SearchException(
+          "Syntax error: %s query string is too long: a query is limited to %d bytes in one pattern"
+              .formatted(kind, TermPattern.LENGTH_MAX));
+    }
     words += tagField == null ? 1 : 0;
     patterns.add(new Operator.Pattern(patterns.size(), tagField, terms));
     return leaf(patterns.getLast());

@@ -2,6 +2,8 @@ package io.pontoon.common.search.query;
 
 import io.pontoon.common.search.IndexDefinition;
 import io.pontoon.common.search.Language;
+import io.pontoon.common.search.SearchException;
+import io.pontoon.common.search.SearchSetting;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.NullMarked;
@@ -16,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param hasText whether it has a text term or pattern
  * @param scored whether scores are computed
  * @param timeoutMillis 0 if the command names none
+ * @param payload what the scorer HAMMING compares with
  */
 @NullMarked
 public record Query(
@@ -30,10 +33,57 @@ public record Query(
     Language language,
     int dialect,
     Map<String, String> params,
-    long timeoutMillis) {
+    long timeoutMillis,
+    QuerySettings settings,
+    String payload,
+    Format format) {
+  /** How a reply gives JSON values. */
+  public enum Format {
+    STRING,
+    EXPAND,
+    /** The client has asked for EXPAND with a dialect that lacks it. */
+    CONFLICTING
+  }
 
   /** The most terms that one pattern stands for: the first ones in byte order. */
-  public static final int EXPANSIONS_MAX = 200;
+  public int expansionsMax() {
+    return settings.number(SearchSetting.MAXPREFIXEXPANSIONS);
+  }
+
+  /** So many terms are listed for a pattern: one more shows that the limit has cut it. */
+  public long expansionsListed() {
+    return expansionsMax() + (settings.arePresent() ? 1L : 0L);
+  }
+
+  /** Whether JSON values are loaded as the arrays of all matches of their paths. */
+  public boolean loadsArrays() {
+    return dialect >= 3 || expands();
+  }
+
+  public boolean expands() {
+    return format != Format.STRING;
+  }
+
+  /** Refuses a format that the client cannot get. */
+  public void checkFormat(boolean resp3) {
+    if (format == Format.CONFLICTING) {
+      throw new SearchException("EXPAND format requires dialect 3 or greater");
+    }
+    if (expands() && !(resp3 && definition.json())) {
+      throw new SearchException(
+          "EXPAND format is only supported with " + (resp3 ? "JSON" : "RESP3"));
+    }
+  }
+
+  /** Whether its scores are relative to the best one of all groups. */
+  public boolean needsTopScore() {
+    return scored && scorer == Scorer.BM25STD_NORM;
+  }
+
+  /** One of its clauses as a query without scores. */
+  public Query only(Clause clause) {
+    return copy(clause, null, false);
+  }
 
   /** An upper estimate of the heap that a query of this length takes once it is parsed. */
   public static long heapBytes(int length) {
@@ -51,6 +101,10 @@ public record Query(
   }
 
   Query withScores(boolean wanted) {
+    return copy(root, knn, wanted);
+  }
+
+  private Query copy(Clause root, @Nullable VectorClause knn, boolean wanted) {
     return new Query(
         definition,
         root,
@@ -63,6 +117,9 @@ public record Query(
         language,
         dialect,
         params,
-        timeoutMillis);
+        timeoutMillis,
+        settings,
+        payload,
+        format);
   }
 }

@@ -5,13 +5,16 @@ import io.pontoon.common.search.Field;
 import io.pontoon.common.search.IndexDefinition;
 import io.pontoon.common.search.Language;
 import io.pontoon.common.search.SearchException;
+import io.pontoon.common.search.SearchSetting;
 import io.pontoon.common.search.Words;
 import io.pontoon.common.search.query.Operator.Logic;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -35,7 +38,12 @@ public final class QueryOptions {
   private boolean inOrder;
   private int slop = Clause.ANY_SLOP;
   private long timeoutMillis;
-  private Scorer scorer = Scorer.BM25STD;
+  private final QuerySettings settings = new QuerySettings();
+  private @Nullable Scorer scorer;
+  private String payload = "";
+  private String expander = WordExpansion.ALL;
+  private boolean expands;
+  private boolean namesDialect;
   private @Nullable Language language;
   private List<String> inFields = List.of();
 
@@ -57,12 +65,15 @@ public final class QueryOptions {
       readParams(words.counted("PARAMS"));
     } else if (words.accept("DIALECT")) {
       dialect = readDialect(words);
+      namesDialect = true;
     } else if (words.accept("FORMAT")) {
-      String format = words.next("FORMAT");
-      if (!format.equalsIgnoreCase("STRING")) {
-        throw new SearchException(
-            "FORMAT " + SearchException.excerpt(format) + " is not supported");
-      }
+      expands = readFormat(words);
+    } else if (words.position() == 1 && words.accept(QuerySettings.OPTION)) {
+      settings.read(words);
+    } else if (words.accept("PAYLOAD")) {
+      payload = words.next("PAYLOAD");
+    } else if (words.accept("BM25STD_TANH_FACTOR")) {
+      readTanhFactor(words);
     } else if (words.accept("TIMEOUT")) {
       timeoutMillis = words.nextLong("TIMEOUT", 0, Long.MAX_VALUE);
     } else if (words.accept("SCORER")) {
@@ -70,8 +81,7 @@ public final class QueryOptions {
     } else if (words.accept("LANGUAGE")) {
       language = Language.parse(words.next("LANGUAGE"), "No such language");
     } else if (words.accept("EXPANDER")) {
-      // Redis also uses its default expansion for a name that no extension has registered.
-      words.next("EXPANDER");
+      expander = words.next("EXPANDER").toUpperCase(Locale.ROOT);
     } else if (words.accept(SYNONYMS)) {
       for (Words pairs = new Words(words.counted(SYNONYMS)); pairs.hasNext(); ) {
         synonyms.computeIfAbsent(pairs.next(), _ -> new TreeSet<>()).add(pairs.next(SYNONYMS));
@@ -120,7 +130,7 @@ public final class QueryOptions {
     }
     Language stemming = language == null ? definition.language() : language;
     if (!verbatim && operands.hasText()) {
-      new WordExpansion(definition, stemming, synonyms).expand(root, null);
+      new WordExpansion(definition, stemming, synonyms, expander).expand(root, null);
     }
     VectorClause knn = parser.knn();
     return new Query(
@@ -131,11 +141,56 @@ public final class QueryOptions {
         operands.patterns(),
         operands.hasText(),
         wantsScores,
-        scorer,
+        scorer == null ? Scorer.parse(settings.text(SearchSetting.DEFAULT_SCORER)) : scorer,
         stemming,
         dialect,
         Collections.unmodifiableMap(params),
-        timeoutMillis);
+        timeoutMillis,
+        settings,
+        payload,
+        format());
+  }
+
+  public QuerySettings settings() {
+    return settings;
+  }
+
+  int dialect() {
+    return dialect;
+  }
+
+  boolean namesScorer() {
+    return scorer != null;
+  }
+
+  private Query.Format format() {
+    if (!expands) {
+      return Query.Format.STRING;
+    }
+    return namesDialect && dialect < 3 ? Query.Format.CONFLICTING : Query.Format.EXPAND;
+  }
+
+  private static boolean readFormat(Words words) {
+    if (!words.hasNext()) {
+      throw new SearchException("Need an argument for FORMAT");
+    }
+    boolean expands = words.accept("EXPAND");
+    if (!expands && !words.accept("STRING")) {
+      throw new SearchException(
+          "FORMAT " + SearchException.excerpt(words.next()) + " is not supported");
+    }
+    return expands;
+  }
+
+  private void readTanhFactor(Words words) {
+    if (!words.hasNext()) {
+      throw new SearchException("Need an argument for BM25STD_TANH_FACTOR");
+    }
+    try {
+      settings.set(SearchSetting.BM25STD_TANH_FACTOR, words.next());
+    } catch (SearchException e) {
+      throw new SearchException("BM25STD_TANH_FACTOR must be between 1 and 10000 inclusive");
+    }
   }
 
   /** Adds a condition that every result must meet besides the query. */
@@ -196,6 +251,9 @@ public final class QueryOptions {
       clause.slop = clause.slop == Clause.ANY_SLOP ? slop : clause.slop;
       if (clause.inOrder == null && inOrder) {
         clause.inOrder = true;
+      }
+      if (clause.inOrder()) {
+        clause.children.sort(Comparator.comparingInt(child -> child.offset));
       }
     }
   }

@@ -116,14 +116,19 @@ final class QueryParser {
         : token.kind() != Kind.END;
   }
 
-  /** Adds an operand. A first one of the same kind is extended, as in Redis. */
-  private static void add(List<Clause> children, Logic logic, @Nullable Clause child) {
+  /**
+   * Adds an operand. As in Redis, a first one of the same kind is extended, and from dialect 2 on
+   * otherwise a second one.
+   */
+  private void add(List<Clause> children, Logic logic, @Nullable Clause child) {
     if (child == null) {
       return;
     }
     boolean plain = child.operator == logic && child.fields == null && !child.hasAttributes();
     if (children.isEmpty() && plain) {
       children.addAll(child.children);
+    } else if (children.size() == 1 && plain && !legacy) {
+      children.addAll(0, child.children);
     } else {
       children.add(child);
     }
@@ -133,11 +138,20 @@ final class QueryParser {
     if (children.isEmpty()) {
       return null;
     }
-    return children.size() == 1 ? children.getFirst() : new Clause(logic, children);
+    Clause joined = children.size() == 1 ? children.getFirst() : new Clause(logic, children);
+    joined.offset = children.getFirst().offset;
+    return joined;
   }
 
   private @Nullable Clause unary() {
-    Operands.limit(depth++, DEPTH_MAX, "levels of nesting");
+    if (depth++ > DEPTH_MAX) {
+      throw new SearchException(
+          lexer.unexpected().reply()
+              + ": Parser stack overflow. A query is limited to "
+              + DEPTH_MAX
+              + " levels of nesting");
+    }
+    int offset = lexer.peek().offset();
     Clause clause;
     if (lexer.accept("-")) {
       clause = signed(Logic.NOT, "-~\"");
@@ -152,6 +166,9 @@ final class QueryParser {
       }
     }
     depth--;
+    if (clause != null) {
+      clause.offset = offset;
+    }
     return clause;
   }
 
@@ -261,7 +278,10 @@ final class QueryParser {
     }
     List<Token> names = new ArrayList<>(List.of(name));
     while (lexer.accept("|")) {
-      names.add(lexer.peek().isPlain() ? lexer.next() : lexer.expect(Kind.FIELD));
+      names.add(
+          lexer.peek().isPlain() || lexer.peek().kind() == Kind.STRING
+              ? lexer.next()
+              : lexer.expect(Kind.FIELD));
     }
     lexer.expect(":");
     if (names.size() == 1 && lexer.accept("{")) {

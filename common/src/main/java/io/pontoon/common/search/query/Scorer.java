@@ -10,11 +10,13 @@ import org.jspecify.annotations.NullMarked;
 public enum Scorer {
   BM25STD,
   BM25STD_TANH,
+  BM25STD_NORM,
   BM25,
   TFIDF,
   TFIDF_DOCNORM,
   DISMAX,
-  DOCSCORE;
+  DOCSCORE,
+  HAMMING;
 
   static Scorer parse(String word) {
     for (Scorer scorer : values()) {
@@ -31,7 +33,7 @@ public enum Scorer {
 
   /** Whether a score depends on the other documents of the index. */
   boolean usesStatistics() {
-    return this != DISMAX && this != DOCSCORE;
+    return this != DISMAX && this != DOCSCORE && this != HAMMING;
   }
 
   private String word() {

@@ -1,11 +1,9 @@
 package io.pontoon.common.search.query;
 
-import io.pontoon.common.search.ByteStrings;
-import io.pontoon.common.search.Field;
-import io.pontoon.common.search.FieldType;
 import io.pontoon.common.search.IndexDefinition;
 import io.pontoon.common.search.IndexDefinition.Option;
 import io.pontoon.common.search.SearchException;
+import io.pontoon.common.search.SearchSetting;
 import io.pontoon.common.search.Words;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -61,21 +59,26 @@ public final class SearchRequest {
     Words cursor = new Words(words);
     String text = cursor.next("FT.SEARCH");
     QueryOptions options = new QueryOptions(dialect);
+    LegacyFilters filters = new LegacyFilters(definition, options);
     while (cursor.hasNext()) {
       if (!options.accept(cursor)
-          && !readOption(cursor)
-          && !readFilter(cursor, definition, options)) {
+          && !readOption(cursor, options.settings())
+          && !filters.accept(cursor)) {
         throw new SearchException(
             "Unknown argument `%s` at position %d for <main>"
-                .formatted(SearchException.excerpt(cursor.peek()), cursor.position()));
+                .formatted(
+                    SearchException.excerpt(cursor.peek()),
+                    cursor.position() - options.settings().wordCount()));
       }
     }
+    filters.check();
+    count = Math.clamp((long) rowsMax(options.settings()) - offset, 0, count);
     Query parsed =
         checksBlobs
             ? options.parse(text, definition, false)
             : options.parseWithoutBlobs(text, definition, false);
     check(parsed);
-    order = chooseOrder(parsed);
+    order = chooseOrder(parsed, options.namesScorer());
     descending |= order == Order.SCORE;
     query = parsed.withScores(count > 0 && (has(Flag.WITHSCORES) || order == Order.SCORE));
   }
@@ -115,6 +118,11 @@ public final class SearchRequest {
 
   public boolean descending() {
     return descending;
+  }
+
+  /** Whether rows with equal values come by descending key, as under SORTBY with DESC. */
+  public boolean reversesTies() {
+    return descending && sortBy != null && query.settings().arePresent();
   }
 
   /** The field or distance that SORTBY names. */
@@ -160,19 +168,25 @@ public final class SearchRequest {
     return nearestFirst ? Math.min(page, knn.k()) : knn.k();
   }
 
-  private Order chooseOrder(Query parsed) {
+  private Order chooseOrder(Query parsed, boolean namesScorer) {
     if (sortBy != null) {
       return parsed.definition().field(sortBy) == null ? Order.DISTANCE : Order.FIELD;
     }
     boolean relevance = parsed.hasText() || parsed.root().boosts();
-    if (parsed.knn() != null || (!relevance && !parsed.distances().isEmpty())) {
+    boolean isRevised = parsed.settings().arePresent();
+    if ((parsed.knn() != null && !isRevised) || (!relevance && !parsed.distances().isEmpty())) {
       return Order.DISTANCE;
     }
     boolean ranks = relevance || has(Flag.WITHSCORES) || parsed.definition().scoreField() != null;
+    ranks |= isRevised && (namesScorer || parsed.root().hasAlternativeTags(false));
     return ranks ? Order.SCORE : Order.KEY;
   }
 
-  private boolean readOption(Words cursor) {
+  private static int rowsMax(QuerySettings settings) {
+    return Math.min(ROWS_MAX, settings.number(SearchSetting.MAXSEARCHRESULTS));
+  }
+
+  private boolean readOption(Words cursor, QuerySettings settings) {
     for (Flag flag : Flag.values()) {
       if (cursor.accept(flag.name())) {
         flags.add(flag);
@@ -182,9 +196,10 @@ public final class SearchRequest {
     if (cursor.accept("LIMIT")) {
       long first = cursor.nextLong("LIMIT", 0, Long.MAX_VALUE);
       long most = cursor.nextLong("LIMIT", 0, Long.MAX_VALUE);
-      if (first > ROWS_MAX || most > ROWS_MAX - first) {
+      int max = rowsMax(settings);
+      if (first > max || most > Math.min(max, ROWS_MAX - first)) {
         throw new SearchException(
-            (first > ROWS_MAX ? "OFFSET" : "LIMIT") + " exceeds maximum of " + ROWS_MAX);
+            (first > max ? "OFFSET" : "LIMIT") + " exceeds maximum of " + max);
       }
       offset = (int) first;
       count = (int) most;
@@ -194,15 +209,17 @@ public final class SearchRequest {
       }
       sortBy = cursor.next("SORTBY");
       descending = !cursor.accept("ASC") && cursor.accept("DESC");
+      if (cursor.accept("MAX")) {
+        throw new SearchException("SORTBY MAX is not supported by FT.SEARCH");
+      }
     } else if (cursor.accept("RETURN")) {
       readReturn(new Words(cursor.counted("RETURN")));
     } else if (cursor.accept("HIGHLIGHT")) {
       highlight = Excerpts.Highlight.parse(cursor);
     } else if (cursor.accept("SUMMARIZE")) {
       summary = Excerpts.Summary.parse(cursor);
-    } else if (cursor.accept("PAYLOAD")) {
-      // No supported scorer reads the query's payload.
-      cursor.next("PAYLOAD");
+    } else if (cursor.accept("ADDSCORES")) {
+      throw new SearchException("ADDSCORES is not supported on FT.SEARCH");
     } else {
       return false;
     }
@@ -215,57 +232,14 @@ public final class SearchRequest {
     }
     while (list.hasNext()) {
       String source = list.next();
+      if (list.remaining() == 1 && list.accept("AS")) {
+        throw new SearchException("RETURN path AS name - must be accompanied with NAME");
+      }
       returned.putIfAbsent(list.accept("AS") ? list.next("RETURN") : source, source);
       if (returned.size() > RETURNED_MAX) {
         throw Words.bad("RETURN", "at most " + RETURNED_MAX + " fields are allowed");
       }
     }
-  }
-
-  private static boolean readFilter(
-      Words cursor, IndexDefinition definition, QueryOptions options) {
-    if (cursor.accept("FILTER")) {
-      Field field = filtered(cursor.next("FILTER"), FieldType.NUMERIC, definition);
-      String min = cursor.next("FILTER");
-      String max = cursor.next("FILTER");
-      options.filter(
-          new Operator.Range(
-              field,
-              bound(min, "lower"),
-              min.startsWith("("),
-              bound(max, "upper"),
-              max.startsWith("(")));
-      return true;
-    }
-    if (cursor.accept("GEOFILTER")) {
-      Field field = filtered(cursor.next("GEOFILTER"), FieldType.GEO, definition);
-      options.filter(
-          FieldParser.circle(
-              field,
-              cursor.nextDouble("<lon>"),
-              cursor.nextDouble("<lat>"),
-              cursor.nextDouble("<radius>"),
-              cursor.next("GEOFILTER")));
-      return true;
-    }
-    return false;
-  }
-
-  private static Field filtered(String name, FieldType type, IndexDefinition definition) {
-    Field field = definition.field(name);
-    if (field == null || field.type() != type) {
-      throw new SearchException(
-          "Unknown Field '" + SearchException.excerpt(name) + "': expected a " + type + " field");
-    }
-    return field;
-  }
-
-  private static double bound(String word, String which) {
-    double value = ByteStrings.number(word.startsWith("(") ? word.substring(1) : word);
-    if (Double.isNaN(value)) {
-      throw new SearchException("Bad " + which + " range: " + SearchException.excerpt(word));
-    }
-    return value;
   }
 
   private void check(Query parsed) {

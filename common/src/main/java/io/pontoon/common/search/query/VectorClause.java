@@ -102,6 +102,9 @@ public final class VectorClause {
                   + " and "
                   + SearchException.excerpt(value));
         }
+        if (value.isEmpty()) {
+          throw new SearchException("Invalid value () for `" + name + "`");
+        }
         distanceName = value;
       }
       case "EF_RUNTIME" -> {

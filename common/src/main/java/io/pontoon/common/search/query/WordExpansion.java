@@ -24,6 +24,9 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 final class WordExpansion {
+  /** The EXPANDER that adds all forms. The others add one kind, and an unknown one adds none. */
+  static final String ALL = "DEFAULT";
+
   private static final int ADDED_MAX = 20_000;
 
   private final WordForms forms = new WordForms();
@@ -31,9 +34,15 @@ final class WordExpansion {
   private final BitSet sounded = new BitSet();
   private final Language language;
   private final Map<String, Set<String>> synonyms;
+  private final String expander;
   private int added;
 
-  WordExpansion(IndexDefinition definition, Language language, Map<String, Set<String>> synonyms) {
+  WordExpansion(
+      IndexDefinition definition,
+      Language language,
+      Map<String, Set<String>> synonyms,
+      String expander) {
+    this.expander = expander;
     this.synonyms = synonyms;
     this.language = language;
     for (Field field : definition.fields()) {
@@ -58,17 +67,19 @@ final class WordExpansion {
     BitSet fields = clause.fields;
     List<Clause> variants = new ArrayList<>();
     // A word is among its own synonyms, so it ranks above them, as in Redis.
-    variants.addAll(added(synonyms.getOrDefault(term.text(), Set.of()), fields));
+    if (uses("SYNONYM")) {
+      variants.addAll(added(synonyms.getOrDefault(term.text(), Set.of()), fields));
+    }
     boolean canSound = fields == null ? !sounded.isEmpty() : fields.intersects(sounded);
     if (phonetic != null && !canSound) {
       throw new SearchException("field does not support phonetics");
     }
     String sound = canSound && (phonetic == null || phonetic) ? forms.sound(term.text()) : null;
-    if (sound != null) {
+    if (sound != null && uses("PHONETIC")) {
       variants.add(variant(sound, fields));
     }
     BitSet stemFields = fields == null ? null : stemmedAmong(fields);
-    if (stemFields == null ? !stemmed.isEmpty() : !stemFields.isEmpty()) {
+    if (uses("SBSTEM") && !(stemFields == null ? stemmed : stemFields).isEmpty()) {
       String stem = forms.stem(term.text(), language);
       variants.add(variant(WordForms.STEM_MARK + stem, stemFields));
       if (!stem.equals(term.text())) {
@@ -85,6 +96,10 @@ final class WordExpansion {
       clause.children = variants;
       clause.weight = 1;
     }
+  }
+
+  private boolean uses(String kind) {
+    return expander.equals(ALL) || expander.equals(kind);
   }
 
   private List<Clause> added(Collection<String> texts, @Nullable BitSet fields) {

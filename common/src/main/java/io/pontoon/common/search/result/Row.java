@@ -29,11 +29,11 @@ public record Row(
       Comparator.comparingDouble(Row::distance).thenComparing(Row::key);
 
   /** The order of a reply: rows without a value come last, and ties go by key. */
-  public static Comparator<Row> order(boolean descending) {
+  public static Comparator<Row> order(boolean descending, boolean reversesTies) {
     return (one, other) -> {
       int order = compare(one.number, other.number, descending);
       order = order != 0 ? order : compare(one.text, other.text, descending);
-      return order != 0 ? order : one.key.compareTo(other.key);
+      return order != 0 ? order : compare(one.key, other.key, reversesTies);
     };
   }
 

@@ -3,8 +3,10 @@ package io.pontoon.common.search.result;
 import io.pontoon.common.resp.DoubleText;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.common.search.ByteStrings;
+import io.pontoon.common.search.ExpandedJson;
 import io.pontoon.common.search.query.SearchRequest;
 import io.pontoon.common.search.query.SearchRequest.Flag;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -37,7 +39,7 @@ final class SearchReply {
     out.simple("attributes");
     out.array(0);
     out.simple("format");
-    out.simple("STRING");
+    out.simple(request.query().expands() ? "EXPAND" : "STRING");
     out.simple("results");
     out.array(rows);
   }
@@ -53,12 +55,13 @@ final class SearchReply {
     }
   }
 
-  void end(long total) {
+  void end(long total, List<String> warnings) {
     if (out.resp3()) {
       out.simple("total_results");
       out.integer(total);
       out.simple("warning");
-      out.array(0);
+      out.array(warnings.size());
+      warnings.forEach(out::simple);
     }
   }
 
@@ -89,8 +92,18 @@ final class SearchReply {
           .forEach(
               (name, value) -> {
                 out.bulk(name);
-                optional(value);
+                field(request.returned().getOrDefault(name, name), value);
               });
+    }
+  }
+
+  private void field(String source, @Nullable String value) {
+    if (value == null || !request.query().expands() || source.equals("__key")) {
+      optional(value);
+    } else if (request.query().distanceNames().contains(source)) {
+      ExpandedJson.number(ByteStrings.number(value), out);
+    } else {
+      ExpandedJson.write(value, out);
     }
   }
 

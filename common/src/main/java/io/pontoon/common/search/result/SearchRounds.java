@@ -67,7 +67,7 @@ public final class SearchRounds {
     this.oneGroup = oneGroup;
     this.maxBytes = maxBytes;
     knn = request.query().knn();
-    rows = new TreeSet<>(Row.order(request.descending()));
+    rows = new TreeSet<>(Row.order(request.descending(), request.reversesTies()));
   }
 
   /** Has the groups load all rows as they rank them, so that none can change between two rounds. */
@@ -90,7 +90,7 @@ public final class SearchRounds {
     }
     answerCount = 0;
     if (kind == null && needsStatistics && !oneGroup) {
-      statistics = new TextStatistics();
+      statistics = new TextStatistics(request.query());
       kind = Kind.STATISTICS;
       return new Round(kind, null, List.of()).encode();
     }
@@ -158,7 +158,7 @@ public final class SearchRounds {
       left -= row.bytes();
     }
     if (rows.isEmpty()) {
-      reply.end(matches());
+      reply.end(matches(), statistics == null ? List.of() : statistics.warnings(request.query()));
     }
     return rows.isEmpty();
   }

@@ -25,6 +25,23 @@ public final class TextStatistics {
   private long documents;
   private long length;
 
+  /** The most terms of one pattern that {@link #add} keeps. */
+  private long listedMax = Long.MAX_VALUE;
+
+  public TextStatistics() {}
+
+  /** Begins the sum of the groups' statistics for a query. */
+  public TextStatistics(Query query) {
+    listedMax = query.expansionsListed();
+  }
+
+  /** What a reply in RESP3 warns of. */
+  public List<String> warnings(Query query) {
+    return expansions.stream().anyMatch(terms -> terms.size() > query.expansionsMax())
+        ? List.of("Max prefix expansions limit was reached")
+        : List.of();
+  }
+
   public static TextStatistics decode(byte[] bytes) {
     ByteReader in = new ByteReader(bytes, 0, bytes.length);
     TextStatistics statistics = new TextStatistics();
@@ -67,7 +84,7 @@ public final class TextStatistics {
     for (int pattern = 0; pattern < other.expansions.size(); pattern++) {
       NavigableSet<String> terms = expansions(pattern);
       terms.addAll(other.expansions.get(pattern));
-      while (terms.size() > Query.EXPANSIONS_MAX) {
+      while (terms.size() > listedMax) {
         terms.pollLast();
       }
     }

@@ -45,6 +45,7 @@ public record SpellCheck(List<Term> terms, List<String> included, List<String> e
       int longest = 3 * (CHARACTERS_MAX + DISTANCE_MAX);
       return text().length() <= longest
           && word.length() <= longest
+          && !word.isEmpty()
           && pattern.matches(word)
           && ByteStrings.decode(text()).length() <= CHARACTERS_MAX;
     }

@@ -15,9 +15,6 @@ public record TermPattern(Kind kind, String text, int distance) {
   /** The longest text of a pattern, which bounds the time of one comparison. */
   public static final int LENGTH_MAX = 1024;
 
-  /** Redis ignores shorter prefixes and suffixes, because they match too much. */
-  private static final int AFFIX_MIN = 2;
-
   /** Wildcards and infixes skip longer terms, because matching them takes quadratic time. */
   private static final int SCANNED_TERM_MAX = 4096;
 
@@ -30,8 +27,9 @@ public record TermPattern(Kind kind, String text, int distance) {
     FUZZY
   }
 
-  public boolean matchesNothing() {
-    return kind != Kind.WILDCARD && kind != Kind.FUZZY && text.length() < AFFIX_MIN;
+  /** Redis ignores shorter prefixes and suffixes, because they match too much. */
+  public boolean matchesNothing(int affixMin) {
+    return kind != Kind.WILDCARD && kind != Kind.FUZZY && text.length() < affixMin;
   }
 
   /** The bytes with which every matching term begins. */
@@ -60,7 +58,7 @@ public record TermPattern(Kind kind, String text, int distance) {
       case WILDCARD ->
           term.length() <= SCANNED_TERM_MAX
               && matchesGlob(ByteStrings.decode(text), ByteStrings.decode(term));
-      case FUZZY -> !term.isEmpty() && isNear(ByteStrings.decode(text), ByteStrings.decode(term));
+      case FUZZY -> isNear(ByteStrings.decode(text), ByteStrings.decode(term));
     };
   }
 

@@ -169,7 +169,7 @@ class AggregationTest {
     AggregateReply first = rows.page(ResultRows.Position.START, 3, 7, false, memory());
     assertEquals("[[4, [n, 1], [n, 2], [n, 4]], 7]", Aggregations.printed(first));
     assertEquals(
-        "[[1, [n, 9]], 0]",
+        "[[0, [n, 9]], 0]",
         Aggregations.printed(rows.page(first.position(), 3, 0, false, memory())));
   }
 

@@ -15,6 +15,7 @@ import io.pontoon.common.search.query.MatchSink;
 import io.pontoon.common.search.query.Query;
 import io.pontoon.common.search.query.QueryOptions;
 import io.pontoon.common.search.query.SearchRequest;
+import io.pontoon.common.search.result.Survey;
 import io.pontoon.common.search.result.TagValues;
 import io.pontoon.common.search.result.TextStatistics;
 import io.pontoon.common.search.spelling.SpellCheck;
@@ -55,6 +56,14 @@ final class QueryTasks {
           index.statistics(AggregateRequest.parse(words, definition, 1).query(), scope);
       case AGGREGATE ->
           new AggregateTask(index, AggregateRequest.parse(words, definition, 1), extra, scope);
+      case SURVEY -> {
+        List<String> arguments = words.subList(2, words.size());
+        Query query =
+            QueryKind.valueOf(words.get(1)) == QueryKind.SEARCH
+                ? SearchRequest.parse(arguments, definition, 1).query()
+                : AggregateRequest.parse(arguments, definition, 1).query();
+        yield index.survey(Survey.valueOf(words.getFirst()), query, extra, scope);
+      }
       case SPELLING -> index.spelling(SpellCheck.parse(words, definition, 1), scope);
       default -> throw new SearchException("ERR a node cannot evaluate a query of kind " + kind);
     };

@@ -71,7 +71,9 @@ public final class DocumentReader {
     JsonPath path = paths.get(text);
     if (path == null) {
       try {
-        path = JsonPath.parse(Slice.of(ByteStrings.bytes(text)), budget);
+        // Unlike the JSON commands, Redis's query engine reads "$city" as "$.city".
+        String full = text.matches("(?s)\\$[^.\\[].*") ? "$." + text.substring(1) : text;
+        path = JsonPath.parse(Slice.of(ByteStrings.bytes(full)), budget);
       } catch (JsonException e) {
         throw new SearchException(
             "Invalid JSONPath '" + SearchException.excerpt(text) + "': " + e.reply());

@@ -34,7 +34,8 @@ public final class FieldIndex {
     tags = type == FieldType.TAG && indexed ? new TagIndex(memory) : null;
     numbers = hasCodes ? new NumberIndex(memory) : null;
     vectors = type == FieldType.VECTOR ? new VectorIndex(vectorOptions(field)) : null;
-    sortTexts = sortable && type != FieldType.NUMERIC ? new SortTexts(memory, field) : null;
+    sortTexts =
+        sortable && type != FieldType.NUMERIC ? new SortTexts(memory, !field.has(Flag.UNF)) : null;
     missing = field.has(Flag.INDEXMISSING) ? new Bits(memory) : null;
   }
 

@@ -42,6 +42,7 @@ public final class IndexContents implements AutoCloseable {
   private final Deadlines deadlines = new Deadlines(memory);
   private final TextIndex text = new TextIndex(memory);
   private final Stems stems;
+  private final @Nullable SortTexts payloads;
   private final List<FieldIndex> fields;
   private final List<Field> textFields;
   private final TextFingerprints fingerprints;
@@ -62,11 +63,12 @@ public final class IndexContents implements AutoCloseable {
     filter = definition.filter() == null ? null : Condition.parse(definition.filter());
     reader = new DocumentReader(definition.json(), ParsedDocument::tooLarge);
     if (definition.json()) {
-      definition.fields().forEach(field -> reader.path(field.identifier()));
+      definition.fields().forEach(this::checkPath);
       Stream.of(definition.languageField(), definition.scoreField(), definition.payloadField())
           .filter(Objects::nonNull)
           .forEach(reader::path);
     }
+    payloads = definition.payloadField() == null ? null : new SortTexts(memory, false);
     stems = new Stems(memory, definition, text.terms(), forms);
     documents = new DocumentTable(memory, definition.prefixes());
     fields = definition.fields().stream().map(field -> new FieldIndex(memory, field)).toList();
@@ -78,6 +80,22 @@ public final class IndexContents implements AutoCloseable {
     definition
         .fields()
         .forEach(field -> vectors.compute(field.name(), (_, _) -> field(field).vectors()));
+  }
+
+  private void checkPath(Field field) {
+    try {
+      reader.path(field.identifier());
+    } catch (SearchException e) {
+      throw new SearchException(
+          "Invalid JSONPath '%s' in attribute '%s' in index '%s'"
+              .formatted(
+                  SearchException.excerpt(field.identifier()), field.name(), definition.name()));
+    }
+  }
+
+  /** A document's payload, if it has one of this length. */
+  public @Nullable String payload(int document, int length) {
+    return payloads == null || payloads.length(document) != length ? null : payloads.get(document);
   }
 
   public IndexDefinition definition() {
@@ -188,7 +206,7 @@ public final class IndexContents implements AutoCloseable {
     }
     changes++;
     updateBytes = 0;
-    write(document, new ParsedDocument(List.of(), definition.language(), 0));
+    write(document, new ParsedDocument(List.of(), definition.language(), 0, List.of()));
     todo.add(
         Work.once(
             () -> {
@@ -273,6 +291,9 @@ public final class IndexContents implements AutoCloseable {
   }
 
   private void write(int document, ParsedDocument parsed) {
+    if (payloads != null) {
+      payloads.set(document, parsed.payload());
+    }
     for (Field field : definition.fields()) {
       field(field).set(document, parsed.of(field), todo);
     }
@@ -294,6 +315,9 @@ public final class IndexContents implements AutoCloseable {
     deadlines.fit(end);
     text.fit(end);
     fingerprints.fit(end);
+    if (payloads != null) {
+      payloads.fit(end);
+    }
     fields.forEach(field -> field.fit(end));
   }
 

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param fields by their numbers; empty for a document that is being removed
  */
 @NullMarked
-record ParsedDocument(List<Values> fields, Language language, float score) {
+record ParsedDocument(List<Values> fields, Language language, float score, List<Object> payload) {
   /** Bounds the heap and the pause that indexing one document takes. */
   static final int BYTES_MAX = 8 << 20;
 
@@ -57,7 +57,18 @@ record ParsedDocument(List<Values> fields, Language language, float score) {
     return new ParsedDocument(
         fields,
         language == null ? definition.language() : language,
-        (float) (Float.isFinite((float) score) ? score : definition.score()));
+        (float) (Float.isFinite((float) score) ? score : definition.score()),
+        payload(definition, stored));
+  }
+
+  private static List<Object> payload(IndexDefinition definition, StoredDocument stored) {
+    try {
+      return optional(stored, definition.payloadField()) instanceof String text
+          ? List.of(text)
+          : List.of();
+    } catch (SearchException tooLarge) {
+      return List.of(); // Only the scorer HAMMING needs it, so the document is still indexed.
+    }
   }
 
   static SearchException tooLarge() {

@@ -6,6 +6,7 @@ import io.pontoon.node.search.table.Window;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 
 /** Matches an intersection or a phrase. */
@@ -13,6 +14,7 @@ import org.jspecify.annotations.NullMarked;
 final class AndMatcher extends Matcher {
   private final List<Matcher> children;
   private final List<Matcher> rarestFirst = new ArrayList<>();
+  private final List<Matcher> scored = new ArrayList<>();
   private final boolean phrase;
   private final boolean inOrder;
   private final int slop;
@@ -69,7 +71,29 @@ final class AndMatcher extends Matcher {
 
   @Override
   List<Matcher> matchedChildren() {
-    return children;
+    if (scored.isEmpty()) {
+      // Redis measures distances between neighbors in this order: intersections, then rare clauses.
+      scored.addAll(children);
+      if (!inOrder) {
+        scored.sort(
+            Comparator.comparingLong(
+                child ->
+                    child instanceof AndMatcher and && and.children.size() > 1
+                        ? 0
+                        : child.commonness()));
+      }
+    }
+    return scored;
+  }
+
+  @Override
+  long commonness() {
+    return children.stream().mapToLong(Matcher::commonness).min().orElse(0);
+  }
+
+  @Override
+  void visitTerms(Consumer<TermMatcher> visitor) {
+    children.forEach(child -> child.visitTerms(visitor));
   }
 
   @Override

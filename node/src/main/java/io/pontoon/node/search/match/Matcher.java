@@ -44,6 +44,16 @@ abstract class Matcher {
     return false;
   }
 
+  /** As {@link #estimate}, but for all groups, so that a score may depend on it. */
+  long commonness() {
+    return evaluation.scoring.statistics.documents();
+  }
+
+  /** Whether EXPLAINSCORE shows it although it has weight 1 and one matching child. */
+  boolean isAlwaysExplained() {
+    return false;
+  }
+
   /** The children that matched in the last {@link #evaluate}, in the query's order. */
   List<Matcher> matchedChildren() {
     return List.of();

@@ -41,6 +41,7 @@ final class MatcherTree {
 
   private final Matcher root;
   private int size;
+  private int expanded;
 
   MatcherTree(
       Evaluation evaluation, Clause clause, TextStatistics statistics, Visibility visibility) {
@@ -93,7 +94,9 @@ final class MatcherTree {
       case Operator.Term term -> term(term.tagField(), term.text(), weight, limited(clause));
       case Operator.Pattern pattern -> {
         BitSet fields = limited(clause);
-        for (String text : statistics.expansions(pattern.number())) {
+        int most = evaluation.scoring.query.expansionsMax();
+        for (String text : statistics.expansions(pattern.number()).stream().limit(most).toList()) {
+          TermCounter.checkExpanded(++expanded);
           size++;
           children.add(term(pattern.tagField(), text, 1, fields));
         }

@@ -26,6 +26,7 @@ final class OrMatcher extends Matcher {
   private long @Nullable [] byTerm;
 
   private long estimate = -1;
+  private long commonness = -1;
   private int next = -1;
   private boolean childStarted;
 
@@ -90,6 +91,19 @@ final class OrMatcher extends Matcher {
   @Override
   boolean addRequired(List<Listable> required) {
     return children.size() == 1 && children.getFirst().addRequired(required);
+  }
+
+  @Override
+  long commonness() {
+    if (commonness < 0) {
+      commonness = children.stream().mapToLong(Matcher::commonness).sum();
+    }
+    return commonness;
+  }
+
+  @Override
+  boolean isAlwaysExplained() {
+    return scoresOne || commonness() > matching.getFirst().commonness();
   }
 
   /** The children that may match a document, in the query's order. */

@@ -89,10 +89,10 @@ final class Positions {
     return operands.isEmpty();
   }
 
-  /** Redis's penalty: the root of the summed squares of the least distances within pairs. */
+  /** Redis's penalty: the root of the summed squares of the least distances of neighbors. */
   int spread(int children) {
     double squares = 0;
-    for (int i = 0; i + 1 < operands.size(); i += 2) {
+    for (int i = 0; i + 1 < operands.size(); i++) {
       double distance = leastDistance(operands.get(i), operands.get(i + 1));
       squares += distance * distance;
     }

@@ -8,6 +8,7 @@ import io.pontoon.common.search.query.Scorer;
 import io.pontoon.common.search.text.WordForms;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Writes the reply to EXPLAINSCORE in Redis's format: each matching clause's formula, nested as in
@@ -37,18 +38,20 @@ final class ScoreExplanation {
 
   private void total(Matcher root) {
     double own = evaluation.contents.documents().score(document);
+    String line = withoutClauses(own);
+    if (line != null) {
+      out.bulk(line);
+      return;
+    }
     switch (scoring.scorer()) {
-      case DOCSCORE -> {
-        out.bulk(String.format(ROOT, "Document's score is %.2f", own));
-        return;
-      }
+      case BM25STD_NORM -> parent(normalization(own * root.score), 1);
       case BM25STD, BM25STD_TANH -> {
         if (scoring.scorer() == Scorer.BM25STD_TANH) {
           parent(
               String.format(
                   ROOT,
                   "Final Normalized BM25 : tanh(stretch factor 1/%d * Final BM25 %.2f)",
-                  Scoring.TANH_STRETCH,
+                  scoring.tanhStretch,
                   own * root.score),
               1);
         }
@@ -76,9 +79,43 @@ final class ScoreExplanation {
                   scoring.norm(document),
                   root.spread(document)),
               1);
-      case DISMAX -> {}
+      case DISMAX, DOCSCORE, HAMMING -> {}
     }
     clause(root);
+  }
+
+  private String normalization(double score) {
+    return String.format(
+        ROOT,
+        "Final BM25STD.NORM: %.2f = Original Score: %.2f / Max Score: %.2f",
+        scoring.normalized(score),
+        score,
+        scoring.query.settings().topScore());
+  }
+
+  /** The explanation of a score that does not depend on the clauses; otherwise null. */
+  private @Nullable String withoutClauses(double own) {
+    return switch (scoring.scorer()) {
+      case DOCSCORE -> String.format(ROOT, "Document's score is %.2f", own);
+      case HAMMING -> {
+        int bits = scoring.differingBits(document);
+        yield bits < 0
+            ? "Payloads provided to scorer vary in length"
+            : String.format(
+                ROOT,
+                "String length is %d. Bit count is %d. Result is (1 / count + 1) = %.2f",
+                scoring.query.payload().length(),
+                bits,
+                1.0 / (bits + 1));
+      }
+      case TFIDF, TFIDF_DOCNORM -> {
+        String norm = scoring.scorer() == Scorer.TFIDF ? "max frequency" : "length";
+        yield own != 0 && scoring.norm(document) != 0
+            ? null
+            : "Document " + (own == 0 ? "score" : norm) + " is 0";
+      }
+      default -> null;
+    };
   }
 
   private void clause(Matcher matcher) {
@@ -86,7 +123,7 @@ final class ScoreExplanation {
     List<Matcher> children = matcher.matchedChildren();
     if (children.isEmpty()) {
       out.bulk(matcher instanceof TermMatcher term ? term(term) : condition(matcher));
-    } else if (children.size() == 1 && matcher.weight == 1) {
+    } else if (children.size() == 1 && matcher.weight == 1 && !matcher.isAlwaysExplained()) {
       clause(children.getFirst());
     } else {
       parent(combination(matcher, children), children.size());
@@ -100,11 +137,11 @@ final class ScoreExplanation {
       sum = matcher instanceof OrMatcher ? scoring.union(sum, child.score) : sum + child.score;
     }
     return switch (scoring.scorer()) {
-      case BM25STD, BM25STD_TANH, BM25 ->
+      case BM25STD, BM25STD_TANH, BM25STD_NORM, BM25 ->
           String.format(ROOT, "(Weight %.2f * children BM25 %.2f)", matcher.weight, sum);
       case TFIDF, TFIDF_DOCNORM ->
           String.format(ROOT, "(Weight %.2f * total children TFIDF %.2f)", matcher.weight, sum);
-      case DISMAX, DOCSCORE ->
+      case DISMAX, DOCSCORE, HAMMING ->
           String.format(
               ROOT,
               "%.2f = Weight %.2f * children DISMAX %.2f",
@@ -119,7 +156,7 @@ final class ScoreExplanation {
     double idf = term.describe().idf();
     String text = term.text().replace(WordForms.STEM_MARK, '+').replace(WordForms.SOUND_MARK, '<');
     return switch (scoring.scorer()) {
-      case BM25STD, BM25STD_TANH -> standard(text, term, idf, frequency);
+      case BM25STD, BM25STD_TANH, BM25STD_NORM -> standard(text, term, idf, frequency);
       case BM25 -> legacy(term, String.format(ROOT, "IDF %.2f * ", idf), frequency);
       case TFIDF, TFIDF_DOCNORM ->
           String.format(
@@ -129,7 +166,7 @@ final class ScoreExplanation {
               term.weight,
               frequency,
               idf);
-      case DISMAX, DOCSCORE -> dismax(term, frequency);
+      case DISMAX, DOCSCORE, HAMMING -> dismax(term, frequency);
     };
   }
 
@@ -137,7 +174,7 @@ final class ScoreExplanation {
   private String condition(Matcher matcher) {
     boolean counts = matcher.score != 0;
     return switch (scoring.scorer()) {
-      case BM25STD, BM25STD_TANH ->
+      case BM25STD, BM25STD_TANH, BM25STD_NORM ->
           counts ? standard("*", matcher, 1, 1) : "Irrelevant token -> score is 0";
       case BM25 -> counts ? legacy(matcher, "", 1) : "Frequency 0 -> value 0";
       case TFIDF, TFIDF_DOCNORM ->
@@ -147,7 +184,7 @@ final class ScoreExplanation {
               matcher.score,
               matcher.weight,
               counts ? 1 : 0);
-      case DISMAX, DOCSCORE -> dismax(matcher, counts ? 1 : 0);
+      case DISMAX, DOCSCORE, HAMMING -> dismax(matcher, counts ? 1 : 0);
     };
   }
 

@@ -1,6 +1,7 @@
 package io.pontoon.node.search.match;
 
 import io.pontoon.common.search.Field;
+import io.pontoon.common.search.SearchSetting;
 import io.pontoon.common.search.query.Query;
 import io.pontoon.common.search.query.Scorer;
 import io.pontoon.common.search.result.TextStatistics;
@@ -19,11 +20,13 @@ final class Scoring {
   private static final float K1 = 1.2f;
   private static final float B = 0.75f;
   private static final float LEGACY_B = 0.5f;
-  static final int TANH_STRETCH = 4;
+
+  final Query query;
+  final int tanhStretch;
 
   private final IndexContents contents;
   private final TextIndex text;
-  private final TextStatistics statistics;
+  final TextStatistics statistics;
   private final double averageLength;
 
   /** DOCSCORE if the query wants no scores, because that scorer ignores the clauses. */
@@ -31,6 +34,8 @@ final class Scoring {
 
   Scoring(IndexContents contents, Query query, TextStatistics statistics) {
     this.contents = contents;
+    this.query = query;
+    tanhStretch = query.settings().number(SearchSetting.BM25STD_TANH_FACTOR);
     this.statistics = statistics;
     text = contents.text();
     averageLength = statistics.averageLength();
@@ -53,7 +58,7 @@ final class Scoring {
   /** What a term with this weighted frequency adds to a document's score. */
   double term(int document, double weight, double idf, double frequency) {
     return switch (scorer) {
-      case BM25STD, BM25STD_TANH -> {
+      case BM25STD, BM25STD_TANH, BM25STD_NORM -> {
         // An index without any text has no lengths to compare.
         double relative =
             averageLength == 0 ? B : B * (float) text.length(document) / averageLength;
@@ -62,7 +67,7 @@ final class Scoring {
       case BM25 ->
           weight * idf * frequency / (frequency + K1 * (1 - LEGACY_B + LEGACY_B * averageLength));
       case TFIDF, TFIDF_DOCNORM, DISMAX -> weight * frequency * idf;
-      case DOCSCORE -> 0;
+      case DOCSCORE, HAMMING -> 0;
     };
   }
 
@@ -81,7 +86,13 @@ final class Scoring {
     double own = contents.documents().score(document);
     return switch (scorer) {
       case BM25STD -> own * root.score;
-      case BM25STD_TANH -> StrictMath.tanh(own * root.score / TANH_STRETCH);
+      case BM25STD_TANH -> StrictMath.tanh(own * root.score / tanhStretch);
+      case BM25STD_NORM -> normalized(own * root.score);
+      case HAMMING -> {
+        root.evaluation.budget.spend(10 + query.payload().length() / 8);
+        int bits = differingBits(document);
+        yield bits < 0 ? 0 : 1.0 / (bits + 1);
+      }
       case BM25 -> own * root.score / root.spread(document);
       case TFIDF, TFIDF_DOCNORM -> {
         int norm = norm(document);
@@ -90,6 +101,26 @@ final class Scoring {
       case DISMAX -> root.score;
       case DOCSCORE -> own;
     };
+  }
+
+  /** A document that was written since the best score was found may exceed that score. */
+  double normalized(double score) {
+    double top = query.settings().topScore();
+    return top == 0 ? score : score >= top ? 1 : score / top;
+  }
+
+  /** The Hamming distance of a document's payload from the query's; -1 if their lengths differ. */
+  int differingBits(int document) {
+    String wanted = query.payload();
+    String own = contents.payload(document, wanted.length());
+    if (own == null || own.isEmpty()) {
+      return -1;
+    }
+    int bits = 0;
+    for (int i = 0; i < own.length(); i++) {
+      bits += Integer.bitCount(own.charAt(i) ^ wanted.charAt(i));
+    }
+    return bits;
   }
 
   /** What the TFIDF scorers divide by. */
@@ -106,6 +137,8 @@ final class Scoring {
   }
 
   private boolean isStandard() {
-    return scorer == Scorer.BM25STD || scorer == Scorer.BM25STD_TANH;
+    return scorer == Scorer.BM25STD
+        || scorer == Scorer.BM25STD_TANH
+        || scorer == Scorer.BM25STD_NORM;
   }
 }

@@ -2,6 +2,7 @@ package io.pontoon.node.search.match;
 
 import io.pontoon.common.search.Field;
 import io.pontoon.common.search.SearchException;
+import io.pontoon.common.search.SearchSetting;
 import io.pontoon.common.search.query.Clause;
 import io.pontoon.common.search.query.Operator;
 import io.pontoon.common.search.query.Query;
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 public final class TermCounter {
   private static final int UNITS_OF_TERM = 20;
   private static final long EXPANDED_BYTES_MAX = 4 << 20;
+  private static final int EXPANDED_TERMS_MAX = 100_000;
   private static final long NOT_STARTED = -2;
 
   private final IndexContents contents;
@@ -33,6 +35,7 @@ public final class TermCounter {
   private int pattern;
   private long position = NOT_STARTED;
   private long expandedBytes;
+  private int expandedTerms;
 
   /** The visibility must be prepared. */
   public TermCounter(IndexContents contents, Query query, Visibility visibility) {
@@ -67,6 +70,20 @@ public final class TermCounter {
     return statistics;
   }
 
+  public int expandedTerms() {
+    return expandedTerms;
+  }
+
+  /** MAXPREFIXEXPANSIONS may be very high, so the terms of all patterns have a bound too. */
+  static void checkExpanded(long terms) {
+    if (terms > EXPANDED_TERMS_MAX) {
+      throw new SearchException(
+          "The query's patterns match more than "
+              + EXPANDED_TERMS_MAX
+              + " terms; use longer or fewer patterns");
+    }
+  }
+
   private void collect(Clause clause) {
     if (clause.operator() instanceof Operator.Term term) {
       uncounted.add(term);
@@ -77,13 +94,13 @@ public final class TermCounter {
   private boolean expand(Operator.Pattern operator, Budget budget) {
     Terms terms = contents.terms(operator.tagField());
     TermPattern wanted = operator.terms();
-    if (terms == null || wanted.matchesNothing()) {
+    if (terms == null || wanted.matchesNothing(query.settings().number(SearchSetting.MINPREFIX))) {
       return true;
     }
     String prefix = wanted.prefix();
     Set<String> found = statistics.expansions(operator.number());
     position = position == NOT_STARTED ? terms.seek(prefix) : position;
-    while (position != OrderedIds.END && found.size() < Query.EXPANSIONS_MAX) {
+    while (position != OrderedIds.END && found.size() < query.expansionsListed()) {
       if (budget.isSpent()) {
         return false;
       }
@@ -111,6 +128,7 @@ public final class TermCounter {
   }
 
   private void countBytes(String term) {
+    checkExpanded(++expandedTerms);
     expandedBytes += term.length();
     if (expandedBytes > EXPANDED_BYTES_MAX) {
       throw new SearchException(

@@ -113,6 +113,11 @@ final class TermMatcher extends Matcher {
             document, index, (position, field) -> !allows(field) || visitor.visit(position, field));
   }
 
+  @Override
+  long commonness() {
+    return evaluation.scoring.statistics.frequency(tagField, text);
+  }
+
   Terms terms() {
     return terms;
   }

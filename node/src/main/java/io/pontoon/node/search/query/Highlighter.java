@@ -66,6 +66,10 @@ final class Highlighter {
         return null;
       }
     }
+    MatchedTerm empty = terms.get("");
+    if (empty != null && passages.text().isEmpty()) {
+      passages.add(0, 0, 1, empty);
+    }
     String result = passages.render();
     budget.spend(UNITS_OF_WORD + result.length() / 8);
     return result;

@@ -125,6 +125,6 @@ final class KeyAccess {
 
   /** Whether JSON values are returned as the arrays of all matches of their paths. */
   boolean returnsArrays() {
-    return query.dialect() >= 3;
+    return query.loadsArrays();
   }
 }

@@ -134,7 +134,13 @@ public final class MatchTask implements QueryTask, Match {
   public void loadAll(BiConsumer<String, String> visitor) {
     StoredDocument current = stored();
     if (current != null) {
-      current.loadAll(access.returnsArrays(), visitor);
+      current.loadAll(
+          access.returnsArrays(),
+          (name, value) -> {
+            if (!contents.definition().hides(name)) {
+              visitor.accept(name, value);
+            }
+          });
     }
   }
 

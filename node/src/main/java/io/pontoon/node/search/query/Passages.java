@@ -94,7 +94,7 @@ final class Passages {
       return out.toString();
     }
     if (matches == 0) {
-      return head((long) summary.fragments() * summary.length() * BYTES_OF_WORD);
+      return head((long) summary.fragments() * summary.length());
     }
     endPassage();
     List<Passage> chosen = new ArrayList<>(best);
@@ -147,19 +147,23 @@ final class Passages {
   }
 
   /** The summary of a text without matches. */
-  private String head(long length) {
+  private String head(long words) {
+    long length = (Math.min(words, text.length()) + 1) * BYTES_OF_WORD;
     if (length >= text.length()) {
       return collapseSpaces(text);
     }
-    int end = skipWord((int) length, 0, -1) + 1;
+    int end = (int) length;
+    while (end > 0 && Tokenizer.isWordByte(text.charAt(end - 1))) {
+      end--;
+    }
     // A text without separators is cut within a word, but never within a UTF-8 character.
-    if (end == 1 && Tokenizer.isWordByte(text.charAt(Math.min(1, text.length() - 1)))) {
-      end = (int) length;
+    if (end == 0) {
+      end = (int) length - BYTES_OF_WORD;
       while (end > 0 && (text.charAt(end) & 0xc0) == 0x80) {
         end--;
       }
     }
-    return collapseSpaces(text.subSequence(0, end));
+    return collapseSpaces(text.subSequence(0, end)).stripTrailing();
   }
 
   private void append(int from, int to, int firstMatch, int count, StringBuilder out) {

@@ -38,7 +38,7 @@ final class Ranking {
     this.matches = matches;
     this.values = values;
     this.maxBytes = maxBytes;
-    rows = new TopRows(table, capacity, request.descending());
+    rows = new TopRows(table, capacity, request.descending(), request.reversesTies());
     if (!request.countsAll() && values.numbers != null) {
       matches.limitTo(new Matches.Top(values.numbers, request.descending(), capacity, this::wants));
     }

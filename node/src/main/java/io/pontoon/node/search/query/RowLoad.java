@@ -131,11 +131,15 @@ final class RowLoad {
     Field sorted = sortBy == null ? null : definition.field(sortBy);
     if (sorted != null) {
       stored.load(sorted.name(), sorted.identifier(), access.returnsArrays(), fields::put);
+      boolean isAlias = !sorted.name().equals(sorted.identifier());
+      if (isAlias && sorted.has(Field.Flag.SORTABLE) && !sorted.has(Field.Flag.UNF)) {
+        fields.computeIfPresent(sorted.name(), (_, text) -> ByteStrings.folded(text));
+      }
     }
     stored.loadAll(
         access.returnsArrays(),
         (name, value) -> {
-          if (definition.json() || !name.equals(definition.payloadField())) {
+          if (!definition.hides(name)) {
             fields.putIfAbsent(name, value);
           }
         });
@@ -153,10 +157,21 @@ final class RowLoad {
     String path = access.path(source);
     if (path != null && !fields.containsKey(name)) {
       stored.load(name, path, access.returnsArrays(), fields::put);
+      Field field = definition.field(source);
+      if (field != null && field.type() == FieldType.NUMERIC && !definition.json()) {
+        fields.computeIfPresent(name, (_, text) -> printed(text));
+      }
     }
     if (source.equals(KEY)) {
       fields.putIfAbsent(name, key);
     }
+  }
+
+  /** A number as Redis prints it, unless that would lose digits. */
+  private static String printed(String written) {
+    double number = ByteStrings.number(written);
+    String text = ByteStrings.shortNumber(number);
+    return Math.abs(number) < 1e12 && ByteStrings.number(text) == number ? text : written;
   }
 
   private void findTexts() {

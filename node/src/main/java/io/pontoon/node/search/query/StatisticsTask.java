@@ -43,6 +43,6 @@ public final class StatisticsTask implements QueryTask {
 
   @Override
   public long heapBytes() {
-    return BYTES_OF_TERM * (1L + (long) query.patterns().size() * Query.EXPANSIONS_MAX);
+    return BYTES_OF_TERM * (1L + (counter == null ? 0 : counter.expandedTerms()));
   }
 }

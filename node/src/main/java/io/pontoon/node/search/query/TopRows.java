@@ -18,6 +18,7 @@ final class TopRows {
   private final DocumentTable table;
   private final int capacity;
   private final boolean descending;
+  private final boolean reversesTies;
 
   /** Each array has one spare element at {@link #size}, which holds the row on offer. */
   private int[] documents = new int[16];
@@ -28,7 +29,8 @@ final class TopRows {
   private int sorted;
   private long textBytes;
 
-  TopRows(DocumentTable table, int capacity, boolean descending) {
+  TopRows(DocumentTable table, int capacity, boolean descending, boolean reversesTies) {
+    this.reversesTies = reversesTies;
     this.table = table;
     this.capacity = capacity;
     this.descending = descending;
@@ -117,7 +119,11 @@ final class TopRows {
   private boolean isWorse(int one, int other) {
     int order = Row.compare(numbers[one], numbers[other], descending);
     order = order != 0 ? order : Row.compare(texts[one], texts[other], descending);
-    return (order != 0 ? order : table.compareKeys(documents[one], documents[other])) > 0;
+    if (order != 0) {
+      return order > 0;
+    }
+    int byKey = table.compareKeys(documents[one], documents[other]);
+    return reversesTies ? byKey < 0 : byKey > 0;
   }
 
   private void swap(int one, int other) {

@@ -6,16 +6,24 @@ import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.Trait;
 import io.pontoon.common.env.Randomness;
 import io.pontoon.common.resp.Args;
+import io.pontoon.common.resp.RespWriter;
+import io.pontoon.common.search.SearchSetting;
+import io.pontoon.common.topology.ClusterVersion;
+import io.pontoon.router.cluster.group.RouteTable;
 import io.pontoon.router.cluster.reply.Failure;
+import io.pontoon.router.cluster.reply.ReplyScan;
 import io.pontoon.router.cluster.reply.ReplySink;
 import io.pontoon.router.request.ClientContext;
 import io.pontoon.router.request.ClientSession;
+import io.pontoon.router.request.Handler;
 import io.pontoon.router.request.Handlers;
 import io.pontoon.router.request.Request;
 import io.pontoon.router.request.RouterLoop;
 import io.pontoon.router.request.Routing;
 import io.pontoon.router.search.Caller;
+import io.pontoon.router.search.ConfigCommand;
 import io.pontoon.router.search.PlannedPort;
+import io.pontoon.router.search.SearchCommand;
 import io.pontoon.router.search.SearchCommands;
 import io.pontoon.router.search.SearchContext;
 import io.pontoon.router.transaction.RetryDriver;
@@ -23,7 +31,12 @@ import io.pontoon.router.transaction.TransactionCoordinator;
 import io.pontoon.router.transaction.plan.PlannedBatch;
 import io.pontoon.router.transaction.plan.PlannedTransaction;
 import io.pontoon.router.transaction.plan.Planner;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 
 /** Runs FT commands for clients, and for their transactions and scripts. One for each loop. */
@@ -67,6 +80,80 @@ public final class SearchHandlers {
         own.spec(),
         own.args(),
         reply -> sink.onReply(reply, 0, reply.length));
+  }
+
+  /** Adds the options of search, which are in the catalog, to the handler of CONFIG SET. */
+  public Handler configSet(Handler others) {
+    return request -> {
+      Args args = request.args();
+      boolean isOurs =
+          args.count() % 2 == 1
+              && IntStream.range(0, args.count() / 2)
+                  .anyMatch(i -> isSearchOption(args.text(2 * i + 1)));
+      if (isOurs && hasCatalog()) {
+        runConfig(request, ConfigCommand::configSet, reply -> reply);
+      } else {
+        others.run(request);
+      }
+    };
+  }
+
+  /**
+   * The handler of CONFIG GET. Operators need the other options during an outage too, so a pattern
+   * that matches some of them leaves out the options of search if the catalog cannot be read.
+   */
+  public Handler configGet(BiConsumer<Args, RespWriter> others) {
+    return request -> {
+      RespWriter out = new RespWriter(256).protocol(request.session().resp3());
+      others.accept(request.args(), out);
+      byte[] rest = out.toBytes();
+      List<SearchSetting> ours = ConfigCommand.matching(request.args());
+      if (ours.isEmpty() || !hasCatalog()) {
+        request.answer(rest);
+      } else {
+        runConfig(request, ConfigCommand.configGet(ours), reply -> joined(rest, reply));
+      }
+    };
+  }
+
+  private static boolean isSearchOption(String name) {
+    return name.toLowerCase(Locale.ROOT).startsWith(SearchSetting.CONFIG_PREFIX);
+  }
+
+  private boolean hasCatalog() {
+    RouteTable routes = loop.clusterClient().table();
+    return routes != null && routes.map().effectiveVersion() >= ClusterVersion.MODULE_TYPES;
+  }
+
+  private static byte[] joined(byte[] rest, byte[] ours) {
+    if (ReplyScan.isError(ours, 0)) {
+      return ReplyScan.number(rest, 0) == 0 ? ours : rest;
+    }
+    RespWriter out = new RespWriter(rest.length + ours.length).protocol(rest[0] == '%');
+    out.map((int) (ReplyScan.number(rest, 0) + ReplyScan.number(ours, 0)) / (out.resp3() ? 1 : 2));
+    for (byte[] map : List.of(rest, ours)) {
+      int first = ReplyScan.afterLine(map, 0);
+      out.raw(map, first, map.length - first);
+    }
+    return out.toBytes();
+  }
+
+  private void runConfig(Request request, SearchCommand handler, UnaryOperator<byte[]> finish) {
+    Request own = request.keep();
+    own.client()
+        .alone(
+            own.reply(),
+            sink ->
+                commands.run(
+                    new ClientPort(own, routing, get, planned),
+                    caller(own.client(), 0, own.session().resp3()),
+                    own.spec(),
+                    own.args(),
+                    handler,
+                    part -> {
+                      byte[] reply = finish.apply(part);
+                      sink.onReply(reply, 0, reply.length);
+                    }));
   }
 
   /** Runs a command of a MULTI block or a script. A failure of the cluster ends all of that. */

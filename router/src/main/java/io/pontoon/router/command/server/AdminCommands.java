@@ -38,15 +38,13 @@ final class AdminCommands {
 
   private final RouterFacts facts;
 
-  private final ConfigParameters config;
   private final InfoReply info;
   private final FanOut fanOut;
 
-  AdminCommands(RouterFacts facts, ConfigParameters config, FanOut fanOut) {
+  AdminCommands(RouterFacts facts, FanOut fanOut) {
     this.fanOut = fanOut;
     this.facts = facts;
 
-    this.config = config;
     this.info = new InfoReply(facts);
   }
 
@@ -62,8 +60,7 @@ final class AdminCommands {
           client.closeWhenWritten();
           to.ok();
         });
-    commands.bindWriting("config|get", (args, client, to) -> config.get(args, to));
-    commands.bind("config|set", config::set);
+
     commands.bind("info", this::info);
     commands.bind("memory|stats", memory(MemoryReport::stats));
     commands.bind("memory|doctor", memory((report, to) -> to.verbatim("txt", report.doctor())));

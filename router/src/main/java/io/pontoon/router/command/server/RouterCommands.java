@@ -7,6 +7,7 @@ import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.router.command.cluster.ClusterCommands;
 import io.pontoon.router.command.cluster.RaftCommands;
+import io.pontoon.router.command.search.SearchHandlers;
 import io.pontoon.router.request.ClientContext;
 import io.pontoon.router.request.Handler;
 import io.pontoon.router.request.Handlers;
@@ -45,7 +46,7 @@ public final class RouterCommands {
   }
 
   /** Call it after the other handlers: it takes the containers and cluster rows that are left. */
-  public void register(Handlers handlers) {
+  public void register(Handlers handlers, SearchHandlers search) {
     LocalCommands local = new LocalCommands(handlers);
     ConfigParameters config = new ConfigParameters(facts);
     CommandReplies commandReplies = new CommandReplies(facts.table());
@@ -58,7 +59,9 @@ public final class RouterCommands {
         "monitor", request -> loop.clients().monitors().add(request.client(), request.reply()));
     handlers.bind(
         "ratelimit", request -> loop.admission().report(request.client(), request.reply()));
-    new AdminCommands(facts, config, fanOut).register(local);
+    handlers.bind("config|get", search.configGet(config::get));
+    handlers.bind("config|set", search.configSet(local.handler(config::set)));
+    new AdminCommands(facts, fanOut).register(local);
     local.bind("stats", new StatsReply(facts).command(loop.admission()));
     new RaftCommands(facts, loop, routing).register(handlers, local);
     new AclCommands(facts).register(local);

@@ -1,0 +1,19 @@
+package io.pontoon.common.search.aggregate;
+
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * What each row of an aggregation's reply has.
+ *
+ * @param expands whether JSON and numbers have the types of RESP3
+ * @param sortColumn the column that WITHSORTKEYS shows; negative if the rows are not sorted
+ */
+@NullMarked
+record RowLayout(boolean hasContent, boolean expands, boolean hasSortKey, int sortColumn) {
+  static final RowLayout PLAIN = new RowLayout(true, false, false, -1);
+
+  /** The elements that a row adds to a reply in RESP2. */
+  int parts() {
+    return (hasContent ? 1 : 0) + (hasSortKey ? 1 : 0);
+  }
+}

@@ -1,0 +1,97 @@
+package io.pontoon.common.search.query;
+
+import io.pontoon.common.search.SearchSetting;
+import io.pontoon.common.search.Words;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * The settings that a query's result depends on. Its router passes them as an option, so that all
+ * groups use the same. It does so from cluster version 9 on; a query without the option is ordered
+ * as older nodes order it.
+ */
+@NullMarked
+public final class QuerySettings {
+  static final String OPTION = "_SETTINGS";
+
+  /** Stands among the settings for the score that BM25STD.NORM divides by. */
+  private static final String TOP_SCORE = "TOP_SCORE";
+
+  private static final List<SearchSetting> PASSED =
+      List.of(
+          SearchSetting.MINPREFIX,
+          SearchSetting.MAXPREFIXEXPANSIONS,
+          SearchSetting.MAXSEARCHRESULTS,
+          SearchSetting.MAXAGGREGATERESULTS,
+          SearchSetting.CURSOR_MAX_IDLE,
+          SearchSetting.DEFAULT_SCORER,
+          SearchSetting.BM25STD_TANH_FACTOR);
+
+  private final Map<String, String> values = new TreeMap<>();
+  private int wordCount;
+  private double topScore;
+
+  /**
+   * Inserts the option behind a query's text, where no incomplete option can take it as a value.
+   */
+  public static List<String> addTo(List<String> words, Map<String, String> settings) {
+    List<String> all = new ArrayList<>(List.of(words.getFirst(), OPTION, ""));
+    for (SearchSetting setting : PASSED) {
+      if (settings.containsKey(setting.name())) {
+        all.addAll(List.of(setting.name(), setting.value(settings)));
+      }
+    }
+    all.set(2, Integer.toString(all.size() - 3));
+    all.addAll(words.subList(1, words.size()));
+    return all;
+  }
+
+  /** Adds the best score of all groups to the words that {@link #addTo} has returned. */
+  public static List<String> withTopScore(List<String> words, double score) {
+    List<String> all = new ArrayList<>(words);
+    all.set(2, Integer.toString(Integer.parseInt(all.get(2)) + 2));
+    all.addAll(3, List.of(TOP_SCORE, Double.toString(score)));
+    return all;
+  }
+
+  void read(Words words) {
+    Words pairs = new Words(words.counted(OPTION));
+    wordCount = 2 + pairs.remaining();
+    topScore = pairs.accept(TOP_SCORE) ? pairs.nextDouble(OPTION) : 0;
+    for (SearchSetting setting : PASSED) {
+      if (pairs.accept(setting.name())) {
+        set(setting, pairs.next(OPTION));
+      }
+    }
+  }
+
+  void set(SearchSetting setting, String value) {
+    values.put(setting.name(), setting.normalize(value));
+  }
+
+  /** Whether the query has the option, and so follows the rules of Redis 8. */
+  public boolean arePresent() {
+    return wordCount > 0;
+  }
+
+  /** The words of the option, which a position in an error does not count. */
+  public int wordCount() {
+    return wordCount;
+  }
+
+  public int number(SearchSetting setting) {
+    return setting.number(values);
+  }
+
+  String text(SearchSetting setting) {
+    return setting.value(values);
+  }
+
+  /** 0 while it is not known. */
+  public double topScore() {
+    return topScore;
+  }
+}

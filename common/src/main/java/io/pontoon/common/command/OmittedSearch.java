@@ -12,7 +12,6 @@ final class OmittedSearch {
   /** What the command is for, and what to use instead; null for any other name. */
   static @Nullable String feature(String name) {
     return switch (name.toUpperCase(Locale.ROOT)) {
-      case "FT.PROFILE" -> "profiler; FT.EXPLAIN shows how a query is parsed";
       case "FT.SYNADD" -> "numbered synonym groups of RediSearch 1; use FT.SYNUPDATE";
       case "FT.ADD", "FT.SAFEADD", "FT.DEL", "FT.GET", "FT.MGET" ->
           "document commands of RediSearch 1; use HSET, DEL and HGETALL";

@@ -1,6 +1,5 @@
 package io.pontoon.common.search;
 
-import io.pontoon.common.resp.DoubleText;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.common.search.IndexDefinition.Option;
 import java.util.Arrays;
@@ -16,6 +15,9 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public final class DefinitionInfo {
+  /** With more text fields, Redis implies MAXTEXTFIELDS. */
+  private static final int NARROW_FIELDS_MAX = 32;
+
   private DefinitionInfo() {}
 
   /** The number of names and values that {@link #write} adds to a map. */
@@ -31,18 +33,18 @@ public final class DefinitionInfo {
   /** Writes the four entries that precede the figures. */
   public static void writeHead(IndexDefinition definition, RespWriter out) {
     out.simple("index_name");
-    value(definition.name(), out);
+    NestedReply.write(definition.name(), out);
     out.simple("index_options");
-    value(
+    NestedReply.write(
         Arrays.stream(Option.values())
-            .filter(option -> option != Option.SKIPINITIALSCAN && definition.has(option))
+            .filter(option -> isListed(option, definition))
             .map(Option::name)
             .toList(),
         out);
     out.simple("index_definition");
     Map<String, Object> keys = keys(definition);
     out.map(keys.size());
-    entries(keys, out);
+    NestedReply.entries(keys, out);
     out.simple("attributes");
     out.array(definition.fields().size());
     definition.fields().forEach(field -> attribute(field, out));
@@ -58,6 +60,20 @@ public final class DefinitionInfo {
     }
   }
 
+  private static boolean isListed(Option option, IndexDefinition definition) {
+    return switch (option) {
+      case SKIPINITIALSCAN -> false;
+      case NOHL -> definition.has(option) || definition.has(Option.NOOFFSETS);
+      case MAXTEXTFIELDS ->
+          definition.has(option)
+              || definition.fields().stream()
+                      .filter(field -> field.type() == FieldType.TEXT)
+                      .count()
+                  > NARROW_FIELDS_MAX;
+      default -> definition.has(option);
+    };
+  }
+
   private static Map<String, Object> keys(IndexDefinition definition) {
     Map<String, Object> keys = new LinkedHashMap<>();
     keys.put("key_type", definition.json() ? "JSON" : "HASH");
@@ -70,7 +86,10 @@ public final class DefinitionInfo {
     keys.put("default_score", definition.score());
     keys.compute("score_field", (_, _) -> definition.scoreField());
     keys.compute("payload_field", (_, _) -> definition.payloadField());
-    keys.put("indexes_all", "false");
+    keys.put("indexes_all", Boolean.toString(definition.indexesAll()));
+    if (definition.idleSeconds() > 0) {
+      keys.put("temporary", Long.toString(definition.idleSeconds()));
+    }
     return keys;
   }
 
@@ -83,16 +102,22 @@ public final class DefinitionInfo {
       case TEXT -> values.put("WEIGHT", field.weight());
       case TAG -> values.put("SEPARATOR", field.separator());
       case VECTOR -> addVector(field.vector(), values);
+      case GEOSHAPE ->
+          values.put("coord_system", field.has(Field.Flag.FLAT) ? "FLAT" : "SPHERICAL");
       case NUMERIC, GEO -> {}
     }
-    List<String> flags = field.flags().stream().map(Field.Flag::name).toList();
+    List<String> flags =
+        field.flags().stream()
+            .filter(flag -> flag != Field.Flag.FLAT)
+            .map(Field.Flag::name)
+            .toList();
     if (out.resp3()) {
       values.put("flags", flags);
       out.map(values.size());
-      entries(values, out);
+      NestedReply.entries(values, out);
     } else {
       out.array(2 * values.size() + flags.size());
-      entries(values, out);
+      NestedReply.entries(values, out);
       flags.forEach(out::simple);
     }
   }
@@ -102,36 +127,21 @@ public final class DefinitionInfo {
     values.put("data_type", vector.type());
     values.put("dim", vector.dimension());
     values.put("distance_metric", vector.metric());
-    if (vector.hnsw()) {
+    VectorOptions.Vamana vamana = vector.vamana();
+    if (vamana != null) {
+      values.put("graph_max_degree", vamana.degree());
+      values.put("construction_window_size", vector.efConstruction());
+      values.put(
+          "compression", vamana.compression().isEmpty() ? "NO_COMPRESSION" : vamana.compression());
+      if (vamana.trainingThreshold() > 0) {
+        values.put("training_threshold", vamana.trainingThreshold());
+      }
+      if (vamana.reducedDimension() > 0) {
+        values.put("reduced_dim", vamana.reducedDimension());
+      }
+    } else if (vector.hnsw()) {
       values.put("M", vector.m());
       values.put("ef_construction", vector.efConstruction());
-    }
-  }
-
-  private static void entries(Map<String, Object> values, RespWriter out) {
-    values.forEach(
-        (name, value) -> {
-          out.simple(name);
-          value(value, out);
-        });
-  }
-
-  private static void value(Object value, RespWriter out) {
-    switch (value) {
-      case Integer number -> out.integer(number);
-      case Double number -> out.number(DoubleText.of(number));
-      case List<?> list -> {
-        out.array(list.size());
-        list.forEach(element -> value(element, out));
-      }
-      default -> {
-        String text = value.toString();
-        if (text.chars().allMatch(c -> c >= ' ' && c <= '~')) {
-          out.simple(text);
-        } else {
-          out.bulk(text);
-        }
-      }
     }
   }
 }

@@ -30,6 +30,8 @@ public record Field(
 
   /** The options without a value, in the order in which FT.INFO lists them. */
   public enum Flag {
+    /** The coordinates of shapes are Cartesian, and not longitudes and latitudes. */
+    FLAT,
     CASESENSITIVE,
     SORTABLE,
     UNF,

@@ -9,5 +9,6 @@ public enum FieldType {
   TAG,
   NUMERIC,
   GEO,
-  VECTOR
+  VECTOR,
+  GEOSHAPE
 }

@@ -18,6 +18,8 @@ public final class IndexDefinition {
 
   private static final int WORD_MAX = 4096;
   private static final int LIST_MAX = 1024;
+  private static final int STEMMED_MIN = SearchSetting.MINSTEMLEN.number(Map.of());
+  private static final int SOUNDED_MIN = SearchSetting.MIN_PHONETIC_TERM_LEN.number(Map.of());
   private static final Set<String> DEFAULT_STOP_WORDS =
       Set.of(
           ("a an and are as at be but by for if in into is it no not of on or such that the their"
@@ -42,6 +44,10 @@ public final class IndexDefinition {
   private List<String> prefixes = List.of("");
   private Language language = Language.ENGLISH;
   private double score = 1;
+  private boolean indexesAll;
+  private long idleSeconds;
+  private int stemmedMin = STEMMED_MIN;
+  private int soundedMin = SOUNDED_MIN;
   private @Nullable String filter;
   private @Nullable String languageField;
   private @Nullable String scoreField;
@@ -59,6 +65,9 @@ public final class IndexDefinition {
             "Unknown argument `" + SearchException.excerpt(words.next()) + "`");
       }
     }
+    if (!(score >= 0 && score <= 1)) {
+      throw new SearchException("Invalid score: it must be between 0 and 1");
+    }
     fieldsByName = SchemaParser.parse(words, json, List.of());
     fields = List.copyOf(fieldsByName.values());
   }
@@ -66,6 +75,33 @@ public final class IndexDefinition {
   /** Parses the arguments of FT.CREATE, which begin with the index's name. */
   public static IndexDefinition parse(List<String> words) {
     return new IndexDefinition(new Words(words));
+  }
+
+  /**
+   * The same for a new index. It keeps the settings that decide what is stored, so that replicas
+   * which build it at different times agree.
+   */
+  public static IndexDefinition parse(List<String> words, Map<String, String> settings) {
+    List<String> all = new ArrayList<>(words);
+    for (SearchSetting setting :
+        List.of(SearchSetting.MINSTEMLEN, SearchSetting.MIN_PHONETIC_TERM_LEN)) {
+      all.addAll(1, List.of("_" + setting.name(), setting.value(settings)));
+    }
+    return parse(all);
+  }
+
+  /** Whether members of cluster version 8 can read it. */
+  public boolean fitsVersion8() {
+    return idleSeconds == 0
+        && language.hasStemmer()
+        && fields.stream()
+            .allMatch(
+                field ->
+                    field.type() == FieldType.VECTOR
+                        ? field.vector().fitsVersion8()
+                        : field.type() != FieldType.GEOSHAPE)
+        && stemmedMin == STEMMED_MIN
+        && soundedMin == SOUNDED_MIN;
   }
 
   /** Applies the arguments of FT.ALTER that follow the index's name. */
@@ -103,6 +139,14 @@ public final class IndexDefinition {
     addIfPresent(words, "LANGUAGE_FIELD", languageField);
     addIfPresent(words, "SCORE_FIELD", scoreField);
     addIfPresent(words, "PAYLOAD_FIELD", payloadField);
+    addIfPresent(words, "INDEXALL", indexesAll ? "ENABLE" : null);
+    addIfPresent(words, "TEMPORARY", idleSeconds == 0 ? null : Long.toString(idleSeconds));
+    addIfPresent(
+        words, "_MINSTEMLEN", stemmedMin == STEMMED_MIN ? null : Integer.toString(stemmedMin));
+    addIfPresent(
+        words,
+        "_MIN_PHONETIC_TERM_LEN",
+        soundedMin == SOUNDED_MIN ? null : Integer.toString(soundedMin));
     options.forEach(option -> words.add(option.name()));
     if (stopWords != null) {
       words.addAll(List.of("STOPWORDS", Integer.toString(stopWords.size())));
@@ -158,6 +202,26 @@ public final class IndexDefinition {
   /** The expression that a key must satisfy to be indexed. */
   public @Nullable String filter() {
     return filter;
+  }
+
+  /** For how long a TEMPORARY index may be unused; 0 for a permanent one. */
+  public long idleSeconds() {
+    return idleSeconds;
+  }
+
+  /** The bytes of the shortest word whose stem is stored. */
+  public int stemmedMin() {
+    return stemmedMin;
+  }
+
+  /** The bytes of the shortest word whose phonetic code is stored. */
+  public int soundedMin() {
+    return soundedMin;
+  }
+
+  /** Every index lists all its documents, so only FT.INFO reads this hint. */
+  boolean indexesAll() {
+    return indexesAll;
   }
 
   public Language language() {
@@ -237,13 +301,18 @@ public final class IndexDefinition {
       languageField = value(words, "LANGUAGE_FIELD");
     } else if (words.accept("SCORE")) {
       score = ByteStrings.number(words.next("SCORE"));
-      if (!(score >= 0 && score <= 1)) {
-        throw new SearchException("Invalid score: it must be between 0 and 1");
-      }
+
     } else if (words.accept("SCORE_FIELD")) {
       scoreField = value(words, "SCORE_FIELD");
     } else if (words.accept("PAYLOAD_FIELD")) {
       payloadField = value(words, "PAYLOAD_FIELD");
+    } else if (words.accept("TEMPORARY")) {
+      long seconds = words.nextLong("TEMPORARY", -1, Long.MAX_VALUE);
+      idleSeconds = seconds < 0 ? 0 : Math.clamp(seconds, 1, Integer.MAX_VALUE);
+    } else if (words.accept("_MINSTEMLEN")) {
+      stemmedMin = words.nextInt("MINSTEMLEN", 1, Integer.MAX_VALUE);
+    } else if (words.accept("_MIN_PHONETIC_TERM_LEN")) {
+      soundedMin = words.nextInt("MIN_PHONETIC_TERM_LEN", 1, Integer.MAX_VALUE);
     } else {
       return false;
     }
@@ -253,20 +322,23 @@ public final class IndexDefinition {
   private boolean readIndexOption(Words words) {
     if (words.accept("STOPWORDS")) {
       Set<String> sorted = new TreeSet<>();
-      list(words, "STOPWORDS").forEach(word -> sorted.add(ByteStrings.lowerCase(word)));
+      // Redis ignores the words beyond its limit.
+      words.counted("STOPWORDS").stream()
+          .limit(LIST_MAX)
+          .forEach(
+              word -> sorted.add(ByteStrings.lowerCase(bounded(word, "A value of STOPWORDS"))));
       stopWords = Collections.unmodifiableSet(sorted);
       return true;
     }
     if (words.accept("INDEXALL")) {
-      // Every index lists all its documents, so this hint is only validated.
-      if (!words.accept("ENABLE") && !words.accept("DISABLE")) {
+      indexesAll = words.accept("ENABLE");
+      if (!indexesAll && !words.accept("DISABLE")) {
         throw new SearchException("Invalid argument for `INDEXALL`, use ENABLE/DISABLE");
       }
       return true;
     }
-    if (words.accept("TEMPORARY")) {
-      throw new SearchException(
-          "TEMPORARY indexes are not supported; remove the index with FT.DROPINDEX");
+    if (words.accept("NOSCOREIDX") || words.accept("ASYNC")) {
+      return true; // Redis accepts these old options without effect.
     }
     for (Option option : Option.values()) {
       if (words.accept(option.name())) {

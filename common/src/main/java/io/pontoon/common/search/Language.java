@@ -4,13 +4,14 @@ import java.util.Locale;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** The languages that have a stemmer. */
+/** The languages of texts. All but Chinese and Tagalog have a stemmer. */
 @NullMarked
 public enum Language {
   ARABIC,
   ARMENIAN,
   BASQUE,
   CATALAN,
+  CHINESE,
   DANISH,
   DUTCH,
   ENGLISH,
@@ -32,6 +33,7 @@ public enum Language {
   SERBIAN,
   SPANISH,
   SWEDISH,
+  TAGALOG,
   TAMIL,
   TURKISH,
   YIDDISH;
@@ -49,12 +51,13 @@ public enum Language {
   public static Language parse(String name, String error) {
     Language language = find(name);
     if (language == null) {
-      throw new SearchException(
-          name.equalsIgnoreCase("chinese")
-              ? error + ": Chinese segmentation is not supported; separate words with spaces"
-              : error);
+      throw new SearchException(error);
     }
     return language;
+  }
+
+  public boolean hasStemmer() {
+    return this != CHINESE && this != TAGALOG;
   }
 
   public String word() {

@@ -56,9 +56,12 @@ final class SchemaParser {
             ? IndexDefinition.bounded(words.next("AS"), "A field's name")
             : identifier;
     FieldType type = type(name);
-    VectorOptions vector = type == FieldType.VECTOR ? VectorOptions.parse(words) : null;
+    VectorOptions vector = type == FieldType.VECTOR ? new VectorParser(words).parse() : null;
     if (type == FieldType.TAG && !json) {
       separator = ",";
+    }
+    if (type == FieldType.GEOSHAPE && !beginsField() && !flag(Flag.FLAT)) {
+      words.accept("SPHERICAL");
     }
     boolean more = true;
     while (more) {
@@ -66,7 +69,7 @@ final class SchemaParser {
     }
     if (flags.contains(Flag.NOINDEX) && flags.contains(Flag.INDEXMISSING)) {
       throw new SearchException(
-          "Field `" + name + "` cannot be defined with both `NOINDEX` and `INDEXMISSING`");
+          "Field cannot be defined with both `NOINDEX` and `INDEXMISSING` `" + name + "`");
     }
     if (flags.contains(Flag.SORTABLE)
         && (json || type == FieldType.NUMERIC || flags.contains(Flag.CASESENSITIVE))) {
@@ -85,8 +88,7 @@ final class SchemaParser {
         return type;
       }
     }
-    String reason = words.accept("GEOSHAPE") ? ": GEOSHAPE is not supported; use GEO points" : "";
-    throw new SearchException("Invalid field type for field `" + name + "`" + reason);
+    throw new SearchException("Invalid field type for field `" + name + "`");
   }
 
   /** Whether the next word names a field, although it may be the keyword of an option. */

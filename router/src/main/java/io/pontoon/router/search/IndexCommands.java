@@ -35,8 +35,9 @@ final class IndexCommands {
       call.checkAccess(IndexDefinition.parse(words), false);
     }
     refuseTaken(call, call.catalog(), words.getFirst());
-    IndexDefinition definition = IndexDefinition.parse(words);
-    call.checkAccess(definition, false);
+    IndexDefinition definition = IndexDefinition.parse(words, call.catalog().settings());
+    // The expiry of a TEMPORARY index deletes its keys.
+    call.checkAccess(definition, definition.idleSeconds() > 0);
     IndexEntry entry = entry(call, definition, List.of(), call.context().unixMillis() + NEW_MILLIS);
     check(
         call,
@@ -45,7 +46,10 @@ final class IndexCommands {
             call.change(
                 catalog -> {
                   refuseTaken(call, catalog, entry.name());
-                  return catalog.with(entry);
+                  long expiry = TemporaryIndexes.expiry(definition, call.context().unixMillis());
+                  return definition.idleSeconds() == 0
+                      ? catalog.with(entry)
+                      : catalog.with(entry).withExpiry(entry, expiry);
                 }));
   }
 
@@ -62,6 +66,9 @@ final class IndexCommands {
   }
 
   private static void check(SearchCall call, KnownIndex index, Runnable then) {
+    if (!index.definition().fitsVersion8()) {
+      call.context().requireFeatures("this definition");
+    }
     call.scatter(index, QueryKind.CHECK, List.of(), NONE, results -> then.run());
   }
 
@@ -79,18 +86,33 @@ final class IndexCommands {
         entry(call, definition, old.entry().aliases(), old.entry().partialUntil()), definition);
   }
 
+  /** As in Redis, a TEMPORARY index takes its documents with it. */
   static void dropIndex(SearchCall call) {
-    drop(call, hasOption(call, "DD"));
+    if (isForcedToKeep(call) || hasOption(call, "DD")) {
+      drop(call, !isForcedToKeep(call));
+      return;
+    }
+    KnownIndex index =
+        call.index(call.catalog(), call.words().getFirst(), SearchCall.UNKNOWN_INDEX);
+    call.whenConfirmed(() -> drop(call, index.definition().idleSeconds() > 0));
+  }
+
+  /** A source of an import sends this option to its replicas. */
+  private static boolean isForcedToKeep(SearchCall call) {
+    return call.words().size() == 2 && call.words().get(1).equalsIgnoreCase("_FORCEKEEPDOCS");
   }
 
   /** FT.DROP, which deletes the documents by default. */
   static void drop(SearchCall call) {
-    drop(call, !hasOption(call, "KEEPDOCS"));
+    drop(call, !isForcedToKeep(call) && !hasOption(call, "KEEPDOCS"));
   }
 
   /** Old clients send an empty argument in place of the option. */
   private static boolean hasOption(SearchCall call, String option) {
     List<String> words = call.words();
+    if (words.size() > 2) {
+      throw new SearchException("ERR wrong number of arguments: the only option is " + option);
+    }
     boolean has = words.size() == 2 && words.get(1).equalsIgnoreCase(option);
     if (!has && words.size() > 1 && !(words.size() == 2 && words.get(1).isEmpty())) {
       throw new SearchException("Unknown argument: the only option is " + option);

@@ -216,7 +216,9 @@ public final class SearchCall {
     }
     IndexDefinition definition = context.catalog.definition(entry);
     checkAccess(definition, false);
-    return new KnownIndex(entry, definition);
+    KnownIndex index = new KnownIndex(entry, definition);
+    context.temporary.onUse(in, index);
+    return index;
   }
 
   /**

@@ -26,6 +26,7 @@ public final class SearchCommands {
     bind("ft.info", InfoCommand::run);
     bind("ft.search", QueryCommands::search);
     bind("ft.aggregate", AggregateCommand::run);
+    bind("ft.profile", ProfileCommand::run);
     bind("ft.cursor", CursorCommand::run);
     bind("ft.hybrid", HybridCommand::run);
     bind("ft.synupdate", SynonymCommands::update);

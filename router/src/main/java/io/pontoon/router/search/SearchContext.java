@@ -8,6 +8,7 @@ import io.pontoon.common.search.SearchException;
 import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.router.cluster.group.RouteTable;
 import io.pontoon.router.transaction.TransactionLoop;
+import io.pontoon.router.transaction.plan.PlannedTransaction;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
@@ -24,6 +25,7 @@ public final class SearchContext {
   final Cursors cursors;
   final Randomness randomness;
   final CatalogCache catalog;
+  final TemporaryIndexes temporary;
   final CommandSpec step;
 
   /** Who waits until an index, by its ID, is marked as backfilled. */
@@ -41,7 +43,8 @@ public final class SearchContext {
       TransactionLoop loop,
       Cursors cursors,
       Randomness randomness,
-      LongSupplier unixMillis) {
+      LongSupplier unixMillis,
+      Consumer<PlannedTransaction> transactions) {
     this.table = table;
     this.loop = loop;
     this.cursors = cursors;
@@ -49,6 +52,7 @@ public final class SearchContext {
     this.unixMillis = unixMillis;
     this.catalog = new CatalogCache(table, loop);
     this.step = table.internal("search_step");
+    this.temporary = new TemporaryIndexes(this, transactions);
   }
 
   public TransactionLoop loop() {
@@ -80,6 +84,7 @@ public final class SearchContext {
   /** Every 100 ms. */
   public void onTimer() {
     catalog.onTimer();
+    temporary.onTimer();
     cursors.onTimer(loop.now());
   }
 

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -117,7 +118,37 @@ public record SearchCatalog(
   public SearchCatalog without(IndexEntry index) {
     List<IndexEntry> others = indexes.stream().filter(each -> each.id() != index.id()).toList();
     return new SearchCatalog(revision, settings, others, lists)
-        .with(synonyms(index).withWords(SortedWords.EMPTY));
+        .with(synonyms(index).withWords(SortedWords.EMPTY))
+        .with(expiry(index, SortedWords.EMPTY));
+  }
+
+  /** When a TEMPORARY index expires, in Unix ms; {@link Long#MAX_VALUE} for another. */
+  public long expiresAt(IndexEntry index) {
+    return stored(expiry(index, SortedWords.EMPTY))
+        .words()
+        .after("")
+        .mapToLong(Long::parseLong)
+        .findFirst()
+        .orElse(Long.MAX_VALUE);
+  }
+
+  public SearchCatalog withExpiry(IndexEntry index, long unixMillis) {
+    return with(expiry(index, new SortedWords(unixMillis + "\0")));
+  }
+
+  /** The TEMPORARY indexes that expire before this time. */
+  public List<IndexEntry> expiredAt(long unixMillis) {
+    return lists.stream()
+        .filter(
+            list ->
+                list.kind() == WordList.Kind.EXPIRY
+                    && list.words().after("").anyMatch(time -> Long.parseLong(time) < unixMillis))
+        .flatMap(list -> Stream.ofNullable(named(list.keyspace(), list.name())))
+        .toList();
+  }
+
+  private static WordList expiry(IndexEntry index, SortedWords time) {
+    return new WordList(WordList.Kind.EXPIRY, index.keyspace(), index.name(), time);
   }
 
   /** The dictionary with this name; without words if there is none. */

@@ -7,7 +7,7 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * A spelling dictionary, or the synonyms of an index, in the {@link SearchCatalog}.
+ * A spelling dictionary, or the synonyms or expiry of an index, in the {@link SearchCatalog}.
  *
  * @param keyspace the private keyspace that it belongs to; empty for the common one
  * @param name of the dictionary or the index
@@ -21,7 +21,9 @@ public record WordList(Kind kind, String keyspace, String name, SortedWords word
   public enum Kind {
     DICTIONARY,
     /** In the encoding of {@link Synonyms}. */
-    SYNONYMS
+    SYNONYMS,
+    /** One word: the Unix time in ms at which a TEMPORARY index expires. */
+    EXPIRY
   }
 
   /** Its name as users of the common keyspace write it. */

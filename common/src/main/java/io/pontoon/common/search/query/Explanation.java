@@ -133,11 +133,22 @@ public final class Explanation {
                   fixed(circle.latitude()),
                   fixed(circle.radius()),
                   circle.unit());
+      case Operator.Shape shape ->
+          "GEOSHAPE{" + number(shape.relation()) + " " + shape.text() + "}";
       case Operator.Missing missing -> "ISMISSING{" + missing.field().name() + "}";
       case Operator.Keys keys -> "IDS {" + String.join(",", keys.keys()) + "}";
       case Operator.VectorRange range ->
           "VECTOR {Vectors that are within %s distance radius from %s}"
               .formatted(ByteStrings.shortNumber(range.vector().radius()), target(range.vector()));
+    };
+  }
+
+  private static int number(Operator.Relation relation) {
+    return switch (relation) {
+      case CONTAINS -> 1;
+      case WITHIN -> 2;
+      case DISJOINT -> 3;
+      case INTERSECTS -> 4;
     };
   }
 

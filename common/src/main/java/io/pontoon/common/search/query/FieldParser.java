@@ -66,6 +66,11 @@ final class FieldParser {
     if (lexer.dialect() > 1 && lexer.peek().isKeyword("VECTOR_RANGE")) {
       return vectorRange(name);
     }
+    for (Operator.Relation relation : Operator.Relation.values()) {
+      if (lexer.dialect() > 1 && lexer.peek().isKeyword(relation.name())) {
+        return shape(name, relation);
+      }
+    }
     Bound first = bound();
     // Redis takes a single number only from dialect 2, but LangChain4j deletes with it in dialect
     // 1.
@@ -147,6 +152,14 @@ final class FieldParser {
               + " nearest neighbors");
     }
     return k;
+  }
+
+  private Clause shape(Token name, Operator.Relation relation) {
+    lexer.next();
+    Token text = lexer.expect(Kind.PARAMETER);
+    lexer.expect("]");
+    Field field = Objects.requireNonNull(operands.field(name, FieldType.GEOSHAPE));
+    return operands.leaf(new Operator.Shape(field, relation, operands.value(text)));
   }
 
   private Clause vectorRange(Token name) {

@@ -64,6 +64,17 @@ public sealed interface Operator {
     }
   }
 
+  /** How a document's shape lies to the query's. */
+  enum Relation {
+    CONTAINS,
+    WITHIN,
+    DISJOINT,
+    INTERSECTS
+  }
+
+  /** A comparison with a point or polygon in well-known text, which nodes parse. */
+  record Shape(Field field, Relation relation, String text) implements Operator {}
+
   record Missing(Field field) implements Operator {}
 
   record Keys(List<String> keys) implements Operator {}

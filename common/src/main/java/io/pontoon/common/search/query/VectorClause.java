@@ -111,6 +111,12 @@ public final class VectorClause {
         check(name, nearest && hnsw, count);
         efRuntime = (int) Math.min(number, VectorOptions.EF_MAX);
       }
+      case "SEARCH_WINDOW_SIZE", "SEARCH_BUFFER_CAPACITY" -> {
+        check(name, field.vector().vamana() != null, count);
+        efRuntime = (int) Math.min(Math.max(efRuntime, number), VectorOptions.EF_MAX);
+      }
+      case "USE_SEARCH_HISTORY" ->
+          check(name, field.vector().vamana() != null, value.matches("(?i)ON|OFF|AUTO"));
       case "EPSILON" -> {
         check(name, !nearest && hnsw, number > 0);
         epsilon = number;

@@ -8,6 +8,7 @@ import io.pontoon.common.search.SearchException;
 import io.pontoon.common.search.query.Operator.Logic;
 import io.pontoon.common.search.query.Operator.Origin;
 import io.pontoon.common.search.query.Operator.Term;
+import io.pontoon.common.search.text.Tokenizer;
 import io.pontoon.common.search.text.WordForms;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -32,6 +33,7 @@ final class WordExpansion {
   private final WordForms forms = new WordForms();
   private final BitSet stemmed = new BitSet();
   private final BitSet sounded = new BitSet();
+  private final IndexDefinition definition;
   private final Language language;
   private final Map<String, Set<String>> synonyms;
   private final String expander;
@@ -45,6 +47,7 @@ final class WordExpansion {
     this.expander = expander;
     this.synonyms = synonyms;
     this.language = language;
+    this.definition = definition;
     for (Field field : definition.fields()) {
       stemmed.set(field.number(), field.type() == FieldType.TEXT && !field.has(Field.Flag.NOSTEM));
       sounded.set(field.number(), !field.phonetic().isEmpty());
@@ -79,7 +82,11 @@ final class WordExpansion {
       variants.add(variant(sound, fields));
     }
     BitSet stemFields = fields == null ? null : stemmedAmong(fields);
-    if (uses("SBSTEM") && !(stemFields == null ? stemmed : stemFields).isEmpty()) {
+    if (uses("SBSTEM") && language == Language.CHINESE) {
+      addParts(term.text(), fields, variants);
+    } else if (uses("SBSTEM")
+        && language.hasStemmer()
+        && !(stemFields == null ? stemmed : stemFields).isEmpty()) {
       String stem = forms.stem(term.text(), language);
       variants.add(variant(WordForms.STEM_MARK + stem, stemFields));
       if (!stem.equals(term.text())) {
@@ -95,6 +102,20 @@ final class WordExpansion {
       clause.operator = Logic.OR;
       clause.children = variants;
       clause.weight = 1;
+    }
+  }
+
+  /** Chinese has no spaces, so a word of a query also matches if all words in it do. */
+  private void addParts(String text, @Nullable BitSet fields, List<Clause> variants) {
+    List<String> parts = new ArrayList<>();
+    for (Tokenizer words = new Tokenizer(text, language);
+        parts.size() <= ADDED_MAX && words.next(); ) {
+      if (!definition.isStopWord(words.word())) {
+        parts.add(words.word());
+      }
+    }
+    if (!parts.isEmpty() && !parts.equals(List.of(text)) && text.chars().anyMatch(c -> c >= 0x80)) {
+      variants.add(new Clause(Logic.AND, added(parts, fields)));
     }
   }
 

@@ -1,7 +1,11 @@
 package io.pontoon.common.search.text;
 
 import io.pontoon.common.search.ByteStrings;
+import io.pontoon.common.search.Language;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Splits a text into lower-case words at spaces, control characters and ASCII punctuation other
@@ -14,8 +18,29 @@ public final class Tokenizer {
   private int end;
   private boolean escaped;
 
+  private final boolean isChinese;
+  private @Nullable ChineseWords chinese;
+
+  /** The current word and those behind it, if they come from a run of Chinese characters. */
+  private final Deque<ChineseWords.Word> run = new ArrayDeque<>(0);
+
   public Tokenizer(String text) {
+    this(text, Language.ENGLISH);
+  }
+
+  public Tokenizer(String text, Language language) {
     this.text = text;
+    this.isChinese = language == Language.CHINESE;
+  }
+
+  /** The bytes of the character from U+2000 on that begins here; 0 for anything else. */
+  static int wideLength(String text, int at) {
+    if (at >= text.length() || text.charAt(at) < 0xe2) {
+      return 0;
+    }
+    String bytes =
+        text.substring(at, Math.min(text.length(), at + (text.charAt(at) < 0xf0 ? 3 : 4)));
+    return ByteStrings.encode(ByteStrings.decode(bytes)).equals(bytes) ? bytes.length() : 0;
   }
 
   public static boolean isWordByte(char c) {
@@ -51,13 +76,26 @@ public final class Tokenizer {
 
   /** Moves to the next word; returns false at the end. */
   public boolean next() {
+    run.pollFirst();
+    while (run.isEmpty() && !nextPlain()) {
+      if (end == text.length()) {
+        return false;
+      }
+      chinese = chinese == null ? new ChineseWords() : chinese;
+      end = chinese.split(text, end, run);
+    }
+    return true;
+  }
+
+  /** Returns false at the end, and before a run of Chinese characters. */
+  private boolean nextPlain() {
     start = end;
     while (start < text.length() && !isWordByte(text.charAt(start)) && !isEscape(text, start)) {
       start++;
     }
     end = start;
     escaped = false;
-    while (end < text.length()) {
+    while (end < text.length() && !(isChinese && wideLength(text, end) > 0)) {
       if (isWordByte(text.charAt(end))) {
         end++;
       } else if (isEscape(text, end)) {
@@ -71,15 +109,18 @@ public final class Tokenizer {
   }
 
   public String word() {
+    if (!run.isEmpty()) {
+      return run.getFirst().text();
+    }
     String raw = text.substring(start, end);
     return ByteStrings.lowerCase(escaped ? unescape(raw) : raw);
   }
 
   public int start() {
-    return start;
+    return run.isEmpty() ? start : run.getFirst().start();
   }
 
   public int end() {
-    return end;
+    return run.isEmpty() ? end : run.getFirst().end();
   }
 }

@@ -58,7 +58,7 @@ public final class WordForms {
   }
 
   public String stem(String word, Language language) {
-    if (word.length() > WORD_MAX) {
+    if (word.length() > WORD_MAX || !language.hasStemmer()) {
       return word;
     }
     SnowballStemmer stemmer = stemmers.computeIfAbsent(language, WordForms::stemmer);
@@ -75,6 +75,7 @@ public final class WordForms {
 
   private static SnowballStemmer stemmer(Language language) {
     return switch (language) {
+      case CHINESE, TAGALOG -> throw new IllegalArgumentException(language + " has no stemmer");
       case ARABIC -> new ArabicStemmer();
       case ARMENIAN -> new ArmenianStemmer();
       case BASQUE -> new BasqueStemmer();

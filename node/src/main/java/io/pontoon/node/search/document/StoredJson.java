@@ -42,10 +42,12 @@ final class StoredJson implements StoredDocument {
         forEach(
             field.identifier(),
             node -> {
-              if (node.kind() == JsonKind.ARRAY && field.type() != FieldType.VECTOR) {
-                node.forEachChild(element -> add(field, element, values));
+              if (node.kind() == JsonKind.ARRAY
+                  && field.type() != FieldType.VECTOR
+                  && field.type() != FieldType.GEOSHAPE) {
+                node.forEachChild(element -> add(field, element, true, values));
               } else {
-                add(field, node, values);
+                add(field, node, false, values);
               }
             });
     return matches == 0 ? null : values;
@@ -92,7 +94,7 @@ final class StoredJson implements StoredDocument {
     return lastsUntil;
   }
 
-  private boolean add(Field field, JsonNode node, List<Object> values) {
+  private boolean add(Field field, JsonNode node, boolean inArray, List<Object> values) {
     JsonKind kind = node.kind();
     FieldType type = field.type();
     if (type == FieldType.VECTOR && kind == JsonKind.ARRAY) {
@@ -107,10 +109,25 @@ final class StoredJson implements StoredDocument {
       values.add(string(node));
     } else if (kind != JsonKind.NULL) {
       throw new SearchException(
-          "Invalid JSON type: %s field `%s` cannot index a value of type %s"
-              .formatted(type, field.name(), kind.word()));
+          inArray ? wrongElement(type) : "Invalid JSON type: " + wrongValue(kind));
     }
     return true;
+  }
+
+  private static String wrongElement(FieldType type) {
+    return type == FieldType.NUMERIC
+        ? "NUMERIC fields can only contain numeric or nulls"
+        : "TEXT/TAG fields can only contain strings or nulls";
+  }
+
+  private static String wrongValue(JsonKind kind) {
+    return switch (kind) {
+      case STRING -> "String type can represent only TEXT, TAG, GEO or GEOMETRY field";
+      case INTEGER, NUMBER -> "Numeric type can represent only NUMERIC field";
+      case BOOLEAN -> "Boolean type can be represent only TAG field";
+      case ARRAY -> "Array type cannot represent GEOMETRY field";
+      case OBJECT, NULL -> "Object type can represent only GEOMETRY fields";
+    };
   }
 
   private String vector(Field field, JsonNode array) {

@@ -4,6 +4,7 @@ import io.pontoon.common.search.ByteStrings;
 import io.pontoon.common.search.Field;
 import io.pontoon.common.search.Field.Flag;
 import io.pontoon.common.search.FieldType;
+import io.pontoon.node.search.shape.ShapeIndex;
 import io.pontoon.node.search.table.Bits;
 import io.pontoon.node.search.table.TableMemory;
 import io.pontoon.node.search.vector.Metric;
@@ -25,6 +26,7 @@ public final class FieldIndex {
   private final @Nullable VectorIndex vectors;
   private final @Nullable SortTexts sortTexts;
   private final @Nullable Bits missing;
+  private final @Nullable ShapeIndex shapes;
 
   FieldIndex(TableMemory memory, Field field) {
     FieldType type = field.type();
@@ -36,6 +38,7 @@ public final class FieldIndex {
     vectors = type == FieldType.VECTOR ? new VectorIndex(vectorOptions(field)) : null;
     sortTexts =
         sortable && type != FieldType.NUMERIC ? new SortTexts(memory, !field.has(Flag.UNF)) : null;
+    shapes = type == FieldType.GEOSHAPE && indexed ? new ShapeIndex(memory) : null;
     missing = field.has(Flag.INDEXMISSING) ? new Bits(memory) : null;
   }
 
@@ -60,6 +63,10 @@ public final class FieldIndex {
     return sortTexts;
   }
 
+  public @Nullable ShapeIndex shapes() {
+    return shapes;
+  }
+
   public @Nullable Bits missing() {
     return missing;
   }
@@ -69,6 +76,9 @@ public final class FieldIndex {
   }
 
   void fit(int end) {
+    if (shapes != null) {
+      shapes.fit(end);
+    }
     if (tags != null) {
       tags.fit(end);
     }
@@ -90,6 +100,9 @@ public final class FieldIndex {
     }
     if (numbers != null) {
       numbers.set(document, values.codes, todo);
+    }
+    if (shapes != null) {
+      shapes.set(document, values.shape);
     }
     if (vectors != null) {
       vectors.put(

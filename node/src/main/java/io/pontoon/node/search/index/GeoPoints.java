@@ -2,6 +2,7 @@ package io.pontoon.node.search.index;
 
 import io.pontoon.common.search.ByteStrings;
 import io.pontoon.common.search.SearchException;
+import java.util.Locale;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -28,9 +29,12 @@ public final class GeoPoints {
       if (Math.abs(longitude) <= 180 && Math.abs(latitude) <= LATITUDE_MAX) {
         return code(longitude, latitude);
       }
+      if (!Double.isNaN(longitude) && !Double.isNaN(latitude)) {
+        throw new SearchException(
+            String.format(Locale.ROOT, "Invalid geo coordinates: %f, %f", longitude, latitude));
+      }
     }
-    throw new SearchException(
-        "Invalid geo string '" + SearchException.excerpt(text) + "': expected longitude,latitude");
+    throw new SearchException("Invalid geo string");
   }
 
   /** The code of a point, which is clamped to the valid coordinates. */

@@ -160,6 +160,7 @@ public final class IndexContents implements AutoCloseable {
       beginRemoval(documents.find(key, source));
       return;
     }
+    budget.spend(parsed.shapeWork());
     updateBytes = HEAP_OF_BYTE * (ParsedDocument.BYTES_MAX - reader.bytesLeft());
     changes++;
     if (documents.size() == 0) {

@@ -14,8 +14,7 @@ import org.jspecify.annotations.Nullable;
 /** Analyzes the texts of one document into the occurrences of its terms, in order of position. */
 @NullMarked
 final class Occurrences {
-  private static final int STEMMED_MIN = 4;
-  private static final int SOUNDED_MIN = 3;
+
   private static final float STEM_WEIGHT = 0.2f;
   private static final int WEIGHT_MAX = 1 << 20;
 
@@ -70,7 +69,7 @@ final class Occurrences {
             if (text.isEmpty() && field.has(Field.Flag.INDEXEMPTY)) {
               addWord(field, text);
             }
-            tokenizer = new Tokenizer(text);
+            tokenizer = new Tokenizer(text, language);
           }
         }
         return false;
@@ -116,14 +115,16 @@ final class Occurrences {
     float weight = (float) field.weight();
     int id = terms.intern(word);
     length += addTerm(field, id, weight);
-    if (word.length() >= STEMMED_MIN && !field.has(Field.Flag.NOSTEM)) {
+    if (word.length() >= definition.stemmedMin() && !field.has(Field.Flag.NOSTEM)) {
       int stem = stems.intern(id, word, language);
       if (stem != Stems.NONE) {
         addTerm(field, stem, weight * STEM_WEIGHT);
       }
     }
     String sound =
-        word.length() < SOUNDED_MIN || field.phonetic().isEmpty() ? null : forms.sound(word);
+        word.length() < definition.soundedMin() || field.phonetic().isEmpty()
+            ? null
+            : forms.sound(word);
     if (sound != null) {
       addTerm(field, terms.intern(sound), weight);
     }

@@ -6,10 +6,12 @@ import io.pontoon.common.search.IndexDefinition;
 import io.pontoon.common.search.Language;
 import io.pontoon.common.search.SearchException;
 import io.pontoon.node.search.document.StoredDocument;
+import io.pontoon.node.search.shape.Shapes;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import org.locationtech.jts.geom.Geometry;
 
 /**
  * A document's validated values. All that can fail happens here, before the index changes.
@@ -32,6 +34,7 @@ record ParsedDocument(List<Values> fields, Language language, float score, List<
     final boolean missing;
     List<String> tags = List.of();
     long[] codes = NO_CODES;
+    @Nullable Geometry shape;
 
     Values(List<Object> read, boolean missing) {
       this.read = read;
@@ -43,11 +46,18 @@ record ParsedDocument(List<Values> fields, Language language, float score, List<
   static ParsedDocument of(IndexDefinition definition, StoredDocument stored) {
     List<Values> fields = new ArrayList<>(definition.fields().size());
     int tags = 0;
+    int points = 0;
     for (Field field : definition.fields()) {
       boolean unused = field.has(Field.Flag.NOINDEX) && !field.has(Field.Flag.SORTABLE);
-      fields.add(unused ? Values.NONE : convert(field, stored.values(field)));
+      fields.add(unused ? Values.NONE : convert(field, stored));
       tags += fields.getLast().tags.size();
       checkCount(tags);
+      Geometry shape = fields.getLast().shape;
+      points += shape == null ? 0 : shape.getNumPoints();
+      if (points > Shapes.POINTS_MAX) {
+        throw new SearchException(
+            "The shapes of a document are limited to " + Shapes.POINTS_MAX + " points");
+      }
     }
     Object name = optional(stored, definition.languageField());
     Language language = name instanceof String text ? Language.find(text) : null;
@@ -83,6 +93,15 @@ record ParsedDocument(List<Values> fields, Language language, float score, List<
     }
   }
 
+  /** The work that its shapes have taken. */
+  long shapeWork() {
+    long points = 0;
+    for (Values values : fields) {
+      points += values.shape == null ? 0 : 10 + values.shape.getNumPoints();
+    }
+    return points * Shapes.UNITS_OF_POINT;
+  }
+
   Values of(Field field) {
     return fields.isEmpty() ? Values.NONE : fields.get(field.number());
   }
@@ -91,7 +110,8 @@ record ParsedDocument(List<Values> fields, Language language, float score, List<
     return path == null ? null : stored.first(path);
   }
 
-  private static Values convert(Field field, @Nullable List<Object> read) {
+  private static Values convert(Field field, StoredDocument stored) {
+    List<Object> read = stored.values(field);
     if (read == null) {
       return new Values(List.of(), true);
     }
@@ -108,6 +128,14 @@ record ParsedDocument(List<Values> fields, Language language, float score, List<
         }
       }
       case VECTOR -> read.forEach(blob -> checkBlob(field, ((String) blob).length()));
+      case GEOSHAPE -> {
+        if (read.size() > 1) {
+          throw new SearchException("A GEOSHAPE field takes one shape, but its path has several");
+        }
+        if (!read.isEmpty()) {
+          values.shape = Shapes.parse((String) read.getFirst(), field, "Error indexing geoshape");
+        }
+      }
       case TEXT -> {}
     }
     return values;

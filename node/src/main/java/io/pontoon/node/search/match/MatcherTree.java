@@ -2,6 +2,7 @@ package io.pontoon.node.search.match;
 
 import io.pontoon.common.search.ByteStrings;
 import io.pontoon.common.search.Field;
+import io.pontoon.common.search.SearchException;
 import io.pontoon.common.search.query.Clause;
 import io.pontoon.common.search.query.Operator;
 import io.pontoon.common.search.query.Operator.Logic;
@@ -10,6 +11,8 @@ import io.pontoon.common.search.result.TextStatistics;
 import io.pontoon.node.search.index.IndexContents;
 import io.pontoon.node.search.index.NumberIndex;
 import io.pontoon.node.search.index.Terms;
+import io.pontoon.node.search.shape.ShapeIndex;
+import io.pontoon.node.search.shape.Shapes;
 import io.pontoon.node.search.table.Dictionary;
 import io.pontoon.node.search.vector.Candidates;
 import io.pontoon.node.search.vector.RangeSearch;
@@ -42,6 +45,7 @@ final class MatcherTree {
   private final Matcher root;
   private int size;
   private int expanded;
+  private int shapePoints;
 
   MatcherTree(
       Evaluation evaluation, Clause clause, TextStatistics statistics, Visibility visibility) {
@@ -117,6 +121,7 @@ final class MatcherTree {
       case Operator.Missing missing ->
           new BitsMatcher(
               evaluation, 0, Objects.requireNonNull(contents.field(missing.field()).missing()));
+      case Operator.Shape shape -> shape(shape, weight);
       case Operator.Keys keys -> keys(keys.keys().iterator());
       case Operator.VectorRange range -> vectorRange(range.vector(), weight);
     };
@@ -156,6 +161,28 @@ final class MatcherTree {
         new TermMatcher(
             evaluation, weight, terms, tagField, text, tagField == null ? fields : null));
     return unresolved.getLast();
+  }
+
+  private Matcher shape(Operator.Shape condition, double weight) {
+    ShapeIndex shapes = contents.field(condition.field()).shapes();
+    if (shapes == null) {
+      return nothing();
+    }
+    ShapeMatcher matcher = new ShapeMatcher(evaluation, weight, shapes, condition);
+    preparations.add(
+        () -> {
+          int points = matcher.prepare();
+          size += points; // A prepared point takes about the heap of a matcher.
+          shapePoints += points;
+          if (shapePoints > Shapes.POINTS_MAX) {
+            throw new SearchException(
+                "The shapes of a query are limited to "
+                    + Shapes.POINTS_MAX
+                    + " points; simplify them");
+          }
+          return true;
+        });
+    return matcher;
   }
 
   private Matcher keys(Iterator<String> keys) {

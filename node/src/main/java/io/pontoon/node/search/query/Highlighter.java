@@ -40,7 +40,7 @@ final class Highlighter {
     this.field = field;
     this.language = language;
     this.passages = passages;
-    tokenizer = new Tokenizer(passages.text());
+    tokenizer = new Tokenizer(passages.text(), language);
     for (MatchedTerm term : matched) {
       BitSet fields = term.fields();
       if (!field.has(Field.Flag.NOINDEX) && (fields == null || fields.get(field.number()))) {

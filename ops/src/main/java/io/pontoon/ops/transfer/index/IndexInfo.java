@@ -16,24 +16,37 @@ public final class IndexInfo {
   /** The entries of {@code index_definition} that are options of FT.CREATE with one value. */
   private static final Map<String, String> OPTIONS =
       Map.of(
-          "key_type", "ON",
-          "filter", "FILTER",
-          "default_language", "LANGUAGE",
-          "language_field", "LANGUAGE_FIELD",
-          "default_score", "SCORE",
-          "score_field", "SCORE_FIELD",
-          "payload_field", "PAYLOAD_FIELD");
+          "key_type",
+          "ON",
+          "filter",
+          "FILTER",
+          "default_language",
+          "LANGUAGE",
+          "language_field",
+          "LANGUAGE_FIELD",
+          "default_score",
+          "SCORE",
+          "score_field",
+          "SCORE_FIELD",
+          "payload_field",
+          "PAYLOAD_FIELD",
+          "temporary",
+          "TEMPORARY");
 
   /** The entries of a vector field, with their names in FT.CREATE. */
   private static final Map<String, String> VECTOR =
-      Map.of(
-          "data_type", "TYPE",
-          "dim", "DIM",
-          "distance_metric", "DISTANCE_METRIC",
-          "M", "M",
-          "ef_construction", "EF_CONSTRUCTION",
-          "ef_runtime", "EF_RUNTIME",
-          "epsilon", "EPSILON");
+      Map.ofEntries(
+          Map.entry("data_type", "TYPE"),
+          Map.entry("dim", "DIM"),
+          Map.entry("distance_metric", "DISTANCE_METRIC"),
+          Map.entry("M", "M"),
+          Map.entry("ef_construction", "EF_CONSTRUCTION"),
+          Map.entry("ef_runtime", "EF_RUNTIME"),
+          Map.entry("epsilon", "EPSILON"),
+          Map.entry("graph_max_degree", "GRAPH_MAX_DEGREE"),
+          Map.entry("construction_window_size", "CONSTRUCTION_WINDOW_SIZE"),
+          Map.entry("training_threshold", "TRAINING_THRESHOLD"),
+          Map.entry("reduced_dim", "REDUCE"));
 
   /** Identifier, alias and type come first, each behind its name. */
   private static final int FIELD_HEAD = 6;
@@ -78,6 +91,8 @@ public final class IndexInfo {
             (key, value) -> {
               if (key.equals("prefixes")) {
                 addCounted("PREFIX", texts(value), words);
+              } else if (key.equals("indexes_all") && text(value).equals("true")) {
+                words.addAll(List.of("INDEXALL", "ENABLE"));
               } else if (OPTIONS.containsKey(key)) {
                 words.addAll(List.of(OPTIONS.get(key), text(value)));
               }
@@ -111,6 +126,12 @@ public final class IndexInfo {
         algorithm = rest.next();
       } else if (VECTOR.containsKey(word) && rest.hasNext()) {
         parameters.addAll(List.of(VECTOR.get(word), rest.next()));
+      } else if (word.equals("compression") && rest.hasNext()) {
+        // Without Intel's library, Redis reports GlobalSQ8 for every compression.
+        String kind = rest.next().replace("GlobalSQ8", "LVQ8");
+        parameters.addAll(kind.equals("NO_COMPRESSION") ? List.of() : List.of("COMPRESSION", kind));
+      } else if (word.equals("coord_system") && rest.hasNext()) {
+        flags.add(rest.next());
       } else if (word.equals("SEPARATOR") && rest.hasNext()) {
         String separator = rest.next();
         flags.addAll(separator.isEmpty() ? List.of() : List.of(word, separator));

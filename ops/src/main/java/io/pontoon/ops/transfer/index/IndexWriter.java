@@ -167,7 +167,7 @@ public final class IndexWriter {
     if (reply.isError() && isAlreadyDone(reply)) {
       if (isSame(words, call("FT.INFO", List.of(name))) && !(isExact && replaces)) {
         reply = Reply.of('+', new byte[0]);
-      } else if (replaces && !call("FT.DROPINDEX", List.of(name)).isError()) {
+      } else if (replaces && !call("FT.DROP", List.of(name, "KEEPDOCS")).isError()) {
         reply = call("FT.CREATE", words);
       }
     }

@@ -21,6 +21,7 @@ final class WordListCommands {
 
   static List<List<String>> of(WordList list) {
     return switch (list.kind()) {
+      case EXPIRY -> List.of(); // A restored index gets its whole idle time, as in Redis.
       case DICTIONARY -> dictionary(list.qualifiedName(), list.words().after("").toList());
       case SYNONYMS ->
           synonyms(list.qualifiedName(), new Synonyms(list.words()).members().toList());

@@ -61,7 +61,12 @@ public final class SearchHandlers {
     this.commands =
         new SearchCommands(
             new SearchContext(
-                table, loop, loop.clients().cursors(), randomness, () -> loop.wallMicros() / 1000));
+                table,
+                loop,
+                loop.clients().cursors(),
+                randomness,
+                () -> loop.wallMicros() / 1000,
+                planned::run));
   }
 
   public void register(Handlers handlers) {

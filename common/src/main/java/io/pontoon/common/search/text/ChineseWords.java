@@ -1,0 +1,70 @@
+package io.pontoon.common.search.text;
+
+import com.ibm.icu.text.BreakIterator;
+import com.ibm.icu.text.Transliterator;
+import com.ibm.icu.util.ULocale;
+import io.pontoon.common.search.ByteStrings;
+import java.text.Normalizer;
+import java.util.Deque;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Finds the words in Chinese text with ICU's dictionary. Traditional characters are simplified
+ * first, so that each script finds the other.
+ */
+@NullMarked
+final class ChineseWords {
+  /** A longer run is split in windows, which bounds the time until its next word. */
+  private static final int WINDOW_BYTES = 768;
+
+  private static final Transliterator SIMPLIFIER = Transliterator.getInstance("Hant-Hans");
+
+  /** The simplified form of each character, or 0. Threads may race, as they write equal values. */
+  private static final char[] SIMPLIFIED = new char[1 << Character.SIZE];
+
+  /** A lower-case word, and its bytes in the text. */
+  record Word(String text, int start, int end) {}
+
+  private final BreakIterator breaks = BreakIterator.getWordInstance(ULocale.CHINESE);
+
+  /** Adds the first words of a run of wide characters, and returns where to continue. */
+  int split(String text, int from, Deque<Word> words) {
+    int to = from;
+    while (to - from < WINDOW_BYTES && Tokenizer.wideLength(text, to) > 0) {
+      to += Tokenizer.wideLength(text, to);
+    }
+    char[] characters = ByteStrings.decode(text.substring(from, to)).toCharArray();
+    for (int i = 0; i < characters.length; i++) {
+      characters[i] = simplified(characters[i]);
+    }
+    String run = new String(characters);
+    breaks.setText(run);
+    int at = from;
+    int first = 0;
+    for (int end = breaks.next(); end != BreakIterator.DONE; end = breaks.next()) {
+      if (end == run.length() && first > 0 && Tokenizer.wideLength(text, to) > 0) {
+        break; // The window may have cut its last word.
+      }
+      int start = at;
+      for (int left = run.codePointCount(first, end); left > 0; left--) {
+        at += Tokenizer.wideLength(text, at);
+      }
+      if (breaks.getRuleStatus() >= BreakIterator.WORD_NONE_LIMIT) {
+        String word = Normalizer.normalize(run.substring(first, end), Normalizer.Form.NFKC);
+        words.add(new Word(ByteStrings.lowerCase(ByteStrings.encode(word)), start, at));
+      }
+      first = end;
+    }
+    return at;
+  }
+
+  private static char simplified(char c) {
+    char known = SIMPLIFIED[c];
+    if (known == 0) {
+      String simple = SIMPLIFIER.transliterate(String.valueOf(c));
+      known = simple.length() == 1 ? simple.charAt(0) : c;
+      SIMPLIFIED[c] = known;
+    }
+    return known;
+  }
+}

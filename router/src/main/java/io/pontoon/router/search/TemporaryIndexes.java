@@ -1,0 +1,243 @@
+package io.pontoon.router.search;
+
+import io.pontoon.common.acl.Permissions;
+import io.pontoon.common.codec.ByteReader;
+import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.resp.Args;
+import io.pontoon.common.ring.Database;
+import io.pontoon.common.search.IndexDefinition;
+import io.pontoon.common.search.catalog.IndexEntry;
+import io.pontoon.common.search.catalog.QueryKind;
+import io.pontoon.common.search.catalog.SearchCatalog;
+import io.pontoon.router.cluster.ClusterClient;
+import io.pontoon.router.cluster.Submitter;
+import io.pontoon.router.cluster.group.ClientReads;
+import io.pontoon.router.cluster.group.GroupLink;
+import io.pontoon.router.cluster.reply.Failure;
+import io.pontoon.router.cluster.reply.ReplyScan;
+import io.pontoon.router.cluster.reply.ReplySink;
+import io.pontoon.router.limit.MemoryQuota;
+import io.pontoon.router.transaction.plan.PlannedTransaction;
+import io.pontoon.router.transaction.plan.Planner;
+import io.pontoon.router.transaction.plan.Procedure;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Renews TEMPORARY indexes when they are used, and drops them with their documents when they have
+ * expired. Every loop that knows an index does this, so each step is a transaction that reads the
+ * catalog again. A late step thus cannot delete the documents of a new index with the same name.
+ */
+@NullMarked
+final class TemporaryIndexes {
+  /** The expiry of an index that has lost documents, and so cannot be renewed any more. */
+  private static final long DOOMED = 0;
+
+  private static final long SLACK_MILLIS_MIN = 500;
+  private static final long PAUSE_NANOS = 500_000_000;
+  private static final int KEYS_OF_BATCH = 1024;
+  private static final Caller ROUTER =
+      new Caller("", Permissions.decode("~*\n&*\n+@all"), MemoryQuota.NONE, 0, false);
+
+  private final SearchContext context;
+  private final Consumer<PlannedTransaction> transactions;
+
+  /** The last use of each index that needs a renewal, in Unix ms by its ID. */
+  private final Map<Long, Long> uses = new TreeMap<>();
+
+  private boolean isBusy;
+  private long pausedAt;
+
+  TemporaryIndexes(SearchContext context, Consumer<PlannedTransaction> transactions) {
+    this.context = context;
+    this.transactions = transactions;
+  }
+
+  /** An index gets a quarter more than its idle time, so that few uses rewrite the catalog. */
+  static long expiry(IndexDefinition definition, long usedAt) {
+    long idle = definition.idleSeconds() * 1000;
+    return usedAt + idle + Math.max(SLACK_MILLIS_MIN, idle / 4);
+  }
+
+  void onUse(SearchCatalog catalog, KnownIndex index) {
+    long idle = index.definition().idleSeconds() * 1000;
+    if (idle > 0 && catalog.expiresAt(index.entry()) < context.unixMillis() + idle) {
+      uses.put(index.entry().id(), context.unixMillis());
+    }
+  }
+
+  /** Every 100 ms. */
+  void onTimer() {
+    if (isBusy) {
+      return;
+    }
+    if (!uses.isEmpty()) {
+      Map<Long, Long> batch = new TreeMap<>(uses);
+      transact(
+          call -> call.change(catalog -> renewed(catalog, batch)),
+          () -> batch.forEach(uses::remove));
+    } else if (Math.abs(context.loop.now() - pausedAt) > PAUSE_NANOS) {
+      SearchCatalog catalog = context.catalog.current();
+      if (!catalog.lists().isEmpty() && isPaused()) {
+        catalog
+            .expiredAt(Long.MAX_VALUE)
+            .forEach(
+                index -> onUse(catalog, new KnownIndex(index, context.catalog.definition(index))));
+      }
+      if (expired(catalog).isEmpty()) {
+        pausedAt = context.loop.now();
+      } else {
+        transact(this::deleteBatch, () -> {});
+      }
+    }
+  }
+
+  private SearchCatalog renewed(SearchCatalog before, Map<Long, Long> batch) {
+    SearchCatalog catalog = before;
+    for (Map.Entry<Long, Long> use : batch.entrySet()) {
+      IndexEntry index = catalog.byId(use.getKey());
+      if (index != null && catalog.expiresAt(index) != DOOMED) {
+        long expiry = expiry(context.catalog.definition(index), use.getValue());
+        catalog = catalog.withExpiry(index, Math.max(expiry, catalog.expiresAt(index)));
+      }
+    }
+    return catalog;
+  }
+
+  /** An import pauses all expiry. That counts as use, because queries still go to its source. */
+  private boolean isPaused() {
+    return context.loop.clusterClient().table().map().settings().number("expiry-paused-until")
+        > context.unixMillis();
+  }
+
+  private List<IndexEntry> expired(SearchCatalog catalog) {
+    return catalog.lists().isEmpty() || isPaused()
+        ? List.of()
+        : catalog.expiredAt(context.unixMillis());
+  }
+
+  private void deleteBatch(SearchCall call) {
+    List<IndexEntry> due = expired(call.catalog());
+    if (due.isEmpty()) {
+      call.replyOk();
+      return;
+    }
+    IndexEntry entry = due.getFirst();
+    KnownIndex index = new KnownIndex(entry.backfilled(), context.catalog.definition(entry));
+    call.scatter(
+        index,
+        QueryKind.KEYS,
+        List.of(Integer.toString(KEYS_OF_BATCH)),
+        new byte[0],
+        results -> delete(call, entry, results));
+  }
+
+  private static void delete(SearchCall call, IndexEntry index, List<byte[]> results) {
+    List<byte[]> keys = new ArrayList<>();
+    for (byte[] result : results) {
+      for (ByteReader from = new ByteReader(result, 0, result.length);
+          from.hasMore() && keys.size() < KEYS_OF_BATCH; ) {
+        keys.add(Database.named(0, SearchCall.bytes(index.keyPrefix() + from.nextText())));
+      }
+    }
+    Runnable change =
+        () ->
+            call.change(
+                catalog ->
+                    keys.size() < KEYS_OF_BATCH
+                        ? catalog.without(index)
+                        : catalog.withExpiry(index, DOOMED));
+    if (keys.isEmpty()) {
+      change.run();
+    } else {
+      call.execute("del", Args.of(keys), _ -> change.run());
+    }
+  }
+
+  private void transact(SearchCommand step, Runnable committed) {
+    isBusy = true;
+    CommandSpec get = context.table.find("get");
+    SearchCommand handler =
+        call -> {
+          call.port().afterCommit(committed);
+          call.port().afterCommit(() -> learn(call.catalog()));
+          step.run(call);
+        };
+    Procedure procedure =
+        (planner, result) ->
+            new SearchCall(
+                    context,
+                    new PlannedPort(planner, context.loop),
+                    ROUTER,
+                    get,
+                    SearchCall.keyAnd(),
+                    handler,
+                    reply -> finish(planner, reply, result))
+                .start();
+    Session session = new Session();
+    transactions.accept(
+        new PlannedTransaction(session, get, SearchCall.keyAnd(), procedure, session));
+  }
+
+  /** Another loop may have renewed or dropped the index. */
+  private void learn(SearchCatalog read) {
+    if (read.revision() > context.catalog.current().revision()) {
+      context.catalog.adopt(read);
+    }
+  }
+
+  private static void finish(Planner planner, byte[] reply, Consumer<byte[]> result) {
+    if (planner.isOver()) {
+      return;
+    }
+    if (ReplyScan.isError(reply, 0)) {
+      planner.cancel(Failure.ofReply(reply, 0).text());
+    } else {
+      result.accept(reply);
+    }
+  }
+
+  /** Stands in for the client of a transaction. After a failure the timer tries again. */
+  private final class Session implements Submitter, ReplySink {
+    @Override
+    public @Nullable String submit(
+        int group, CommandSpec spec, Args args, ReplySink sink, int flags) {
+      GroupLink link = clusterClient().link(group);
+      boolean isSent =
+          link != null
+              && link.add(
+                  spec.id(),
+                  flags,
+                  spec.isWrite(),
+                  new ClientReads(),
+                  args,
+                  sink,
+                  context.loop.now());
+      return isSent ? null : Failure.busy(group).text();
+    }
+
+    @Override
+    public void settled(int group) {}
+
+    @Override
+    public ClusterClient clusterClient() {
+      return context.loop.clusterClient();
+    }
+
+    @Override
+    public void onReply(byte[] from, int offset, int length) {
+      isBusy = false;
+    }
+
+    @Override
+    public void onError(Failure failure) {
+      isBusy = false;
+      pausedAt = context.loop.now();
+    }
+  }
+}

@@ -191,6 +191,9 @@ public final class ClusterVersion {
   /** From here on a snapshot may consist of an earlier one and the log entries after it. */
   public static final int SNAPSHOTS_FROM_LOG = 9;
 
+  /** From here on one step of a query can search all groups of a lane. */
+  public static final int JOINT_QUERIES = 9;
+
   /** From here on keys can hold suggestions, and the search catalog word lists and shapes. */
   public static final int SEARCH_FEATURES = 9;
 

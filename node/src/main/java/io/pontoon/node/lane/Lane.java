@@ -32,8 +32,7 @@ import io.pontoon.node.replica.ReplicaMeters;
 import io.pontoon.node.replica.batch.Allowance;
 import io.pontoon.node.replica.machine.Eviction;
 import io.pontoon.node.replica.machine.StateMachine;
-import io.pontoon.node.replica.search.GraphFiles;
-import io.pontoon.node.replica.search.SearchUsage;
+import io.pontoon.node.replica.search.LaneIndexes;
 import io.pontoon.node.replica.search.Slice;
 import io.pontoon.node.snapshot.SnapshotId;
 import io.pontoon.node.transaction.Inquiry;
@@ -79,7 +78,7 @@ public final class Lane implements ReplicaHost {
   private final LaneReplicas replicas = new LaneReplicas();
   private final FollowerBacklogs backlogs = new FollowerBacklogs();
   private final BatchTimer batchTimer = new BatchTimer(this);
-  private final LaneSearch search = new LaneSearch(this);
+  private final LaneSearch search;
   private final LaneTicker laneTicker;
 
   /** The groups' part of the settings in the newest map. */
@@ -125,6 +124,7 @@ public final class Lane implements ReplicaHost {
             snapshots,
             new LaneReports(parts, replicas, snapshots, this::call),
             at -> log().stalledNanos(at));
+    this.search = new LaneSearch(this, laneTicker.memory());
     this.log = new LaneLog(this, parts.wal(), askLogThread);
     this.fetches = new LogFetches(this, parts);
     this.buffers = new LaneBuffers(parts.buffers(), replicas);
@@ -281,6 +281,7 @@ public final class Lane implements ReplicaHost {
     laneTicker.tick(now, wallMillis);
     buffers.tick(now, wallMillis);
     archive.tick(now);
+    search.tick(now);
     peers.releaseEffects();
     cycle();
   }
@@ -315,6 +316,7 @@ public final class Lane implements ReplicaHost {
       backlogs.track(replica);
       batchTimer.track(replica);
     }
+    search.review();
     archive.pump();
     fetches.pump(now);
     snapshots.pump(now);
@@ -343,18 +345,22 @@ public final class Lane implements ReplicaHost {
   }
 
   @Override
-  public GraphFiles graphFiles(Replica replica) {
-    return new GraphFiles(
-        replica.group(),
-        parts.snapshots().graphs(),
-        parts.disk(),
-        step -> call(() -> search.add(replica, 0, step)),
-        parts.diskSpace()::takesSnapshot);
+  public LaneIndexes searchIndexes() {
+    return search.indexes();
   }
 
   @Override
-  public SearchUsage searchUsage() {
-    return parts.search();
+  public Replica sibling(int group) {
+    Replica replica = frames.serving(group);
+    if (replica != null) {
+      prepare(replica);
+    }
+    return replica;
+  }
+
+  /** The time that search queries have taken so far. */
+  public long queryNanos() {
+    return search.queryNanos();
   }
 
   @Override

@@ -118,7 +118,7 @@ public final class LaneFrames {
   }
 
   /** A group's replica; null when there is none here, or when it is quarantined. */
-  private Replica serving(int group) {
+  Replica serving(int group) {
     Replica replica = replicas.find(group);
     return replica == null || QuarantineHalt.halts(quarantine, lane, replica) ? null : replica;
   }

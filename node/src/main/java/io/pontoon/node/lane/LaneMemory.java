@@ -120,6 +120,13 @@ final class LaneMemory {
     }
   }
 
+  /** Between two ticks, because an index can multiply the memory that a write takes. */
+  void measureIfLimited() {
+    if (limit.isShared() || limit.exceeds(NEARLY_FULL, replicas.usedBytes() - reported)) {
+      measure();
+    }
+  }
+
   private void measure() {
     long used = replicas.usedBytes();
     boolean isTight = limit.isShared() || limit.exceeds(NEARLY_FULL, used - reported);

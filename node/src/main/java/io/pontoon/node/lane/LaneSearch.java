@@ -1,6 +1,8 @@
 package io.pontoon.node.lane;
 
 import io.pontoon.node.replica.Replica;
+import io.pontoon.node.replica.search.GraphFiles;
+import io.pontoon.node.replica.search.LaneIndexes;
 import io.pontoon.node.replica.search.Slice;
 import java.util.ArrayDeque;
 import java.util.LinkedHashSet;
@@ -21,18 +23,23 @@ final class LaneSearch {
   private static final long WAITING_BYTES_MAX = 16 << 20;
 
   /**
-   * For each so many changed keys that wait, a turn is a slice longer. Writers cannot outrun the
-   * indexes, because they get less of the lane.
+   * For each so many bytes of backlog a turn is a slice longer, which slows a follower's leader.
    */
-  private static final int BACKLOG_OF_SLICE = 4096;
+  private static final int BACKLOG_OF_SLICE = 2 << 20;
 
   private static final int SLICES_MAX = 50;
 
-  private record Step(Replica replica, int bytes, Consumer<Slice> work) {}
+  private record Step(@Nullable Replica replica, int bytes, Consumer<Slice> work) {}
 
   private final Lane lane;
   private final ArrayDeque<Step> steps = new ArrayDeque<>();
-  private final LinkedHashSet<Replica> updating = new LinkedHashSet<>();
+  private final LaneIndexes indexes;
+  private final LaneMemory memory;
+
+  /** The replicas whose writers, slots or memory depend on the next turn. */
+  private final LinkedHashSet<Replica> waiting = new LinkedHashSet<>();
+
+  private long queryNanos;
   private long waitingBytes;
   private boolean isScheduled;
   private boolean updatesNext;
@@ -40,8 +47,26 @@ final class LaneSearch {
   /** Shared by the steps that run at once in this cycle; null before the first. */
   private @Nullable Slice ofCycle;
 
-  LaneSearch(Lane lane) {
+  LaneSearch(Lane lane, LaneMemory memory) {
     this.lane = lane;
+    this.memory = memory;
+    LaneContext parts = lane.parts();
+    GraphFiles files =
+        new GraphFiles(
+            parts.snapshots().graphs(),
+            parts.disk(),
+            step -> lane.call(() -> add(null, 0, step)),
+            parts.diskSpace()::takesSnapshot);
+    indexes = new LaneIndexes(parts.search(), files);
+  }
+
+  LaneIndexes indexes() {
+    return indexes;
+  }
+
+  /** The time that the steps of queries have taken so far. */
+  long queryNanos() {
+    return queryNanos;
   }
 
   void beginCycle() {
@@ -49,14 +74,14 @@ final class LaneSearch {
   }
 
   /** Runs a step now or in a later turn; returns false, and does neither, if too many wait. */
-  boolean add(Replica replica, int bytes, Consumer<Slice> work) {
+  boolean add(@Nullable Replica replica, int bytes, Consumer<Slice> work) {
     if (steps.isEmpty()) {
       ofCycle = ofCycle == null ? slice(1) : ofCycle;
       if (!ofCycle.isOver()) {
-        work.accept(ofCycle);
+        run(work, ofCycle);
         return true;
       }
-    } else if (waitingBytes + bytes > WAITING_BYTES_MAX) {
+    } else if (bytes > 0 && waitingBytes + bytes > WAITING_BYTES_MAX) {
       return false;
     }
     steps.add(new Step(replica, bytes, work));
@@ -68,9 +93,38 @@ final class LaneSearch {
   /** Remembers a replica that has done its work, if its indexes are behind. */
   void track(Replica replica) {
     if (replica.search().review()) {
-      updating.add(replica);
-      schedule();
+      waiting.add(replica);
     }
+  }
+
+  /** After the replicas' work. The next write is judged by the memory that indexes take by then. */
+  void review() {
+    if (indexes.needsReview()) {
+      if (indexes.review()) {
+        schedule();
+      }
+      if (!waiting.isEmpty()) {
+        memory.measureIfLimited();
+      }
+    }
+  }
+
+  private void run(Consumer<Slice> work, Slice slice) {
+    long began = lane.monotonicNanos();
+    followMemory();
+    work.accept(slice);
+    queryNanos += lane.monotonicNanos() - began;
+  }
+
+  void tick(long now) {
+    followMemory();
+    waiting.removeIf(Replica::isClosed);
+    indexes.tick(now);
+  }
+
+  private void followMemory() {
+    boolean isFull = memory.isFull();
+    indexes.memory(isFull, isFull ? lane.parts().memory().excess() : 0);
   }
 
   private Slice slice(int length) {
@@ -87,16 +141,17 @@ final class LaneSearch {
   private void turn() {
     isScheduled = false;
     lane.readClock();
-    if (!updating.isEmpty() && (updatesNext || steps.isEmpty())) {
+    if (indexes.review() && (updatesNext || steps.isEmpty())) {
       update();
       updatesNext = false;
     } else {
       runSteps();
       updatesNext = true;
     }
-    if (!steps.isEmpty() || !updating.isEmpty()) {
+    if (indexes.review() || !steps.isEmpty()) {
       schedule();
     }
+    wakeWaiting();
     lane.wake();
   }
 
@@ -105,26 +160,30 @@ final class LaneSearch {
     while (!steps.isEmpty() && !slice.isOver()) {
       Step step = steps.remove();
       waitingBytes -= step.bytes;
-      if (!step.replica.isClosed()) {
+      if (step.replica != null && !step.replica.isClosed()) {
         lane.prepare(step.replica);
       }
-      step.work.accept(slice);
+      run(step.work, slice);
     }
   }
 
-  /** The next cycle tracks each replica again. */
   private void update() {
-    int backlog = 0;
-    for (Replica replica : updating) {
-      backlog += replica.search().backlog();
+    followMemory();
+    indexes.work(slice((int) Math.min(SLICES_MAX, 1 + indexes.backlogBytes() / BACKLOG_OF_SLICE)));
+  }
+
+  /** The next cycle tracks each replica again. */
+  private void wakeWaiting() {
+    if (waiting.isEmpty()) {
+      return;
     }
-    Slice slice = slice(Math.min(SLICES_MAX, 1 + backlog / BACKLOG_OF_SLICE));
-    while (!updating.isEmpty() && !slice.isOver()) {
-      Replica replica = updating.removeFirst();
+    for (Replica replica : waiting) {
       if (!replica.isClosed()) {
         lane.prepare(replica);
-        replica.search().work(slice);
+        lane.replicas().settle(replica);
       }
     }
+    waiting.clear();
+    memory.measureIfLimited();
   }
 }

@@ -11,7 +11,6 @@ import io.pontoon.node.lane.replicas.LeaderTransfer;
 import io.pontoon.node.replica.Replica;
 import java.util.Arrays;
 import java.util.function.LongUnaryOperator;
-import java.util.stream.IntStream;
 
 /**
  * The lane's periodic work. Replicas that are awake are ticked. Hibernating ones are only checked
@@ -86,6 +85,7 @@ final class LaneTicker {
       begun = true;
       fitnessAt = now;
       this.now = now;
+      measureIndexing();
     }
     long since = now - this.now;
     this.now = now;
@@ -130,12 +130,7 @@ final class LaneTicker {
     if (now - fitnessAt >= FITNESS_NANOS) {
       fitnessAt = now;
       parts.fitness().measureWarmth();
-      parts
-          .fitness()
-          .restoresIndexes(
-              this,
-              IntStream.range(0, replicas.size())
-                  .anyMatch(i -> replicas.at(i).search().isRestoring()));
+      measureIndexing();
       CatchUps.Summary behind = catchUps.look(now);
       long stalled = stalledNanos.applyAsLong(now);
       int millis =
@@ -143,6 +138,20 @@ final class LaneTicker {
       parts.fitness().lane(this, behind.voters() > 0, millis);
       parts.progress().lane(this, behind, now);
     }
+  }
+
+  private void measureIndexing() {
+    boolean voters = false;
+    boolean learners = false;
+    for (int i = 0; i < replicas.size(); i++) {
+      Replica replica = replicas.at(i);
+      if (replica.search().isRestoring()) {
+        boolean votes = replica.config().isVoter(replica.replica());
+        voters |= votes;
+        learners |= !votes;
+      }
+    }
+    parts.fitness().restoresIndexes(this, voters, learners);
   }
 
   /** Between two ticks: tells the replicas concerned at once. */

@@ -29,7 +29,7 @@ final class LeaderHandover {
    */
   private static final int ELECTION_SLOWDOWN = 3;
 
-  /** How long a node that refuses writes leaves the election to others after a leader's death. */
+  /** How long a node that cannot serve leaves the election to others after a leader's death. */
   private static final long HEAD_START_NANOS = 300_000_000;
 
   private static final long CAUGHT_UP_ENTRIES = 128;
@@ -100,7 +100,7 @@ final class LeaderHandover {
   /** A dead leader's lease may already be over, and then a slower timer delays nothing. */
   private boolean givesHeadStart(Replica replica) {
     int leader = replica.leaderNode();
-    if (!own.refusesWrites()
+    if (!(own.refusesWrites() || own.has(Fitness.INDEXING))
         || replica.leads()
         || leader <= 0
         || parts.heartbeat().view().isHeard(leader)) {

@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.pontoon.common.protocol.Frame;
 import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.common.topology.GroupInfo;
+import io.pontoon.node.lane.capacity.Fitness;
 import io.pontoon.node.lane.replicas.ConfigReached;
 import io.pontoon.node.lane.replicas.LaneReplicas;
 import io.pontoon.node.placement.ConfigSteps;
@@ -11,6 +12,8 @@ import io.pontoon.node.placement.ConfigSteps.Step;
 import io.pontoon.node.raft.Status;
 import io.pontoon.node.raft.config.GroupConfig;
 import io.pontoon.node.replica.Replica;
+import java.util.Map;
+import java.util.TreeMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,6 +33,15 @@ final class MembershipChanger {
 
   /** A replica that lacks at most this many entries counts as caught up. */
   private static final long CAUGHT_UP_ENTRIES = 128;
+
+  /** A smaller index is built before a query would notice. */
+  private static final long AWAITED_INDEX_BYTES = 1 << 20;
+
+  /** Within this time a node's heartbeats tell that its learner is building indexes. */
+  private static final long REPORT_NANOS = 1_000_000_000;
+
+  /** By group and replica ID: since when a learner has had the log. */
+  private final Map<Long, Long> caughtUpAt = new TreeMap<>();
 
   private final int nodeId;
   private final LaneContext parts;
@@ -99,6 +111,9 @@ final class MembershipChanger {
       }
     }
     anyUnsteady = unsteady;
+    if (!unsteady) {
+      caughtUpAt.clear();
+    }
     toldAt = told ? now : toldAt;
   }
 
@@ -128,7 +143,18 @@ final class MembershipChanger {
     return false;
   }
 
-  private static Step next(Replica replica) {
+  /** A learner gets its vote when it could answer queries, unless the group needs that vote now. */
+  private boolean hasIndexes(Replica leader, Status status, int learner) {
+    if (leader.search().bytes() < AWAITED_INDEX_BYTES
+        || status.followers().stream().anyMatch(each -> each.votes() && !each.answering())) {
+      return true;
+    }
+    long since = caughtUpAt.computeIfAbsent((long) leader.group() << 32 | learner, _ -> lookedAt);
+    return lookedAt - since >= REPORT_NANOS
+        && !parts.fitness().of(leader.info().nodeOf(learner)).has(Fitness.INDEXING_LEARNER);
+  }
+
+  private Step next(Replica replica) {
     Status status = replica.raftStatus();
     return ConfigSteps.next(
         replica.info(),
@@ -144,7 +170,7 @@ final class MembershipChanger {
 
           @Override
           public boolean isCaughtUp(int id) {
-            return replica.isCaughtUp(id, CAUGHT_UP_ENTRIES);
+            return replica.isCaughtUp(id, CAUGHT_UP_ENTRIES) && hasIndexes(replica, status, id);
           }
 
           @Override

@@ -91,6 +91,9 @@ public final class SlotCopy implements KeyChangeListener {
   private long cursor;
   private boolean allNamed;
 
+  /** Whether a piece has left the destination with a complete copy, which it can index. */
+  private boolean wasComplete;
+
   /** The bytes that writes have added to the backlog since the first pass. */
   private long rewritten;
 
@@ -123,6 +126,13 @@ public final class SlotCopy implements KeyChangeListener {
     return move;
   }
 
+  /**
+   * Whether the destination has all entries of one moment after this piece, which had room left.
+   */
+  public static boolean completes(SlotChange.Piece piece) {
+    return piece.keys().length < PIECE_BYTES;
+  }
+
   private boolean isFrozen() {
     return slots.table().outgoing().containsKey(move.slot());
   }
@@ -142,6 +152,7 @@ public final class SlotCopy implements KeyChangeListener {
       progressAt = now;
       long before = bytes;
       pending = piece(stamp);
+      wasComplete |= completes(pending);
       patience = Math.min(bytes - before, PIECE_BYTES) * AGAIN_NANOS_PER_BYTE;
       sent = false;
     }
@@ -167,7 +178,7 @@ public final class SlotCopy implements KeyChangeListener {
     return number == 0
         || isFrozen()
         || !isScanned()
-        || hasLargeBacklog() && rewritten < COPIES_MAX * (slotBytes() + DEBT_MAX);
+        || (!wasComplete || hasLargeBacklog()) && rewritten < COPIES_MAX * (slotBytes() + DEBT_MAX);
   }
 
   private boolean isScanned() {
@@ -314,6 +325,7 @@ public final class SlotCopy implements KeyChangeListener {
     number = 0;
     cursor = 0;
     allNamed = false;
+    wasComplete = false;
     rewritten = 0;
     debt = 0;
     entriesSent = 0;

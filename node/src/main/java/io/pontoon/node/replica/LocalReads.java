@@ -1,6 +1,7 @@
 package io.pontoon.node.replica;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.pontoon.common.protocol.ClientBatch;
 import io.pontoon.common.protocol.ReadTerms;
 import io.pontoon.common.protocol.ReplyBatch;
@@ -18,6 +19,7 @@ import io.pontoon.node.replica.batch.ReadKind;
 import io.pontoon.node.replica.batch.Replies;
 import io.pontoon.node.replica.machine.StateMachine;
 import java.util.ArrayDeque;
+import java.util.function.Consumer;
 
 /**
  * The plain reads of one replica: what each needs before it is served, whether this replica can
@@ -143,6 +145,36 @@ final class LocalReads implements BatchOrigin.Position {
     if (refusal != Status.OK) {
       body.skipBytes(batch.length());
       batchOrigin.reply(refusal, replica.leaderNode());
+    }
+  }
+
+  /** Proves a read for a query that has come to another group; mostly {@code then} runs at once. */
+  void prove(ReadTerms terms, long epoch, Consumer<Boolean> then) {
+    replica.catchUp();
+    ReadKind kind = kind(terms, epoch);
+    if (kind == ReadKind.LEASE) {
+      replica.renewLease();
+    }
+    if (kind == ReadKind.LOCAL || kind == ReadKind.LEASE && isCurrent()) {
+      then.accept(true);
+      return;
+    }
+    queueBytes = -1;
+    BatchOrigin origin =
+        new BatchOrigin(new Proof(then), this, replica.group(), 0, epoch, false, -1);
+    if (kind == null
+        || kind == ReadKind.ALL
+        || !queues[kind.ordinal()].add(
+            origin, terms, 0, 0, Unpooled.EMPTY_BUFFER, replica.machine())) {
+      then.accept(false);
+    }
+  }
+
+  /** Takes the reply to a batch without commands. */
+  private record Proof(Consumer<Boolean> then) implements BatchReply.Sink {
+    @Override
+    public void reply(BatchReply reply) {
+      then.accept(reply.status() == Status.OK);
     }
   }
 
@@ -314,6 +346,10 @@ final class LocalReads implements BatchOrigin.Position {
    */
   private void serve(
       ReadKind kind, EncodedCommands commands, boolean locks, BatchOrigin batchOrigin) {
+    if (batchOrigin.sink() instanceof Proof) {
+      batchOrigin.reply(Status.OK, 0);
+      return;
+    }
     if (replica.search().serve(commands, batchOrigin, kind != ReadKind.ALL)) {
       return;
     }

@@ -19,6 +19,7 @@ import io.pontoon.node.replica.batch.EncodedCommands;
 import io.pontoon.node.replica.batch.LogPayload;
 import io.pontoon.node.replica.batch.ReadKind;
 import io.pontoon.node.replica.machine.StateMachine;
+import io.pontoon.node.replica.search.WriterDelay;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -288,10 +289,20 @@ final class Proposals {
 
   /** An entry with a slot change never waits, because another migration may depend on it. */
   private boolean isThrottled() {
-    return !hasSlotChange
-        && replica.now() - proposedAt < THROTTLE_NANOS
-        && (replica.slots().throttlesWrites()
-            || replica.search().writerDelay().delays(builder.length(), replica.now()));
+    if (hasSlotChange) {
+      return false;
+    }
+    boolean isRecent = replica.now() - proposedAt < THROTTLE_NANOS;
+    // A reservation must not lapse while its batch waits for the indexes.
+    return isRecent && replica.slots().throttlesWrites()
+        || replica.search().writerDelay().delays(anyUnderWay(), replica.now())
+            && (isRecent || !replica.runs().hasGathered());
+  }
+
+  /** Whether a batch should wait for a later entry; see {@link WriterDelay#defers}. */
+  boolean defers(ClientBatch batch) {
+    return replica.leads()
+        && replica.search().writerDelay().defers(builder.length(), batch.length());
   }
 
   /** Takes the groups' part of a map's settings. */

@@ -106,7 +106,7 @@ public final class Replica {
     this.snapshots = new ReplicaSnapshots(this, config, host, raft, restored);
     this.tail = new LogTail(this, config, host, raft);
     this.effects = new ReplicaEffects(this, host);
-    this.search = new ReplicaSearch(this, host);
+    this.search = new ReplicaSearch(this, host, reads);
     search.follow(machine);
     this.heap = new ReplicaHeap(this, host, raft, proposals, reads);
     this.checksums = new ReplicaChecksums(this, config, host, machine);
@@ -407,7 +407,7 @@ public final class Replica {
     snapshots.retention().tick();
     shareSeed();
     machine.tidy();
-    return search.onTick() || due;
+    return search.onTick(stamp) || due;
   }
 
   /**

@@ -12,7 +12,7 @@ import io.pontoon.node.raft.Ready;
 import io.pontoon.node.replica.batch.Allowance;
 import io.pontoon.node.replica.machine.Eviction;
 import io.pontoon.node.replica.machine.StateMachine;
-import io.pontoon.node.replica.search.GraphFiles;
+import io.pontoon.node.replica.search.LaneIndexes;
 import io.pontoon.node.replica.search.SearchUsage;
 import io.pontoon.node.replica.search.Slice;
 import io.pontoon.node.snapshot.SnapshotId;
@@ -166,14 +166,14 @@ public interface ReplicaHost {
     return true;
   }
 
-  /** Where a replica saves its vector graphs; null if it does not. */
-  default GraphFiles graphFiles(Replica replica) {
-    return null;
+  /** The search indexes that a new replica shares with the others of its lane. */
+  default LaneIndexes searchIndexes() {
+    return new LaneIndexes(new SearchUsage(Integer.MAX_VALUE), null);
   }
 
-  /** What search takes on this node. */
-  default SearchUsage searchUsage() {
-    return new SearchUsage(Integer.MAX_VALUE);
+  /** Another replica of the lane, prepared for input; null if it has none that serves the group. */
+  default Replica sibling(int group) {
+    return null;
   }
 
   /** Reads the monotonic clock, which a replica otherwise gets once in a cycle. */

@@ -2,9 +2,11 @@ package io.pontoon.node.replica;
 
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.wire.CommandCodec;
+import io.pontoon.common.protocol.ReadTerms;
 import io.pontoon.common.protocol.ReplyBatch;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
+import io.pontoon.common.search.catalog.QueryGroups;
 import io.pontoon.node.replica.batch.BatchOrigin;
 import io.pontoon.node.replica.batch.EncodedCommands;
 import io.pontoon.node.replica.batch.Replies;
@@ -12,10 +14,12 @@ import io.pontoon.node.replica.machine.KeyspaceStateMachine;
 import io.pontoon.node.replica.machine.StateMachine;
 import io.pontoon.node.replica.search.GroupIndexes;
 import io.pontoon.node.replica.search.GroupQueries;
-import io.pontoon.node.replica.search.GroupState;
+import io.pontoon.node.replica.search.LaneIndexes;
 import io.pontoon.node.replica.search.Slice;
 import io.pontoon.node.replica.search.StepContext;
+import io.pontoon.node.replica.search.StepRequest;
 import io.pontoon.node.replica.search.WriterDelay;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
@@ -29,37 +33,44 @@ import org.jspecify.annotations.Nullable;
 public final class ReplicaSearch {
   private static final int STEP = CommandTable.standard().internal("search_step").id();
 
+  /** Bounds the steps that wait until the other groups of their queries have proved a read. */
+  private static final int PROVING_BYTES_MAX = 4 << 20;
+
   /** The indexes and queries over one state machine. */
   private record Attached(
       KeyspaceStateMachine machine, GroupIndexes indexes, GroupQueries queries) {}
 
   private final Replica replica;
   private final ReplicaHost host;
+  private final LocalReads reads;
+  private final LaneIndexes lane;
   private final WriterDelay writerDelay = new WriterDelay();
+  private int provingBytes;
 
   /** Null in the meta group, and after {@link #close}. */
   private @Nullable Attached attached;
 
-  ReplicaSearch(Replica replica, ReplicaHost host) {
+  ReplicaSearch(Replica replica, ReplicaHost host, LocalReads reads) {
     this.replica = replica;
     this.host = host;
+    this.reads = reads;
+    this.lane = host.searchIndexes();
   }
 
-  /** Begins to index this state, and frees the indexes of the one before. */
+  /** Begins to index this state in place of the one before. */
   void follow(StateMachine machine) {
     close();
     if (machine instanceof KeyspaceStateMachine keys) {
-      GroupState state = keys.searchState();
-      GroupIndexes indexes = new GroupIndexes(state, host.graphFiles(replica));
+      GroupIndexes indexes = new GroupIndexes(replica.group(), keys.searchState(), lane);
       keys.indexes(indexes);
-      attached = new Attached(keys, indexes, new GroupQueries(state, indexes));
+      attached = new Attached(keys, indexes, new GroupQueries(lane));
     }
   }
 
   void close() {
     if (attached != null) {
-      attached.indexes.close(host.searchUsage());
-      attached.indexes.measure(writerDelay);
+      attached.queries.close();
+      attached.indexes.close();
       attached = null;
     }
   }
@@ -76,106 +87,172 @@ public final class ReplicaSearch {
       return false;
     }
     byte[] command = Arrays.copyOfRange(commands.bytes(), commands.from(), commands.to());
-    if (!mayWait) {
-      answer(command, origin, new Slice(host::monotonicNanos, Slice.NANOS));
-    } else if (!host.inSearchTurn(
-        replica, command.length, slice -> answer(command, origin, slice))) {
+    Args args = new Args();
+    CommandCodec.readArgs(command, 0, command.length, args);
+    Step step;
+    try {
+      step = new Step(StepRequest.of(args, replica.group()), origin);
+    } catch (IllegalArgumentException damaged) {
+      RespWriter out = new RespWriter(128);
+      out.error(GroupQueries.damaged(damaged));
+      reply(origin, out);
+      return true;
+    }
+    if (leavesQueriesToOthers()) {
+      origin.reply(ReplyBatch.Status.BEHIND, replica.leaderNode());
+    } else if (!mayWait) {
+      step.answer(new Slice(host::monotonicNanos, Slice.NANOS));
+    } else if (provingBytes > PROVING_BYTES_MAX) {
       origin.reply(ReplyBatch.Status.BUSY, replica.leaderNode());
+    } else {
+      step.proveOthers();
     }
     return true;
   }
 
-  private void answer(byte[] command, BatchOrigin origin, Slice slice) {
-    if (attached == null) {
-      origin.reply(ReplyBatch.Status.NOT_LEADER, 0);
-      return;
-    }
-    Args args = new Args();
-    CommandCodec.readArgs(command, 0, command.length, args);
-    boolean reserved = attached.machine.runs().hidesAny(replica.appliedIndex());
-    StepContext context =
-        new StepContext(
-            replica.group(),
-            slice,
-            replica.now(),
-            replica.stampNow(),
-            origin.strong(),
-            reserved,
-            host.overMemory(),
-            host.searchUsage());
-    RespWriter out = new RespWriter(512);
-    attached.queries.step(args, context, out);
-    measure(attached);
+  private boolean leavesQueriesToOthers() {
+    return !replica.leads() && isRestoring();
+  }
+
+  private static void reply(BatchOrigin origin, RespWriter out) {
     Replies replies = new Replies();
     replies.add(out);
     origin.reply(replies);
   }
 
-  private void measure(Attached search) {
-    search.indexes.measure(host.searchUsage(), search.queries.heapBytes());
-    search.indexes.touch();
-    search.indexes.measure(writerDelay);
+  /** One step on its way through the proofs of its other groups and the lane's queue. */
+  private final class Step {
+    private final StepRequest request;
+    private final BatchOrigin origin;
+    private final List<QueryGroups.Member> members;
+    private final List<ReadTerms> terms = new ArrayList<>();
+    private final @Nullable ReplicaSearch[] proved;
+    private final int bytes;
+    private int unanswered;
+
+    Step(StepRequest request, BatchOrigin origin) {
+      this.request = request;
+      this.origin = origin;
+      QueryGroups groups = request.groups();
+      members = groups == null ? List.of() : groups.members();
+      proved = new ReplicaSearch[members.size()];
+      bytes = request.args().array().length;
+      if (groups != null) {
+        members.forEach(member -> terms.add(ReadTerms.of(groups.terms(), member.atLeast())));
+        proved[0] = ReplicaSearch.this;
+      }
+    }
+
+    void proveOthers() {
+      provingBytes += bytes;
+      unanswered = 1;
+      for (int i = 1; i < members.size(); i++) {
+        int place = i;
+        Replica other = host.sibling(members.get(i).group());
+        if (other != null && !other.search().leavesQueriesToOthers()) {
+          unanswered++;
+          other
+              .search()
+              .reads
+              .prove(
+                  terms.get(i),
+                  origin.epoch(),
+                  isProved -> {
+                    proved[place] = isProved ? other.search() : null;
+                    answered();
+                  });
+        }
+      }
+      answered();
+    }
+
+    private void answered() {
+      if (--unanswered == 0) {
+        provingBytes -= bytes;
+        if (!host.inSearchTurn(replica, bytes, this::answer)) {
+          origin.reply(ReplyBatch.Status.BUSY, replica.leaderNode());
+        }
+      }
+    }
+
+    void answer(Slice slice) {
+      if (attached == null) {
+        origin.reply(ReplyBatch.Status.NOT_LEADER, 0);
+        return;
+      }
+      List<StepContext.Proved> groups = new ArrayList<>(proved.length);
+      for (int place = 0; place < proved.length; place++) {
+        ReplicaSearch other = proved[place];
+        if (other != null) {
+          other.addTo(groups, place);
+        }
+      }
+      RespWriter out = new RespWriter(512);
+      attached.queries.step(
+          request, new StepContext(slice, replica.now(), origin.strong(), groups), out);
+      reply(origin, out);
+    }
   }
 
-  /** Returns whether the replica has indexes or queries, and so needs a {@link #review}. */
-  boolean onTick() {
-    if (attached == null || isIdle(attached)) {
+  private void addTo(List<StepContext.Proved> groups, int place) {
+    if (attached != null) {
+      boolean reserved = attached.machine.runs().hidesAny(replica.appliedIndex());
+      groups.add(
+          new StepContext.Proved(
+              place, attached.indexes, replica.stampNow(), reserved, replica::appliedIndex));
+    }
+  }
+
+  /** Returns whether the replica has indexes, whose memory must then be counted again. */
+  boolean onTick(long millis) {
+    if (attached == null) {
       return false;
     }
-    attached.queries.expire(replica.now());
-    attached.indexes.expire(replica.now());
-    attached.indexes.saveGraphs(replica.now());
-    measure(attached);
-    return true;
+    if (hasQueries()) {
+      attached.queries.expire(replica.now());
+    }
+    attached.indexes.tick(replica.now(), millis);
+    return !attached.indexes.isEmpty();
   }
 
-  private static boolean isIdle(Attached search) {
-    return search.indexes.isEmpty() && search.queries.isEmpty();
-  }
-
-  /** After the replica's work in a cycle; returns whether there is new {@link #work}. */
+  /** After the replica's work; returns whether it should run again after the indexes' next turn. */
   public boolean review() {
-    if (attached == null || isIdle(attached) || !attached.indexes.needsReview()) {
-      return false;
+    return writerDelay().isUnderPressure() || (attached != null && !attached.indexes.isSettled());
+  }
+
+  /** The delay by the entries that were applied so far. */
+  WriterDelay writerDelay() {
+    if (attached != null && !attached.indexes.isEmpty()) {
+      attached.indexes.review();
+      writerDelay.measured(
+          attached.indexes.backlogBytes(), lane.backlogBytes(), lane.pendingBytes(), replica.now());
+    } else if (writerDelay.isUnderPressure()) {
+      writerDelay.measured(0, 0, 0, replica.now());
     }
-    boolean hasWork = attached.indexes.review(host.searchUsage(), host.overMemory());
-    attached.indexes.measure(host.searchUsage(), attached.queries.heapBytes());
-    return hasWork;
+    return writerDelay;
   }
 
   /** See {@link GroupIndexes#isRestoring}. */
   public boolean isRestoring() {
-    return attached != null && !isIdle(attached) && attached.indexes.isRestoring(host.overMemory());
+    return attached != null && !attached.indexes.isEmpty() && attached.indexes.isRestoring();
+  }
+
+  /** See {@link GroupIndexes#isIndexing}. */
+  boolean isIndexing(int slot) {
+    return attached != null && attached.indexes.isIndexing(slot);
   }
 
   public boolean hasQueries() {
     return attached != null && !attached.queries.isEmpty();
   }
 
-  /** The memory of the indexes. */
+  /** The replica's share of the indexes' memory. */
   public long bytes() {
     return attached == null ? 0 : attached.indexes.bytes();
   }
 
-  WriterDelay writerDelay() {
-    return writerDelay;
-  }
-
-  /** The keys of the saved graphs that this replica's indexes use. */
+  /** The keys of the saved graphs that this replica keeps. */
   public List<Long> graphKeys() {
-    return attached == null ? List.of() : attached.indexes.graphKeys();
-  }
-
-  /** How many changed keys wait to be indexed. */
-  public int backlog() {
-    return attached == null ? 0 : attached.indexes.backlog();
-  }
-
-  /** Updates the indexes for one slice. */
-  public void work(Slice slice) {
-    if (attached != null) {
-      attached.indexes.work(slice, host.overMemory());
-      measure(attached);
-    }
+    return lane.graphKeys(replica.group());
   }
 }

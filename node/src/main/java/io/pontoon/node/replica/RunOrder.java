@@ -35,6 +35,9 @@ import org.jspecify.annotations.Nullable;
 public final class RunOrder {
   private static final long OPEN_MILLIS = Reservations.OPEN_NANOS / 1_000_000;
 
+  /** A batch waits at most this long for room in a small entry. */
+  private static final long DEFERRED_NANOS = 1_000_000_000;
+
   private final Replica replica;
   private final ReplicaConfig config;
   private final ReplicaHost host;
@@ -52,9 +55,12 @@ public final class RunOrder {
   private long parkedBytes;
   private int transfers;
 
-  /** A batch that waits for the reservations up to {@code serial}, or behind one of its session. */
+  /**
+   * A batch that waits for the reservations up to {@code serial}, for a later entry, or behind one
+   * of its session.
+   */
   private record Parked(
-      ClientBatch batch, EncodedCommands commands, BatchReply.Sink sink, long serial) {}
+      ClientBatch batch, EncodedCommands commands, BatchReply.Sink sink, long serial, long since) {}
 
   private record Deferred(long serial, Runnable action) {}
 
@@ -210,7 +216,8 @@ public final class RunOrder {
     }
     machine.runs().unapplied().changed(log);
     Reservations reservations = machine.runs().reservations();
-    boolean behind = isParked(batch.session());
+    boolean behind =
+        isParked(batch.session()) || (proposals.defers(batch) && !isAwaited(reservations, batch));
     if (!behind && (!reservations.hasOpen() || isAwaited(reservations, batch))) {
       propose(reservations, batch, body, sink);
       return;
@@ -229,7 +236,7 @@ public final class RunOrder {
       return;
     }
     parkedBytes += bytes.length + ClientBatch.HEADER;
-    parked.add(new Parked(batch.copy(), commands, sink, reservations.newest()));
+    parked.add(new Parked(batch.copy(), commands, sink, reservations.newest(), replica.now()));
   }
 
   private static boolean isAwaited(Reservations reservations, ClientBatch batch) {
@@ -325,6 +332,10 @@ public final class RunOrder {
     }
   }
 
+  private boolean isDeferred(Parked each) {
+    return replica.now() - each.since() < DEFERRED_NANOS && proposals.defers(each.batch());
+  }
+
   private void unpark(RunState runs) {
     Set<Long> waiting = new HashSet<>();
     for (Iterator<Parked> all = parked.iterator(); all.hasNext(); ) {
@@ -332,7 +343,7 @@ public final class RunOrder {
       ClientBatch batch = each.batch();
       if (waiting.contains(batch.session())
           || (!isAwaited(runs.reservations(), batch)
-              && runs.isBlocked(each.commands(), each.serial()))) {
+              && (isDeferred(each) || runs.isBlocked(each.commands(), each.serial())))) {
         waiting.add(batch.session());
       } else {
         all.remove();

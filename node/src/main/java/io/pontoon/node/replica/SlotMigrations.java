@@ -52,6 +52,9 @@ public final class SlotMigrations implements KeyChangeListener {
   /** The pieces that were proposed but are not applied yet, by slot. */
   private final TreeMap<Integer, Proposed> sources = new TreeMap<>();
 
+  /** By slot: replies that wait until its copy is indexed. Its source serves it meanwhile. */
+  private final TreeMap<Integer, Runnable> unindexed = new TreeMap<>();
+
   private record Proposed(int source, long attempt, int number, long at) {}
 
   /** Last pieces that wait for a transaction, by slot; see {@link #mustHold}. */
@@ -210,6 +213,12 @@ public final class SlotMigrations implements KeyChangeListener {
     if (!held.isEmpty()) {
       List.copyOf(held.values()).forEach(this::retry);
     }
+    if (!unindexed.isEmpty()) {
+      unindexed.keySet().stream()
+          .filter(slot -> !replica.search().isIndexing(slot))
+          .toList()
+          .forEach(slot -> unindexed.remove(slot).run());
+    }
     if (slots.takeRefusedAllKeys()) {
       pausedUntil = Math.max(pausedUntil, replica.now() + ALL_KEYS_PAUSE_NANOS);
     } else if (replica.now() > pausedUntil) {
@@ -235,6 +244,7 @@ public final class SlotMigrations implements KeyChangeListener {
     }
     sources.clear();
     held.clear();
+    unindexed.clear();
   }
 
   private void begin(SlotStateMachine slots) {
@@ -435,6 +445,8 @@ public final class SlotMigrations implements KeyChangeListener {
           source,
           piece.from(),
           new SlotReply(piece.slot(), piece.move(), SlotReply.Status.TAKEN, piece.attempt(), 0, 0));
+    } else if (replica.search().isIndexing(piece.slot())) {
+      unindexed.put(piece.slot(), () -> reply(slots(), source, piece));
     } else if (in != null && in.move() == piece.move()) {
       host.replyToPiece(
           source,

@@ -11,6 +11,8 @@ import io.pontoon.common.protocol.ReplicaStatus;
 import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.common.topology.GroupInfo;
 import io.pontoon.node.lane.Lane;
+import io.pontoon.node.lane.capacity.Fitness;
+import io.pontoon.node.lane.capacity.NodeFitness;
 import io.pontoon.node.lane.pool.Lanes;
 import io.pontoon.node.server.directory.CurrentMap;
 import java.util.ArrayList;
@@ -102,8 +104,8 @@ final class GroupStanding {
   }
 
   /**
-   * Whether each replica here has applied all that its group had committed when this node came;
-   * once so, always so. Any thread.
+   * Whether each replica here has applied all that its group had committed when this node came, and
+   * has built its search indexes; once so, always so. Any thread.
    */
   boolean isCaughtUp() {
     return caughtUp;
@@ -154,7 +156,7 @@ final class GroupStanding {
       own.addAll(lane.report().replicas());
     }
     learn(self, own);
-    caughtUp = caughtUp || hasCaughtUp(own);
+    caughtUp = caughtUp || hasCaughtUp(own) && !fitness().own().has(Fitness.INDEXING);
     if (leaving) {
       lanes.sendAll(Frame.STOPPING, new byte[0]);
       // In the first rounds others may not have been heard yet that want to stop, too.
@@ -162,6 +164,10 @@ final class GroupStanding {
     }
     ask();
     thread.schedule(this::tick, PERIOD_NANOS);
+  }
+
+  private NodeFitness fitness() {
+    return lanes.all().getFirst().parts().fitness();
   }
 
   private List<GroupInfo> groupsHere() {
@@ -224,15 +230,17 @@ final class GroupStanding {
     }
     int voters = 1;
     int left = last.leader == self ? 0 : 1;
+    boolean canSearch = last.leader != self || fitness().own().has(Fitness.INDEXING);
     for (ReplicaStatus.Follower follower : last.status.followers()) {
       if (follower.votes()) {
         voters++;
         boolean there =
             follower.node() != self && follower.answering() && alive.test(follower.node());
+        canSearch |= there && !fitness().of(follower.node()).has(Fitness.INDEXING);
         left += there && hasAll(follower, last) ? 1 : 0;
       }
     }
-    return voters < VOTERS_MIN || left > voters / 2;
+    return voters < VOTERS_MIN || left > voters / 2 && canSearch;
   }
 
   /** Up to what was committed a round ago: the newest is always on its way. */

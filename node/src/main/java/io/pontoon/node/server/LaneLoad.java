@@ -85,9 +85,10 @@ final class LaneLoad {
     if (begun && now - measuredAt < PERIOD_MIN_NANOS) {
       return;
     }
-    long used = lane.threadNanos();
+    // Every lane with a group works on every query, so a split would not relieve this one.
+    long used = lane.threadNanos() - lane.queryNanos();
     long period = begun ? now - measuredAt : 2 * PERIOD_MIN_NANOS;
-    double busy = begun ? Math.min(1, (double) (used - threadNanos) / period) : 0;
+    double busy = begun ? Math.clamp((double) (used - threadNanos) / period, 0, 1) : 0;
     begun = true;
     measuredAt = now;
     threadNanos = used;

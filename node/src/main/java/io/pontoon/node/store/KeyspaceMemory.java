@@ -71,7 +71,7 @@ public final class KeyspaceMemory {
   }
 
   /** Bytes of cells alone: 0 when nothing is held. */
-  long cellBytes() {
+  public long cellBytes() {
     return keyspace.arena().usedBytes();
   }
 

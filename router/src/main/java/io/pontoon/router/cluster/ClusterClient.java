@@ -258,6 +258,12 @@ public final class ClusterClient implements NodeSender {
         group, group == GroupInfo.META ? admin.changes.leader() : link == null ? 0 : link.leader());
   }
 
+  /** The number of a node's lanes; 0 when it is not known. */
+  public int lanesOf(int node) {
+    NodeLink link = nodes.find(node);
+    return link == null ? 0 : link.lanes();
+  }
+
   /**
    * By which connection the leader of a group is reached: another number means another leader or
    * another connection; 0: it is not reached now.

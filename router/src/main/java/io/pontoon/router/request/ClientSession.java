@@ -191,6 +191,15 @@ public final class ClientSession implements Submitter {
         () -> reads.add(group, mode(level), atLeast, maxLag, spec.id(), 0, args, sink, loop.now()));
   }
 
+  /** What a plain read at this level demands of a replica of the group. */
+  public ReadTerms terms(int group) {
+    ReadTerms.Mode mode = mode(consistency.level());
+    return new ReadTerms(
+        mode,
+        atLeast(group),
+        mode == ReadTerms.Mode.LOCAL ? consistency.maxLagMillis() : ReadTerms.NO_BOUND);
+  }
+
   /** A read behind a write of this client takes a place in the log, where nothing is marked. */
   @Override
   public String submitMarked(int group, CommandSpec spec, Args args, ReplySink sink) {

@@ -114,6 +114,10 @@ final class CatalogChange implements Procedure {
     written = next;
     creates = next.indexes().size() > before.indexes().size();
     if (publishesAtCommit) {
+      long transaction = planner.transaction();
+      context.defining.add(transaction);
+      planner.afterAbort(() -> context.defining.remove(transaction));
+      planner.afterCommit(() -> context.defining.remove(transaction));
       planner.afterCommit(() -> context.catalog.publish(next, false, () -> {}));
     }
     int flags = grows ? 0 : CommandCodec.ALLOW_OOM;

@@ -4,9 +4,12 @@ import io.pontoon.common.codec.ByteReader;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.ring.Database;
 import io.pontoon.common.search.catalog.QueryKind;
+import io.pontoon.router.cluster.group.RouteTable;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -54,9 +57,11 @@ final class DocumentDeletion {
         keys.add(Database.named(0, SearchCall.bytes(index.entry().keyPrefix() + from.nextText())));
       }
       hasMore |= keys.size() == KEYS_OF_BATCH;
-      if (!keys.isEmpty()) {
-        batches.add(keys);
-      }
+      RouteTable routes = call.context().loop.clusterClient().table();
+      Map<Integer, List<byte[]>> byGroup = new TreeMap<>();
+      keys.forEach(
+          key -> byGroup.computeIfAbsent(routes.groupOf(key), _ -> new ArrayList<>()).add(key));
+      batches.addAll(byGroup.values());
     }
     next();
   }

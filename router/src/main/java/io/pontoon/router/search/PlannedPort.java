@@ -6,6 +6,7 @@ import io.pontoon.common.protocol.ReadTerms;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.search.SearchException;
 import io.pontoon.router.cluster.group.FollowerReads;
+import io.pontoon.router.cluster.reply.Failure;
 import io.pontoon.router.cluster.reply.ReplySink;
 import io.pontoon.router.transaction.TransactionLoop;
 import io.pontoon.router.transaction.plan.Planner;
@@ -16,6 +17,8 @@ import org.jspecify.annotations.NullMarked;
 /** The way of an FT command in MULTI or a script. A query locks all keys until the commit. */
 @NullMarked
 public final class PlannedPort implements SearchPort {
+  private static final long RETRY_NANOS = 200_000_000;
+
   private final Planner planner;
   private final TransactionLoop loop;
 
@@ -56,6 +59,21 @@ public final class PlannedPort implements SearchPort {
         group,
         node,
         () -> reads.add(group, mode, 0, ReadTerms.NO_BOUND, spec.id(), 0, args, sink, loop.now()));
+  }
+
+  @Override
+  public ReadTerms terms(int group) {
+    return ReadTerms.LEADER;
+  }
+
+  @Override
+  public void saw(int group, long index) {
+    // The session sees the later indexes at which the transaction is prepared.
+  }
+
+  @Override
+  public void retryTransaction(Failure late) {
+    planner.retry(RETRY_NANOS, late);
   }
 
   @Override

@@ -15,6 +15,7 @@ import io.pontoon.common.search.catalog.QueryKind;
 import io.pontoon.common.search.catalog.QueryStep;
 import io.pontoon.common.search.catalog.SearchCatalog;
 import io.pontoon.common.search.query.Query;
+import io.pontoon.router.cluster.ClusterClient;
 import io.pontoon.router.cluster.group.LargeLimits;
 import io.pontoon.router.cluster.reply.Failure;
 import io.pontoon.router.cluster.reply.ReplyScan;
@@ -181,7 +182,8 @@ public final class SearchCall {
 
   /** Whether a query probably has one partial result. */
   public boolean expectsOneResult() {
-    return context.loop.clusterClient().table().owners().length == 1;
+    ClusterClient cluster = context.loop.clusterClient();
+    return GroupSlots.byLane(context.allSlots(cluster.table()), cluster, port).size() == 1;
   }
 
   public boolean isInTransaction() {
@@ -450,6 +452,11 @@ public final class SearchCall {
   void onWritten() {
     hasWritten = !isInTransaction();
     release();
+    began = context.loop.now();
+  }
+
+  /** The time so far was spent waiting for a backfill, and does not count. */
+  void restartDeadline() {
     began = context.loop.now();
   }
 

@@ -3,16 +3,16 @@ package io.pontoon.router.search;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.env.Randomness;
-import io.pontoon.common.ring.Slots;
 import io.pontoon.common.search.SearchException;
 import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.router.cluster.group.RouteTable;
 import io.pontoon.router.transaction.TransactionLoop;
 import io.pontoon.router.transaction.plan.PlannedTransaction;
-import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.NullMarked;
@@ -31,12 +31,15 @@ public final class SearchContext {
   /** Who waits until an index, by its ID, is marked as backfilled. */
   final Map<Long, List<Consumer<Boolean>>> marking = new TreeMap<>();
 
+  /** The open transactions that have changed the catalog. */
+  final Set<Long> defining = new TreeSet<>();
+
   private final LongSupplier unixMillis;
 
-  /** The slots of each group by the map of {@link #slotsEpoch}, as encoded bit sets. */
-  private Map<Integer, byte[]> slots = Map.of();
+  /** The slots of each group by the map of {@link #epoch}. */
+  private List<GroupSlots> slots = List.of();
 
-  private long slotsEpoch = -1;
+  private long epoch = -1;
 
   public SearchContext(
       CommandTable table,
@@ -89,23 +92,11 @@ public final class SearchContext {
   }
 
   /** All slots by their groups. */
-  Map<Integer, byte[]> allSlots(RouteTable routes) {
-    if (slotsEpoch != routes.slotsEpoch()) {
-      BitSet all = new BitSet();
-      all.set(0, Slots.COUNT);
-      slots = byGroup(all, routes);
-      slotsEpoch = routes.slotsEpoch();
+  List<GroupSlots> allSlots(RouteTable routes) {
+    if (epoch != routes.epoch()) {
+      slots = GroupSlots.all(routes);
+      epoch = routes.epoch();
     }
     return slots;
-  }
-
-  static Map<Integer, byte[]> byGroup(BitSet wanted, RouteTable routes) {
-    Map<Integer, BitSet> sets = new TreeMap<>();
-    wanted.stream()
-        .forEach(
-            slot -> sets.computeIfAbsent(routes.groupOf(slot), group -> new BitSet()).set(slot));
-    Map<Integer, byte[]> encoded = new TreeMap<>();
-    sets.forEach((group, set) -> encoded.put(group, set.toByteArray()));
-    return encoded;
   }
 }

@@ -1,7 +1,9 @@
 package io.pontoon.router.search;
 
 import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.protocol.ReadTerms;
 import io.pontoon.common.resp.Args;
+import io.pontoon.router.cluster.reply.Failure;
 import io.pontoon.router.cluster.reply.ReplySink;
 import io.pontoon.router.transaction.plan.Procedure;
 import java.util.function.Consumer;
@@ -28,6 +30,17 @@ public interface SearchPort {
    * @param node the replica that has begun the query; 0 for none
    */
   boolean step(int group, int node, CommandSpec spec, Args args, ReplySink sink);
+
+  /** What a step demands of a replica of this group. */
+  ReadTerms terms(int group);
+
+  /** A result shows a group's state at this log index, so later reads must be no older. */
+  void saw(int group, long index);
+
+  /**
+   * Releases the transaction's locks, and runs it again later; {@code late} is for its deadline.
+   */
+  void retryTransaction(Failure late);
 
   /** Executes a command whose keys are in one group; a failure arrives as an error reply. */
   void call(CommandSpec spec, Args args, Consumer<byte[]> then);

@@ -1,17 +1,17 @@
 package io.pontoon.router.search;
 
+import io.pontoon.common.codec.ByteReader;
 import io.pontoon.common.codec.MessageCodec;
 import io.pontoon.common.command.SearchKey;
-import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.search.SearchException;
 import io.pontoon.common.search.catalog.IndexEntry;
+import io.pontoon.common.search.catalog.QueryGroups;
 import io.pontoon.common.search.catalog.QueryKind;
 import io.pontoon.common.search.catalog.QueryStep;
 import io.pontoon.common.search.catalog.StepReply;
+import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.router.cluster.ClusterClient;
-import io.pontoon.router.cluster.group.ClientReads;
-import io.pontoon.router.cluster.group.GroupLink;
 import io.pontoon.router.cluster.group.LargeLimits;
 import io.pontoon.router.cluster.group.RouteTable;
 import io.pontoon.router.cluster.reply.Failure;
@@ -22,19 +22,19 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs one query on every slot exactly once. Each group answers for the slots that it serves and
- * names the others, which are then asked of their new owners. In each round every unfinished group
- * gives it one slice of time, so a query whose client has left simply stops.
+ * Runs one query on every slot exactly once. Each lane answers for the slots that its groups serve
+ * and names the others, which are then asked of their new owners. In each round every unfinished
+ * lane gives it one slice of time, so a query whose client has left simply stops.
  */
 @NullMarked
 final class SlotQuery {
@@ -43,6 +43,16 @@ final class SlotQuery {
 
   /** A new index answers with what it has after its backfill was awaited for so long. */
   private static final long PARTIAL_AFTER_NANOS = 1_000_000_000;
+
+  /** Without a TIMEOUT, a query waits so long for an index that no replica has ready. */
+  private static final long BACKFILL_NANOS_MAX = 600_000_000_000L;
+
+  /** A transaction releases its locks if a backfill takes longer. */
+  private static final long LOCKED_BACKFILL_NANOS = 5_000_000;
+
+  private static final Failure BUILDING =
+      Failure.of(
+          "TRYAGAIN the index is still being built; FT.INFO shows its progress; not executed");
 
   private static final int BODY_BYTES_MAX = 8 << 20;
 
@@ -66,7 +76,7 @@ final class SlotQuery {
   private final Consumer<List<byte[]>> then;
   private final List<byte[]> results = new ArrayList<>();
 
-  /** Unfinished; a group works on its parts one after the other. */
+  /** Unfinished; a lane works on its parts one after the other. */
   private final ArrayDeque<Part> parts = new ArrayDeque<>();
 
   /** The slots that have neither a result nor a part. */
@@ -128,8 +138,9 @@ final class SlotQuery {
     round();
   }
 
-  private void addParts(Map<Integer, byte[]> slots, RouteTable routes) {
-    slots.forEach((group, its) -> parts.add(new Part(group, its, routes.slotsEpoch(), false)));
+  private void addParts(List<GroupSlots> groups, RouteTable routes) {
+    GroupSlots.byLane(groups, cluster, call.port())
+        .forEach((lane, its) -> parts.add(new Part(lane, its, routes, false)));
   }
 
   private void round() {
@@ -144,23 +155,22 @@ final class SlotQuery {
       return;
     }
     if (!missing.isEmpty()) {
-      addParts(SearchContext.byGroup(missing, routes), routes);
+      addParts(GroupSlots.of(missing, routes), routes);
       missing.clear();
     }
     advanced = false;
     awaitsBackfill = false;
-    List<Part> asked = takeFirstOfEachGroup();
+    List<Part> asked = takeFirstOfEachLane();
     Runnable replied = new Countdown(asked.size(), this::afterRound);
     asked.forEach(part -> part.ask(replied));
   }
 
-  private List<Part> takeFirstOfEachGroup() {
-    BitSet groups = new BitSet();
+  private List<Part> takeFirstOfEachLane() {
+    Set<Long> lanes = new TreeSet<>();
     List<Part> first = new ArrayList<>();
     for (Iterator<Part> each = parts.iterator(); each.hasNext(); ) {
       Part part = each.next();
-      if (!groups.get(part.group)) {
-        groups.set(part.group);
+      if (lanes.add(part.lane)) {
         first.add(part);
         each.remove();
       }
@@ -182,6 +192,8 @@ final class SlotQuery {
       call.fail(failure.text());
     } else if (isComplete) {
       call.onAnswered(index, kind, isPartial, () -> then.accept(results));
+    } else if (holdsLocksForBackfill()) {
+      call.port().retryTransaction(BUILDING);
     } else {
       if (!missing.isEmpty()) {
         cluster.mapIsStale();
@@ -189,8 +201,23 @@ final class SlotQuery {
       long idle = context.loop.now() - advancedAt;
       call.port()
           .later(
-              advanced ? 0 : Math.clamp(idle / 4, PAUSE_NANOS_MIN, PAUSE_NANOS_MAX), this::round);
+              advanced
+                  ? 0
+                  : Math.clamp(
+                      idle / 4,
+                      PAUSE_NANOS_MIN,
+                      kind == QueryKind.KEYS ? PAUSE_NANOS_MIN : PAUSE_NANOS_MAX),
+              this::round);
     }
+  }
+
+  /** An index that the transaction itself has defined cannot be built outside it. */
+  private boolean holdsLocksForBackfill() {
+    return awaitsBackfill
+        && call.isInTransaction()
+        && !context.defining.contains(call.port().transaction())
+        && kind != QueryKind.KEYS
+        && context.loop.now() - backfillSince > LOCKED_BACKFILL_NANOS;
   }
 
   private @Nullable Failure overdue() {
@@ -200,6 +227,12 @@ final class SlotQuery {
         awaitsBackfill
             && now - backfillSince > PARTIAL_AFTER_NANOS
             && context.unixMillis() < index.partialUntil();
+    if (awaitsBackfill && !call.isInTransaction() && now - backfillSince < BACKFILL_NANOS_MAX) {
+      advancedAt = Math.max(advancedAt, now - 4 * PAUSE_NANOS_MAX);
+      if (!call.hasTimeout()) {
+        call.restartDeadline();
+      }
+    }
     if (!call.isOverdue() && now - advancedAt < cluster.deadline()) {
       return null;
     }
@@ -207,8 +240,7 @@ final class SlotQuery {
       return Failure.silent(call.lateGroup());
     }
     if (awaitsBackfill) {
-      return Failure.of(
-          "TRYAGAIN the index is still being built; FT.INFO shows its progress; not executed");
+      return BUILDING;
     }
     if (parts.isEmpty()) {
       return Failure.SLOTS_MOVED;
@@ -224,14 +256,15 @@ final class SlotQuery {
     reserved = 0;
   }
 
-  /** Some slots at one group. */
+  /** Some slots of the groups of one lane. Its steps go to the first of them. */
   private final class Part implements ReplySink {
     private static final byte[] NONE = {};
 
     private final long id = context.randomness.nextLong();
     private final int group;
-    private final byte[] slots;
-    private final long epoch;
+    private final long lane;
+    private final List<GroupSlots> groups;
+    private final RouteTable routes;
     private final boolean isSplit;
     private Runnable replied = () -> {};
     private long askedAt;
@@ -243,54 +276,78 @@ final class SlotQuery {
     private int offset;
     private long stamp;
 
-    Part(int group, byte[] slots, long epoch, boolean isSplit) {
+    Part(long lane, List<GroupSlots> groups, RouteTable routes, boolean isSplit) {
+      this.lane = lane;
+      this.groups = groups;
+      this.group = groups.getFirst().group();
+      this.routes = routes;
       this.isSplit = isSplit;
-      this.group = group;
-      this.slots = slots;
-      this.epoch = epoch;
     }
 
     void ask(Runnable whenReplied) {
       replied = whenReplied;
       askedAt = context.loop.now();
-      GroupLink link = cluster.link(group);
-      if (link == null) {
+      if (groups.stream().anyMatch(each -> cluster.link(each.group()) == null)) {
         onMoved();
-      } else if (!(needsFence
-          ? fence(link)
-          : call.port().step(group, node, context.step, args(), this))) {
+      } else if (needsFence) {
+        new Fence(call, groups, this::onFenced).send();
+      } else if (!call.port().step(group, node, context.step, args(), this)) {
         onError(Failure.busy(group));
       }
     }
 
-    private boolean fence(GroupLink link) {
-      return link.add(
-          context.step.id(),
-          CommandCodec.ORDERED_READ,
-          true,
-          new ClientReads(),
-          new Args(),
-          this,
-          context.loop.now());
+    private void onFenced(Fence fence) {
+      Failure cause = fence.failure();
+      if (cause != null) {
+        onError(cause);
+      } else if (fence.hasMoved()) {
+        onMoved();
+      } else {
+        needsFence = false;
+        fenced = true;
+        proceed(true);
+        replied.run();
+      }
+    }
+
+    private byte[] encodeGroups() {
+      int catalogSlot = routes.rules().slot(SearchKey.name());
+      List<QueryGroups.Member> members = new ArrayList<>(groups.size());
+      for (GroupSlots each : groups) {
+        members.add(
+            new QueryGroups.Member(
+                each.group(),
+                each.isWhole() ? NONE : each.slots().toByteArray(),
+                each.count(),
+                each.slots().get(catalogSlot),
+                call.port().terms(each.group()).atLeast()));
+      }
+      return new QueryGroups(call.port().terms(group).word(), members).encode();
+    }
+
+    private void askAgain() {
+      groups.forEach(each -> missing.or(each.slots()));
     }
 
     private Args args() {
+      boolean isJoint = routes.map().version() >= ClusterVersion.JOINT_QUERIES;
       QueryStep step =
           new QueryStep(
               id,
               kind,
               offset,
-              epoch,
+              routes.slotsEpoch(),
               call.revision(),
               call.isConfirmed(),
               fenced,
               isPartial,
               isSplit,
-              call.port().transaction());
+              call.port().transaction(),
+              isJoint);
       List<byte[]> words = new ArrayList<>(2 + body.size());
       words.add(MessageCodec.encode(step));
       if (!isBegun) {
-        words.add(slots);
+        words.add(isJoint ? encodeGroups() : groups.getFirst().slots().toByteArray());
         words.addAll(body);
       }
       return Args.of(words);
@@ -303,24 +360,17 @@ final class SlotQuery {
         return;
       }
       call.answered(group, context.loop.now() - askedAt);
-      if (needsFence) {
-        needsFence = false;
-        fenced = true;
-        proceed(true);
-      } else {
-        node = cluster.replySource().node();
-        int size = (int) ReplyScan.number(from, at);
-        take(
-            MessageCodec.decode(
-                StepReply.class,
-                ByteBuffer.wrap(from, ReplyScan.afterLine(from, at), size).slice()));
-      }
+      node = cluster.replySource().node();
+      int size = (int) ReplyScan.number(from, at);
+      take(
+          MessageCodec.decode(
+              StepReply.class, ByteBuffer.wrap(from, ReplyScan.afterLine(from, at), size).slice()));
       replied.run();
     }
 
     private void take(StepReply reply) {
       if (reply.outdated()) {
-        call.onOutdated(group);
+        groups.forEach(each -> call.onOutdated(each.group()));
       }
       isBegun = reply.status() != StepReply.Status.FENCE;
       switch (reply.status()) {
@@ -338,7 +388,7 @@ final class SlotQuery {
           proceed(true);
         }
         case STALE -> isStale = true;
-        case LOST -> missing.or(BitSet.valueOf(slots));
+        case LOST -> askAgain();
         case SLOT_LEFT -> split(results.size() + parts.size() < PARTS_MAX ? 2 : 1, isSplit);
         case SPLIT -> split(SPLIT_PARTS, true);
       }
@@ -357,7 +407,7 @@ final class SlotQuery {
         result = reply.piece().length >= reply.length() ? reply.piece() : new byte[reply.length()];
         stamp = reply.stamp();
       } else if (reply.stamp() != stamp || reply.length() != result.length) {
-        missing.or(BitSet.valueOf(slots));
+        askAgain();
         return;
       }
       System.arraycopy(reply.piece(), 0, result, offset, reply.piece().length);
@@ -367,6 +417,15 @@ final class SlotQuery {
         return;
       }
       missing.or(BitSet.valueOf(reply.refused()));
+      ByteReader applied = new ByteReader(reply.applied(), 0, reply.applied().length);
+      for (int i = 0; applied.hasMore(); i++) {
+        long index = applied.nextVarint() - 1;
+        if (index < 0) {
+          missing.or(groups.get(i).slots());
+        } else {
+          call.port().saw(groups.get(i).group(), index);
+        }
+      }
       if (reply.length() >= 0) {
         results.add(result);
         advanced = true;
@@ -386,21 +445,16 @@ final class SlotQuery {
 
     /** Smaller parts end sooner: before another slot leaves, and so that the index can change. */
     private void split(int count, boolean isFinal) {
-      int[] all = BitSet.valueOf(slots).stream().toArray();
-      int size = Math.ceilDiv(all.length, count);
-      for (int from = 0; from < all.length; from += size) {
-        BitSet some = new BitSet();
-        Arrays.stream(all, from, Math.min(all.length, from + size)).forEach(some::set);
-        parts.add(new Part(group, some.toByteArray(), epoch, isFinal));
+      for (GroupSlots each : groups) {
+        each.split(Math.ceilDiv(count, groups.size()))
+            .forEach(some -> parts.add(new Part(lane, List.of(some), routes, isFinal)));
       }
       advanced = true;
     }
 
     @Override
     public void onError(Failure cause) {
-      if (needsFence && cause.isIndeterminate()) {
-        failure = Failure.silent(group);
-      } else if (failure == null) {
+      if (failure == null) {
         failure = cause;
       }
       replied.run();
@@ -408,7 +462,7 @@ final class SlotQuery {
 
     @Override
     public void onMoved() {
-      missing.or(BitSet.valueOf(slots));
+      askAgain();
       replied.run();
     }
 

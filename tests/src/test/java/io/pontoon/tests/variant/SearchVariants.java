@@ -16,7 +16,7 @@ final class SearchVariants {
       List.of(
           Variant.of(
                   "a query does not wait for prepared transactions",
-                  SEARCH + "RunningQuery.java",
+                  SEARCH + "QueriedGroup.java",
                   "if (!prepared.isEmpty()) {",
                   "if (false) {",
                   20,
@@ -25,15 +25,15 @@ final class SearchVariants {
           Variant.of(
                   "the keys of a slot that has arrived are not indexed",
                   SEARCH + "GroupIndexes.java",
-                  "indexes.values().forEach(index -> index.arrived(slot));",
+                  "backfill.onPiece(piece, before);",
                   "",
                   20,
                   WRONG_RESULT)
               .under("slots", 6),
           Variant.of(
                   "a group does not name the slots that it has left out",
-                  SEARCH + "RunningQuery.java",
-                  "refused = others.toByteArray();",
+                  SEARCH + "QueriedGroup.java",
+                  "refused.set(slot);",
                   "",
                   40,
                   WRONG_RESULT)

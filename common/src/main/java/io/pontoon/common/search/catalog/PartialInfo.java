@@ -7,7 +7,7 @@ import org.jspecify.annotations.NullMarked;
  *
  * @param documents those in the slots that were asked for
  * @param unindexedSlots how many of these slots the backfill has not finished
- * @param pendingVectors of the whole group, as are the encoded {@code figures}
+ * @param pendingVectors these documents' share of the lane's, as are the encoded {@code figures}
  */
 @NullMarked
 @SuppressWarnings("ArrayRecordComponent") // These records are never compared.

@@ -22,6 +22,7 @@ import org.jspecify.annotations.NullMarked;
  *     again
  * @param transaction the number of the transaction that runs the query and holds all keys, or
  *     {@link #NO_TRANSACTION}
+ * @param joint whether {@link QueryGroups} stand in place of the slots
  */
 @NullMarked
 public record QueryStep(
@@ -34,7 +35,8 @@ public record QueryStep(
     boolean fenced,
     boolean partial,
     boolean split,
-    long transaction) {
+    long transaction,
+    boolean joint) {
   public static final long NO_TRANSACTION = -1;
 
   // Positions among the arguments.

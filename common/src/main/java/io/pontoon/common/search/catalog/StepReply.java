@@ -10,11 +10,19 @@ import org.jspecify.annotations.NullMarked;
  * @param stamp with a result: tells it from another result of the same query
  * @param length of the whole result; -1 if the group serves none of the slots
  * @param piece the bytes of the result from the requested offset on
+ * @param applied with a result: a varint for each of the {@link QueryGroups}, which is its applied
+ *     index plus one, or 0 if the result leaves the group out
  */
 @NullMarked
 @SuppressWarnings("ArrayRecordComponent") // These records are never compared.
 public record StepReply(
-    Status status, boolean outdated, byte[] refused, long stamp, int length, byte[] piece) {
+    Status status,
+    boolean outdated,
+    byte[] refused,
+    long stamp,
+    int length,
+    byte[] piece,
+    byte[] applied) {
   /** New constants go to the end. */
   public enum Status {
     RESULT,
@@ -42,10 +50,10 @@ public record StepReply(
   private static final byte[] NONE = {};
 
   public static StepReply of(Status status) {
-    return new StepReply(status, false, NONE, 0, 0, NONE);
+    return new StepReply(status, false, NONE, 0, 0, NONE, NONE);
   }
 
   public StepReply withOutdated(boolean is) {
-    return new StepReply(status, is, refused, stamp, length, piece);
+    return new StepReply(status, is, refused, stamp, length, piece, applied);
   }
 }

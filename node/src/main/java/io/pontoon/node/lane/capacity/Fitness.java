@@ -27,6 +27,14 @@ public record Fitness(int troubles, int syncMinMillis, int syncMaxMillis) {
   /** Its JIT compilers or search indexes are still busy after its start. It serves, but slowly. */
   public static final int COLD = 16;
 
+  /** One of its voters is rebuilding search indexes, so queries would wait there. */
+  public static final int INDEXING = 32;
+
+  /** One of its learners is building search indexes. */
+  public static final int INDEXING_LEARNER = 64;
+
+  private static final int LAGS = BEHIND | INDEXING;
+
   private static final int REFUSES_WRITES = DISK_FULL | MEMORY_FULL;
 
   /** A disk is very slow if every sync takes this long, and a multiple of another node's. */
@@ -44,7 +52,7 @@ public record Fitness(int troubles, int syncMinMillis, int syncMaxMillis) {
 
   /** Whether any other node could be better off. */
   public boolean isTroubled() {
-    return has(REFUSES_WRITES | BEHIND) || syncMinMillis >= SLOW_MILLIS;
+    return has(REFUSES_WRITES | LAGS) || syncMinMillis >= SLOW_MILLIS;
   }
 
   /** Whether a leader with this fitness should hand over to a node with the other. */
@@ -55,13 +63,13 @@ public record Fitness(int troubles, int syncMinMillis, int syncMaxMillis) {
     if (refusesWrites()) {
       return has(DISK_FULL) || !other.has(MEMORY_TIGHT);
     }
-    return !other.has(BEHIND)
-        && (has(BEHIND) ? !other.isSlowerThan(this, 2) : isSlowerThan(other, 1));
+    return !other.has(has(BEHIND) ? BEHIND : LAGS)
+        && (has(LAGS) ? !other.isSlowerThan(this, 2) : isSlowerThan(other, 1));
   }
 
   /** Whether a node with this fitness may be handed leadership for the sake of balance. */
   public boolean mayTakeOverFrom(Fitness leader) {
-    return !has(DISK_FULL | BEHIND)
+    return !has(DISK_FULL | LAGS)
         && (!has(MEMORY_FULL) || leader.has(MEMORY_FULL))
         && !isSlowerThan(leader, 2);
   }
@@ -76,6 +84,9 @@ public record Fitness(int troubles, int syncMinMillis, int syncMaxMillis) {
   public String describe() {
     if (refusesWrites()) {
       return has(DISK_FULL) ? "its disk is full" : "it has reached memory.max";
+    }
+    if (has(INDEXING)) {
+      return "it is rebuilding its search indexes";
     }
     return has(BEHIND)
         ? "it is far behind in other groups"

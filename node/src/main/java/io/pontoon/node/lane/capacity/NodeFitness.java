@@ -2,7 +2,6 @@ package io.pontoon.node.lane.capacity;
 
 import io.pontoon.common.env.WarmUp;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
@@ -28,7 +27,7 @@ public final class NodeFitness {
   private final LongSupplier nanos;
   private final Map<Object, LaneState> lanes = new ConcurrentHashMap<>();
   private final Map<Integer, Fitness> peers = new ConcurrentHashMap<>();
-  private final Set<Object> restoring = ConcurrentHashMap.newKeySet();
+  private final Map<Object, Integer> indexing = new ConcurrentHashMap<>();
   private final AtomicBoolean memoryFull = new AtomicBoolean();
   private final WarmUp warmUp;
   private volatile boolean isCold;
@@ -57,13 +56,12 @@ public final class NodeFitness {
     lanes.put(lane, new LaneState(behind, stalledMillis));
   }
 
-  /** While a lane rebuilds its search indexes the node counts as cold, so leadership stays away. */
-  public void restoresIndexes(Object lane, boolean restores) {
-    if (restores) {
-      restoring.add(lane);
-    } else {
-      restoring.remove(lane);
-    }
+  /** Sets whether a lane's voters, and its learners, are rebuilding search indexes. */
+  public void restoresIndexes(Object lane, boolean voters, boolean learners) {
+    // Older builds know only that a cold node should not get leadership back.
+    indexing.put(
+        lane,
+        (voters ? Fitness.INDEXING | Fitness.COLD : 0) | (learners ? Fitness.INDEXING_LEARNER : 0));
   }
 
   /** Called by each lane from its first tick on. */
@@ -93,7 +91,10 @@ public final class NodeFitness {
 
   public Fitness own() {
     int troubles = (disk.takesCommands(0, 0) ? 0 : Fitness.DISK_FULL) | memoryTroubles();
-    troubles |= isCold || !restoring.isEmpty() ? Fitness.COLD : 0;
+    troubles |= isCold ? Fitness.COLD : 0;
+    for (int ofLane : indexing.values()) {
+      troubles |= ofLane;
+    }
     int stalled = 0;
     for (LaneState lane : lanes.values()) {
       troubles |= lane.behind ? Fitness.BEHIND : 0;

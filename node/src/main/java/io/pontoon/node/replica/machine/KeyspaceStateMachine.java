@@ -217,11 +217,13 @@ public final class KeyspaceStateMachine implements StateMachine {
       state.watches.keysLeft(inSlot);
       blocked.keysLeft(inSlot, state.stamp);
     }
-    state.leapTo(slots.apply(change, state.stamp));
-    transactions.allKeysChanged();
-    if (indexes != null && change instanceof SlotChange.Piece piece && piece.last()) {
-      indexes.arrived(piece.slot());
+    Runnable action = () -> state.leapTo(slots.apply(change, state.stamp));
+    if (indexes == null) {
+      action.run();
+    } else {
+      indexes.applySlotChange(change, action);
     }
+    transactions.allKeysChanged();
     slotChanged.accept(change);
   }
 
@@ -357,8 +359,15 @@ public final class KeyspaceStateMachine implements StateMachine {
 
   @Override
   public long transientBytes(long now) {
-    long deleted = indexes == null ? 0 : indexes.deletedBytes();
-    return keyspace.views().heldBytes() + slots.transitBytes(now) + deleted;
+    long transit = slots.transitBytes(now);
+    // The documents of a moving slot are indexed in both groups, too.
+    double moving = Math.min(1, (double) transit / Math.max(1, keyspace.memory().cellBytes()));
+    long ofIndexes =
+        indexes == null
+            ? 0
+            : indexes.transientBytes()
+                + Math.round(moving * (indexes.bytes() - indexes.transientBytes()));
+    return keyspace.views().heldBytes() + transit + ofIndexes;
   }
 
   @Override

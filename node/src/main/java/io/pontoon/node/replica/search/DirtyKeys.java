@@ -1,8 +1,13 @@
 package io.pontoon.node.replica.search;
 
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.SequencedSet;
-import java.util.Set;
+import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -11,9 +16,20 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class DirtyKeys {
-  private static final int KEY_HEAP = 104;
+  private static final int KEY_HEAP = 128;
 
-  private final LinkedHashSet<String> queue = new LinkedHashSet<>();
+  /**
+   * What reading a key will cause.
+   *
+   * @param bytes the work, as the size of a document that takes as long
+   * @param documents 1 if the index gains a document, and -1 if it loses one
+   */
+  record Cost(int bytes, int documents) {}
+
+  private static final Cost UNKNOWN = new Cost(0, 0);
+
+  private final LinkedHashMap<String, Cost> queue = new LinkedHashMap<>();
+  private List<String> unweighed = new ArrayList<>();
 
   /** Taken while a transaction had changed them in place; they return to the queue at its end. */
   private final LinkedHashSet<String> held = new LinkedHashSet<>();
@@ -22,22 +38,45 @@ final class DirtyKeys {
   private final LinkedHashSet<String> uncommitted = new LinkedHashSet<>();
 
   private long marked;
-  private long bytes;
+  private long heapBytes;
+  private long workBytes;
+  private int documents;
 
   void mark(String key) {
-    marked += add(queue, key) ? 1 : 0;
+    Cost before = queue.put(key, UNKNOWN);
+    if (before == null) {
+      marked++;
+      heapBytes += KEY_HEAP + key.length();
+    } else {
+      count(before, -1);
+    }
+    if (before == null || before.bytes > 0) {
+      unweighed.add(key);
+    }
   }
 
-  private boolean add(Set<String> to, String key) {
-    boolean isNew = to.add(key);
-    bytes += isNew ? KEY_HEAP + key.length() : 0;
-    return isNew;
+  /**
+   * Finds the cost of the keys that were marked since the last call; a mark cannot read its key.
+   */
+  void weigh(Function<String, Cost> scale) {
+    if (unweighed.isEmpty()) {
+      return;
+    }
+    for (String key : unweighed) {
+      queue.computeIfPresent(
+          key, (_, known) -> known.bytes > 0 ? known : counted(scale.apply(key)));
+    }
+    unweighed = new ArrayList<>();
   }
 
-  private String removeFirst(SequencedSet<String> from) {
-    String key = from.removeFirst();
-    bytes -= KEY_HEAP + key.length();
-    return key;
+  private Cost counted(Cost cost) {
+    count(cost, 1);
+    return cost;
+  }
+
+  private void count(Cost cost, int sign) {
+    workBytes += (long) sign * cost.bytes;
+    documents += sign * cost.documents;
   }
 
   /** The position of the newest key. */
@@ -53,16 +92,28 @@ final class DirtyKeys {
     return queue.size();
   }
 
+  long workBytes() {
+    return workBytes;
+  }
+
+  /** By how many documents the index will grow. */
+  int documents() {
+    return documents;
+  }
+
   String take() {
-    return removeFirst(queue);
+    Map.Entry<String, Cost> first = Objects.requireNonNull(queue.pollFirstEntry());
+    count(first.getValue(), -1);
+    heapBytes -= KEY_HEAP + first.getKey().length();
+    return first.getKey();
   }
 
   void hold(String key) {
-    add(held, key);
+    heapBytes += held.add(key) ? KEY_HEAP + key.length() : 0;
   }
 
   void indexedUncommitted(String key) {
-    add(uncommitted, key);
+    heapBytes += uncommitted.add(key) ? KEY_HEAP + key.length() : 0;
   }
 
   boolean hasHeld() {
@@ -75,20 +126,26 @@ final class DirtyKeys {
 
   /** Returns the held keys to the queue; {@code all}: also those that were indexed. */
   void release(boolean all) {
-    while (!held.isEmpty()) {
-      mark(removeFirst(held));
+    requeue(held);
+    if (all) {
+      requeue(uncommitted);
     }
-    while (all && !uncommitted.isEmpty()) {
-      mark(removeFirst(uncommitted));
+  }
+
+  private void requeue(SequencedSet<String> keys) {
+    while (!keys.isEmpty()) {
+      String key = keys.removeFirst();
+      heapBytes -= KEY_HEAP + key.length();
+      mark(key);
     }
   }
 
   /** Whether the key may differ from what the index has read. */
   boolean contains(String key) {
-    return queue.contains(key) || held.contains(key);
+    return queue.containsKey(key) || held.contains(key);
   }
 
   long heapBytes() {
-    return bytes;
+    return heapBytes;
   }
 }

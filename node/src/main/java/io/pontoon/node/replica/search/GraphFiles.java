@@ -7,16 +7,12 @@ import java.util.function.LongPredicate;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * What a replica needs to save and load its vector graphs.
+ * What a lane needs to save and load its vector graphs.
  *
  * @param disk runs tasks in order, on the thread that may wait for files
- * @param lane takes a step from any thread, and runs it in a search turn of the replica's lane
+ * @param lane takes a step from any thread, and runs it in a search turn of the lane
  * @param hasRoom whether a file of so many bytes may be written
  */
 @NullMarked
 public record GraphFiles(
-    int group,
-    GraphStore store,
-    Executor disk,
-    Consumer<Consumer<Slice>> lane,
-    LongPredicate hasRoom) {}
+    GraphStore store, Executor disk, Consumer<Consumer<Slice>> lane, LongPredicate hasRoom) {}

@@ -1,69 +1,54 @@
 package io.pontoon.node.replica.search;
 
 import io.pontoon.common.ring.Database;
-import io.pontoon.common.search.SearchException;
-import io.pontoon.common.search.catalog.IndexEntry;
-import io.pontoon.common.search.catalog.SearchCatalog;
 import io.pontoon.common.search.catalog.WordList;
 import io.pontoon.node.command.IndexDefinitions;
-import io.pontoon.node.search.SearchIndex;
-import io.pontoon.node.search.task.Budget;
-import io.pontoon.node.search.vector.VectorIndex;
+import io.pontoon.node.migration.SlotChange;
+import io.pontoon.node.migration.SlotOwnership;
 import io.pontoon.node.store.index.KeyObserver;
 import io.pontoon.node.transaction.Transactions;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
+import java.util.Iterator;
 import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
+import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The search indexes of one replica: those in the group's copy of the catalog, and for a while
- * those that only queries have brought. Without an index it does not observe the keyspace.
+ * Passes the changes of one replica's keys to its lane's indexes, and counts its share of their
+ * memory. Without an index it does not observe the keyspace.
  */
 @NullMarked
 public final class GroupIndexes implements KeyObserver {
-  /** An index that the group's catalog lacks is dropped when no query has used it for so long. */
-  private static final long UNLISTED_NANOS = 30_000_000_000L;
+  /** At the node's bound, a feed with more heap for changed keys reads all keys instead. */
+  private static final long REBUILT_FROM_BYTES = 1 << 20;
 
-  /** At the node's bound, an index with more bytes of changed keys is rebuilt instead. */
-  private static final long BACKLOG_BYTES_MIN = 1 << 20;
+  /** A backlog of so many bytes takes seconds, as after a replay of the log. */
+  static final long FAR_BEHIND_BYTES = 16 << 20;
 
-  /** An index that came with a query of this catalog revision, and when it was last used. */
-  private record Unlisted(long revision, long usedAt) {}
-
+  private final int id;
   private final GroupState group;
-  private final @Nullable GraphFiles files;
-  private final Map<Long, LiveIndex> indexes = new LinkedHashMap<>();
+  private final LaneIndexes lane;
+  private final GroupCatalog catalog = new GroupCatalog(this);
+  private final Backfill backfill;
 
-  /** The indexes that may not be settled. Only these cost time in a cycle, a step or a tick. */
-  private final LinkedHashSet<LiveIndex> active = new LinkedHashSet<>();
+  /** The feeds that may have changed keys. Only these cost time in a cycle. */
+  private final LinkedHashSet<Feed> active = new LinkedHashSet<>();
 
-  private final Map<Long, Unlisted> unlisted = new TreeMap<>();
+  /** Null after the set of feeds has changed, until a key does. */
+  private @Nullable PrefixTable<Feed> byPrefix;
 
-  /** Dropped indexes, whose memory is freed in slices. */
-  private final ArrayDeque<SearchIndex> closing = new ArrayDeque<>(0);
+  /** The log's time at the first tick. Earlier entries are replayed or caught up with. */
+  private long startedAt = Long.MAX_VALUE;
 
-  /** The indexes that the state had when it was loaded, until they have scanned its keys. */
-  private final List<LiveIndex> restored;
-
-  private SearchCatalog catalog = SearchCatalog.EMPTY;
-  private SearchUsage.Figures figures = SearchUsage.Figures.NONE;
-
-  /** The sum of the indexes' own figures. */
-  private SearchUsage.Figures sum = SearchUsage.Figures.NONE;
-
-  private long deletedBytes;
-
-  /** Null after the set of indexes has changed, until a key does. */
-  private @Nullable PrefixTable<LiveIndex> byPrefix;
+  private boolean hasNewCatalog;
+  private boolean appliesPiece;
+  private boolean isClosed;
+  private long slotChanges;
+  private long bytes;
+  private long transientBytes;
 
   /** Whether anything has happened since the last {@link #review}, and what the group was then. */
   private boolean isTouched;
@@ -72,120 +57,95 @@ public final class GroupIndexes implements KeyObserver {
   private Transactions.@Nullable Id reviewedOpen;
 
   /** Builds the indexes of the group's present catalog, and follows it until {@link #close}. */
-  public GroupIndexes(GroupState group, @Nullable GraphFiles files) {
-    this.files = files;
+  public GroupIndexes(int id, GroupState group, LaneIndexes lane) {
+    this.id = id;
     this.group = group;
-    follow(false);
-    restored = new ArrayList<>(indexes.values());
-    group.definitions().onChange(this::follow);
+    this.lane = lane;
+    this.backfill = new Backfill(this);
+    reviewedDatabase = group.keyspace().databases().stored(0);
+    catalog.follow(false, false);
+    group.definitions().onChange(this::onCatalog);
     group.definitions().measureWith(this::usageByKeyspace);
   }
 
-  private void follow(boolean isFresh) {
-    SearchCatalog before = catalog;
-    try {
-      catalog = SearchCatalog.decode(group.definitions().write());
-    } catch (IllegalArgumentException damaged) {
-      catalog = SearchCatalog.EMPTY; // queries bring their definitions
-    }
-    unlisted.values().removeIf(index -> index.revision <= catalog.revision());
-    Set<Long> listed = catalog.indexes().stream().map(IndexEntry::id).collect(Collectors.toSet());
-    for (LiveIndex index : List.copyOf(indexes.values())) {
-      long id = index.entry().id();
-      if (!listed.contains(id) && !unlisted.containsKey(id)) {
-        drop(index);
-      }
-    }
-    for (IndexEntry entry : catalog.indexes()) {
-      LiveIndex index = indexes.get(entry.id());
-      if (index != null) {
-        index.entry(entry);
-      } else {
-        // SKIPINITIALSCAN holds only where the index is being created, not where it is rebuilt.
-        boolean isCreated =
-            isFresh
-                && entry.equals(catalog.indexes().getLast())
-                && entry.partialUntil() != 0
-                && before.named(entry.keyspace(), entry.name()) == null;
-        addIfValid(entry, !isCreated);
-      }
+  /** A replay can pass thousands of catalogs, of which only the last is decoded. */
+  private void onCatalog(boolean isFresh) {
+    hasNewCatalog = group.stamp().getAsLong() < startedAt;
+    if (!hasNewCatalog) {
+      catalog.follow(true, isFresh);
     }
   }
 
-  private void addIfValid(IndexEntry entry, boolean scans) {
-    try {
-      add(entry, scans);
-    } catch (SearchException refused) {
-      // Its queries get this error.
-    }
+  int id() {
+    return id;
   }
 
-  private LiveIndex add(IndexEntry entry, boolean scans) {
-    LiveIndex index = new LiveIndex(group, entry, scans, files, this::activate);
-    indexes.put(entry.id(), index);
+  GroupState state() {
+    return group;
+  }
+
+  LaneIndexes lane() {
+    return lane;
+  }
+
+  GroupCatalog catalog() {
+    return catalog;
+  }
+
+  Backfill backfill() {
+    return backfill;
+  }
+
+  boolean isClosed() {
+    return isClosed;
+  }
+
+  void added(Feed feed, boolean scans) {
+    if (scans && (group.keyspace().size() > 0 || !group.keyspace().hidden().isEmpty())) {
+      backfill.add(feed);
+    }
     byPrefix = null;
-    activate(index);
+    activate(feed);
     group.keyspace().observe(this);
-    return index;
   }
 
-  private void activate(LiveIndex index) {
-    if (!index.isRetired()) {
-      active.add(index);
-      isTouched = true;
-    }
-  }
-
-  private void drop(LiveIndex index) {
-    indexes.remove(index.entry().id());
-    active.remove(index);
+  void dropped(Feed feed) {
+    active.remove(feed);
+    backfill.remove(feed);
     byPrefix = null;
-    sum = sum.replacing(index.figures(), SearchUsage.Figures.NONE);
-    index.retire();
-    isTouched = true;
-    closing.add(index.index());
-    if (indexes.isEmpty()) {
+    feed.retire();
+    if (catalog.feeds().isEmpty()) {
       group.keyspace().observe(null);
     }
   }
 
-  private LiveIndex rebuild(LiveIndex index) {
-    drop(index);
-    return add(index.entry(), true);
-  }
-
-  SearchCatalog catalog() {
-    return catalog;
-  }
-
-  /** The index for a query, which is begun if this replica lacks it. */
-  LiveIndex use(IndexEntry entry, long revision, long now) {
-    LiveIndex index = indexes.get(entry.id());
-    if (catalog.byId(entry.id()) == null) {
-      unlisted.put(entry.id(), new Unlisted(revision, now));
+  void activate(Feed feed) {
+    isTouched = true;
+    if (active.add(feed)) {
+      lane.activate(this);
     }
-    LiveIndex used = index == null ? add(entry, true) : refreshed(index);
-    activate(used);
-    return used;
   }
 
-  private LiveIndex refreshed(LiveIndex index) {
-    index.followTransactions();
-    return index.isSwapped() ? rebuild(index) : index;
+  PrefixTable<Feed> byPrefix() {
+    if (byPrefix == null) {
+      byPrefix = new PrefixTable<>(catalog.feeds(), feed -> feed.index().prefixes());
+    }
+    return byPrefix;
   }
 
   @Override
   public void changed(byte[] name, int offset, int length) {
     int database = Database.of(name, offset, length);
     int prefix = Database.prefixLength(name, offset, length);
-    if (byPrefix == null) {
-      byPrefix = new PrefixTable<>(indexes.values(), LiveIndex::prefixes);
-    }
-    PrefixTable.Row<LiveIndex> row = byPrefix.longest(name, offset + prefix, length - prefix);
+    PrefixTable.Row<Feed> row = byPrefix().longest(name, offset + prefix, length - prefix);
     for (; row != null; row = row.shorter()) {
-      for (LiveIndex index : row.owners()) {
-        if (index.changed(database, name, offset + prefix, length - prefix)) {
-          activate(index);
+      for (Feed feed : row.owners()) {
+        if (feed.follows(database)) {
+          String key = feed.index().key(name, offset + prefix, length - prefix);
+          // The backfill finds the keys that a piece adds, but not those that it removes.
+          if (!appliesPiece || feed.contains(key)) {
+            feed.mark(key);
+          }
         }
       }
     }
@@ -193,152 +153,134 @@ public final class GroupIndexes implements KeyObserver {
 
   @Override
   public void cleared() {
-    List.copyOf(indexes.values()).forEach(this::rebuild);
+    catalog.rebuild(_ -> true);
   }
 
-  /** A slot has become the group's, with keys that were hidden so far. */
-  public void arrived(int slot) {
-    indexes.values().forEach(index -> index.arrived(slot));
-    active.addAll(indexes.values());
-    isTouched = true;
+  /** Runs the action that applies a change of the group's slots. */
+  public void applySlotChange(SlotChange change, Runnable action) {
+    slotChanges++;
+    if (catalog.feeds().isEmpty() || !(change instanceof SlotChange.Piece piece)) {
+      action.run();
+      return;
+    }
+    SlotOwnership.Incoming before = group.slots().incoming().get(piece.slot());
+    appliesPiece = true;
+    action.run();
+    appliesPiece = false;
+    backfill.onPiece(piece, before);
+    lane.activate(this);
   }
 
-  /** Whether indexes are still being rebuilt after a start, or after a leader's snapshot. */
-  public boolean isRestoring(boolean overMemory) {
-    restored.removeIf(index -> !index.isScanning(overMemory));
-    return !restored.isEmpty();
+  long slotChanges() {
+    return slotChanges;
   }
 
-  /** Whether there is neither an index nor anything left of one. */
+  /** Whether the keys of an arriving slot are being indexed. */
+  public boolean isIndexing(int slot) {
+    return backfill.isIndexing(slot);
+  }
+
+  /** Whether queries would wait long here, as after a start or a leader's snapshot. */
+  public boolean isRestoring() {
+    return catalog.isRebuilding() || backlogBytes() > FAR_BEHIND_BYTES;
+  }
+
   public boolean isEmpty() {
-    return indexes.isEmpty() && closing.isEmpty() && figures.indexBytes() == 0;
+    return !hasNewCatalog && catalog.isEmpty();
   }
 
-  /** Makes the next {@link #needsReview} true: a query, work or time may have changed something. */
-  public void touch() {
-    isTouched = true;
-  }
-
-  /** Cheap, so that commands on other keys do not pay for the number of indexes. */
-  public boolean needsReview() {
-    return isTouched
-        || reviewedDatabase != group.keyspace().databases().stored(0)
-        || !Objects.equals(reviewedOpen, group.open());
-  }
-
-  /** After entries were applied; returns whether {@link #work} has anything to do. */
-  public boolean review(SearchUsage usage, boolean overMemory) {
-    boolean hasWork = false;
-    if (reviewedDatabase != group.keyspace().databases().stored(0)) {
-      active.addAll(indexes.values());
+  /** Takes note of the entries that were applied. Cheap if they changed no indexed key. */
+  public void review() {
+    if (hasNewCatalog) {
+      hasNewCatalog = false;
+      catalog.follow(false, false);
     }
-    for (LiveIndex each : List.copyOf(active)) {
-      LiveIndex index = refreshed(each);
-      if (isOverBound(index, usage)) {
-        index = rebuild(index);
-      }
-      if (usage.heapLeft() < 0) {
-        // Half-indexed large documents must not pile up on the heap, so this one is not sliced.
-        index.continueUpdate(new Budget(Long.MAX_VALUE));
-      }
-      hasWork |= index.hasWork(overMemory);
+    int database = group.keyspace().databases().stored(0);
+    if (!isTouched && reviewedDatabase == database && Objects.equals(reviewedOpen, group.open())) {
+      return;
     }
+    Predicate<Feed> isOutdated = feed -> !feed.follows(database) || isOverBound(feed);
+    if (reviewedDatabase != database || active.stream().anyMatch(isOutdated)) {
+      catalog.rebuild(isOutdated);
+    }
+    active.forEach(Feed::review);
     isTouched = false;
-    reviewedDatabase = group.keyspace().databases().stored(0);
+    reviewedDatabase = database;
     reviewedOpen = group.open();
-    return hasWork || !closing.isEmpty();
   }
 
   /** A rebuild is costly, so a backlog that is not the main cause may exceed the bound a little. */
-  private static boolean isOverBound(LiveIndex index, SearchUsage usage) {
-    long bytes = index.heapBytes();
-    long slack = bytes > usage.heapMax() / 4 ? 0 : usage.heapMax() / 2;
-    return bytes > BACKLOG_BYTES_MIN && usage.heapLeft() + slack < 0;
+  private boolean isOverBound(Feed feed) {
+    SearchUsage usage = lane.usage();
+    long heap = feed.dirty().heapBytes();
+    long slack = heap > usage.heapMax() / 4 ? 0 : usage.heapMax() / 2;
+    return heap > REBUILT_FROM_BYTES && usage.heapLeft() + slack < 0;
   }
 
-  /** How many changed keys wait in the indexes that could read them now. */
-  public int backlog() {
-    int keys = 0;
-    for (LiveIndex index : active) {
-      keys += index.isInUse() ? 0 : index.excess();
-    }
-    return keys;
-  }
-
-  /** Updates the indexes for one slice; they take turns to be first. */
-  public void work(Slice slice, boolean overMemory) {
-    while (!closing.isEmpty() && slice.take(Slice.STEP)) {
-      if (closing.element().closeStep()) {
-        closing.remove();
-      }
-    }
+  /** The work that the changed keys will cause, in bytes of documents. */
+  public long backlogBytes() {
+    long sum = 0;
     if (!active.isEmpty()) {
-      active.addLast(active.getFirst());
-    }
-    List<LiveIndex> order = new ArrayList<>(active);
-    order.replaceAll(this::refreshed);
-    order.forEach(index -> index.catchUp(slice, overMemory, false));
-    order.forEach(index -> index.maintain(slice));
-  }
-
-  /** At each tick. Drops the indexes that neither the catalog nor a query wants. */
-  public void expire(long now) {
-    active.forEach(LiveIndex::stopYielding);
-    for (Map.Entry<Long, Unlisted> each : List.copyOf(unlisted.entrySet())) {
-      long id = each.getKey();
-      if (now - each.getValue().usedAt > UNLISTED_NANOS) {
-        LiveIndex index = indexes.get(id);
-        if (index != null && catalog.byId(id) == null) {
-          drop(index);
-        }
+      for (Feed feed : active) {
+        sum += feed.dirty().workBytes();
       }
     }
-    unlisted.values().removeIf(index -> now - index.usedAt > UNLISTED_NANOS);
+    return sum;
   }
 
-  /** Begins to save the graphs that are due. */
-  public void saveGraphs(long now) {
-    indexes.values().forEach(index -> index.graphs().tick(now));
-  }
-
-  /** The keys of the saved graphs that are still of use. */
-  public List<Long> graphKeys() {
-    return indexes.values().stream().flatMap(index -> index.graphs().keys().stream()).toList();
-  }
-
-  /** Counts the pending vectors that waiting would reduce: not those of a backfill or a load. */
-  public void measure(WriterDelay delay) {
-    long pending = 0;
-    int dimension = Integer.MAX_VALUE;
-    for (LiveIndex index : active) {
-      for (VectorIndex field : index.index().vectors().values()) {
-        if (field.hasWork() && index.unscannedSlots() == 0) {
-          pending += field.pending();
-          dimension = Math.min(dimension, field.options().dimension());
-        }
-      }
+  /** A backlog that delays writers must not wait for a gap between queries. */
+  boolean hasWork() {
+    if (!isTouched) {
+      active.removeIf(Feed::isSettled);
     }
-    delay.measured(pending, pending == 0 ? 0 : dimension);
+    boolean isUrgent = lane.backlogBytes() > WriterDelay.BACKLOG_BYTES_MAX;
+    boolean any = backfill.hasWork() || isTouched;
+    for (Feed feed : active) {
+      any |= feed.dirty().size() > 0 && (isUrgent ? feed.index().claim() : feed.index().isFree());
+    }
+    return any;
   }
 
-  /** The memory of the indexes, as of the last {@link #measure}. */
+  public boolean isSettled() {
+    return active.isEmpty() && backfill.isIdle();
+  }
+
+  void readChanges(Slice slice) {
+    LaneIndexes.rotate(active);
+    for (Iterator<Feed> each = active.iterator(); each.hasNext() && !slice.isOver(); ) {
+      each.next().work(slice);
+    }
+  }
+
+  /** At each tick; {@code millis} is the log's present time. */
+  public void tick(long nanos, long millis) {
+    startedAt = Math.min(startedAt, millis);
+    catalog.tick(nanos);
+  }
+
+  void count(long more, long moreTransient) {
+    bytes += more;
+    transientBytes += moreTransient;
+  }
+
+  /** The group's share of the indexes' memory, as of the lane's last review. */
   public long bytes() {
-    return figures.indexBytes();
+    return bytes;
   }
 
-  /** The part of {@link #bytes} that repairs in progress will free, without any eviction. */
-  public long deletedBytes() {
-    return deletedBytes;
+  /** The part of {@link #bytes} that a repair or the end of {@code FT.ALTER} will free. */
+  public long transientBytes() {
+    return transientBytes;
   }
 
   private Map<String, IndexDefinitions.Usage> usageByKeyspace() {
     Map<String, IndexDefinitions.Usage> usage = new TreeMap<>();
-    for (LiveIndex index : indexes.values()) {
-      if (!index.entry().keyspace().isEmpty()) {
-        usage.merge(index.entry().keyspace(), index.usage(), IndexDefinitions.Usage::plus);
+    for (Feed feed : catalog.feeds()) {
+      if (!feed.entry().keyspace().isEmpty() && !catalog.isPredecessor(feed)) {
+        usage.merge(feed.entry().keyspace(), feed.usage(), IndexDefinitions.Usage::plus);
       }
     }
-    for (WordList list : catalog.lists()) { // held encoded and decoded
+    for (WordList list : catalog.catalog().lists()) { // held encoded and decoded
       usage.merge(
           list.keyspace(),
           new IndexDefinitions.Usage(0, 2 * list.bytes(), 0),
@@ -347,34 +289,18 @@ public final class GroupIndexes implements KeyObserver {
     return usage;
   }
 
-  /** How many indexes the next cycle looks at. */
+  /** How many feeds the next cycle looks at. */
   int activeCount() {
     return active.size();
   }
 
-  /** Tells the node what the indexes take, and {@code queryBytes} for their queries. */
-  public void measure(SearchUsage usage, long queryBytes) {
-    deletedBytes = 0;
-    for (LiveIndex index : active) {
-      sum = sum.replacing(index.figures(), index.measure());
-      for (VectorIndex field : index.index().vectors().values()) {
-        deletedBytes += field.hasWork() ? field.deletedBytes() : 0;
-      }
-    }
-    active.removeIf(LiveIndex::isSettled);
-    SearchUsage.Figures measured =
-        sum.replacing(SearchUsage.Figures.NONE, new SearchUsage.Figures(0, queryBytes, 0, 0));
-    usage.replace(figures, measured);
-    figures = measured;
-  }
-
-  /** Frees all indexes at once, and leaves the group's state alone from now on. */
-  public void close(SearchUsage usage) {
+  /** Leaves the lane's indexes, and the group's state alone from now on. */
+  public void close() {
+    isClosed = true;
+    hasNewCatalog = false;
     group.definitions().onChange(isFresh -> {});
     group.definitions().measureWith(Map::of);
-    List.copyOf(indexes.values()).forEach(this::drop);
-    closing.forEach(SearchIndex::close);
-    closing.clear();
-    measure(usage, 0);
+    catalog.close();
+    lane.closed(this);
   }
 }

@@ -1,15 +1,12 @@
 package io.pontoon.node.replica.search;
 
-import io.pontoon.common.codec.ByteReader;
 import io.pontoon.common.codec.MessageCodec;
-import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.common.search.IndexDefinition;
 import io.pontoon.common.search.SearchException;
 import io.pontoon.common.search.catalog.IndexEntry;
 import io.pontoon.common.search.catalog.QueryKind;
 import io.pontoon.common.search.catalog.QueryStep;
-import io.pontoon.common.search.catalog.SearchCatalog;
 import io.pontoon.common.search.catalog.StepReply;
 import io.pontoon.common.search.catalog.StepReply.Status;
 import io.pontoon.node.search.SearchIndex;
@@ -17,10 +14,14 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The queries in progress at one replica. One whose router has stopped asking is dropped. */
+/**
+ * The queries in progress whose steps go to one replica. One whose router has stopped asking is
+ * dropped.
+ */
 @NullMarked
 public final class GroupQueries {
   private static final Logger log = LoggerFactory.getLogger(GroupQueries.class);
@@ -42,90 +43,90 @@ public final class GroupQueries {
       "BUSY queries in progress fill a node's heap; ask for fewer rows, or raise its -Xmx; not"
           + " executed";
 
-  private final GroupState group;
-  private final GroupIndexes indexes;
+  private final LaneIndexes lane;
   private final Map<Long, RunningQuery> running = new LinkedHashMap<>();
 
-  public GroupQueries(GroupState group, GroupIndexes indexes) {
-    this.group = group;
-    this.indexes = indexes;
+  private long countedBytes;
+
+  public GroupQueries(LaneIndexes lane) {
+    this.lane = lane;
   }
 
   public boolean isEmpty() {
     return running.isEmpty();
   }
 
-  public long heapBytes() {
+  private void countHeap() {
     long bytes = 0;
     for (RunningQuery query : running.values()) {
       bytes += query.heapBytes();
     }
-    return bytes;
+    lane.addQueryBytes(bytes - countedBytes);
+    countedBytes = bytes;
   }
 
-  /** Executes a {@code search_step}, and writes its reply. {@code args} are kept. */
-  public void step(Args args, StepContext context, RespWriter out) {
-    QueryStep step = null;
+  /** The error for a step that cannot be decoded. */
+  public static String damaged(IllegalArgumentException cause) {
+    return "ERR a damaged step of a query: " + cause.getMessage();
+  }
+
+  /** Executes a {@code search_step}, and writes its reply. */
+  public void step(StepRequest request, StepContext context, RespWriter out) {
     try {
-      if (args.count() != 1 && args.count() < QueryStep.WORDS) {
-        throw new IllegalArgumentException("too few arguments");
-      }
-      step = MessageCodec.decode(QueryStep.class, args.bytes(0));
-      out.bulk(MessageCodec.encode(answer(step, args, context)));
+      out.bulk(MessageCodec.encode(answer(request, context)));
+      countHeap();
       return;
     } catch (SearchException refused) {
       out.error(refused.reply());
     } catch (IllegalArgumentException damaged) {
-      out.error("ERR a damaged step of a query: " + damaged.getMessage());
+      out.error(damaged(damaged));
     } catch (RuntimeException broken) {
       // A query changes no replicated state, and its retry would stop one node after the other.
       log.error("a query has failed", broken);
       out.error("ERR the query has failed, see the node's log: " + broken);
     }
-    if (step != null) {
-      remove(step.query());
-    }
+    remove(request.step().query());
+    countHeap();
   }
 
-  private StepReply answer(QueryStep step, Args args, StepContext context) {
+  private StepReply answer(StepRequest request, StepContext context) {
+    QueryStep step = request.step();
     RunningQuery query = running.get(step.query());
-    if (query == null && (args.count() == 1 || step.offset() != 0)) {
-      return StepReply.of(Status.LOST);
-    }
-    IndexEntry entry = query == null ? entry(args) : query.index().entry();
-    if (step.kind() == QueryKind.CHECK) {
-      SearchIndex.check(IndexDefinition.parse(entry.words()));
-      return new StepReply(Status.RESULT, false, new byte[0], 0, 0, new byte[0]);
-    }
-    SearchCatalog own = indexes.catalog();
-    if (!step.confirmed() && own.revision() > step.revision() && own.byId(entry.id()) == null) {
-      remove(step.query());
-      return StepReply.of(Status.STALE);
-    }
-    LiveIndex index = indexes.use(entry, step.revision(), context.nanos());
-    index.requireIntact();
-    if (query == null
-        && context.strong()
-        && context.reserved()
-        && !step.fenced()
-        && !step.isInTransaction()) {
-      return StepReply.of(Status.FENCE);
-    }
-    if (query == null || (!query.hasResult() && query.index().isRetired())) {
-      remove(step.query());
-      if (running.size() >= QUERIES_MAX
-          || context.usage().heapLeft() < -context.usage().heapMax() / 4) {
+    if (query == null) {
+      if (request.groups() == null || step.offset() != 0) {
+        return StepReply.of(Status.LOST);
+      }
+      IndexEntry entry = request.entry();
+      if (step.kind() == QueryKind.CHECK) {
+        SearchIndex.check(IndexDefinition.parse(entry.words()));
+        return StepReply.of(Status.RESULT);
+      }
+      Status obstacle = obstacle(entry, step, context);
+      if (obstacle != null) {
+        return StepReply.of(obstacle);
+      }
+      if (running.size() >= QUERIES_MAX || lane.usage().heapLeft() < -lane.usage().heapMax() / 4) {
         throw new SearchException(NO_HEAP);
       }
-      query = new RunningQuery(group, index, query == null ? args : query.args(), context);
+      query = new RunningQuery(entry, request, context, lane.usage());
       running.put(step.query(), query);
     }
-    return proceed(query, step, context).withOutdated(own.revision() < step.revision());
+    return proceed(query, step, context).withOutdated(query.isOutdated(step.revision()));
   }
 
-  private static IndexEntry entry(Args args) {
-    int at = args.offset(QueryStep.INDEX);
-    return IndexEntry.read(new ByteReader(args.array(), at, at + args.length(QueryStep.INDEX)));
+  /** Why a query cannot begin, or null. */
+  private static @Nullable Status obstacle(IndexEntry entry, QueryStep step, StepContext context) {
+    boolean isReserved = false;
+    for (StepContext.Proved group : context.groups()) {
+      group.indexes().review();
+      if (group.indexes().catalog().hasReplaced(entry, step)) {
+        return Status.STALE;
+      }
+      isReserved |= group.reserved();
+    }
+    return isReserved && context.strong() && !step.fenced() && !step.isInTransaction()
+        ? Status.FENCE
+        : null;
   }
 
   private StepReply proceed(RunningQuery query, QueryStep step, StepContext context) {
@@ -134,10 +135,11 @@ public final class GroupQueries {
     long grown = query.heapBytes() - before;
     if (query.isDelivered()
         || reply.status() == Status.STALE
+        || reply.status() == Status.LOST
         || reply.status() == Status.SLOT_LEFT
         || reply.status() == Status.SPLIT) {
       remove(step.query());
-    } else if (grown > 0 && grown > context.usage().heapLeft() && query.heapBytes() > SMALL_BYTES) {
+    } else if (grown > 0 && grown > lane.usage().heapLeft() && query.heapBytes() > SMALL_BYTES) {
       throw new SearchException(NO_HEAP);
     }
     return reply;
@@ -155,12 +157,20 @@ public final class GroupQueries {
     for (Iterator<RunningQuery> each = running.values().iterator(); each.hasNext(); ) {
       RunningQuery query = each.next();
       long idle = now - query.usedAt();
-      if (idle > IDLE_EVALUATION_NANOS || query.index().backlog() > BACKLOG_MAX) {
+      if (idle > IDLE_EVALUATION_NANOS || query.heldUpKeys() > BACKLOG_MAX) {
         query.endTask();
       }
       if (idle > IDLE_NANOS) {
         each.remove();
       }
     }
+    countHeap();
+  }
+
+  /** Ends all queries, which would otherwise keep the lane's indexes from changing. */
+  public void close() {
+    running.values().forEach(RunningQuery::endTask);
+    running.clear();
+    countHeap();
   }
 }

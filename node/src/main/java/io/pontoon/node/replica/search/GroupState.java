@@ -33,6 +33,12 @@ public record GroupState(
     return open == null ? null : open.id();
   }
 
+  /** Whether the open transaction has this number. */
+  boolean isOpenBy(long transaction) {
+    Transactions.Id open = open();
+    return open != null && open.number() == transaction;
+  }
+
   /** Whether the key may have an uncommitted value. */
   boolean isHeld(byte[] name) {
     return transactions.open() != null && transactions.locks().isHeld(name, 0, name.length);

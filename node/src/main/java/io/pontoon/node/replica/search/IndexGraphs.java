@@ -7,6 +7,8 @@ import io.pontoon.node.store.memory.KeyHash;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -17,7 +19,7 @@ final class IndexGraphs {
   private final List<Long> keys = new ArrayList<>(0);
   private boolean hasLoaded;
 
-  /** {@code files}: null for a replica without a disk. */
+  /** {@code files}: null for a lane without a disk. */
   IndexGraphs(
       @Nullable GraphFiles files,
       IndexEntry entry,
@@ -46,15 +48,27 @@ final class IndexGraphs {
     return keys;
   }
 
+  /** The keys of the files that a group must keep, because no other group has newer ones. */
+  List<Long> keysOf(int group) {
+    return IntStream.range(0, keys.size())
+        .filter(i -> graphs.get(i).mayBeSavedWith(group))
+        .mapToObj(keys::get)
+        .toList();
+  }
+
   /** Call this before each work on the graphs. The first call begins to load them. */
-  void loadOnce() {
+  void loadOnce(Supplier<List<Integer>> groups) {
     if (!hasLoaded) {
       hasLoaded = true;
-      graphs.forEach(SavedGraph::load);
+      graphs.forEach(graph -> graph.load(groups.get()));
     }
   }
 
-  void tick(long now) {
-    graphs.forEach(graph -> graph.tick(now));
+  boolean hasBegun() {
+    return hasLoaded;
+  }
+
+  void tick(long now, int group) {
+    graphs.forEach(graph -> graph.tick(now, group));
   }
 }

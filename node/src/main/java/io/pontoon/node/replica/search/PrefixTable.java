@@ -21,8 +21,14 @@ final class PrefixTable<T> {
   PrefixTable(Collection<T> owners, Function<T, List<byte[]>> prefixes) {
     TreeMap<byte[], List<T>> sorted = new TreeMap<>(Arrays::compareUnsigned);
     for (T owner : owners) {
-      for (byte[] prefix : prefixes.apply(owner)) {
-        sorted.computeIfAbsent(prefix, _ -> new ArrayList<>(1)).add(owner);
+      byte[] last = null;
+      for (byte[] prefix :
+          prefixes.apply(owner).stream().sorted(Arrays::compareUnsigned).toList()) {
+        // A key must find each owner once, also if one of its prefixes extends another.
+        if (last == null || !begins(prefix, 0, prefix.length, last)) {
+          sorted.computeIfAbsent(prefix, _ -> new ArrayList<>(1)).add(owner);
+          last = prefix;
+        }
       }
     }
     sorted.forEach(

@@ -13,12 +13,14 @@ import org.jspecify.annotations.Nullable;
 final class QueryDocuments implements Documents {
   private final GroupState group;
   private final LiveIndex index;
+  private final DirtyKeys dirty;
   private final QueryStep step;
   private StepReply.@Nullable Status obstacle;
 
-  QueryDocuments(GroupState group, LiveIndex index, QueryStep step) {
-    this.group = group;
-    this.index = index;
+  QueryDocuments(Feed feed, QueryStep step) {
+    this.group = feed.owner().state();
+    this.index = feed.index();
+    this.dirty = feed.dirty();
     this.step = step;
   }
 
@@ -43,7 +45,7 @@ final class QueryDocuments implements Documents {
   @Override
   public State state(byte[] key) {
     String text = text(key);
-    boolean isDirty = index.isDirty(text);
+    boolean isDirty = dirty.contains(text);
     if (group.slots().mustCheck(step.epoch()) || !group.keyspace().hidden().isEmpty() || isDirty) {
       byte[] name = index.name(text);
       int slot = group.keyspace().rules().slot(name);
@@ -52,7 +54,7 @@ final class QueryDocuments implements Documents {
         obstacle = StepReply.Status.SLOT_LEFT;
         return State.HELD;
       }
-      if (isDirty && group.isHeld(name) && !RunningQuery.ownsOpen(group, step)) {
+      if (isDirty && group.isHeld(name) && !group.isOpenBy(step.transaction())) {
         obstacle = obstacle == null ? StepReply.Status.WAITING : obstacle;
         return State.HELD;
       }

@@ -1,5 +1,6 @@
 package io.pontoon.node.replica.search;
 
+import io.pontoon.common.codec.ByteReader;
 import io.pontoon.common.codec.ByteWriter;
 import io.pontoon.common.codec.MessageCodec;
 import io.pontoon.common.resp.Args;
@@ -24,7 +25,6 @@ import io.pontoon.node.search.task.Budget;
 import io.pontoon.node.search.task.QueryTask;
 import io.pontoon.node.search.task.Scope;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.NullMarked;
 
@@ -41,7 +41,8 @@ final class QueryTasks {
   /**
    * {@code args}: those of {@code search_step}. Throws a {@link SearchException} for the client.
    */
-  static QueryTask open(QueryKind kind, int group, LiveIndex live, Args args, Scope scope) {
+  static QueryTask open(
+      QueryKind kind, int group, int unindexedSlots, LiveIndex live, Args args, Scope scope) {
     SearchIndex index = live.index();
     IndexDefinition definition = live.definition();
     List<String> words = Words.of(args, QueryStep.WORDS);
@@ -50,8 +51,8 @@ final class QueryTasks {
       case SEARCH -> index.search(SearchRequest.parse(words, definition, 1), extra, scope);
       case TAG_VALUES ->
           index.tagValues(TagValues.field(definition, new Words(words).next("FT.TAGVALS")), scope);
-      case INFO -> info(group, live, scope);
-      case KEYS -> keys(live, new Words(words).nextInt("KEYS", 1, Integer.MAX_VALUE), scope);
+      case INFO -> info(group, unindexedSlots, live, scope);
+      case KEYS -> keys(live, batchSize(args), scope);
       case AGGREGATE_STATISTICS ->
           index.statistics(AggregateRequest.parse(words, definition, 1).query(), scope);
       case AGGREGATE ->
@@ -69,18 +70,39 @@ final class QueryTasks {
     };
   }
 
-  private static QueryTask info(int group, LiveIndex live, Scope scope) {
+  private static QueryTask info(int group, int unindexedSlots, LiveIndex live, Scope scope) {
     SearchIndex index = live.index();
     return new Mapped(
         index.statistics(everything(live), scope),
-        statistics ->
-            MessageCodec.encode(
-                new PartialInfo(
-                    group,
-                    TextStatistics.decode(statistics).documents(),
-                    live.unindexed(Objects.requireNonNull(scope.parts().getFirst().slots())),
-                    index.pendingVectors(),
-                    index.figures().encode())));
+        statistics -> {
+          long documents = TextStatistics.decode(statistics).documents();
+          long failures =
+              scope.parts().stream()
+                  .mapToLong(part -> index.documents().sources().failures(part.source()))
+                  .sum();
+          long pending =
+              Math.ceilDiv(index.pendingVectors() * documents, Math.max(1, index.size()));
+          return MessageCodec.encode(
+              new PartialInfo(
+                  group,
+                  documents,
+                  unindexedSlots,
+                  pending,
+                  index.figures().shareOf(documents, failures).encode()));
+        });
+  }
+
+  private static int batchSize(Args args) {
+    return new Words(Words.of(args, QueryStep.WORDS)).nextInt("KEYS", 1, Integer.MAX_VALUE);
+  }
+
+  /** Whether the result of a {@link QueryKind#KEYS} query has as many keys as were asked for. */
+  static boolean isFullBatch(byte[] keys, Args args) {
+    int count = 0;
+    for (ByteReader from = new ByteReader(keys, 0, keys.length); from.hasMore(); count++) {
+      from.nextText();
+    }
+    return count == batchSize(args);
   }
 
   private static QueryTask keys(LiveIndex live, int most, Scope scope) {

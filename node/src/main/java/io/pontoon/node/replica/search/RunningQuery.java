@@ -1,10 +1,9 @@
 package io.pontoon.node.replica.search;
 
-import io.pontoon.common.command.SearchKey;
+import io.pontoon.common.codec.ByteWriter;
 import io.pontoon.common.resp.Args;
-import io.pontoon.common.ring.Database;
-import io.pontoon.common.ring.Slots;
-import io.pontoon.common.search.SearchException;
+import io.pontoon.common.search.catalog.IndexEntry;
+import io.pontoon.common.search.catalog.QueryGroups;
 import io.pontoon.common.search.catalog.QueryKind;
 import io.pontoon.common.search.catalog.QueryStep;
 import io.pontoon.common.search.catalog.StepReply;
@@ -12,20 +11,17 @@ import io.pontoon.common.search.catalog.StepReply.Status;
 import io.pontoon.common.search.query.Query;
 import io.pontoon.node.search.task.QueryTask;
 import io.pontoon.node.search.task.Scope;
-import io.pontoon.node.store.Keyspace;
-import io.pontoon.node.transaction.Transactions;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One query at one replica. It waits for the transactions that were prepared when it arrived, then
- * for its index to read what has changed until then. It is evaluated in slices, and its result is
- * returned in pieces. Each step may be repeated.
+ * One query on one lane. When all its groups are ready, it is evaluated in slices, and its result
+ * is returned in pieces. Each step may be repeated.
  */
 @NullMarked
 final class RunningQuery {
@@ -37,70 +33,45 @@ final class RunningQuery {
   /** An evaluation may hold up others for so many steps, about a tenth of a second of work. */
   private static final int UNSPLIT_STEPS = 512;
 
-  private static final byte[] SEARCH_KEY = SearchKey.name();
   private static final byte[] NONE = {};
 
-  private final GroupState group;
-  private final LiveIndex index;
+  private final IndexEntry entry;
+  private final SearchUsage usage;
 
   /** Those of its first step. */
   private final Args args;
 
-  private final long arrivedMillis;
+  private final int askedGroups;
 
-  /** Their clients may have been told that they are committed. */
-  private final List<Transactions.Id> prepared = new ArrayList<>(0);
+  /** The router asks again for the groups that are not, or no longer, in this list. */
+  private final List<QueriedGroup> groups = new ArrayList<>();
 
-  /** The changed keys up to this position must be read first; -1 until that is known. */
-  private long position = -1;
-
-  private boolean awaitedBackfill;
-  private byte[] refused = NONE;
-  private @Nullable QueryTask task;
-  private @Nullable QueryDocuments documents;
+  private final BitSet refused = new BitSet(0);
+  private @Nullable Evaluation evaluation;
   private byte @Nullable [] result;
   private int steps;
   private long stamp;
   private long usedAt;
   private boolean isDelivered;
 
-  RunningQuery(GroupState group, LiveIndex index, Args args, StepContext context) {
-    this.group = group;
-    this.args = args;
-    this.index = index;
-    this.arrivedMillis = context.millis();
-    for (Transactions.Part part : group.transactions().parts()) {
-      if (part.isGranted() && part.keys().changesAny(this::dependsOn)) {
-        prepared.add(part.id());
-      }
+  /** {@code isComplete}: whether the index had all documents when the task began. */
+  private record Evaluation(
+      LiveIndex index, QueryTask task, List<QueryDocuments> documents, boolean isComplete) {}
+
+  RunningQuery(IndexEntry entry, StepRequest first, StepContext context, SearchUsage usage) {
+    this.entry = entry;
+    this.args = first.args();
+    this.usage = usage;
+    List<QueryGroups.Member> members = Objects.requireNonNull(first.groups()).members();
+    askedGroups = members.size();
+    for (StepContext.Proved proved : context.groups()) {
+      Feed feed = proved.indexes().catalog().use(entry, first.step().revision(), context.nanos());
+      groups.add(new QueriedGroup(proved, members.get(proved.place()), feed));
     }
-  }
-
-  private boolean dependsOn(byte[] name) {
-    return index.covers(name, 0, name.length)
-        || Arrays.equals(name, 0, name.length, SEARCH_KEY, Database.PREFIX, SEARCH_KEY.length);
-  }
-
-  /** Whether the group's open transaction is the one that runs the query. */
-  static boolean ownsOpen(GroupState group, QueryStep step) {
-    Transactions.Id open = group.open();
-    return open != null && open.number() == step.transaction();
-  }
-
-  LiveIndex index() {
-    return index;
-  }
-
-  Args args() {
-    return args;
   }
 
   long usedAt() {
     return usedAt;
-  }
-
-  boolean hasResult() {
-    return result != null;
   }
 
   /** Whether the router has been sent all that it needs. */
@@ -108,10 +79,27 @@ final class RunningQuery {
     return isDelivered;
   }
 
+  /** Whether a group's copy of the catalog is older than this revision. */
+  boolean isOutdated(long revision) {
+    for (QueriedGroup group : groups) {
+      if (group.proved.indexes().catalog().catalog().revision() < revision) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** How many changed keys wait for the end of its evaluation. */
+  int heldUpKeys() {
+    return evaluation == null
+        ? 0
+        : evaluation.index.feeds().stream().mapToInt(feed -> feed.dirty().size()).sum();
+  }
+
   long heapBytes() {
     return HEAP_BYTES
         + args.array().length
-        + (task == null ? 0 : task.heapBytes() + parsedBytes())
+        + (evaluation == null ? 0 : evaluation.task.heapBytes() + parsedBytes())
         + (result == null ? 0 : result.length);
   }
 
@@ -121,182 +109,183 @@ final class RunningQuery {
 
   /** Gives up the evaluation, so that the index can change; the next step begins it again. */
   void endTask() {
-    if (task != null) {
-      task = null;
-      documents = null;
-      index.addQueries(-1);
+    if (evaluation != null) {
+      evaluation.index.addQueries(-1);
+      evaluation = null;
     }
   }
 
   /** Throws a {@link SearchException} for the client. */
   StepReply step(QueryStep step, StepContext context) {
     usedAt = context.nanos();
-    if (result == null && task == null) {
-      BitSet slots = servedSlots(step);
-      if (slots.isEmpty()) {
+    Status obstacle = result == null ? review(step, context) : null;
+    if (obstacle == null && result == null && evaluation == null) {
+      List<QueriedGroup> serving = findSlots(step);
+      if (serving.isEmpty()) {
         isDelivered = true;
-        return new StepReply(Status.RESULT, false, refused, 0, -1, NONE);
+        return new StepReply(Status.RESULT, false, refused.toByteArray(), 0, -1, NONE, applied());
       }
-      Status obstacle = prepare(step, slots, context);
-      if (obstacle != null) {
-        return StepReply.of(obstacle);
+      obstacle = prepare(serving, step, context);
+      if (obstacle == null) {
+        begin(serving, step);
       }
-      begin(step, slots, context);
     }
-    Status unfinished =
-        task == null || documents == null ? null : evaluate(task, documents, step, context);
-    return unfinished != null || result == null
-        ? StepReply.of(unfinished == null ? Status.LOST : unfinished)
-        : piece(result, step.offset());
+    if (obstacle == null && evaluation != null) {
+      obstacle = evaluate(evaluation, step, context.slice());
+    }
+    return obstacle != null
+        ? StepReply.of(obstacle)
+        : piece(Objects.requireNonNull(result), step.offset());
   }
 
-  private BitSet servedSlots(QueryStep step) {
-    BitSet slots =
-        BitSet.valueOf(
-            ByteBuffer.wrap(
-                args.array(), args.offset(QueryStep.SLOTS), args.length(QueryStep.SLOTS)));
-    if (slots.length() > Slots.COUNT) {
-      throw new IllegalArgumentException("a slot that does not exist");
-    }
-    BitSet others = new BitSet(0);
-    if (group.slots().mustCheck(step.epoch())) {
-      slots.stream()
-          .filter(slot -> group.slots().redirects(slot, step.epoch()))
-          .forEach(others::set);
-      slots.andNot(others);
-    }
-    refused = others.toByteArray();
-    return slots;
-  }
-
-  /** Brings the index up to date; returns what the query still waits for, or null. */
-  private @Nullable Status prepare(QueryStep step, BitSet slots, StepContext context) {
-    prepared.removeIf(id -> group.transactions().part(id) == null);
-    if (!prepared.isEmpty()) {
-      return Status.WAITING;
-    }
-    if (!step.confirmed() && slots.get(group.keyspace().rules().slot(SEARCH_KEY))) {
-      if (group.isHeld(SEARCH_KEY)) {
-        return Status.WAITING;
+  /** Follows what has happened to the replicas since the last step. */
+  private @Nullable Status review(QueryStep step, StepContext context) {
+    for (QueriedGroup group : groups) {
+      GroupIndexes indexes = group.proved.indexes();
+      if (indexes.isClosed()) {
+        return Status.LOST;
       }
-      if (catalogRevision() != step.revision()) {
+      indexes.review();
+      if (indexes.catalog().hasReplaced(entry, step)) {
         return Status.STALE;
       }
-    }
-    Status behind = catchUp(step, slots, context);
-    if (behind != null) {
-      return behind;
-    }
-    long logTime = group.useLogTime();
-    // As for other reads, a document is gone only when the log's time has passed its expiry.
-    return context.strong()
-            && !step.fenced()
-            && logTime < arrivedMillis
-            && index.markDue(arrivedMillis)
-        ? Status.FENCE
-        : null;
-  }
-
-  private long catalogRevision() {
-    Keyspace keyspace = group.keyspace();
-    long entry = keyspace.find(SEARCH_KEY, 0, SEARCH_KEY.length, Long.MIN_VALUE);
-    byte[] head = new byte[entry == Keyspace.ABSENT ? 0 : Long.BYTES];
-    if (entry != Keyspace.ABSENT) {
-      keyspace.readValue(entry, 0, head, 0, head.length);
-    }
-    return SearchKey.revision(head);
-  }
-
-  private @Nullable Status catchUp(QueryStep step, BitSet slots, StepContext context) {
-    boolean isOwner = ownsOpen(group, step);
-    if (isOwner) {
-      index.releaseHeld();
-    }
-    if (position < 0 || isOwner) {
-      position = index.position();
-      awaitedBackfill |= !index.hasScanned(slots);
-    }
-    do {
-      index.catchUp(context.slice(), context.overMemory(), isOwner);
-      index.requireIntact();
-      if (!index.hasScanned(slots) && step.kind() != QueryKind.INFO) {
-        if (index.isPaused(context.overMemory())) {
-          throw new SearchException(
-              "OOM the index cannot be built within the memory limit; raise maxmemory, or drop the"
-                  + " index");
-        }
-        if (!step.partial()) {
-          awaitedBackfill = true;
-          return Status.BACKFILLING;
-        }
+      if (group.feed().isRetired()) {
+        endTask();
       }
-      if (awaitedBackfill && index.hasScanned(slots)) {
-        awaitedBackfill = false;
-        position = index.position();
+    }
+    for (QueriedGroup group : groups) {
+      Feed feed = group.proved.indexes().catalog().use(entry, step.revision(), context.nanos());
+      feed.index().requireIntact();
+      if (evaluation == null) {
+        group.use(feed, args);
       }
-      if (!index.admits(position)) {
-        return awaitUpdate();
-      }
-      if (!isOwner && index.awaitsTransaction()) {
-        return Status.WAITING;
-      }
-    } while (awaitsExpired());
+    }
     return null;
   }
 
-  private Status awaitUpdate() {
-    if (!index.isInUse()) {
-      return Status.WORKING;
+  /** Returns the groups that serve any of their slots. */
+  private List<QueriedGroup> findSlots(QueryStep step) {
+    LiveIndex index = groups.isEmpty() ? null : groups.getFirst().feed().index();
+    groups.removeIf(group -> group.needsSlots(step) || !group.feed().index().equals(index));
+    refused.clear();
+    List<QueriedGroup> serving = new ArrayList<>(groups.size());
+    for (QueriedGroup group : groups) {
+      group.findSlots(step, refused);
+      if (group.hasSlots()) {
+        serving.add(group);
+      }
     }
-    index.await();
-    return Status.WAITING;
+    return serving;
   }
 
-  /** Marks the documents that have expired; returns whether there are any. */
-  private boolean awaitsExpired() {
-    boolean any = index.markDue(group.useLogTime());
-    position = any ? index.position() : position;
-    return any;
+  /** Brings the index up to date; returns what the query still waits for, or null. */
+  private @Nullable Status prepare(
+      List<QueriedGroup> serving, QueryStep step, StepContext context) {
+    LiveIndex index = serving.getFirst().feed().index();
+    Status obstacle;
+    do {
+      obstacle = catchUp(serving, index, step, context.slice());
+      index.requireIntact();
+      if (obstacle == Status.WORKING && index.isInUse()) {
+        index.await();
+        return Status.WAITING;
+      } else if (obstacle != null) {
+        return obstacle;
+      }
+      obstacle = Expirations.obstacle(index.index(), serving, context.strong() && !step.fenced());
+    } while (obstacle == Status.WORKING);
+    return obstacle;
   }
 
-  private void begin(QueryStep step, BitSet slots, StepContext context) {
-    stamp = group.useLogTime();
-    documents = new QueryDocuments(group, index, step);
-    int bytesMax = (int) Math.min(Integer.MAX_VALUE / 4, context.usage().heapMax() / 2);
-    task =
-        QueryTasks.open(
-            step.kind(),
-            context.group(),
-            index,
-            args,
-            new Scope(List.of(new Scope.Part(0, documents, slots, stamp)), bytesMax));
-    index.addQueries(1);
+  private static @Nullable Status catchUp(
+      List<QueriedGroup> serving, LiveIndex index, QueryStep step, Slice slice) {
+    Status worst = null;
+    // Every group fixes its position now, so that later writes cannot prolong the wait.
+    for (QueriedGroup group : serving) {
+      Status obstacle = group.prepare(step, slice);
+      if (obstacle == Status.STALE) {
+        return obstacle;
+      }
+      worst = worst == null || obstacle == Status.BACKFILLING ? obstacle : worst;
+    }
+    if (worst != null || !index.admits(slice)) {
+      return worst == null ? Status.WORKING : worst;
+    }
+    for (QueriedGroup group : serving) {
+      if (group.feed().isRetired() || group.awaitsTransaction(step)) {
+        return Status.WAITING;
+      }
+    }
+    return null;
+  }
+
+  private void begin(List<QueriedGroup> serving, QueryStep step) {
+    List<QueryDocuments> documents = new ArrayList<>(serving.size());
+    List<Scope.Part> parts = new ArrayList<>(serving.size());
+    int unindexed = 0;
+    boolean isComplete = true;
+    stamp = 0;
+    for (QueriedGroup group : serving) {
+      documents.add(new QueryDocuments(group.feed(), step));
+      parts.add(group.scope(documents.getLast()));
+      stamp += parts.getLast().now();
+      unindexed += group.unindexedSlots();
+      isComplete &= group.isComplete();
+    }
+    Feed first = serving.getFirst().feed();
+    Scope scope = new Scope(parts, (int) Math.min(Integer.MAX_VALUE / 4, usage.heapMax() / 2));
+    QueryTask task =
+        QueryTasks.open(step.kind(), first.owner().id(), unindexed, first.index(), args, scope);
+    evaluation = new Evaluation(first.index(), task, documents, isComplete);
+    first.index().addQueries(1);
   }
 
   /** Returns null when the result is complete. */
-  private @Nullable Status evaluate(
-      QueryTask running, QueryDocuments read, QueryStep step, StepContext context) {
-    if (steps > UNSPLIT_STEPS && !step.split() && index.isAwaited()) {
-      endTask();
+  private @Nullable Status evaluate(Evaluation running, QueryStep step, Slice slice) {
+    if (steps > UNSPLIT_STEPS && !step.split() && running.index.isAwaited()) {
       return Status.SPLIT;
     }
-    group.useLogTime();
-    while (context.slice().take(Slice.STEP)) {
+    groups.forEach(group -> group.proved.indexes().state().useLogTime());
+    while (slice.take(Slice.STEP)) {
       steps++;
-      boolean isDone = running.step(QueryTasks.budget());
-      Status obstacle = read.obstacle();
-      if (obstacle != null) {
-        endTask();
-        position = -1;
-        return obstacle;
+      boolean isDone = running.task.step(QueryTasks.budget());
+      for (QueryDocuments read : running.documents) {
+        if (read.obstacle() != null) {
+          endTask();
+          groups.forEach(QueriedGroup::awaitAllChanges);
+          return read.obstacle();
+        }
       }
       if (isDone) {
-        result = running.result();
-        endTask();
-        return null;
+        return finish(running, step, slice);
       }
     }
     return Status.WORKING;
+  }
+
+  private @Nullable Status finish(Evaluation done, QueryStep step, Slice slice) {
+    byte[] found = done.task.result();
+    endTask();
+    if (step.kind() == QueryKind.KEYS && !done.isComplete && !QueryTasks.isFullBatch(found, args)) {
+      // The router would take a short batch for the last one.
+      Slice further = slice.renewed();
+      groups.forEach(group -> group.proved.indexes().backfill().hurry(further, group.feed()));
+      steps = 0;
+      return Status.BACKFILLING;
+    }
+    result = found;
+    return null;
+  }
+
+  private byte[] applied() {
+    long[] indexes = new long[askedGroups];
+    groups.forEach(
+        group -> indexes[group.proved.place()] = 1 + group.proved.appliedIndex().getAsLong());
+    ByteWriter out = new ByteWriter(5 * askedGroups);
+    for (long index : indexes) {
+      out.putVarint(index);
+    }
+    return out.toBytes();
   }
 
   private StepReply piece(byte[] whole, int offset) {
@@ -306,6 +295,12 @@ final class RunningQuery {
     int end = (int) Math.min(whole.length, (long) offset + PIECE_BYTES);
     isDelivered = end == whole.length;
     return new StepReply(
-        Status.RESULT, false, refused, stamp, whole.length, Arrays.copyOfRange(whole, offset, end));
+        Status.RESULT,
+        false,
+        refused.toByteArray(),
+        stamp,
+        whole.length,
+        Arrays.copyOfRange(whole, offset, end),
+        applied());
   }
 }

@@ -7,6 +7,8 @@ import io.pontoon.node.snapshot.SnapshotReader;
 import io.pontoon.node.snapshot.SnapshotWriter;
 import java.io.Closeable;
 import java.io.IOException;
+import java.util.Iterator;
+import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -14,7 +16,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps the file of one vector field's graph, which spares a restart most insertions. The lane and
- * the disk thread take turns, with one piece under way. Any failure only costs a rebuild.
+ * the disk thread take turns, with one piece under way. Any failure only costs a rebuild. The file
+ * belongs to the lane's lowest group, and is deleted with that replica.
  */
 @NullMarked
 final class SavedGraph {
@@ -35,6 +38,10 @@ final class SavedGraph {
   private final long key;
   private final VectorIndex index;
   private final Runnable resumeWork;
+
+  /** The group of the file that was read or written last; 0 before the first. */
+  private volatile int group;
+
   private boolean isTransferring;
   private long insertionsSaved;
   private long insertionsSeen;
@@ -49,16 +56,20 @@ final class SavedGraph {
   }
 
   /** Call this once: after the backfill, and before any work on the graph. */
-  void load() {
+  void load(List<Integer> groups) {
     GraphLoader loader = index.pending() < VECTORS_MIN ? null : index.load();
     if (loader != null) {
       isTransferring = true;
-      files.disk().execute(new Load(loader)::read);
+      files.disk().execute(new Load(loader, groups)::read);
     }
   }
 
-  /** Saves the graph if enough of it is new. */
-  void tick(long now) {
+  boolean mayBeSavedWith(int other) {
+    return group == 0 || group == other || isTransferring;
+  }
+
+  /** Saves the graph if enough of it is new, or its file belongs to another group than this. */
+  void tick(long now, int lowest) {
     long insertions = index.insertions();
     if (insertions != insertionsSeen) {
       insertionsSeen = insertions;
@@ -71,7 +82,7 @@ final class SavedGraph {
             : Math.max(VECTORS_MIN, linked / GROWING_ONE_IN);
     if (isTransferring
         || linked < VECTORS_MIN
-        || insertions - insertionsSaved < due
+        || (insertions - insertionsSaved < due && (group == 0 || group == lowest))
         || !files.hasRoom().test(linked * (20 + 9L * index.options().m()))) {
       return;
     }
@@ -79,6 +90,7 @@ final class SavedGraph {
     if (saver != null) {
       isTransferring = true;
       insertionsSaved = insertions;
+      group = lowest;
       new Save(saver).next();
     }
   }
@@ -94,7 +106,7 @@ final class SavedGraph {
         file.close();
       }
     } catch (IOException failed) {
-      LOG.warn("group {}: cannot close a vector graph: {}", files.group(), failed.getMessage());
+      LOG.warn("group {}: cannot close a vector graph: {}", group, failed.getMessage());
     }
   }
 
@@ -122,14 +134,14 @@ final class SavedGraph {
 
     private void write(byte[] piece, boolean isLast) {
       try {
-        writer = writer == null ? files.store().write(files.group(), key) : writer;
+        writer = writer == null ? files.store().write(group, key) : writer;
         writer.block(piece, 0, piece.length);
         if (isLast) {
           writer.commit();
         }
         files.lane().accept(slice -> next());
       } catch (IOException failed) {
-        LOG.warn("group {}: cannot save a vector graph: {}", files.group(), failed.getMessage());
+        LOG.warn("group {}: cannot save a vector graph: {}", group, failed.getMessage());
         files.lane().accept(slice -> giveUp());
       }
     }
@@ -142,6 +154,7 @@ final class SavedGraph {
 
   private final class Load {
     private final GraphLoader loader;
+    private final Iterator<Integer> groups;
 
     /** Used by the disk thread. */
     private @Nullable SnapshotReader reader;
@@ -149,7 +162,8 @@ final class SavedGraph {
     /** Read and not yet accepted; used by the lane. */
     private byte @Nullable [] piece;
 
-    Load(GraphLoader loader) {
+    Load(GraphLoader loader, List<Integer> groups) {
+      this.groups = groups.iterator();
       this.loader = loader;
     }
 
@@ -160,10 +174,13 @@ final class SavedGraph {
 
     private byte @Nullable [] readPiece() {
       try {
-        reader = reader == null ? files.store().open(files.group(), key) : reader;
+        while (reader == null && groups.hasNext()) {
+          group = groups.next();
+          reader = files.store().open(group, key);
+        }
         return reader == null ? null : reader.nextBlock();
       } catch (IOException failed) {
-        LOG.warn("group {}: a vector graph is rebuilt: {}", files.group(), failed.getMessage());
+        LOG.warn("group {}: a vector graph is rebuilt: {}", group, failed.getMessage());
         return null;
       }
     }
@@ -190,7 +207,7 @@ final class SavedGraph {
         if (index.size() > index.pending()) {
           LOG.info(
               "group {}: loaded a vector graph; {} of {} vectors remain to be linked",
-              files.group(),
+              group,
               index.pending(),
               index.size());
         }

@@ -31,6 +31,11 @@ public final class Slice {
     this.units = nanos / NANOS_OF_UNIT;
   }
 
+  /** A new slice of the usual length. */
+  Slice renewed() {
+    return new Slice(clock, NANOS);
+  }
+
   /** Whether a piece of work may begin. The first always may. */
   boolean take(int cost) {
     if (isOver()) {

@@ -1,22 +1,26 @@
 package io.pontoon.node.replica.search;
 
+import io.pontoon.common.search.catalog.QueryGroups;
+import java.util.List;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.NullMarked;
 
 /**
  * The circumstances of one step of a query.
  *
  * @param nanos monotonic
- * @param millis the time by which this replica's clock judges expiry
- * @param strong whether the replica answers as the leader, at level STRONG
- * @param reserved whether pipelines have reserved writes that a strong read must follow
+ * @param strong whether the replicas answer as leaders, at level STRONG
+ * @param groups at a first step, the replicas that have proved their reads
  */
 @NullMarked
-public record StepContext(
-    int group,
-    Slice slice,
-    long nanos,
-    long millis,
-    boolean strong,
-    boolean reserved,
-    boolean overMemory,
-    SearchUsage usage) {}
+public record StepContext(Slice slice, long nanos, boolean strong, List<Proved> groups) {
+  /**
+   * A replica that may answer.
+   *
+   * @param place its position in the {@link QueryGroups}
+   * @param millis the time by which its clock judges expiry
+   * @param reserved whether pipelines have reserved writes that a strong read must follow
+   */
+  public record Proved(
+      int place, GroupIndexes indexes, long millis, boolean reserved, LongSupplier appliedIndex) {}
+}

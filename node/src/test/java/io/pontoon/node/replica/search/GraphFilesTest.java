@@ -58,7 +58,7 @@ class GraphFilesTest {
       index.put(document, List.of(VectorType.FLOAT32.encode(random.doubles(2).toArray())));
     }
     Consumer<Consumer<Slice>> lane = step -> tasks.add(() -> step.accept(new Slice(() -> 0, 1)));
-    GraphFiles files = new GraphFiles(GROUP, store.graphs(), tasks::add, lane, bytes -> true);
+    GraphFiles files = new GraphFiles(store.graphs(), tasks::add, lane, bytes -> true);
     graph = new SavedGraph(files, KEY, index, () -> resumed++);
   }
 
@@ -69,14 +69,14 @@ class GraphFilesTest {
   }
 
   private void save() {
-    graph.tick(0);
+    graph.tick(0, GROUP);
     runTasks();
   }
 
   private void restartAndLoad() throws IOException {
     restart();
     resumed = 0;
-    graph.load();
+    graph.load(List.of(GROUP - 1, GROUP));
     assertFalse(index.hasWork());
     runTasks();
     assertEquals(1, resumed);
@@ -109,18 +109,18 @@ class GraphFilesTest {
       index.put(document, List.of(VectorType.FLOAT32.encode(new double[] {document, 2})));
     }
     index.work(Long.MAX_VALUE);
-    graph.tick(10 * SECOND);
+    graph.tick(10 * SECOND, GROUP);
     assertTrue(tasks.isEmpty());
-    graph.tick(13 * SECOND);
+    graph.tick(13 * SECOND, GROUP);
     assertFalse(tasks.isEmpty());
     runTasks();
-    graph.tick(20 * SECOND);
+    graph.tick(20 * SECOND, GROUP);
     assertTrue(tasks.isEmpty());
   }
 
   @Test
   void anIndexThatIsDroppedDuringItsSaveLeavesNoFile() throws IOException {
-    graph.tick(0);
+    graph.tick(0, GROUP);
     tasks.remove().run();
     index.close();
     runTasks();
@@ -136,5 +136,14 @@ class GraphFilesTest {
     assertEquals(1, disk.list().size());
     store.deleteBefore(GROUP, Long.MAX_VALUE);
     assertEquals(List.of(), disk.list());
+  }
+
+  @Test
+  void aGraphIsSavedAgainWhenTheGroupOfItsFileHasLeft() throws IOException {
+    save();
+    graph.tick(SECOND, GROUP + 1);
+    runTasks();
+    assertEquals(2, disk.list().size());
+    assertFalse(graph.mayBeSavedWith(GROUP));
   }
 }

@@ -25,6 +25,7 @@ final class GroupIndexesTest {
   private final IndexDefinitions definitions = new IndexDefinitions();
   private SearchUsage usage = new SearchUsage(1 << 30);
   private List<IndexEntry> entries;
+  private LaneIndexes lane;
   private GroupIndexes indexes;
 
   /** Starts a replica whose state has these indexes: the words of FT.CREATE behind each name. */
@@ -37,31 +38,34 @@ final class GroupIndexesTest {
                         i, "", List.of((i + " " + arguments.get(i)).split(" ")), List.of(), 0))
             .toList();
     definitions.read(new SearchCatalog(1, new TreeMap<>(), entries).encode());
+    lane = new LaneIndexes(usage, null);
     indexes =
         new GroupIndexes(
+            1,
             new GroupState(
                 store.keyspace,
                 new Transactions(),
                 new SlotOwnership(true),
                 definitions,
                 () -> store.now),
-            null);
+            lane);
   }
 
   @AfterEach
   void close() {
-    indexes.close(usage);
+    indexes.close();
     assertEquals(SearchUsage.Figures.NONE, usage.total());
     store.close();
   }
 
   /** One cycle and one turn of a lane; returns whether there was work. */
   private boolean turn() {
-    boolean hasWork = indexes.review(usage, false);
+    indexes.review();
+    boolean hasWork = lane.review();
     if (hasWork) {
-      indexes.work(new Slice(() -> 0, Slice.NANOS), false);
+      lane.work(slice());
     }
-    indexes.measure(usage, 0);
+    lane.review();
     return hasWork;
   }
 
@@ -75,7 +79,15 @@ final class GroupIndexesTest {
   }
 
   private LiveIndex index(int number) {
-    return indexes.use(entries.get(number), 1, 0);
+    return feed(number).index();
+  }
+
+  private Feed feed(int number) {
+    return indexes.catalog().use(entries.get(number), 1, 0);
+  }
+
+  private static Slice slice() {
+    return new Slice(() -> 0, Slice.NANOS);
   }
 
   @Test
@@ -88,7 +100,7 @@ final class GroupIndexesTest {
     for (String key : List.of("", "a", "p", "pa", "q1", "z")) {
       store.run("HSET", key, "n", "1");
     }
-    assertFalse(indexes.needsReview());
+    assertFalse(lane.needsReview());
     assertEquals(0, indexes.activeCount());
     store.run("HSET", "p125x", "n", "1");
     store.run("HSET", "p13~", "n", "1");
@@ -107,14 +119,67 @@ final class GroupIndexesTest {
   void aStartedReplicaIsRestoringUntilItHasScannedItsKeys() {
     IntStream.range(0, 3000).forEach(i -> store.run("HSET", "k" + i, "n", "1"));
     start(List.of("SCHEMA n NUMERIC"));
-    assertTrue(indexes.isRestoring(false));
+    assertTrue(indexes.isRestoring());
     turn();
-    assertTrue(indexes.isRestoring(false));
+    assertTrue(indexes.isRestoring());
     settle();
-    assertFalse(indexes.isRestoring(false));
+    assertFalse(indexes.isRestoring());
     assertEquals(3000, index(0).index().size());
-    indexes.arrived(5);
-    assertFalse(indexes.isRestoring(false), "a slot move is no restart");
+  }
+
+  @Test
+  void onePassFeedsAllIndexes() {
+    IntStream.range(0, 6000).forEach(i -> store.run("HSET", "p" + i % 300 + ":" + i, "n", "1"));
+    start(List.of("SCHEMA n NUMERIC"));
+    int ofOne = settle();
+    indexes.close();
+    start(IntStream.range(0, 300).mapToObj(i -> "PREFIX 1 p" + i + ": SCHEMA n NUMERIC").toList());
+    assertTrue(settle() <= ofOne * 1.1);
+    IntStream.range(0, 300).forEach(i -> assertEquals(20, feed(i).size()));
+  }
+
+  @Test
+  void writesAndDeletionsCountBeforeTheyAreIndexed() {
+    start(List.of("SCHEMA t TEXT NOSTEM"));
+    IntStream.range(0, 100).forEach(i -> store.run("HSET", "k" + i, "t", words(0, 500, " ")));
+    settle();
+    long ofHundred = indexes.bytes();
+    IntStream.range(100, 200).forEach(i -> store.run("HSET", "k" + i, "t", words(0, 500, " ")));
+    indexes.review();
+    lane.review();
+    assertEquals(2, (double) indexes.bytes() / ofHundred, 0.2);
+    assertTrue(indexes.backlogBytes() > 100 * 3000);
+    IntStream.range(50, 200).forEach(i -> store.run("DEL", "k" + i));
+    indexes.review();
+    lane.review();
+    assertEquals(0.5, (double) indexes.bytes() / ofHundred, 0.05);
+  }
+
+  @Test
+  void theDocumentsOfAReplicaThatHasLeftAreRemoved() {
+    store.run("HSET", "k1", "n", "1");
+    start(List.of("SCHEMA n NUMERIC"));
+    try (Store other = new Store()) {
+      IntStream.range(0, 1000).forEach(i -> other.run("HSET", "k" + i, "n", "2"));
+      IndexDefinitions copy = new IndexDefinitions();
+      copy.read(definitions.write());
+      GroupIndexes second =
+          new GroupIndexes(
+              2,
+              new GroupState(
+                  other.keyspace,
+                  new Transactions(),
+                  new SlotOwnership(true),
+                  copy,
+                  () -> other.now),
+              lane);
+      settle();
+      assertEquals(1001, index(0).index().size());
+      second.close();
+    }
+    settle();
+    assertEquals(1, index(0).index().size());
+    assertEquals(1, feed(0).size());
   }
 
   private static String words(int from, int count, String separator) {
@@ -147,12 +212,13 @@ final class GroupIndexesTest {
     start(List.of("SCHEMA t TEXT"));
     settle();
     store.run("HSET", "first", "t", words(0, 20_000, " "));
-    long position = index(0).position();
+    long position = feed(0).dirty().marked();
     store.run("HSET", "second", "t", words(0, 20_000, " "));
     turn();
-    assertFalse(index(0).admits(position));
+    assertTrue(feed(0).readUpTo(position, slice(), false));
+    assertFalse(index(0).admits(slice()));
     settle();
-    assertTrue(index(0).admits(position));
+    assertTrue(index(0).admits(slice()));
     assertEquals(1, index(0).index().size());
     settle();
     assertEquals(2, index(0).index().size());
@@ -186,9 +252,9 @@ final class GroupIndexesTest {
     long full = index(0).index().figures().vectorBytes();
     IntStream.range(1000, 1500).forEach(i -> store.run("DEL", "k" + i));
     turn();
-    assertTrue(indexes.deletedBytes() > 0);
+    assertTrue(indexes.transientBytes() > 0);
     settle();
-    assertEquals(0, indexes.deletedBytes());
+    assertEquals(0, indexes.transientBytes());
     assertTrue(index(0).index().figures().vectorBytes() < full / 5);
   }
 }

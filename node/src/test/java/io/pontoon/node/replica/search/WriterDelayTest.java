@@ -6,28 +6,41 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import org.junit.jupiter.api.Test;
 
 class WriterDelayTest {
-  private static final int OVER = WriterDelay.PENDING_MAX + 500;
-
+  private static final long OVER = 2 * WriterDelay.PENDING_BYTES_MAX;
   private final WriterDelay delay = new WriterDelay();
 
   @Test
-  void anEntryWaitsUntilTheVectorsOfTheLastAreLinked() {
-    delay.measured(WriterDelay.PENDING_MAX, 768);
-    assertFalse(delay.delays(4000, 1));
-    delay.measured(OVER, 768);
-    delay.proposed(4000, 1);
-    delay.measured(OVER + 10, 768);
-    assertTrue(delay.delays(4000, 2));
-    delay.measured(OVER, 768);
-    assertFalse(delay.delays(4000, 3));
+  void nothingWaitsWithinTheBounds() {
+    delay.measured(WriterDelay.BACKLOG_BYTES_MAX, 0, WriterDelay.PENDING_BYTES_MAX, 1);
+    assertFalse(delay.delays(true, 1));
+    assertFalse(delay.defers(1 << 20, 1 << 20));
   }
 
   @Test
-  void aSmallEntryDoesNotWaitAndNoneWaitsLong() {
-    delay.measured(OVER, 768);
-    assertFalse(delay.delays(100, 1));
-    delay.proposed(100, 1);
-    assertTrue(delay.delays(4000, 2));
-    assertFalse(delay.delays(4000, WriterDelay.DELAY_NANOS_MAX));
+  void anEntryWaitsForTheWorkOfTheLastAndAPartOfTheExcess() {
+    delay.measured(OVER, OVER, OVER, 1);
+    delay.proposed(4000, 1);
+    delay.measured(OVER - 2000, OVER, OVER, 2);
+    assertTrue(delay.delays(false, 2));
+    delay.measured(OVER, OVER, OVER - 2000, 2);
+    assertTrue(delay.delays(false, 2));
+    delay.measured(OVER - 2000, OVER, OVER - 2000, 3);
+    assertFalse(delay.delays(false, 3));
+  }
+
+  @Test
+  void theBoundIsTheLanesButOnlyGroupsWithABacklogWait() {
+    delay.measured(0, OVER, 0, 1);
+    assertFalse(delay.delays(false, 1));
+    delay.measured(100, OVER, 0, 1);
+    assertTrue(delay.delays(false, 1));
+  }
+
+  @Test
+  void aSmallBatchIsNotDeferredAndNoEntryWaitsLong() {
+    delay.measured(0, 0, OVER, 1);
+    assertFalse(delay.defers(1 << 20, 100));
+    assertTrue(delay.defers(200_000, 200_000));
+    assertFalse(delay.delays(true, WriterDelay.DELAY_NANOS_MAX));
   }
 }

@@ -2,6 +2,7 @@ package io.pontoon.router.command.search;
 
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.SearchKey;
+import io.pontoon.common.protocol.ReadTerms;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.search.catalog.QueryStep;
 import io.pontoon.router.cluster.reply.Failure;
@@ -68,6 +69,21 @@ final class ClientPort implements SearchPort {
   @Override
   public boolean step(int group, int node, CommandSpec spec, Args args, ReplySink sink) {
     return session.readAlone(group, node, spec, args, new Observed(session, sink));
+  }
+
+  @Override
+  public ReadTerms terms(int group) {
+    return session.terms(group);
+  }
+
+  @Override
+  public void saw(int group, long index) {
+    client.state().sessionIndexes.saw(group, index);
+  }
+
+  @Override
+  public void retryTransaction(Failure late) {
+    throw new IllegalStateException("the command is in no transaction");
   }
 
   @Override

@@ -349,6 +349,14 @@ public final class Planner {
     attempt.restartDeadline();
   }
 
+  /**
+   * Gives this run up, and begins again after a pause; past the deadline the answer is {@code
+   * late}.
+   */
+  public void retry(long nanos, Failure late) {
+    attempt.retry(nanos, late);
+  }
+
   /** Ends the procedure with an error, and nothing done. */
   public void cancel(String error) {
     attempt.fail(Failure.of(error));

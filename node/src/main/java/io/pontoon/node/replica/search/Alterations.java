@@ -1,0 +1,68 @@
+package io.pontoon.node.replica.search;
+
+import io.pontoon.common.resp.Args;
+import io.pontoon.common.search.Field;
+import io.pontoon.common.search.IndexDefinition;
+import io.pontoon.common.search.Words;
+import io.pontoon.common.search.catalog.IndexEntry;
+import io.pontoon.common.search.catalog.QueryStep;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.NullMarked;
+
+/** Decides whether an index as it was before {@code FT.ALTER} answers in place of the new one. */
+@NullMarked
+final class Alterations {
+  /** Queries wait for this much of a backfill, so that a small index switches at once. */
+  private static final long AWAITED_BYTES = 512 << 10;
+
+  private Alterations() {}
+
+  /** Whether a definition is an earlier one with more fields. */
+  static boolean extendsSchema(IndexEntry later, IndexEntry earlier) {
+    int length = earlier.words().size();
+    return later.keyspace().equals(earlier.keyspace())
+        && later.words().size() > length
+        && later.words().subList(0, length).equals(earlier.words())
+        && IndexDefinition.parse(later.words())
+            .fields()
+            .containsAll(IndexDefinition.parse(earlier.words()).fields());
+  }
+
+  /** The feed itself, or its predecessor; {@code args} are those of the query's first step. */
+  static Feed answering(Feed feed, Args args) {
+    Feed old = feed.predecessor;
+    if (old == null || feed.isReady()) {
+      return feed;
+    }
+    long backfilled = feed.owner().lane().backfilledBytes() - feed.backfilledBefore;
+    if (backfilled < AWAITED_BYTES && !feed.isPaused()) {
+      return feed;
+    }
+    List<Field> fields = feed.index().definition().fields();
+    List<Field> added = fields.subList(old.index().definition().fields().size(), fields.size());
+    return mayNameAny(Words.of(args, QueryStep.WORDS), added) ? feed : old;
+  }
+
+  /** A wrong guess only makes the query wait, so this need not parse each kind of query. */
+  private static boolean mayNameAny(List<String> words, List<Field> fields) {
+    for (int i = 0; i < words.size(); i++) {
+      String word = words.get(i).replace("\\", "");
+      if (fields.stream().anyMatch(field -> mayName(word, field.name().replace("\\", "")))) {
+        return true;
+      }
+      if (word.equalsIgnoreCase("PARAMS")
+          && i + 1 < words.size()
+          && words.get(i + 1).matches("[0-9]{1,6}")) {
+        i += 1 + Integer.parseInt(words.get(i + 1));
+      }
+    }
+    return false;
+  }
+
+  private static boolean mayName(String word, String name) {
+    return word.equals(name)
+        || (word.contains(name)
+            && Pattern.compile("[@|]\\s*+" + Pattern.quote(name) + "(?!\\w)").matcher(word).find());
+  }
+}

@@ -1,0 +1,308 @@
+package io.pontoon.node.replica.search;
+
+import io.pontoon.common.ring.Slots;
+import io.pontoon.common.search.catalog.IndexEntry;
+import io.pontoon.node.command.IndexDefinitions;
+import io.pontoon.node.search.index.DocumentTable;
+import io.pontoon.node.search.task.Budget;
+import io.pontoon.node.store.Keyspace;
+import io.pontoon.node.store.index.ValueType;
+import io.pontoon.node.transaction.Transactions;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** One replica's part of an index: its documents, and the changed keys that it has yet to read. */
+@NullMarked
+final class Feed {
+  /** What reading any key costs beside its bytes. */
+  static final int KEY_BYTES = 32;
+
+  /** Of a larger document, an index mostly reads only a few fields. */
+  private static final int WEIGHT_MAX = 1 << 20;
+
+  private static final int SAMPLED_PAGES = 4;
+
+  /** A text's index is up to about so many times its size. */
+  private static final int EXPANSION = 4;
+
+  /** The size of a backfill is extrapolated once this many slots are scanned. */
+  private static final int SAMPLED_SLOTS = 64;
+
+  private final GroupIndexes owner;
+  private final GroupState group;
+  private final LiveIndex index;
+  private final DirtyKeys dirty = new DirtyKeys();
+  private final boolean isNew;
+  private int source;
+
+  /** The database under whose prefix the keys of database 0 were stored when this began. */
+  private final int storedDatabase;
+
+  private IndexEntry entry;
+
+  /** The feed of the definition before {@code FT.ALTER}, which answers until this one is built. */
+  @Nullable Feed predecessor;
+
+  /** Whether the group's catalog has the index. */
+  boolean isListed;
+
+  /** The position of the {@link Backfill} at which this has seen all slots; 0 afterwards. */
+  long scanEnd;
+
+  /** The lane's {@link LaneIndexes#backfilledBytes} when this began. */
+  final long backfilledBefore;
+
+  /** No query may begin before the keys up to this position are read. */
+  private long floor;
+
+  /** The open transaction that holds some of the dirty keys. */
+  private Transactions.@Nullable Id holder;
+
+  /** Whether {@link #holder} is older than this feed, which then has not seen all its changes. */
+  private boolean missedChanges;
+
+  private boolean isRetired;
+  private long bytes;
+  private long transientBytes;
+
+  private Feed(GroupIndexes owner, LiveIndex index, IndexEntry entry, boolean isNew) {
+    this.owner = owner;
+    this.group = owner.state();
+    this.index = index;
+    this.entry = entry;
+    this.isNew = isNew;
+    this.storedDatabase = group.keyspace().databases().stored(0);
+    this.holder = group.open();
+    this.missedChanges = holder != null;
+    this.backfilledBefore = owner.lane().backfilledBytes();
+  }
+
+  /** {@code isNew}: whether the index is being created, and not rebuilt. */
+  static Feed open(GroupIndexes owner, IndexEntry entry, boolean isNew) {
+    Feed feed = new Feed(owner, owner.lane().open(entry), entry, isNew);
+    feed.source = feed.index.attach(feed);
+    return feed;
+  }
+
+  GroupIndexes owner() {
+    return owner;
+  }
+
+  LiveIndex index() {
+    return index;
+  }
+
+  int source() {
+    return source;
+  }
+
+  DirtyKeys dirty() {
+    return dirty;
+  }
+
+  IndexEntry entry() {
+    return entry;
+  }
+
+  /** Takes a later entry with the same ID. */
+  void entry(IndexEntry newer) {
+    entry = newer;
+  }
+
+  /** The number of its documents. */
+  int size() {
+    return index.index().documents().sources().size(source);
+  }
+
+  boolean isScanning() {
+    return scanEnd != 0;
+  }
+
+  /** Whether it can answer, at the usual speed. */
+  boolean isReady() {
+    return !isScanning() && index.wasBuilt();
+  }
+
+  /** Whether the index has never been complete, so that queries may get a part of the documents. */
+  boolean isFirstBuild() {
+    return isNew && entry.partialUntil() != 0;
+  }
+
+  /**
+   * A first backfill must not take memory beyond the limit, but a rebuild has fitted before. After
+   * a restart it may be unknown which one this is, and then it gets some slack.
+   */
+  boolean isPaused() {
+    LaneIndexes lane = owner.lane();
+    return isScanning()
+        && lane.isFull()
+        && (isFirstBuild()
+            || predecessor != null
+            || (entry.partialUntil() != 0 && lane.isFarOver()));
+  }
+
+  /** Whether it indexes the keys of this stored database. */
+  boolean follows(int database) {
+    return database == storedDatabase;
+  }
+
+  boolean contains(String key) {
+    return index.index().contains(LiveIndex.bytes(key), source);
+  }
+
+  void mark(String key) {
+    if (!index.hasFailed()) {
+      dirty.mark(key);
+      owner.activate(this);
+    }
+  }
+
+  /** After entries were applied. Returns the keys of a transaction that has ended to the queue. */
+  void review() {
+    if (holder != null && !group.transactions().isOpen(holder)) {
+      holder = null;
+      missedChanges = false;
+      dirty.release(true);
+      floor = dirty.marked();
+    }
+    dirty.weigh(this::cost);
+    owner.lane().activate(index);
+  }
+
+  private DirtyKeys.Cost cost(String key) {
+    byte[] name = index.name(key);
+    long found = find(name, group.keyspace().rules().slot(name), Long.MIN_VALUE);
+    int indexed = !index.hasFailed() && contains(key) ? 1 : 0;
+    if (found != Keyspace.ABSENT && accepts(found)) {
+      return new DirtyKeys.Cost(weight(found), 1 - indexed);
+    }
+    long removed = Math.min(WEIGHT_MAX, indexed * bytesOfDocument() / EXPANSION);
+    return new DirtyKeys.Cost(KEY_BYTES + (int) removed, -indexed);
+  }
+
+  /** Whether an entry has the type of its documents. */
+  boolean accepts(long found) {
+    return group.keyspace().type(found)
+        == (index.definition().json() ? ValueType.JSON : ValueType.HASH);
+  }
+
+  /** The work of indexing an entry, in bytes. */
+  int weight(long found) {
+    return KEY_BYTES
+        + (int) Math.min(WEIGHT_MAX, group.keyspace().memory().usedBytes(found, SAMPLED_PAGES));
+  }
+
+  /** Whether an open transaction keeps the index from showing all committed values. */
+  boolean awaitsTransaction() {
+    return missedChanges || dirty.hasHeld() || dirty.hasUncommitted();
+  }
+
+  boolean isSettled() {
+    return holder == null && dirty.size() == 0;
+  }
+
+  /** Reads changed keys in the background, until the slice ends or a query is next. */
+  void work(Slice slice) {
+    if (index.isFree()) {
+      readUpTo(dirty.marked(), slice, false);
+    }
+  }
+
+  /**
+   * Reads the changed keys up to a position, and returns whether it got there.
+   *
+   * @param readsHeld whether the open transaction has asked, and gets its uncommitted values
+   */
+  boolean readUpTo(long position, Slice slice, boolean readsHeld) {
+    while (!dirty.isTakenUpTo(Math.max(position, floor))) {
+      if (index.isInUse() || !index.finishUpdate(slice) || !slice.take(Slice.KEY)) {
+        return false;
+      }
+      read(dirty.take(), readsHeld);
+    }
+    return true;
+  }
+
+  /** Begins to index a key. No query and no other update may be in progress. */
+  void read(String key, boolean readsHeld) {
+    byte[] name = index.name(key);
+    if (group.isHeld(name)) {
+      holder = group.open();
+      owner.activate(this);
+      if (!readsHeld) {
+        dirty.hold(key);
+        return;
+      }
+      dirty.indexedUncommitted(key);
+    }
+    Keyspace keyspace = group.keyspace();
+    long now = group.useLogTime();
+    int slot = keyspace.rules().slot(name);
+    long found = find(name, slot, now);
+    int place = DocumentTable.place(source, slot);
+    index.update(
+        () ->
+            index
+                .index()
+                .beginUpdate(
+                    LiveIndex.bytes(key), place, keyspace, found, now, new Budget(Budget.SLICE)));
+  }
+
+  private long find(byte[] name, int slot, long now) {
+    return owner.backfill().isReadable(slot)
+        ? group.keyspace().find(name, 0, name.length, now)
+        : Keyspace.ABSENT;
+  }
+
+  private long bytesOfDocument() {
+    return index.figures().indexBytes() / Math.max(1, index.index().size());
+  }
+
+  /**
+   * Charges the group with its share of the index, as that will be when the backlog is read. So a
+   * write counts at once, and so does an eviction.
+   */
+  void measure() {
+    double share = (double) size() / Math.max(1, index.index().size());
+    long backlog = Math.min(dirty.documents() * bytesOfDocument(), EXPANSION * dirty.workBytes());
+    long expected = Math.max(0, Math.round(share * index.figures().indexBytes()) + backlog);
+    long replacing = predecessor == null ? 0 : predecessor.bytes;
+    charge(expected, Math.min(expected, Math.round(share * index.deletedBytes()) + replacing));
+  }
+
+  private void charge(long all, long temporary) {
+    owner.count(all - bytes, temporary - transientBytes);
+    bytes = all;
+    transientBytes = temporary;
+  }
+
+  /**
+   * What it takes of its keyspace's memory quota. The rest of a backfill is extrapolated; until
+   * there is enough to extrapolate from, it is taken to be as large as the keyspace's keys.
+   */
+  IndexDefinitions.Usage usage() {
+    int left = owner.backfill().unscannedSlots(this);
+    int scanned = Slots.COUNT - left;
+    long pending;
+    if (index.hasFailed()) {
+      pending = 0;
+    } else if (scanned < SAMPLED_SLOTS || (size() == 0 && dirty.size() > 0)) {
+      pending = group.keyspace().privateSizes().bytes(entry.keyspace());
+    } else {
+      pending = bytes * left / scanned;
+    }
+    return new IndexDefinitions.Usage(1, bytes + entry.encode().length, pending);
+  }
+
+  /** Whether it was dropped or replaced; its queries must begin again. */
+  boolean isRetired() {
+    return isRetired;
+  }
+
+  void retire() {
+    isRetired = true;
+    charge(0, 0);
+    index.detach(this);
+    owner.lane().closeIfUnused(index);
+  }
+}

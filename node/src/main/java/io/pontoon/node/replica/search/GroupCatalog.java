@@ -1,0 +1,216 @@
+package io.pontoon.node.replica.search;
+
+import io.pontoon.common.search.IndexDefinition;
+import io.pontoon.common.search.SearchException;
+import io.pontoon.common.search.catalog.IndexEntry;
+import io.pontoon.common.search.catalog.QueryStep;
+import io.pontoon.common.search.catalog.SearchCatalog;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Decides which indexes a replica feeds: those in its group's copy of the catalog, the predecessors
+ * of altered ones, and for a while those that only queries have brought.
+ */
+@NullMarked
+final class GroupCatalog {
+  /** An index that the group's catalog lacks is dropped when no query has used it for so long. */
+  private static final long UNLISTED_NANOS = 30_000_000_000L;
+
+  /** For so long after a drop, a query that was already under way does not revive the index. */
+  private static final long DROPPED_NANOS = 3_000_000_000L;
+
+  /** An index that came with a query of this catalog revision, and when it was last used. */
+  private record Unlisted(long revision, long usedAt) {}
+
+  private final GroupIndexes owner;
+  private final Map<Long, Feed> feeds = new LinkedHashMap<>();
+  private final Map<Long, Unlisted> unlisted = new TreeMap<>();
+  private final Map<Long, Long> droppedAt = new TreeMap<>();
+
+  /** The feeds that have a predecessor. */
+  private final List<Feed> altered = new ArrayList<>(0);
+
+  /** The feeds that are not ready, although their indexes may have answered elsewhere. */
+  private final Set<Feed> rebuilding = new LinkedHashSet<>();
+
+  private SearchCatalog catalog = SearchCatalog.EMPTY;
+  private long now;
+
+  GroupCatalog(GroupIndexes owner) {
+    this.owner = owner;
+  }
+
+  SearchCatalog catalog() {
+    return catalog;
+  }
+
+  Collection<Feed> feeds() {
+    return feeds.values();
+  }
+
+  boolean isEmpty() {
+    return feeds.isEmpty() && droppedAt.isEmpty();
+  }
+
+  /**
+   * Reads the group's copy again.
+   *
+   * @param isLive whether the change was made after the replica's start
+   * @param isFresh whether the client that has made it still waits for its reply
+   */
+  void follow(boolean isLive, boolean isFresh) {
+    SearchCatalog before = catalog;
+    try {
+      catalog = SearchCatalog.decode(owner.state().definitions().write());
+    } catch (IllegalArgumentException damaged) {
+      catalog = SearchCatalog.EMPTY; // queries bring their definitions
+    }
+    unlisted.values().removeIf(index -> index.revision <= catalog.revision());
+    Set<Long> listed = catalog.indexes().stream().map(IndexEntry::id).collect(Collectors.toSet());
+    List<Feed> former =
+        feeds().stream().filter(feed -> !listed.contains(feed.entry().id())).toList();
+    for (Feed feed : former) {
+      if (feed.isListed) {
+        droppedAt.put(feed.entry().id(), now);
+      }
+      feed.isListed = false;
+    }
+    for (IndexEntry entry : catalog.indexes()) {
+      try {
+        Feed feed = feeds.get(entry.id());
+        if (feed == null) {
+          // SKIPINITIALSCAN holds only where the index is being created, not where it is rebuilt.
+          boolean isCreated =
+              isFresh
+                  && entry.equals(catalog.indexes().getLast())
+                  && entry.partialUntil() != 0
+                  && before.named(entry.keyspace(), entry.name()) == null;
+          feed = add(entry, isLive, !isCreated, former);
+        }
+        feed.entry(entry);
+        feed.isListed = true;
+      } catch (SearchException refused) {
+        // Its queries get this error.
+      }
+    }
+    dropUnused();
+  }
+
+  private Feed add(IndexEntry entry, boolean isNew, boolean scans, Collection<Feed> earlier) {
+    Feed feed = Feed.open(owner, entry, isNew);
+    for (Feed other : earlier) {
+      if (!other.isScanning()
+          && other.predecessor == null
+          && Alterations.extendsSchema(entry, other.entry())) {
+        feed.predecessor = other;
+      }
+    }
+    if (feed.predecessor != null) {
+      altered.add(feed);
+    } else if (!feed.isFirstBuild()) {
+      rebuilding.add(feed);
+    }
+    feeds.put(entry.id(), feed);
+    owner.added(
+        feed, scans || !feed.index().definition().has(IndexDefinition.Option.SKIPINITIALSCAN));
+    return feed;
+  }
+
+  private boolean isNamed(Feed feed) {
+    return feed.isListed || unlisted.containsKey(feed.entry().id());
+  }
+
+  /** Whether the feed is kept only until its successor is ready. */
+  boolean isPredecessor(Feed feed) {
+    return altered.stream().anyMatch(each -> isNamed(each) && feed.equals(each.predecessor));
+  }
+
+  private void dropUnused() {
+    feeds().stream()
+        .filter(feed -> !isNamed(feed) && !isPredecessor(feed))
+        .toList()
+        .forEach(this::drop);
+  }
+
+  private void drop(Feed feed) {
+    feeds.remove(feed.entry().id());
+    rebuilding.remove(feed);
+    owner.dropped(feed);
+    switchWhere(each -> each.equals(feed) || feed.equals(each.predecessor));
+  }
+
+  /** Parts altered feeds from their predecessors, and returns whether there were any. */
+  private boolean switchWhere(Predicate<Feed> isDue) {
+    List<Feed> due = altered.isEmpty() ? List.of() : altered.stream().filter(isDue).toList();
+    for (Feed feed : due) {
+      feed.predecessor = null;
+      owner.lane().activate(feed.index());
+    }
+    return altered.removeAll(due);
+  }
+
+  /** Replaces feeds by empty ones, which read all keys again. */
+  void rebuild(Predicate<Feed> isOutdated) {
+    for (Feed feed : feeds().stream().filter(isOutdated).toList()) {
+      drop(feed);
+      if (isNamed(feed)) {
+        add(feed.entry(), feed.isFirstBuild(), true, List.of()).isListed = feed.isListed;
+      }
+    }
+    dropUnused();
+  }
+
+  /** Whether a query names an index that a later catalog has dropped or altered. */
+  boolean hasReplaced(IndexEntry entry, QueryStep step) {
+    return catalog.revision() > step.revision()
+        && catalog.byId(entry.id()) == null
+        && (!step.confirmed()
+            || (droppedAt.containsKey(entry.id())
+                && !feeds.containsKey(entry.id())
+                && !step.isInTransaction()));
+  }
+
+  /** The feed for a query, which is begun if this replica lacks it. */
+  Feed use(IndexEntry entry, long revision, long nanos) {
+    Feed feed = feeds.get(entry.id());
+    if (feed != null && (feed.isListed || isPredecessor(feed))) {
+      return feed;
+    }
+    unlisted.put(entry.id(), new Unlisted(revision, nanos));
+    return feed == null ? add(entry, true, true, feeds()) : feed;
+  }
+
+  boolean isRebuilding() {
+    rebuilding.removeIf(Feed::isReady);
+    return !rebuilding.isEmpty()
+        && rebuilding.stream()
+            .anyMatch(feed -> feed.index().feeds().stream().noneMatch(Feed::isPaused));
+  }
+
+  /** Drops the feeds that neither the catalog nor a query wants any more. */
+  void tick(long nanos) {
+    now = nanos;
+    if (isEmpty()) {
+      return;
+    }
+    droppedAt.values().removeIf(at -> now - at > DROPPED_NANOS);
+    boolean hasExpired = unlisted.values().removeIf(index -> now - index.usedAt > UNLISTED_NANOS);
+    if (switchWhere(Feed::isReady) || hasExpired) {
+      dropUnused();
+    }
+  }
+
+  void close() {
+    List.copyOf(feeds()).forEach(this::drop);
+  }
+}

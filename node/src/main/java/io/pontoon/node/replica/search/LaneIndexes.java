@@ -1,0 +1,234 @@
+package io.pontoon.node.replica.search;
+
+import io.pontoon.common.search.catalog.IndexEntry;
+import io.pontoon.node.search.SearchIndex;
+import io.pontoon.node.search.task.Budget;
+import java.util.ArrayDeque;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.SequencedSet;
+import java.util.Set;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The search indexes of one lane, which its replicas share, and their background work. An index
+ * exists while a replica feeds it.
+ */
+@NullMarked
+public final class LaneIndexes {
+  /** A backfill whose index may have been complete before goes on up to this excess of memory. */
+  private static final double EXCESS_MAX = 0.2;
+
+  private static final int KINDS_OF_WORK = 3;
+
+  private final SearchUsage usage;
+  private final @Nullable GraphFiles files;
+  private final Map<Long, LiveIndex> indexes = new LinkedHashMap<>();
+  private final Set<LiveIndex> withGraphs = new LinkedHashSet<>();
+
+  /** Only these indexes and replicas may be unsettled, so the others cost no time. */
+  private final LinkedHashSet<LiveIndex> active = new LinkedHashSet<>();
+
+  private final LinkedHashSet<GroupIndexes> busy = new LinkedHashSet<>();
+
+  /** Dropped indexes, whose memory is freed in slices. */
+  private final ArrayDeque<SearchIndex> closing = new ArrayDeque<>(0);
+
+  private SearchUsage.Figures ofIndexes = SearchUsage.Figures.NONE;
+  private SearchUsage.Figures reported = SearchUsage.Figures.NONE;
+  private long queryBytes;
+  private long backlogBytes;
+  private long pendingBytes;
+  private long backfilledBytes;
+  private boolean isTouched;
+  private boolean hasWork;
+  private boolean isFull;
+  private boolean isFarOver;
+  private int firstKind;
+
+  /** {@code files}: null for a lane without a disk. */
+  public LaneIndexes(SearchUsage usage, @Nullable GraphFiles files) {
+    this.usage = usage;
+    this.files = files;
+  }
+
+  SearchUsage usage() {
+    return usage;
+  }
+
+  /** Sets whether the node refuses writes, and which share of its data is above the limit. */
+  public void memory(boolean refusesWrites, double excess) {
+    isFull = refusesWrites;
+    isFarOver = excess > EXCESS_MAX;
+  }
+
+  boolean isFull() {
+    return isFull;
+  }
+
+  boolean isFarOver() {
+    return isFarOver;
+  }
+
+  LiveIndex open(IndexEntry entry) {
+    LiveIndex index = indexes.computeIfAbsent(entry.id(), _ -> new LiveIndex(this, entry, files));
+    if (!index.graphs().keys().isEmpty()) {
+      withGraphs.add(index);
+    }
+    return index;
+  }
+
+  void closeIfUnused(LiveIndex index) {
+    if (index.feeds().isEmpty()) {
+      indexes.remove(index.id());
+      active.remove(index);
+      withGraphs.remove(index);
+      ofIndexes = ofIndexes.replacing(index.figures(), SearchUsage.Figures.NONE);
+      closing.add(index.index());
+      touch();
+    }
+  }
+
+  /** A replica has stopped. No turn may follow, so the dropped indexes are freed at once. */
+  void closed(GroupIndexes group) {
+    busy.remove(group);
+    closing.forEach(SearchIndex::close);
+    closing.clear();
+    report();
+  }
+
+  void activate(LiveIndex index) {
+    if (!index.feeds().isEmpty()) {
+      active.add(index);
+      touch();
+    }
+  }
+
+  void activate(GroupIndexes group) {
+    busy.add(group);
+    touch();
+  }
+
+  void touch() {
+    isTouched = true;
+  }
+
+  void addQueryBytes(long more) {
+    queryBytes += more;
+    touch();
+  }
+
+  void backfilled(long bytes) {
+    backfilledBytes += bytes;
+  }
+
+  /** The work of all backfills so far. */
+  long backfilledBytes() {
+    return backfilledBytes;
+  }
+
+  /** The work that the changed keys of all replicas will cause, as of the last review. */
+  public long backlogBytes() {
+    return backlogBytes;
+  }
+
+  /** The size of the vectors that wait to be linked, as of the last review. */
+  public long pendingBytes() {
+    return pendingBytes;
+  }
+
+  /** Cheap, so that commands on other keys do not pay for the number of indexes. */
+  public boolean needsReview() {
+    return isTouched;
+  }
+
+  /** Measures what has changed, and returns whether {@link #work} has anything to do. */
+  public boolean review() {
+    if (!isTouched) {
+      return hasWork;
+    }
+    hasWork = !closing.isEmpty();
+    backlogBytes = 0;
+    for (GroupIndexes group : busy) {
+      hasWork |= group.hasWork();
+      backlogBytes += group.backlogBytes();
+    }
+    busy.removeIf(GroupIndexes::isSettled);
+    pendingBytes = 0;
+    for (LiveIndex index : active) {
+      if (usage.heapLeft() < 0) {
+        // Half-indexed large documents must not pile up on the heap, so this one is not sliced.
+        index.continueUpdate(new Budget(Long.MAX_VALUE));
+      }
+      ofIndexes = ofIndexes.replacing(index.figures(), index.measure());
+      pendingBytes += index.pendingBytes();
+      hasWork |= index.hasWork();
+    }
+    active.removeIf(index -> index.isSettled() && index.pendingBytes() == 0);
+    report();
+    isTouched = false;
+    return hasWork;
+  }
+
+  private void report() {
+    long unscanned = 0;
+    for (GroupIndexes group : busy) {
+      unscanned += group.backfill().unscannedSlots();
+    }
+    SearchUsage.Figures all =
+        ofIndexes.replacing(
+            SearchUsage.Figures.NONE, new SearchUsage.Figures(0, queryBytes, unscanned, 0));
+    usage.replace(reported, all);
+    reported = all;
+  }
+
+  /** Works for one slice. The kinds of work take turns to be first, as do replicas and indexes. */
+  public void work(Slice slice) {
+    while (!closing.isEmpty() && slice.take(Slice.STEP)) {
+      if (closing.element().closeStep()) {
+        closing.remove();
+      }
+    }
+    firstKind = (firstKind + 1) % KINDS_OF_WORK;
+    if (firstKind == 0) {
+      rotate(busy);
+      rotate(active);
+    }
+    List<GroupIndexes> groups = List.copyOf(busy);
+    groups.forEach(GroupIndexes::review);
+    for (int i = 0; i < KINDS_OF_WORK && !slice.isOver(); i++) {
+      switch ((firstKind + i) % KINDS_OF_WORK) {
+        case 0 -> groups.forEach(group -> group.readChanges(slice));
+        case 1 -> groups.forEach(group -> group.backfill().work(slice));
+        default -> List.copyOf(active).forEach(index -> index.maintain(slice));
+      }
+    }
+    touch();
+  }
+
+  static <T> void rotate(SequencedSet<T> all) {
+    if (!all.isEmpty()) {
+      all.addLast(all.getFirst());
+    }
+  }
+
+  /** At each tick. Begins to save the graphs that are due. */
+  public void tick(long now) {
+    active.forEach(LiveIndex::stopYielding);
+    isTouched |= !active.isEmpty() || !busy.isEmpty();
+    for (LiveIndex index : withGraphs) {
+      // An altered index and its predecessor have the same files.
+      if (index.feeds().getFirst().isListed) {
+        index.graphs().tick(now, index.groups().getFirst());
+      }
+    }
+  }
+
+  /** The keys of the saved graphs that a group should keep. */
+  public List<Long> graphKeys(int group) {
+    return withGraphs.stream().flatMap(index -> index.graphs().keysOf(group).stream()).toList();
+  }
+}

@@ -1,0 +1,226 @@
+package io.pontoon.node.replica.search;
+
+import io.pontoon.common.command.SearchKey;
+import io.pontoon.common.resp.Args;
+import io.pontoon.common.ring.Database;
+import io.pontoon.common.ring.Slots;
+import io.pontoon.common.search.SearchException;
+import io.pontoon.common.search.catalog.QueryGroups;
+import io.pontoon.common.search.catalog.QueryKind;
+import io.pontoon.common.search.catalog.QueryStep;
+import io.pontoon.common.search.catalog.StepReply.Status;
+import io.pontoon.node.search.task.Scope;
+import io.pontoon.node.store.Keyspace;
+import io.pontoon.node.store.index.HiddenSlots;
+import io.pontoon.node.transaction.Transactions;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One replica's part in a query. It waits for the transactions that were prepared when the query
+ * arrived, and then for its feed to read what has changed until then.
+ */
+@NullMarked
+final class QueriedGroup {
+  private static final byte[] SEARCH_KEY = SearchKey.name();
+
+  final StepContext.Proved proved;
+  private final GroupIndexes indexes;
+  private final GroupState group;
+  private final QueryGroups.Member asked;
+
+  /** Their clients may have been told that they are committed. */
+  private final List<Transactions.Id> prepared = new ArrayList<>(0);
+
+  /** The feed of the query's definition, and the one that answers, which may be its predecessor. */
+  private Feed named;
+
+  private Feed feed;
+
+  /** The slots that it answers for; null for all of the feed's documents. */
+  private @Nullable BitSet slots;
+
+  /** The changed keys up to this position must be read first; -1 until that is known. */
+  private long position = -1;
+
+  private long slotChanges;
+
+  QueriedGroup(StepContext.Proved proved, QueryGroups.Member asked, Feed named) {
+    this.proved = proved;
+    this.indexes = proved.indexes();
+    this.group = indexes.state();
+    this.asked = asked;
+    this.named = named;
+    this.feed = named;
+    for (Transactions.Part part : group.transactions().parts()) {
+      if (part.isGranted() && part.keys().changesAny(this::dependsOn)) {
+        prepared.add(part.id());
+      }
+    }
+  }
+
+  private boolean dependsOn(byte[] name) {
+    return feed.index().covers(name)
+        || Arrays.equals(name, 0, name.length, SEARCH_KEY, Database.PREFIX, SEARCH_KEY.length);
+  }
+
+  Feed feed() {
+    return feed;
+  }
+
+  /** Chooses the feed that answers for this one. */
+  void use(Feed current, Args args) {
+    Feed answering = Alterations.answering(current, args);
+    position = answering.equals(feed) ? position : -1;
+    named = current;
+    feed = answering;
+  }
+
+  /** Makes the query wait for all keys that have changed so far. */
+  void awaitAllChanges() {
+    position = -1;
+  }
+
+  /** Whether the router must name the slots, since the group may not have those of its map. */
+  boolean needsSlots(QueryStep step) {
+    return asked.isWhole() && group.slots().mustCheck(step.epoch());
+  }
+
+  /** Finds the slots that the group serves, and adds the others to {@code refused}. */
+  void findSlots(QueryStep step, BitSet refused) {
+    if (asked.isWhole()) {
+      // The documents of a slot that is no longer hidden must have left the index.
+      position = slotChanges == indexes.slotChanges() ? position : -1;
+      slotChanges = indexes.slotChanges();
+      slots = unhiddenSlots();
+      return;
+    }
+    BitSet served = BitSet.valueOf(asked.slots());
+    if (served.length() > Slots.COUNT) {
+      throw new IllegalArgumentException("a slot that does not exist");
+    }
+    int first = group.slots().mustCheck(step.epoch()) ? served.nextSetBit(0) : -1;
+    for (int slot = first; slot >= 0; slot = served.nextSetBit(slot + 1)) {
+      if (group.slots().redirects(slot, step.epoch())) {
+        served.clear(slot);
+        refused.set(slot);
+      }
+    }
+    slots = served;
+  }
+
+  private @Nullable BitSet unhiddenSlots() {
+    HiddenSlots hidden = group.keyspace().hidden();
+    if (hidden.isEmpty()) {
+      return null;
+    }
+    BitSet visible = new BitSet();
+    visible.set(0, Slots.COUNT);
+    for (int slot = hidden.next(0); slot >= 0; slot = hidden.next(slot + 1)) {
+      visible.clear(slot);
+    }
+    return visible;
+  }
+
+  boolean hasSlots() {
+    return slots == null || !slots.isEmpty();
+  }
+
+  /** Brings the feed up to date; returns what the query still waits for, or null. */
+  @Nullable Status prepare(QueryStep step, Slice slice) {
+    prepared.removeIf(id -> group.transactions().part(id) == null);
+    if (!prepared.isEmpty()) {
+      return Status.WAITING;
+    }
+    if (!step.confirmed() && hasCatalog()) {
+      if (group.isHeld(SEARCH_KEY)) {
+        return Status.WAITING;
+      }
+      if (catalogRevision() != step.revision()) {
+        return Status.STALE;
+      }
+    }
+    if (awaitsBackfill(step, slice)) {
+      return Status.BACKFILLING;
+    }
+    boolean isOwner = group.isOpenBy(step.transaction());
+    if (isOwner) {
+      feed.dirty().release(false);
+    }
+    if (position < 0 || isOwner) {
+      position = feed.dirty().marked();
+    }
+    if (!feed.readUpTo(position, slice, isOwner)) {
+      return indexes.backlogBytes() > GroupIndexes.FAR_BEHIND_BYTES
+          ? Status.BACKFILLING
+          : Status.WORKING;
+    }
+    return null;
+  }
+
+  /** Whether another client's open transaction keeps the feed from showing committed values. */
+  boolean awaitsTransaction(QueryStep step) {
+    return group.isOpenBy(step.transaction()) ? feed.dirty().hasHeld() : feed.awaitsTransaction();
+  }
+
+  private boolean hasCatalog() {
+    return asked.isWhole()
+        ? asked.hasCatalog()
+        : slots != null && slots.get(group.keyspace().rules().slot(SEARCH_KEY));
+  }
+
+  private long catalogRevision() {
+    Keyspace keyspace = group.keyspace();
+    long entry = keyspace.find(SEARCH_KEY, 0, SEARCH_KEY.length, Long.MIN_VALUE);
+    byte[] head = new byte[entry == Keyspace.ABSENT ? 0 : Long.BYTES];
+    if (entry != Keyspace.ABSENT) {
+      keyspace.readValue(entry, 0, head, 0, head.length);
+    }
+    return SearchKey.revision(head);
+  }
+
+  /** Whether the index has all documents of its slots. */
+  boolean isComplete() {
+    return !feed.isScanning() && !indexes.backfill().isIndexingAny(slots);
+  }
+
+  /** A deletion takes the documents as they are found, so it needs no room for the whole index. */
+  private boolean awaitsBackfill(QueryStep step, Slice slice) {
+    if (isComplete() || step.kind() == QueryKind.INFO || step.kind() == QueryKind.KEYS) {
+      return false;
+    }
+    if (feed.isPaused()) {
+      throw new SearchException(
+          "OOM the index cannot be built within the memory limit; raise maxmemory, or drop the"
+              + " index");
+    }
+    if (step.partial() && feed.isFirstBuild() && feed.predecessor == null) {
+      return false;
+    }
+    indexes.backfill().hurry(slice, null);
+    return !isComplete();
+  }
+
+  /** About how many of its slots the index of the query's definition has yet to read. */
+  int unindexedSlots() {
+    int left = asked.slotCount() * indexes.backfill().unscannedSlots(named) / Slots.COUNT;
+    return Math.max(left, isComplete() && feed.equals(named) ? 0 : 1);
+  }
+
+  /** The time with which deadlines are compared: the log's, or else that of the query's arrival. */
+  long expiryTime(boolean ofArrival) {
+    long logTime = group.stamp().getAsLong();
+    return group
+        .keyspace()
+        .expiry()
+        .expiryTime(ofArrival ? Math.max(logTime, proved.millis()) : logTime);
+  }
+
+  Scope.Part scope(QueryDocuments documents) {
+    return new Scope.Part(feed.source(), documents, slots, group.useLogTime());
+  }
+}

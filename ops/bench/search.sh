@@ -12,4 +12,6 @@ trap 'rm -rf "$peers"' EXIT
 chmod 755 "$peers"
 micromamba create -q -y -p "$peers/redis" -c conda-forge redis-server=8.8 >&2
 micromamba create -q -y -p "$peers/postgres" -c conda-forge postgresql pgvector=0.8 >&2
-"$run" search --redis "$peers/redis" --postgres "$peers/postgres" "$@"
+apps=$(dirname "$0")/../../tests/apps
+[ -d "$apps/node_modules/ioredis" ] || (cd "$apps" && npm install --silent --ignore-scripts --no-package-lock)
+"$run" search --library "$apps/bench/search.mjs" --redis "$peers/redis" --postgres "$peers/postgres" "$@"

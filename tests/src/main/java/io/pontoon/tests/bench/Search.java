@@ -3,6 +3,7 @@ package io.pontoon.tests.bench;
 import io.pontoon.tests.bench.harness.Cluster;
 import io.pontoon.tests.bench.harness.Load;
 import io.pontoon.tests.bench.harness.Postgres;
+import io.pontoon.tests.bench.harness.Processes;
 import io.pontoon.tests.bench.harness.Run;
 import io.pontoon.tests.bench.harness.Sample;
 import io.pontoon.tests.bench.harness.Workload;
@@ -12,25 +13,33 @@ import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** The workload {@code search}. Its rows for vectors are in {@link VectorRows}. */
+/**
+ * The workload {@code search}. Its other rows are in {@link VectorRows} and {@link SearchOutages}.
+ */
 @NullMarked
 final class Search {
   static final Workload WORKLOAD =
       new Workload(
           "search",
-          "rows=tags,vectors,restart,replaced groups=1,6 nodes=1 lanes=1 scale=1 dimension=768"
-              + " construction=200 rounds=3 seconds=3 redis= postgres= before=",
+          "rows=tags,vectors,restart,replaced,texts,indexes,memory,rolling groups=1,6,24 nodes=1"
+              + " lanes=1 scale=1 dimension=768 construction=200 rounds=3 seconds=3 redis="
+              + " postgres= library= before=",
           """
           FT.SEARCH beside Redis's vector sets and PostgreSQL, with its targets, in 25 min
           Use ops/bench/search.sh, which installs the peers; --redis and --postgres name their
-          directories, and a peer without one is left out. Each of --groups gets a cluster of
-          --nodes with --lanes each, and a router. The --rows are:
+          directories, and a peer without one is left out. A cluster has --nodes with --lanes
+          each, and a router. It is split into each number of --groups while it answers queries.
+          The --rows are:
             tags      two backfills of a million hashes; GET beside queries of all of them;
-                      then a tag and a range, sorted, top 10
+                      then a tag and a range, sorted, top 10, also by ioredis on one connection
             vectors   100,000 clustered vectors in graphs with M 16; each server gets the least
                       ef with a recall@10 of 0.95, and 8 connections; filters; memory
             restart   the time until a killed node has its graphs again; needs vectors
             replaced  recall after half of the vectors were replaced; needs vectors
+            texts     queries during a bulk load of long texts, and during FT.ALTER
+            indexes   a node's start with 1,000 indexes, and with one over the same documents
+            memory    the memory at OOM, and after a burst with eviction
+            rolling   queries while three nodes with a million documents restart in turn
           Sizes are multiplied by --scale. Servers take turns for --rounds of --seconds each;
           rates are medians. --before names a built checkout, whose SET and GET are compared
           with this one's.
@@ -55,14 +64,13 @@ final class Search {
         if (postgres != null) {
           fill(postgres, run.scaled(1_000_000));
         }
-        for (int groups : run.numbers("groups")) {
-          tags(run, groups, postgres);
-        }
+        tags(run, postgres);
       }
     }
     if (wants(run, "vectors")) {
       new VectorRows(run).measure();
     }
+    new SearchOutages(run).measure();
   }
 
   static boolean wants(Run run, String row) {
@@ -79,6 +87,22 @@ final class Search {
         "--nodes %s --shards %d --set lanes=%s --set router.deadline=60s"
             .formatted(run.text("nodes"), groups, run.text("lanes"));
     return new Cluster(run, "", options.split(" ", -1));
+  }
+
+  /** Adds groups, and reports the queries that run while their slots move. */
+  static void grow(Cluster cluster, int from, int to, Load.Source query) throws Exception {
+    if (to > from) {
+      SearchOutages.during(
+          cluster,
+          "a split into " + to + " groups",
+          query,
+          () -> {
+            cluster.call("SHARDS", "ADD", "" + (to - from));
+            Run.pause(2_000);
+            Run.require(
+                "the split", 500, () -> cluster.call("REBALANCE", "STATUS").contains("balanced"));
+          });
+    }
   }
 
   static String name(String row, int groups) {
@@ -136,58 +160,103 @@ final class Search {
             .formatted(TAGS, PRICES, count - 1));
   }
 
-  private static void tags(Run run, int groups, @Nullable Postgres postgres) throws Exception {
+  static void fillTagged(Cluster cluster, int count) throws IOException {
+    fill(
+        cluster.port,
+        count,
+        BATCH,
+        (request, i) ->
+            request.add(
+                "HSET",
+                "doc:" + i,
+                "tag",
+                "t" + i % TAGS,
+                "price",
+                "" + price(i),
+                "note",
+                "item " + i));
+  }
+
+  private static void tags(Run run, @Nullable Postgres postgres) throws Exception {
     int count = run.scaled(1_000_000);
+    int groups = run.numbers("groups").getFirst();
     try (Cluster cluster = cluster(run, groups)) {
-      fill(
-          cluster.port,
-          count,
-          BATCH,
-          (request, i) ->
-              request.add(
-                  "HSET",
-                  "doc:" + i,
-                  "tag",
-                  "t" + i % TAGS,
-                  "price",
-                  "" + price(i),
-                  "note",
-                  "item " + i));
+      fillTagged(cluster, count);
       backfill(cluster, "the first", groups, count);
       cluster.call("FT.DROPINDEX", "idx");
       backfill(cluster, "a second", groups, count);
-      double seconds = run.decimal("seconds");
-      broadQueries(cluster, groups, run.number("rounds") * seconds);
-      query(cluster, CONNECTIONS, 4 * seconds);
-      Sample single = query(cluster, 1, run.number("rounds") * seconds);
       run.report(
-          name("tag and range, top 10 of %,d".formatted(count), groups),
-          "p50 %.2f ms, p99 %.2f ms".formatted(single.millis(0.5), single.millis(0.99)),
-          "p99 below 5 ms",
-          single.millis(0.99) < 5);
-      if (postgres != null) {
-        Documents.Rates rates =
-            Documents.alternate(
-                1,
-                run.number("rounds"),
-                () -> query(cluster, CONNECTIONS, seconds).rate(),
-                () -> postgres.rate(pgbenchScript(), CONNECTIONS, seconds));
-        run.report(
-            name("the same and PostgreSQL", groups), rates.toString(), "goal: above 1", true);
+          "index memory",
+          cluster.metric(1, "search_index_bytes") / count + " bytes a document",
+          "",
+          true);
+      broadQueries(cluster, groups, run.number("rounds") * run.decimal("seconds"));
+      for (int next : run.numbers("groups")) {
+        grow(cluster, groups, next, tagAndRange("WITHCOUNT"));
+        groups = next;
+        selectiveQueries(cluster, groups, "WITHCOUNT", postgres);
+        selectiveQueries(cluster, groups, "WITHOUTCOUNT", postgres);
+        library(cluster, groups);
       }
     }
   }
 
-  /** As {@code FT.SEARCH} does, it returns the number of all matches with the first rows. */
-  private static String pgbenchScript() {
+  private static void selectiveQueries(
+      Cluster cluster, int groups, String total, @Nullable Postgres postgres) throws Exception {
+    Run run = cluster.run;
+    double seconds = run.decimal("seconds");
+    query(cluster, total, CONNECTIONS, 8 * seconds);
+    Sample single = query(cluster, total, 1, seconds);
+    run.report(
+        name("tag and range, top 10, " + total, groups),
+        "p50 %.2f ms, p99 %.2f ms".formatted(single.millis(0.5), single.millis(0.99)),
+        "p99 below 5 ms",
+        single.millis(0.99) < 5);
+    if (postgres != null) {
+      String script = pgbenchScript(total.equals("WITHCOUNT"));
+      Documents.Rates rates =
+          Documents.alternate(
+              1,
+              run.number("rounds"),
+              () -> query(cluster, total, CONNECTIONS, seconds).rate(),
+              () -> postgres.rate(script, CONNECTIONS, seconds));
+      run.report(
+          name("the same and PostgreSQL", groups),
+          rates.toString(),
+          "at least 0.7",
+          rates.ratio() >= 0.7);
+    }
+  }
+
+  private static void library(Cluster cluster, int groups) throws Exception {
+    Run run = cluster.run;
+    if (!run.text("library").isEmpty()) {
+      String rates =
+          Processes.output(
+              "node",
+              run.text("library"),
+              "" + cluster.port,
+              run.text("rounds"),
+              run.text("seconds"));
+      run.report(name("ioredis, 32 callers on one connection", groups), rates.strip(), "", true);
+    }
+  }
+
+  /** {@code counts}: whether it returns the number of all matches with the first rows. */
+  private static String pgbenchScript(boolean counts) {
     String matches = "FROM docs WHERE tag = 't' || :tag::int AND price BETWEEN :low AND :high";
     return """
     \\set tag random(0, %d)
     \\set low random(0, %d)
     \\set high :low + %d
-    SELECT *, (SELECT count(*) %4$s) %4$s ORDER BY price LIMIT 10;
+    SELECT *%s %s ORDER BY price LIMIT 10;
     """
-        .formatted(TAGS - 1, PRICES - RANGE, RANGE, matches);
+        .formatted(
+            TAGS - 1,
+            PRICES - RANGE,
+            RANGE,
+            counts ? ", (SELECT count(*) " + matches + ")" : "",
+            matches);
   }
 
   private static void backfill(Cluster cluster, String which, int groups, int count)
@@ -243,21 +312,19 @@ final class Search {
     }
   }
 
-  private static Sample query(Cluster cluster, int connections, double seconds) throws IOException {
-    Load.Source source =
-        request -> {
-          int low = request.random.nextInt(PRICES - RANGE);
-          String query =
-              "@tag:{t"
-                  + request.random.nextInt(TAGS)
-                  + "} @price:["
-                  + low
-                  + " "
-                  + (low + RANGE)
-                  + "]";
-          request.add("FT.SEARCH", "idx", query, "SORTBY", "price", "DIALECT", "2");
-        };
-    Sample sample = Load.to(cluster.port).connections(connections).measure(seconds, source);
+  static Load.Source tagAndRange(String total) {
+    return request -> {
+      int low = request.random.nextInt(PRICES - RANGE);
+      String query =
+          "@tag:{t" + request.random.nextInt(TAGS) + "} @price:[" + low + " " + (low + RANGE) + "]";
+      request.add("FT.SEARCH", "idx", query, "SORTBY", "price", total, "DIALECT", "2");
+    };
+  }
+
+  private static Sample query(Cluster cluster, String total, int connections, double seconds)
+      throws IOException {
+    Sample sample =
+        Load.to(cluster.port).connections(connections).measure(seconds, tagAndRange(total));
     if (sample.errors() > 0) {
       throw new IOException("a query has failed" + sample.firstError());
     }

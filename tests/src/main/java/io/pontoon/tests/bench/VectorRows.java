@@ -63,15 +63,14 @@ final class VectorRows {
                 : new RedisServer(run, Path.of(redisHome, "bin", "redis-server"));
         Postgres postgres = Search.postgres(run)) {
       if (redis != null) {
-        peers.add(new Peer("Redis's vector sets", 0.7, builders.submit(() -> vectorSet(redis))));
+        peers.add(new Peer("Redis's vector sets", 0.9, builders.submit(() -> vectorSet(redis))));
       }
       if (postgres != null) {
         peers.add(new Peer("pgvector", 1, builders.submit(() -> pgvector(postgres))));
       }
-      for (int groups : run.numbers("groups")) {
-        try (Cluster cluster = Search.cluster(run, groups)) {
-          measure(cluster, groups);
-        }
+      int groups = run.numbers("groups").getFirst();
+      try (Cluster cluster = Search.cluster(run, groups)) {
+        measure(cluster, groups);
       }
     } finally {
       builders.shutdownNow();
@@ -146,32 +145,33 @@ final class VectorRows {
   }
 
   private VectorServer ours(Cluster cluster, int oneIn) {
+    return VectorServer.of(cluster.port, neighbors, query(oneIn));
+  }
+
+  private static VectorServer.Query query(int oneIn) {
     String knn =
         "%s=>[KNN %d @v $q EF_RUNTIME $ef AS d]"
             .formatted(oneIn == 1 ? "*" : "(@in:{of" + oneIn + "})", Neighbors.K);
-    return VectorServer.of(
-        cluster.port,
-        neighbors,
-        (ef, blob, begin) ->
-            begin
-                .apply(14)
-                .add("FT.SEARCH")
-                .add("idx")
-                .add(knn)
-                .add("RETURN")
-                .add("1")
-                .add("d")
-                .add("PARAMS")
-                .add("4")
-                .add("q")
-                .add(blob)
-                .add("ef")
-                .add("" + ef)
-                .add("DIALECT")
-                .add("2"));
+    return (ef, blob, begin) ->
+        begin
+            .apply(14)
+            .add("FT.SEARCH")
+            .add("idx")
+            .add(knn)
+            .add("RETURN")
+            .add("1")
+            .add("d")
+            .add("PARAMS")
+            .add("4")
+            .add("q")
+            .add(blob)
+            .add("ef")
+            .add("" + ef)
+            .add("DIALECT")
+            .add("2");
   }
 
-  private void measure(Cluster cluster, int groups) throws Exception {
+  private void measure(Cluster cluster, int first) throws Exception {
     Search.create(
         cluster,
         "in TAG v VECTOR HNSW 10 TYPE FLOAT32 DIM %s DISTANCE_METRIC COSINE M 16 EF_CONSTRUCTION %s"
@@ -180,7 +180,34 @@ final class VectorRows {
     write(cluster, 1, embeddings::vector);
     run.log("%,d vectors are linked after %.0f s".formatted(count, Run.seconds() - began));
     Run.pause(3_000);
-    memory(cluster, groups);
+    memory(cluster, first);
+    int groups = first;
+    Tuned tuned = queries(cluster, groups);
+    for (int next : run.numbers("groups").stream().skip(1).toList()) {
+      int ef = tuned.ef;
+      Search.grow(
+          cluster,
+          groups,
+          next,
+          request ->
+              query(1)
+                  .write(
+                      ef,
+                      Embeddings.blob(neighbors.query(request.random.nextInt(Neighbors.QUERIES))),
+                      request::begin));
+      awaitGraphs(cluster);
+      groups = next;
+      tuned = queries(cluster, groups);
+    }
+    if (Search.wants(run, "restart")) {
+      restart(cluster, groups, tuned);
+    }
+    if (Search.wants(run, "replaced")) {
+      replace(cluster, groups, tuned);
+    }
+  }
+
+  private Tuned queries(Cluster cluster, int groups) throws Exception {
     Tuned tuned = tune(ours(cluster, 1), neighbors, 1);
     run.report(
         Search.name("recall@10 of %,d vectors".formatted(count), groups),
@@ -192,12 +219,7 @@ final class VectorRows {
       String row = "recall with a filter that keeps %d %%".formatted(100 / oneIn);
       recall(Search.name(row, groups), ours(cluster, oneIn), neighbors, oneIn, tuned.ef);
     }
-    if (Search.wants(run, "restart")) {
-      restart(cluster, groups, tuned);
-    }
-    if (Search.wants(run, "replaced")) {
-      replace(cluster, groups, tuned);
-    }
+    return tuned;
   }
 
   private void memory(Cluster cluster, int groups) throws IOException {

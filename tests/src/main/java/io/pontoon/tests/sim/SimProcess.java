@@ -132,7 +132,7 @@ public abstract class SimProcess {
     }
     ProcessRun ended = processRun;
     world.say(() -> ended + " ends: " + how);
-    world.disruptions().processEnded(world.now());
+    world.disruptions().processEnded(world.now(), this instanceof SimNode);
     processRun = null;
     dark = how == End.POWER_CUT;
     ended.end();

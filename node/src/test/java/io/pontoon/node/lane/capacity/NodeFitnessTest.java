@@ -33,11 +33,11 @@ final class NodeFitnessTest {
     Clock clock = Clock.system();
     NodeFitness fitness = fitness(clock, new WarmUp(clock, 0));
     fitness.measureWarmth();
-    fitness.restoresIndexes("first lane", true);
-    fitness.restoresIndexes("second lane", true);
-    fitness.restoresIndexes("first lane", false);
+    fitness.restoresIndexes("first lane", true, false);
+    fitness.restoresIndexes("second lane", true, false);
+    fitness.restoresIndexes("first lane", false, false);
     assertTrue(fitness.own().has(Fitness.COLD));
-    fitness.restoresIndexes("second lane", false);
+    fitness.restoresIndexes("second lane", false, false);
     assertFalse(fitness.own().has(Fitness.COLD));
   }
 }

@@ -27,22 +27,28 @@ public final class Disruptions {
   /** A leader notices that it has lost its majority within two of the longest election timeouts. */
   private static final long AFTERMATH = 1_200_000_000;
 
-  private record Interval(long from, long to) {}
+  private record Interval(long from, long to, boolean isNodeEnd) {}
 
   private final List<Interval> intervals = new ArrayList<>();
 
   /** A fault begins that lasts until {@code end}. */
   public void struck(Fault fault, long end) {
     if (!HARMLESS.contains(fault.kind()) && !END_A_PROCESS.contains(fault.kind())) {
-      intervals.add(new Interval(fault.at(), end + AFTERMATH));
+      intervals.add(new Interval(fault.at(), end + AFTERMATH, false));
     }
   }
 
-  public void processEnded(long now) {
-    intervals.add(new Interval(now, now + AFTERMATH));
+  public void processEnded(long now, boolean isNode) {
+    intervals.add(new Interval(now, now + AFTERMATH, isNode));
   }
 
   public boolean overlap(long from, long to) {
     return intervals.stream().anyMatch(interval -> interval.from <= to && from <= interval.to);
+  }
+
+  /** As {@link #overlap}, but the end of a node's process does not count. */
+  public boolean overlapBesideNodeEnds(long from, long to) {
+    return intervals.stream()
+        .anyMatch(each -> !each.isNodeEnd && each.from <= to && from <= each.to);
   }
 }

@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A client that keeps replacing the indexes: it creates one, waits until it is complete, and drops
- * the oldest. The first two are never dropped, so that they live through all faults.
+ * the oldest. It also adds fields. The first two are never dropped, so that they live through all
+ * faults.
  */
 @NullMarked
 final class Indexes implements Work {
@@ -44,6 +45,7 @@ final class Indexes implements Work {
   private final ArrayDeque<Index> dropping = new ArrayDeque<>();
   private @Nullable Index building;
   private int created;
+  private int alterations;
 
   /** The indexes that must answer in full. */
   List<Index> complete() {
@@ -71,7 +73,10 @@ final class Indexes implements Work {
     }
     Index index = building;
     if (index == null && created >= PERMANENT && !client.chance().chance(REPLACEMENTS)) {
-      return List.of(new Exchange("FT._LIST", this::onListed));
+      return List.of(
+          client.chance().chance(REPLACEMENTS)
+              ? alter(client.chance().pick(complete))
+              : new Exchange("FT._LIST", this::onListed));
     }
     if (index == null) {
       index = new Index(created++, client.chance().chance(0.5));
@@ -87,6 +92,19 @@ final class Indexes implements Work {
           index.isCreated = !reply.isError() || reply.text().equals("Index already exists");
           if (!index.isCreated) {
             SearchWork.requireTransient("FT.CREATE " + index.name, reply);
+          }
+        });
+  }
+
+  private PendingCommand alter(Index index) {
+    String command =
+        "FT.ALTER %s SCHEMA ADD %sadded%d TAG"
+            .formatted(index.name, index.isJson ? "$." : "", alterations++);
+    return new Exchange(
+        command,
+        reply -> {
+          if (reply.isError()) {
+            SearchWork.requireTransient(command, reply);
           }
         });
   }

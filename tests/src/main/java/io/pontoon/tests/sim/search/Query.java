@@ -95,7 +95,7 @@ final class Query {
   void check(Reply reply, long sent, List<Version> own) {
     if (reply.isError()) {
       if (!index.mayBeDropped || !reply.text().endsWith("no such index")) {
-        SearchWork.requireTransient(toString(), reply);
+        work.failures.check(toString(), reply, sent);
       }
       return;
     }

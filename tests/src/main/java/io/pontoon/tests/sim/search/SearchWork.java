@@ -49,11 +49,14 @@ public final class SearchWork implements Work {
   /** Searches right after a write is acknowledged, when a transaction may be only prepared. */
   private final SimClient follower;
 
+  final QueryFailures failures;
+
   private int lastNumber;
   private int checked;
 
   public SearchWork(SimWorld world) {
     this.world = world;
+    this.failures = new QueryFailures(world);
     long think = world.plan().thinkNanos();
     add(indexes, 200 * MILLI);
     for (int i = 0; i < WRITERS; i++) {

@@ -23,6 +23,7 @@ final class HybridCommand {
   private final HybridRequest request;
   private final MemoryAccount memory;
   private final long began;
+  private final List<String> warnings = new ArrayList<>();
 
   private HybridCommand(SearchCall call) {
     List<String> words = call.words();
@@ -41,17 +42,22 @@ final class HybridCommand {
 
   private void start() {
     // The vector comes first, because its arguments have not all been checked yet.
-    rank(request.vectorWords(), vector -> rank(request.textWords(), text -> finish(text, vector)));
+    rank(
+        "VSIM",
+        request.vectorWords(),
+        vector -> rank("SEARCH", request.textWords(), text -> finish(text, vector)));
   }
 
-  private void rank(List<String> subquery, Consumer<Ranking> then) {
+  private void rank(String clause, List<String> subquery, Consumer<Ranking> then) {
     List<String> words = SynonymCommands.expandAggregate(call, index, subquery);
     AggregateRequest parsed =
         AggregateRequest.parse(words, index.definition(), call.defaultDialect());
+    parsed.query().checkFormat(call.caller().resp3());
     call.timeout(parsed.query().timeoutMillis());
     new PreparedQuery(call, index, QueryKind.AGGREGATE, words, parsed.query())
         .gather(
-            (parts, _) -> {
+            (parts, its) -> {
+              warnings.addAll(0, its.stream().map(each -> each + " (" + clause + ")").toList());
               parts.forEach(part -> memory.add(part.length));
               then.accept(new Ranking(parsed, List.copyOf(parts)));
             });
@@ -72,7 +78,7 @@ final class HybridCommand {
   }
 
   private void reply(ResultRows rows) {
-    HybridReply reply = new HybridReply(rows, call.writer(), memory);
+    HybridReply reply = new HybridReply(rows, warnings, call.writer(), memory);
     AggregateCommand.<RespWriter>inSlices(
         call, budget -> reply.step(budget, call.now() - began), call::reply);
   }
@@ -94,7 +100,8 @@ final class HybridCommand {
     out.simple("VSIM");
     out.integer(open(vector, closers));
     out.simple("warnings");
-    out.array(0);
+    out.array(warnings.size());
+    warnings.forEach(out::simple);
     closers.forEach(call.port()::afterAbort);
     closers.clear();
     call.reply(out);

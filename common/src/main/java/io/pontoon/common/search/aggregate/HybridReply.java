@@ -3,6 +3,7 @@ package io.pontoon.common.search.aggregate;
 import io.pontoon.common.resp.DoubleText;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.common.search.row.MemoryAccount;
+import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -14,11 +15,14 @@ public final class HybridReply {
   private final ResultRows.Reader rows;
   private final RespWriter out;
   private final MemoryAccount memory;
+  private final List<String> warnings;
   private long left;
 
-  public HybridReply(ResultRows result, RespWriter out, MemoryAccount memory) {
+  public HybridReply(
+      ResultRows result, List<String> warnings, RespWriter out, MemoryAccount memory) {
     this.rows = result.new Reader(ResultRows.Position.START);
     this.out = out;
+    this.warnings = warnings;
     this.memory = memory;
     this.left = result.count();
     rows.isBare = true;
@@ -41,7 +45,8 @@ public final class HybridReply {
       return null;
     }
     out.simple("warnings");
-    out.array(0);
+    out.array(warnings.size());
+    warnings.forEach(out::simple);
     out.simple("execution_time");
     out.number(DoubleText.of(elapsedNanos / 1e6));
     return out;

@@ -152,17 +152,26 @@ public final class HybridRequest {
     Plan plan = parsed.plan();
     List<Plan.Stage> stages = new ArrayList<>(plan.stages());
     stages.addFirst(new Plan.Stage(List.of(), 0, BEST_FIRST));
-    Map<String, Integer> columns = new LinkedHashMap<>(plan.columns());
-    if (clauses.hasCursor || !clauses.steps.isGrouped()) {
-      columns.remove(ORDER);
-      if (columns.remove(SCORE, SCORE_COLUMN) && combinedNames.contains(SCORE)) {
-        columns.put(SCORE, SCORE_COLUMN); // As in Redis, the score follows the key.
-      }
-    }
+    Map<String, Integer> columns =
+        !clauses.hasCursor && clauses.steps.isGrouped() ? plan.columns() : shown(plan.columns());
     return new AggregateRequest(
         parsed.query(),
         new Plan(List.of(), List.of(), stages, columns, plan.allFieldsColumn(), false),
-        parsed.cursor());
+        parsed.cursor(),
+        parsed.layout);
+  }
+
+  /** The columns of the reply in Redis's order: the text's score, the loaded ones, all others. */
+  private Map<String, Integer> shown(Map<String, Integer> all) {
+    Map<String, Integer> columns = new LinkedHashMap<>();
+    Stream.concat(Stream.ofNullable(clauses.textAlias), clauses.steps.loadedNames().stream())
+        .forEach(name -> columns.computeIfAbsent(name, all::get));
+    columns.putAll(all);
+    columns.remove(ORDER);
+    if (!combinedNames.contains(SCORE)) {
+      columns.remove(SCORE, SCORE_COLUMN);
+    }
+    return columns;
   }
 
   private void checkCondition(String text, String clause, boolean allowsWeights) {

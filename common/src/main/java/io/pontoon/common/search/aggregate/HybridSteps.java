@@ -20,6 +20,7 @@ final class HybridSteps {
   private final List<String> steps = new ArrayList<>();
   private final List<String> unarranged = new ArrayList<>();
   private final List<String> scoreNames = new ArrayList<>();
+  private final List<String> loadedNames = new ArrayList<>();
   private boolean hasLoad;
   private boolean isGrouped;
   private boolean isArranged;
@@ -61,6 +62,10 @@ final class HybridSteps {
     return loads;
   }
 
+  List<String> loadedNames() {
+    return loadedNames;
+  }
+
   List<String> steps() {
     return steps;
   }
@@ -91,6 +96,7 @@ final class HybridSteps {
     for (Words fields = new Words(words.counted("LOAD")); fields.hasNext(); ) {
       String path = property(fields.next(), "LOAD");
       String name = fields.accept("AS") ? fields.next("AS") : path;
+      loadedNames.add(name);
       if (path.equals(HybridRequest.SCORE)) {
         scoreNames.add(name);
       } else {

@@ -1,5 +1,7 @@
 package io.pontoon.tests.sim.search;
 
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -44,8 +46,8 @@ final class HybridTest extends SearchScenario {
         "KNN 2 K 2 YIELD_SCORE_AS near COMBINE LINEAR 6 ALPHA 1 BETA 2 YIELD_SCORE_AS sum LOAD 1"
             + " @n",
         3,
-        "[$near, $1, $sum, $2, $n, $1], [$text, $0.5, $near, $0.5, $sum, $1.5, $n, $2], [$text, $1,"
-            + " $sum, $1, $n, $3]");
+        "[$n, $1, $near, $1, $sum, $2], [$text, $0.5, $n, $2, $near, $0.5, $sum, $1.5],"
+            + " [$text, $1, $n, $3, $sum, $1]");
     checkRows(
         "RANGE 2 RADIUS 4 FILTER lake GROUPBY 1 @body REDUCE SUM 1 @n AS all",
         2,
@@ -74,5 +76,13 @@ final class HybridTest extends SearchScenario {
     checkStart(QUERY.formatted("FILTER lake=>{$weight:2}"), "-Weight attributes are not allowed");
     checkStart(QUERY.formatted("FILTER lake)|(river"), "-Syntax error");
     checkStart(QUERY.formatted("LOAD 1 n"), "-Missing prefix");
+  }
+
+  @Test
+  void aWarningNamesItsSubquery() {
+    fill();
+    call("FT.CONFIG SET MAXPREFIXEXPANSIONS 1; HSET other body rivet");
+    String reply = call("FT.HYBRID idx SEARCH riv* VSIM @v $q PARAMS 2 q a");
+    assertTrue(reply.contains("[+Max prefix expansions limit was reached (SEARCH)]"), reply);
   }
 }

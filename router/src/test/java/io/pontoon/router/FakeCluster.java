@@ -64,7 +64,7 @@ public final class FakeCluster implements AutoCloseable {
   /** {@code router.deadline} for routers of which a test wants to see what they say at the end. */
   public static final int IMPATIENT = 500;
 
-  private static final NodeData DATA = new NodeData(5, 4, 3, 2, 1 << 20, 4 << 20, 1, 64 << 20);
+  private static final NodeData DATA = new NodeData(5, 4, 3, 2, 1 << 20, 4 << 20, 1, 64 << 20, 7);
 
   private final NettyLoops loops = new NettyLoops(1, "fake");
   private final List<PeerNetwork.Listener> servers = new ArrayList<>();

@@ -137,7 +137,7 @@ class InfoTest {
   }
 
   private static NodeData hits(long hits, long run) {
-    return new NodeData(hits, 0, 0, 0, 1 << 20, 4 << 20, run, 64 << 20);
+    return new NodeData(hits, 0, 0, 0, 1 << 20, 4 << 20, run, 64 << 20, 7);
   }
 
   @Test
@@ -178,11 +178,11 @@ class InfoTest {
   @Test
   void systemMemoryIsThatOfTheNodesMachinesAndBoundsTheOtherFields() throws IOException {
     assertEquals(Integer.toString(64 << 20), fields(info("memory")).get("total_system_memory"));
-    cluster.report(2, new NodeData(5, 4, 3, 2, 1 << 20, 60 << 20, 1, 64 << 20));
+    cluster.report(2, new NodeData(5, 4, 3, 2, 1 << 20, 60 << 20, 1, 64 << 20, 7));
     Map<String, String> memory = fields(info("memory"));
     assertEquals(Integer.toString(64 << 20), memory.get("total_system_memory"));
     assertEquals(Integer.toString(64 << 20), memory.get("maxmemory"));
-    cluster.report(2, new NodeData(5, 4, 3, 2, 70 << 20, 80 << 20, 1, 100 << 20));
+    cluster.report(2, new NodeData(5, 4, 3, 2, 70 << 20, 80 << 20, 1, 100 << 20, 7));
     memory = fields(info("memory"));
     assertEquals(memory.get("used_memory"), memory.get("total_system_memory"));
   }

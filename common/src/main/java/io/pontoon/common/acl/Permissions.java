@@ -8,6 +8,8 @@ import io.pontoon.common.resp.Args;
 import io.pontoon.common.ring.PrefixRules;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** What one user may do. Immutable. */
 public final class Permissions {
@@ -20,8 +22,12 @@ public final class Permissions {
   /** The rule that gives a user a private keyspace begins so, and ends with that one's name. */
   static final String KEYSPACE = "keyspace=";
 
-  private static final String KEY_CHANNEL = "__keyspace@";
-  private static final String EVENT_CHANNEL = "__keyevent@";
+  /** The part before the key, in the channels of keyspace events that name one. */
+  private static final Pattern KEY_CHANNEL =
+      Pattern.compile(
+          "__(keyspace|subkeyspace|subkeyspaceitem)@[^:]*:?|__subkeyspaceevent@[^|]*\\|?");
+
+  private static final Pattern EVENT_CHANNEL = Pattern.compile("__(sub)?keyevent@");
 
   /** They come with each script of a restricted user. Nothing but time depends on this cache. */
   private static final Cache<String, Permissions> DECODED =
@@ -120,7 +126,8 @@ public final class Permissions {
   private static boolean forgesEvent(CommandSpec spec, Args args) {
     return spec.name().equals("publish")
         && args.count() > 0
-        && (args.text(0).startsWith(KEY_CHANNEL) || args.text(0).startsWith(EVENT_CHANNEL));
+        && (KEY_CHANNEL.matcher(args.text(0)).lookingAt()
+            || EVENT_CHANNEL.matcher(args.text(0)).lookingAt());
   }
 
   /** Whether the user may learn of the key with this stored name, without its database. */
@@ -133,8 +140,9 @@ public final class Permissions {
     if (keyspace.isEmpty()) {
       return true;
     }
+    Matcher prefix = KEY_CHANNEL.matcher(name);
     return allowsChannel(name, false)
-        && (!name.startsWith(KEY_CHANNEL) || seesKey(name.substring(name.indexOf(':') + 1)));
+        && (!prefix.lookingAt() || seesKey(name.substring(prefix.end())));
   }
 
   /**

@@ -86,12 +86,12 @@ public final class Selector {
     if (allKeys && !stored) {
       throw new AclException(AFTER_ALL.formatted("keys", "patterns"));
     }
-    int tilde = rule.indexOf('~');
+    int tilde = (rule + '~').indexOf('~'); // Redis takes %R for %R~, with an empty pattern.
     String letters = tilde == 0 ? "RW" : rule.substring(1, Math.max(1, tilde));
     if (!letters.matches("[RWrw]+")) {
       throw new AclException(AclException.SYNTAX);
     }
-    Pattern pattern = add(keys, rule.substring(tilde + 1));
+    Pattern pattern = add(keys, rule.substring(Math.min(tilde + 1, rule.length())));
     for (char letter : letters.toCharArray()) {
       pattern.access |= Character.toUpperCase(letter) == 'R' ? READ : WRITE;
     }

@@ -293,7 +293,7 @@ public final class CommandReplies {
     KeyCursor keys = new KeyCursor();
     int count = 0;
     for (keys.reset(spec, args); keys.next(); count++) {}
-    if (count == 0 && !spec.has(CommandSpec.Flag.NO_MANDATORY_KEYS)) {
+    if ((count == 0 || keys.hasMissedKeys()) && !spec.has(CommandSpec.Flag.NO_MANDATORY_KEYS)) {
       to.error("ERR Invalid arguments specified for command");
       return;
     }

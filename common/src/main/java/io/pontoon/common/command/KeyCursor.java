@@ -23,6 +23,7 @@ public final class KeyCursor {
   private int at;
   private int last;
   private int step;
+  private boolean hasMissedKeys;
 
   /**
    * Places the cursor before the first key.
@@ -33,6 +34,7 @@ public final class KeyCursor {
     this.command = command;
     this.args = args;
     following = 0;
+    hasMissedKeys = false;
     at = 0;
     last = -1;
     step = 0;
@@ -70,6 +72,7 @@ public final class KeyCursor {
     }
     if (keys.counted()) {
       last = at + numberOfKeys(at) * step;
+      hasMissedKeys |= last == at;
       at++;
     } else if (keys.last() >= 0) {
       last = at + keys.last();
@@ -108,6 +111,11 @@ public final class KeyCursor {
       number = Math.min(number * 10 + digit, args.count());
     }
     return number < args.count() - index ? number : 0;
+  }
+
+  /** Whether a number of keys that the cursor has passed was not valid, or 0. */
+  boolean hasMissedKeys() {
+    return hasMissedKeys;
   }
 
   /** The current key's index among the arguments. */

@@ -40,6 +40,8 @@ public enum Trait {
   SELECTS_DATABASE,
   /** Waits for as long as its client asks, so it is never a slow command. */
   WAITS,
+  /** A script may call some of its forms while the router's switch for tests is on. */
+  DEBUGS,
   /** A script may call it although the router executes it, unless it has the flag {@code admin}. */
   LOCAL_IN_SCRIPTS,
   /** Its first argument is the name of a function. */

@@ -23,10 +23,30 @@ public enum EventClass {
   KEYSPACE('K'),
   /** Events are published on {@code __keyevent@<db>__:<event>}. */
   KEYEVENT('E'),
-  MISS('m');
+  MISS('m'),
+  /** Accepted for Redis's arrays; no command has it. */
+  ARRAY('a'),
+  OVERWRITTEN('o'),
+  TYPE_CHANGED('c'),
+  /** Events with hash fields are published on {@code __subkeyspace@<db>__:<key>}. */
+  SUBKEYSPACE('S'),
+  /** They are published on {@code __subkeyevent@<db>__:<event>}. */
+  SUBKEYEVENT('T'),
+  /** They are published on {@code __subkeyspaceitem@<db>__:<key>\n<field>}. */
+  SUBKEYSPACE_ITEM('I'),
+  /** They are published on {@code __subkeyspaceevent@<db>__:<event>|<key>}. */
+  SUBKEYSPACE_EVENT('V');
+
+  /** The channels that name hash fields. */
+  public static final int FIELD_CHANNELS =
+      SUBKEYSPACE.bit() | SUBKEYEVENT.bit() | SUBKEYSPACE_ITEM.bit() | SUBKEYSPACE_EVENT.bit();
+
+  /** The classes that need cluster version 9. */
+  public static final int OF_REDIS_8 =
+      ARRAY.bit() | OVERWRITTEN.bit() | TYPE_CHANGED.bit() | FIELD_CHANNELS;
 
   /** Without one of these nothing is published. */
-  public static final int CHANNELS = KEYSPACE.bit() | KEYEVENT.bit();
+  public static final int CHANNELS = KEYSPACE.bit() | KEYEVENT.bit() | FIELD_CHANNELS;
 
   private final char letter;
 

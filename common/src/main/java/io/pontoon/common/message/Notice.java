@@ -28,6 +28,7 @@ public sealed interface Notice {
    * A keyspace event.
    *
    * @param classes bits of {@link EventClass}: its own, and the channels on which it is published
+   * @param event its name, which {@link EventFields} may follow
    */
   record KeyEvent(int classes, String event, int database, String key) implements Notice {}
 

@@ -478,6 +478,12 @@ public enum MetricName {
       Kind.COUNT,
       "",
       "Keys expired; reported by the leader"),
+  FIELDS_EXPIRED(
+      Of.NODE,
+      "pontoon_hash_fields_expired_total",
+      Kind.COUNT,
+      "",
+      "Hash fields expired; reported by the leader"),
   KEYS_EVICTED(
       Of.NODE,
       "pontoon_keys_evicted_total",

@@ -11,6 +11,7 @@ package io.pontoon.common.protocol;
  * @param maxBytes how much that may be; 0: not bounded
  * @param run differs after each start of the node; 0 from a build that does not tell it
  * @param machineBytes memory of the node's machine or container; 0: not known
+ * @param expiredFields hash fields that expired in groups which the node led
  */
 public record NodeData(
     long hits,
@@ -20,13 +21,14 @@ public record NodeData(
     long usedBytes,
     long maxBytes,
     long run,
-    long machineBytes) {
+    long machineBytes,
+    long expiredFields) {
   public static final NodeData NONE = new NodeData(0, 0, 0, 0, 0, 0);
 
   /** Without a run and a machine. */
   public NodeData(
       long hits, long misses, long expired, long evicted, long usedBytes, long maxBytes) {
-    this(hits, misses, expired, evicted, usedBytes, maxBytes, 0, 0);
+    this(hits, misses, expired, evicted, usedBytes, maxBytes, 0, 0, 0);
   }
 
   /** This and another's together, with the run and the machine of this one. */
@@ -39,6 +41,7 @@ public record NodeData(
         usedBytes + other.usedBytes,
         maxBytes + other.maxBytes,
         run,
-        machineBytes);
+        machineBytes,
+        expiredFields + other.expiredFields);
   }
 }

@@ -137,7 +137,7 @@ public final class Invocation {
    * Begins a run that may take so many bytes beside those of its arguments; {@code seed} is for
    * math.random.
    */
-  public ScriptRun start(long memoryMax, long seed) {
+  public ScriptRun start(long memoryMax, long seed, boolean followsRedis8) {
     long bytes = 0;
     for (int i = firstKey; i < args.count(); i++) {
       bytes += length(i) + ARGUMENT_OVERHEAD;
@@ -148,7 +148,8 @@ public final class Invocation {
             function.name(),
             meter -> table(meter, firstKey, firstArgument),
             meter -> table(meter, firstArgument, args.count()),
-            memoryMax + bytes);
+            memoryMax + bytes,
+            followsRedis8);
     run.seed(seed);
     return run;
   }
@@ -164,11 +165,11 @@ public final class Invocation {
   }
 
   /** Redis's error when the script may not call this command; else null. */
-  public String refusal(CommandSpec spec, Args args) {
+  public String refusal(ScriptRun run, CommandSpec spec, Args args) {
     if (readOnly && (spec.isWrite() || Publications.takes(spec) || spec.name().equals("pfcount"))) {
       return WRITE_REFUSED;
     }
-    if (spec.name().startsWith("xread") && hasBlock(args)) {
+    if (!run.followsRedis8() && spec.name().startsWith("xread") && hasBlock(args)) {
       return "ERR " + spec.name() + " command is not allowed with BLOCK option from scripts";
     }
     return spec.hasWholeKeys(args.count()) ? null : CommandErrors.wrongArity(spec);

@@ -2,6 +2,7 @@ package io.pontoon.common.script;
 
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
+import io.pontoon.common.command.Trait;
 import io.pontoon.common.lua.vm.Arguments;
 import io.pontoon.common.lua.vm.LuaError;
 import io.pontoon.common.lua.vm.LuaTable;
@@ -39,9 +40,15 @@ final class PendingCommand {
   /** Commands that need a later cluster version are unknown. */
   int clusterVersion = ClusterVersion.CURRENT;
 
+  boolean followsRedis8 = true;
+
+  /** The commands that the run has called so far. */
+  long calls;
+
   /** Suspends the run, unless Redis would refuse the command without trying it. */
   Object begin(Arguments words, boolean raising) {
     raises = raising;
+    calls++;
     String malformed = read(words);
     String refusal = malformed == null ? refusal() : malformed;
     if (refusal == null) {
@@ -66,7 +73,8 @@ final class PendingCommand {
     }
     // Since Redis 7.2 a script may call BLPOP and its like; as within MULTI, they do not wait.
     boolean pops = spec.has(CommandSpec.Flag.BLOCKING) && spec.hasKeys();
-    return spec.has(CommandSpec.Flag.NOSCRIPT) && !pops
+    boolean isForRouter = followsRedis8 && (spec.has(Trait.WAITS) || spec.has(Trait.DEBUGS));
+    return spec.has(CommandSpec.Flag.NOSCRIPT) && !pops && !isForRouter
         ? "This Redis command is not allowed from script"
         : null;
   }

@@ -18,27 +18,55 @@ final class Sandbox {
   static final LuaTable LOADING =
       new Library("loading").value("redis", RedisLibrary.forLoading().build(STRICT)).build(STRICT);
 
-  /** While one of its functions runs. */
-  static final LuaTable FUNCTIONS = withSelf(globals(RedisLibrary.forFunctions()).build(STRICT));
+  /** Replicas must agree on {@code os.clock}, so it counts work at about the real speed. */
+  private static final double STEPS_OF_SECOND = 50e6;
 
-  private static final LuaTable EVAL =
-      globals(RedisLibrary.forEval()).value("KEYS", false).value("ARGV", false).build(STRICT);
+  private static final long STEPS_OF_CALL = 100;
 
-  private Sandbox() {}
+  private static final Sandbox CURRENT = new Sandbox(true);
+  private static final Sandbox VERSION_8 = new Sandbox(false);
+
+  /** While a function of a library runs. */
+  final LuaTable functions;
+
+  private final LuaTable eval;
+
+  private Sandbox(boolean followsRedis8) {
+    functions = withSelf(globals(RedisLibrary.forFunctions(), followsRedis8).build(STRICT));
+    eval =
+        globals(RedisLibrary.forEval(), followsRedis8)
+            .value("KEYS", false)
+            .value("ARGV", false)
+            .build(STRICT);
+  }
+
+  /** Log entries from before cluster version 9 see the globals that they saw then. */
+  static Sandbox of(boolean followsRedis8) {
+    return followsRedis8 ? CURRENT : VERSION_8;
+  }
 
   /** For one run of an EVAL script. */
-  static LuaTable forEval(LuaTable keys, LuaTable argv) {
-    LuaTable globals = withSelf(EVAL.copyAs("_G"));
+  LuaTable forEval(LuaTable keys, LuaTable argv) {
+    LuaTable globals = withSelf(eval.copyAs("_G"));
     globals.bind("KEYS", keys);
     globals.bind("ARGV", argv);
     return globals;
   }
 
-  private static Library globals(Library redis) {
-    return Library.standardGlobals()
-        .value("_G", false)
-        .value("redis", redis.build())
-        .function("pcall", UnwrappingCall::new);
+  private static Library globals(Library redis, boolean followsRedis8) {
+    Library globals =
+        Library.standardGlobals(followsRedis8)
+            .value("_G", false)
+            .value("redis", redis.build())
+            .function("pcall", UnwrappingCall::new);
+    return followsRedis8
+        ? globals.value("os", new Library("os").function("clock", Sandbox::clock).build())
+        : globals;
+  }
+
+  private static Object clock(Arguments args) {
+    return (args.meter().steps() + STEPS_OF_CALL * RunContext.of(args).command.calls)
+        / STEPS_OF_SECOND;
   }
 
   private static LuaTable withSelf(LuaTable globals) {

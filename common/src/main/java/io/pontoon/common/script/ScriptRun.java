@@ -61,7 +61,7 @@ public final class ScriptRun {
    */
   public ScriptRun(
       Script script, String function, List<byte[]> keys, List<byte[]> argv, long memoryMax) {
-    this(script, function, meter -> list(meter, keys), meter -> list(meter, argv), memoryMax);
+    this(script, function, meter -> list(meter, keys), meter -> list(meter, argv), memoryMax, true);
   }
 
   /** The same with functions that build KEYS and ARGV. */
@@ -70,7 +70,9 @@ public final class ScriptRun {
       String function,
       Function<Meter, LuaTable> keys,
       Function<Meter, LuaTable> argv,
-      long memoryMax) {
+      long memoryMax,
+      boolean followsRedis8) {
+    context.command.followsRedis8 = followsRedis8;
     this.script = script;
     this.function = script.function(function);
     if (this.function == null) {
@@ -98,7 +100,9 @@ public final class ScriptRun {
 
   private void start() {
     if (!script.isLibrary()) {
-      machine.start(Sandbox.forEval(keyTable, argumentTable), script.chunk().instantiate(meter));
+      machine.start(
+          Sandbox.of(followsRedis8()).forEval(keyTable, argumentTable),
+          script.chunk().instantiate(meter));
     } else if (script.sharedCallback(function) instanceof LuaFunction callback) {
       startFunction(callback);
     } else {
@@ -110,7 +114,7 @@ public final class ScriptRun {
   private void startFunction(LuaFunction callback) {
     context.registrations = null;
     context.log.clear();
-    machine.start(Sandbox.FUNCTIONS, callback, keyTable, argumentTable);
+    machine.start(Sandbox.of(followsRedis8()).functions, callback, keyTable, argumentTable);
     keyTable = null;
     argumentTable = null;
   }
@@ -136,6 +140,11 @@ public final class ScriptRun {
   /** Makes the commands of later cluster versions unknown, as they are to older builds. */
   public void clusterVersion(int version) {
     context.command.clusterVersion = version;
+  }
+
+  /** False for a run with the library and the rules of cluster version 8. */
+  boolean followsRedis8() {
+    return context.command.followsRedis8;
   }
 
   /** Whether its user may run {@link #command}. */

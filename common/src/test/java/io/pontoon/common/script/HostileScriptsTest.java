@@ -164,7 +164,7 @@ return seen
   @Test
   void nothingThatRunsShareCanBeChanged() {
     assertEquals(
-        ":12",
+        ":13",
         Scripts.eval(
 """
 local seen, count = {[KEYS] = true, [ARGV] = true}, 0
@@ -186,7 +186,6 @@ return count
   @ParameterizedTest
   @ValueSource(
       strings = {
-        "os",
         "io",
         "debug",
         "package",
@@ -207,5 +206,10 @@ return count
     assertEquals(
         "ERR Error compiling script (new function): user_script:1: " + reason,
         assertThrows(ScriptException.class, () -> Scripts.start(source)).getMessage());
+  }
+
+  @Test
+  void osHasOnlyItsClock() {
+    assertEquals("*1 $5 clock", Scripts.eval("return {next(os), next(os, 'clock')}"));
   }
 }

@@ -5,9 +5,11 @@ import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.option.ClusterSettings;
 import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.node.store.Keyspace;
+import io.pontoon.node.store.StreamProducers;
 import io.pontoon.node.transaction.Transactions;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /**
@@ -30,6 +32,7 @@ public final class GroupSettings {
   private ClusterSettings newest = ClusterSettings.DEFAULTS;
   private ClusterSettings current = newest;
   private long defaultExpiryMillis;
+  private Optional<StreamProducers.State> streamLimits = Optional.empty();
   private int entryVersion = ClusterVersion.CURRENT;
   private boolean extendedCommands = true;
   private boolean moduleTypes = true;
@@ -120,6 +123,15 @@ public final class GroupSettings {
     return entryVersion >= ClusterVersion.UNBROKEN_RUNS;
   }
 
+  /** The limits for a stream's first idempotent producer; empty until one of them is set. */
+  public Optional<StreamProducers.State> streamLimits() {
+    return streamLimits;
+  }
+
+  public void streamLimits(Optional<StreamProducers.State> limits) {
+    streamLimits = limits;
+  }
+
   public IndexDefinitions indexes() {
     return indexes;
   }
@@ -153,6 +165,15 @@ public final class GroupSettings {
       current = settings;
       keyspace.configure(settings);
       defaultExpiryMillis = settings.number("default-expiry") * 1000;
+      streamLimits =
+          settings
+              .find("stream-idmp-duration")
+              .or(() -> settings.find("stream-idmp-maxsize"))
+              .map(
+                  _ ->
+                      StreamProducers.State.DEFAULT.withLimits(
+                          settings.number("stream-idmp-duration"),
+                          settings.number("stream-idmp-maxsize")));
     }
   }
 

@@ -2,6 +2,7 @@ package io.pontoon.node.command;
 
 import io.pontoon.common.command.KeyCursor;
 import io.pontoon.common.message.EventClass;
+import io.pontoon.common.message.EventFields;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.ring.Database;
 import io.pontoon.common.topology.ClusterVersion;
@@ -13,6 +14,7 @@ import io.pontoon.node.transaction.Transactions;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.function.BiPredicate;
+import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -181,10 +183,16 @@ public final class KeyChanges {
       removed(EventClass.EXPIRED, "expired", key, offset, length);
       return 0;
     }
-    int fields = sweepFields(keyspace, key, offset, length, x.now, fieldsMax);
+    EventFields names = new EventFields(length);
+    Consumer<byte[]> removed =
+        (eventClasses() & EventClass.FIELD_CHANNELS) == 0
+            ? _ -> {}
+            : name -> names.add(name, 0, name.length);
+    int fields = sweepFields(key, offset, length, fieldsMax, removed);
     if (fields > 0) {
       transactions.recentExpiries().add(key, offset, length, x.now - 1);
-      announce(EventClass.HASH, "hexpired", key, offset, length);
+      x.counts().fieldsExpired(fields);
+      announce(EventClass.HASH, names.behind("hexpired"), key, offset, length);
       if (keyspace.find(key, offset, length, Long.MIN_VALUE) == Keyspace.ABSENT) {
         announce(EventClass.GENERIC, "del", key, offset, length);
       }
@@ -226,13 +234,14 @@ public final class KeyChanges {
   }
 
   /**
-   * Removes fields of a hash whose time is over at {@code now}, about so many; returns how many.
-   * The key goes with its last field.
+   * Removes fields of a hash whose time is over, about so many; returns how many. The key goes with
+   * its last field.
    */
-  private static int sweepFields(
-      Keyspace keyspace, byte[] key, int offset, int length, long now, int most) {
+  private int sweepFields(byte[] key, int offset, int length, int most, Consumer<byte[]> removed) {
     long entry = most > 0 ? keyspace.find(key, offset, length, Long.MIN_VALUE) : Keyspace.ABSENT;
-    return entry == Keyspace.ABSENT ? 0 : keyspace.expiry().removeExpiredFields(entry, now, most);
+    return entry == Keyspace.ABSENT
+        ? 0
+        : keyspace.expiry().removeExpiredFields(entry, x.now, most, removed);
   }
 
   /** The bits of {@link EventClass} that somebody wants of this command. */
@@ -244,6 +253,20 @@ public final class KeyChanges {
   public void event(String event, int key) {
     if (observer != null) {
       observer.named(event, key);
+    }
+  }
+
+  /** Adds the hash field in this argument to those of a keyspace event. */
+  public void field(String event, int field) {
+    if (observer != null) {
+      observer.field(event, field);
+    }
+  }
+
+  /** A key that no argument names is about to get another value. */
+  public void replacing(byte[] key) {
+    if (observer != null && (eventClasses() & EventClass.OF_REDIS_8) != 0) {
+      observer.replacing(key);
     }
   }
 
@@ -301,11 +324,19 @@ public final class KeyChanges {
   /** A key whose time is up already is removed instead: nobody could see it any more. */
   public void put(int key, byte[] value, int offset, int length, long expireAt) {
     if (keyspace.expiry().hasPassed(expireAt, x.now) && !livesUntil(key, expireAt)) {
+      countExpiredAtOnce();
       remove(key);
     } else {
       keyspace.putString(
           args.array(), args.offset(key), args.length(key), value, offset, length, expireAt);
       changed(key);
+    }
+  }
+
+  /** A value was not stored, because its expiry has passed. Redis counts it as an expired key. */
+  public void countExpiredAtOnce() {
+    if (!trial) {
+      x.counts().expired();
     }
   }
 

@@ -9,6 +9,7 @@ public final class KeyCounts {
   private long misses;
   private long expired;
   private long evicted;
+  private long expiredFields;
 
   void looked(boolean found) {
     if (found) {
@@ -20,6 +21,14 @@ public final class KeyCounts {
 
   void expired() {
     expired++;
+  }
+
+  void fieldsExpired(int fields) {
+    expiredFields += fields;
+  }
+
+  public long expiredFields() {
+    return expiredFields;
   }
 
   void evicted() {
@@ -48,5 +57,6 @@ public final class KeyCounts {
     misses = 0;
     expired = 0;
     evicted = 0;
+    expiredFields = 0;
   }
 }

@@ -5,10 +5,13 @@ import io.pontoon.common.command.Effects;
 import io.pontoon.common.command.KeyCursor;
 import io.pontoon.common.command.Trait;
 import io.pontoon.common.message.EventClass;
+import io.pontoon.common.message.EventFields;
 import io.pontoon.common.rdb.ModuleType;
 import io.pontoon.node.store.Keyspace;
+import io.pontoon.node.store.index.ValueType;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashSet;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -27,6 +30,10 @@ public final class KeyspaceEvents {
   private static final class Key {
     final byte[] name;
     boolean existed;
+
+    /** Of the value before the command; null without one. */
+    ValueType type;
+
     int place;
 
     Key(byte[] name) {
@@ -45,6 +52,15 @@ public final class KeyspaceEvents {
   private final Set<Integer> changed = new TreeSet<>();
   private final Set<Named> named = new LinkedHashSet<>();
   private final Set<ByteBuffer> created = new TreeSet<>();
+
+  /** The keys whose whole value the command has stored so far. */
+  private final Set<ByteBuffer> stored = new TreeSet<>();
+
+  /** By the name of the event. */
+  private final Map<String, EventFields> fields = new TreeMap<>();
+
+  /** Of the value that COPY has replaced; else null. */
+  private ValueType replacedType;
 
   /** Where COPY or MOVE has put the value. */
   private Key destination;
@@ -112,7 +128,8 @@ public final class KeyspaceEvents {
         Key key = key(cursor.index());
         key.place = x.events.nextPlace(cursor.slot(x.keyspace.rules()));
         expire(x, key.name, key.place);
-        key.existed = exists(key);
+        key.type = type(key);
+        key.existed = key.type != null;
       }
     }
   }
@@ -123,11 +140,24 @@ public final class KeyspaceEvents {
 
   void changed(byte[] name) {
     destination = new Key(name);
+    destination.type = replacedType;
     destination.place = keys.isEmpty() ? 0 : keys.lastEntry().getValue().place;
   }
 
   void named(String event, int argument) {
     named.add(new Named(event, argument));
+  }
+
+  void replacing(byte[] name) {
+    replacedType = type(new Key(name));
+  }
+
+  void field(String event, int argument) {
+    if ((x.changes.eventClasses() & EventClass.FIELD_CHANNELS) != 0) {
+      fields
+          .computeIfAbsent(event, _ -> new EventFields(x.args.length(0)))
+          .add(x.args.array(), x.args.offset(argument), x.args.length(argument));
+    }
   }
 
   private void after() {
@@ -178,7 +208,11 @@ public final class KeyspaceEvents {
   /** A command that stores an empty result only deletes. */
   private void modified(String event, Key key) {
     addIfNew(key);
-    if (event != null && (exists(key) || !event.endsWith("store") && !event.equals("set"))) {
+    boolean stores = event != null && (event.endsWith("store") || event.equals("set"));
+    if (stores) {
+      addIfOverwritten(key);
+    }
+    if (event != null && (exists(key) || !stores)) {
       add(eventClass(), event, key);
     }
     if (changed.size() == 1) {
@@ -191,6 +225,7 @@ public final class KeyspaceEvents {
 
   private void set(Key key) {
     addIfNew(key);
+    addIfOverwritten(key);
     add(EventClass.STRING, "set", key);
     if (!exists(key) || expires(key) && !keepsExpiry()) {
       add(EventClass.GENERIC, "expire", key);
@@ -203,6 +238,7 @@ public final class KeyspaceEvents {
   /** MSETEX reports the expiry first. */
   private void setWithOthers(Key key) {
     addIfNew(key);
+    addIfOverwritten(key);
     int options = 1 + 2 * Integer.parseInt(x.args.text(0));
     if (!exists(key) || expires(key) && !hasKeepTtl(options)) {
       add(EventClass.GENERIC, "expire", key);
@@ -230,6 +266,7 @@ public final class KeyspaceEvents {
     x.changes.event(EventClass.NEW, "new", to.name, to == destination ? to.place : to.place - 1);
     add(EventClass.GENERIC, verb + "_from", key(0));
     add(EventClass.GENERIC, verb + "_to", to);
+    addIfOverwritten(to);
   }
 
   /** Redis deletes what was there first, so the key is new in any case. */
@@ -238,6 +275,7 @@ public final class KeyspaceEvents {
       add(EventClass.NEW, "new", key);
     }
     add(EventClass.GENERIC, exists(key) ? event : "del", key);
+    addIfOverwritten(key);
   }
 
   private void pushedAndPopped(boolean namesEnds) {
@@ -251,6 +289,19 @@ public final class KeyspaceEvents {
     }
   }
 
+  private void addIfOverwritten(Key key) {
+    if ((x.changes.eventClasses() & EventClass.OF_REDIS_8) == 0 || !exists(key)) {
+      return;
+    }
+    boolean isFirst = stored.add(ByteBuffer.wrap(key.name));
+    if (key.type != null || !isFirst) {
+      add(EventClass.OVERWRITTEN, "overwritten", key);
+    }
+    if (key.type != null && isFirst && key.type != type(key)) {
+      add(EventClass.TYPE_CHANGED, "type_changed", key);
+    }
+  }
+
   private void addNamed() {
     for (Named each : named) {
       boolean isGeneric = each.event.equals("expire") || each.event.equals("persist");
@@ -260,7 +311,8 @@ public final class KeyspaceEvents {
   }
 
   private void add(EventClass of, String event, Key key) {
-    x.changes.event(of, event, key.name, key.place);
+    EventFields its = fields.get(event);
+    x.changes.event(of, its == null ? event : its.behind(event), key.name, key.place);
   }
 
   private Key key(int argument) {
@@ -269,6 +321,11 @@ public final class KeyspaceEvents {
 
   private long entry(Key key) {
     return x.keyspace.find(key.name, 0, key.name.length, x.now);
+  }
+
+  private ValueType type(Key key) {
+    long entry = entry(key);
+    return entry == Keyspace.ABSENT ? null : x.keyspace.type(entry);
   }
 
   private boolean exists(Key key) {

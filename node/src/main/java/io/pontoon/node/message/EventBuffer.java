@@ -52,8 +52,8 @@ public final class EventBuffer {
   private ClusterSettings settings = ClusterSettings.DEFAULTS;
   private int classes;
 
-  /** Whether all events are wanted, whatever is set and whoever listens. */
-  private boolean recordsAll;
+  /** The classes that are wanted whoever listens. */
+  private int recordedClasses;
 
   /** Of the part of a transaction that is being committed; null outside of one. */
   private Notice.PartEvents part;
@@ -75,10 +75,14 @@ public final class EventBuffer {
     this(new Mailboxes(), () -> 0);
   }
 
-  /** One that keeps the events of all writes, for {@link #recorded}. */
-  public static EventBuffer recording() {
+  /**
+   * One that keeps the events of all writes, for {@link #recorded}. Older builds do not know the
+   * classes of Redis 8, so it keeps those only if the settings name them.
+   */
+  public static EventBuffer recording(ClusterSettings settings) {
     EventBuffer buffer = new EventBuffer();
-    buffer.recordsAll = true;
+    int leftOut = EventClass.MISS.bit() | EventClass.CHANNELS | EventClass.OF_REDIS_8;
+    buffer.recordedClasses = ~leftOut | (EventClass.of(settings) & EventClass.OF_REDIS_8);
     return buffer;
   }
 
@@ -138,7 +142,7 @@ public final class EventBuffer {
   /** The bits of {@link EventClass} that somebody would get under these settings. */
   public int classes(ClusterSettings current) {
     if (mailboxes.forEvents().isEmpty()) {
-      return recordsAll ? ~(EventClass.MISS.bit() | EventClass.CHANNELS) : 0;
+      return recordedClasses;
     }
     if (current != settings) {
       settings = current;

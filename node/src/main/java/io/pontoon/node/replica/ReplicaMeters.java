@@ -39,13 +39,22 @@ public record ReplicaMeters(
             metrics.counter(MetricName.KEYSPACE_HITS),
             metrics.counter(MetricName.KEYSPACE_MISSES),
             metrics.counter(MetricName.KEYS_EXPIRED),
-            metrics.counter(MetricName.KEYS_EVICTED)));
+            metrics.counter(MetricName.KEYS_EVICTED),
+            metrics.counter(MetricName.FIELDS_EXPIRED)));
   }
 
   /** What has become of keys; the rest is 0. Any thread. */
   public NodeData keysSoFar() {
     return new NodeData(
-        keys.hits.value(), keys.misses.value(), keys.expired.value(), keys.evicted.value(), 0, 0);
+        keys.hits.value(),
+        keys.misses.value(),
+        keys.expired.value(),
+        keys.evicted.value(),
+        0,
+        0,
+        0,
+        0,
+        keys.expiredFields.value());
   }
 
   /**
@@ -56,7 +65,8 @@ public record ReplicaMeters(
       SingleWriterCounter hits,
       SingleWriterCounter misses,
       SingleWriterCounter expired,
-      SingleWriterCounter evicted) {
+      SingleWriterCounter evicted,
+      SingleWriterCounter expiredFields) {
     /** Takes over what was counted since the last call; {@code counts} may be null. */
     void add(KeyCounts counts, boolean leads) {
       if (counts != null) {
@@ -64,6 +74,7 @@ public record ReplicaMeters(
         misses.add(counts.misses());
         expired.add(leads ? counts.expiredKeys() : 0);
         evicted.add(leads ? counts.evictedKeys() : 0);
+        expiredFields.add(leads ? counts.expiredFields() : 0);
         counts.clear();
       }
     }

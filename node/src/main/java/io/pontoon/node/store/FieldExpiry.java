@@ -4,6 +4,7 @@ import io.pontoon.node.store.encoding.PackedBuffer;
 import io.pontoon.node.store.encoding.ScoredMembers;
 import io.pontoon.node.store.memory.NativeMemory;
 import java.util.Arrays;
+import java.util.function.Consumer;
 
 /**
  * When fields of hashes expire. A field's time stands in front of its value ({@link
@@ -265,7 +266,7 @@ public final class FieldExpiry {
   }
 
   /** Removes fields of a large hash that have expired at {@code now}, the first first. */
-  int removeOver(long hash, long now, int most) {
+  int removeOver(long hash, long now, int most, Consumer<byte[]> names) {
     long rest = hash;
     int removed = 0;
     while (rest != Keyspace.ABSENT && removed < most) {
@@ -280,6 +281,7 @@ public final class FieldExpiry {
       byte[] name = new byte[members.memberLength];
       NativeMemory.copyOut(members.memberAt, name, 0, name.length);
       rest = hashes.removeHeld(rest, name);
+      names.accept(name);
       removed++;
     }
     return removed;

@@ -6,6 +6,7 @@ import io.pontoon.node.store.index.ValueType;
 import io.pontoon.node.store.memory.KeyHash;
 import io.pontoon.node.store.memory.NativeMemory;
 import java.util.Arrays;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
 /**
@@ -627,9 +628,9 @@ public final class Hashes {
    * Removes up to so many fields that have expired at {@code time}; returns how many. The key goes
    * with its last field.
    */
-  int removeOver(long hash, long time, int most) {
+  int removeOver(long hash, long time, int most, Consumer<byte[]> names) {
     if (form(hash) == PAGED) {
-      return expiry.removeOver(hash, time, most);
+      return expiry.removeOver(hash, time, most, names);
     }
     buffer.clear();
     int head = head(hash);
@@ -641,6 +642,10 @@ public final class Hashes {
       boolean over = expires() && PackedBuffer.time(valueStart) < time;
       if (!over) {
         buffer.addRaw(all, (int) (at - value), (int) (next - at));
+      } else {
+        byte[] name = new byte[nameLength()];
+        readName(name, 0);
+        names.accept(name);
       }
       removed += over ? 1 : 0;
       at = next;

@@ -6,6 +6,7 @@ import io.pontoon.node.store.index.EntryVisitor;
 import io.pontoon.node.store.index.ExpiryPause;
 import io.pontoon.node.store.index.ExpiryScan;
 import io.pontoon.node.store.index.ValueType;
+import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 
 /** When keys and fields of hashes expire, whether they are alive, and which are due. */
@@ -129,11 +130,11 @@ public final class KeyExpiry {
    * Removes fields of a hash that have expired at {@code now}, about so many; returns how many. The
    * key goes with its last field.
    */
-  public int removeExpiredFields(long entry, long now, int most) {
+  public int removeExpiredFields(long entry, long now, int most, Consumer<byte[]> names) {
     long due = dueAt(entry);
     return due == Keyspace.NO_EXPIRY || due >= expiryTime(now) || !hasFieldsThatExpire(entry)
         ? 0
-        : keyspace.hashes().removeOver(entry, now, most);
+        : keyspace.hashes().removeOver(entry, now, most, names);
   }
 
   /** Keys that have an expiry, or fields with one. */

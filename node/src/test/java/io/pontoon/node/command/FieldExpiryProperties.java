@@ -117,7 +117,7 @@ class FieldExpiryProperties {
             });
     for (byte[] key : due) {
       long entry = store.keyspace.find(key, 0, key.length, Long.MIN_VALUE);
-      assertTrue(store.keyspace.expiry().removeExpiredFields(entry, store.now, most) > 0);
+      assertTrue(store.keyspace.expiry().removeExpiredFields(entry, store.now, most, _ -> {}) > 0);
     }
   }
 

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.pontoon.common.message.Notice;
 import io.pontoon.node.message.EventBuffer;
+import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -68,5 +69,18 @@ class KeyspaceEventsTest {
     store.now += 10;
     store.sweep("k");
     assertEquals("new hset hexpire hpersist hdel hexpire hexpired del", names());
+  }
+
+  @Test
+  void expiredFieldsAreNamedInSmallAndLargeHashes() {
+    run("HSETEX s PX 5 FIELDS 2 f 1 gg 2", "HSET s h 3");
+    run("HSETEX l PX 5 FIELDS 1 f 1", "HSET l h " + "v".repeat(9000));
+    EventBuffer named = store.recordEvents("S");
+    store.now += 10;
+    store.sweep("s");
+    store.sweep("l");
+    assertEquals(
+        List.of("hexpired|1:f,2:gg", "hexpired|1:f"),
+        named.recorded().stream().map(Notice.KeyEvent::event).toList());
   }
 }

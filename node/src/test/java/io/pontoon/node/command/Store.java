@@ -4,6 +4,7 @@ import io.pontoon.common.command.CommandErrors;
 import io.pontoon.common.command.CommandReplies;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
+import io.pontoon.common.command.option.ClusterSettings;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.node.blocked.BlockedCommands;
@@ -50,7 +51,14 @@ public final class Store implements AutoCloseable {
 
   /** From now on all keyspace events are kept in the buffer that is returned. */
   EventBuffer recordEvents() {
-    execution.events(EventBuffer.recording());
+    return recordEvents("");
+  }
+
+  /** The same with further classes of {@code notify-keyspace-events}. */
+  EventBuffer recordEvents(String classes) {
+    execution.events(
+        EventBuffer.recording(
+            ClusterSettings.DEFAULTS.with(Map.of("notify-keyspace-events", classes))));
     return execution.events;
   }
 

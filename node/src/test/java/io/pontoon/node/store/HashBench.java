@@ -67,7 +67,7 @@ final class HashBench {
     name(key, 4, 0);
     long hash = keyspace.find(key, 0, key.length, 0);
     return hash != Keyspace.ABSENT
-        && keyspace.expiry().removeExpiredFields(hash, Long.MAX_VALUE, 1024) > 0;
+        && keyspace.expiry().removeExpiredFields(hash, Long.MAX_VALUE, 1024, _ -> {}) > 0;
   }
 
   /** What a lane does in one go with a large value; the thread's own time counts, not others'. */

@@ -193,6 +193,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
         loop.wake();
         state.lastNanos = loop.now();
         halfClose.received(loop.now());
+        loop.counters().socketReads.increment();
         loop.counters().bytesIn().add(bytes.readableBytes());
         take(bytes);
       }
@@ -257,6 +258,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
   }
 
   private void sentTooMuch() {
+    loop.counters().inputOverruns.increment();
     client.disconnect(
         "its query buffer exceeds client-query-buffer-limit, or all query buffers exceed a quarter"
             + " of the heap");
@@ -498,6 +500,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
     long ready = replies.readyBytes();
     if (ready + output.unsent() > loop.limits().outputMax()
         && ready + output.unsent() - output.longBytes(replies) > loop.limits().outputMax()) {
+      loop.counters().outputOverruns.increment();
       client.disconnect("its output buffer exceeds client-output-limit");
       return;
     }

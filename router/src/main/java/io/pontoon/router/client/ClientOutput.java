@@ -113,6 +113,7 @@ final class ClientOutput {
   }
 
   private void send(ByteBuf bytes) {
+    loop.counters().socketWrites.increment();
     loop.counters().bytesOut().add(bytes.readableBytes());
     if (backlog.isEmpty()) {
       context.writeAndFlush(bytes, context.voidPromise());
@@ -123,6 +124,7 @@ final class ClientOutput {
   }
 
   private void sendLong(byte[] reply) {
+    loop.counters().socketWrites.increment();
     loop.counters().bytesOut().add(reply.length);
     loop.clusterClient().large().takeAnyway(reply.length);
     backlog.add(Unpooled.wrappedBuffer(reply));

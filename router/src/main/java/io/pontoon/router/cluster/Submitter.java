@@ -40,6 +40,9 @@ public interface Submitter {
   /** A read has begun that may be sent more than once: the next write must wait for its reply. */
   default void readsAgain() {}
 
+  /** A part of a transaction that has only this client's commands was just sent to the group. */
+  default void sentPart(int group, Args part) {}
+
   /** The reply to a write to the group has come. */
   void settled(int group);
 

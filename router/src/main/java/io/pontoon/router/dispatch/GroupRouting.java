@@ -319,7 +319,7 @@ final class GroupRouting implements Routing {
       reply.writes = group;
       ClientTracking tracking = client.tracking();
       if (tracking != null) {
-        tracking.wrote(group);
+        tracking.wrote(group, args);
       }
     }
   }

@@ -3,6 +3,7 @@ package io.pontoon.router.message;
 import io.pontoon.common.command.Glob;
 import io.pontoon.common.message.ChannelKind;
 import io.pontoon.common.message.EventClass;
+import io.pontoon.common.message.EventFields;
 import io.pontoon.common.message.Notice;
 import io.pontoon.common.resp.RespWriter;
 import java.nio.charset.StandardCharsets;
@@ -73,17 +74,38 @@ final class Channels {
 
   /** Publishes a keyspace event to the subscribers of this loop. */
   void deliver(Notice.KeyEvent event) {
-    if (EventClass.KEYSPACE.isIn(event.classes())) {
-      deliver("__keyspace@" + event.database() + "__:" + event.key(), event.event(), event.key());
+    String key = event.key();
+    int end = event.event().indexOf(EventFields.SEPARATOR);
+    String name = end < 0 ? event.event() : event.event().substring(0, end);
+    deliver(event, EventClass.KEYSPACE, "__keyspace@", key, name);
+    deliver(event, EventClass.KEYEVENT, "__keyevent@", name, key);
+    if (end < 0) {
+      return;
     }
-    if (EventClass.KEYEVENT.isIn(event.classes())) {
-      deliver("__keyevent@" + event.database() + "__:" + event.event(), event.key(), event.key());
+    String fields = event.event().substring(end + 1);
+    deliver(event, EventClass.SUBKEYSPACE, "__subkeyspace@", key, event.event());
+    deliver(
+        event,
+        EventClass.SUBKEYEVENT,
+        "__subkeyevent@",
+        name,
+        key.length() + ":" + key + "|" + fields);
+    if (EventClass.SUBKEYSPACE_ITEM.isIn(event.classes()) && key.indexOf('\n') < 0) {
+      for (String field : EventFields.split(fields)) {
+        deliver(event, EventClass.SUBKEYSPACE_ITEM, "__subkeyspaceitem@", key + "\n" + field, name);
+      }
     }
+    deliver(event, EventClass.SUBKEYSPACE_EVENT, "__subkeyspaceevent@", name + "|" + key, fields);
   }
 
-  private void deliver(String channel, String message, String key) {
-    deliver(
-        new Notice.Published(false, channel, message.getBytes(StandardCharsets.ISO_8859_1)), key);
+  private void deliver(
+      Notice.KeyEvent event, EventClass on, String prefix, String subject, String message) {
+    if (on.isIn(event.classes())) {
+      String channel = prefix + event.database() + "__:" + subject;
+      deliver(
+          new Notice.Published(false, channel, message.getBytes(StandardCharsets.ISO_8859_1)),
+          event.key());
+    }
   }
 
   void deliver(Notice.Published message) {

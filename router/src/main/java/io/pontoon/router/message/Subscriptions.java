@@ -91,7 +91,10 @@ public final class Subscriptions {
 
   /** Whether a subscription to this name may get keyspace events. */
   public static boolean mayGetEvents(ChannelKind kind, String name) {
-    String prefix = "__key";
+    return mayBeginWith(kind, name, "__key") || mayBeginWith(kind, name, "__subkey");
+  }
+
+  private static boolean mayBeginWith(ChannelKind kind, String name, String prefix) {
     for (int i = 0; i < prefix.length(); i++) {
       if (i == name.length() || name.charAt(i) != prefix.charAt(i)) {
         return kind == ChannelKind.PATTERN

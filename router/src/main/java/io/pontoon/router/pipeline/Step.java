@@ -201,7 +201,7 @@ public abstract class Step implements ReplySink {
     if (refused != null) {
       onError(Failure.of(refused));
     } else if (isWrite && tracking != null) {
-      tracking.wrote(group);
+      tracking.wrote(group, command.args());
     }
   }
 

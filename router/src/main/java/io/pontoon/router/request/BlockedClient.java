@@ -30,6 +30,9 @@ public final class BlockedClient {
 
     /** Whether it has found nothing, and waits at its groups. */
     boolean hasBlocked();
+
+    /** Adds the keys for which it waits. */
+    default void addTo(ClientCensus census) {}
   }
 
   private final RouterLoop loop;

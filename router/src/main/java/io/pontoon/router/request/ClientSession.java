@@ -330,6 +330,11 @@ public final class ClientSession implements Submitter {
   }
 
   @Override
+  public void sentPart(int group, Args part) {
+    state.onPartSent.accept(part, group);
+  }
+
+  @Override
   public void granted() {
     loop.clusterClient().replySource().showTo(state.written);
     answered();

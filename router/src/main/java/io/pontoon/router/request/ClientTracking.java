@@ -3,6 +3,7 @@ package io.pontoon.router.request;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.KeyCursor;
 import io.pontoon.common.command.Trait;
+import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.common.ring.Database;
@@ -60,9 +61,13 @@ public final class ClientTracking implements TrackingTable.Tracker {
     return tracking == null ? -1 : tracking.options.redirect().orElse(0);
   }
 
-  /** The client's write was added to a group's batch. */
-  public void wrote(int group) {
-    if (options.has(TrackingOptions.Flag.NOLOOP)) {
+  /**
+   * The client's write was sent to a group. A large one may travel outside the batch, where the
+   * marker would claim another client's write.
+   */
+  public void wrote(int group, Args args) {
+    if (options.has(TrackingOptions.Flag.NOLOOP)
+        && CommandCodec.sizeBound(args) <= client.clusterClient().large().largeFrom()) {
       client.loop().bus().writtenBy(group, client.state().id());
     }
   }
@@ -71,9 +76,11 @@ public final class ClientTracking implements TrackingTable.Tracker {
   public void before(CommandSpec spec, Args args) {
     boolean queues = client.transaction().queues(spec);
     boolean tracks = options.has(TrackingOptions.Flag.OPTIN) == exception;
-    if (tracks
-        && (spec.has(CommandSpec.Flag.READONLY) || spec.group().equals("scripting"))
-        && !client.transaction().isAborted()) {
+    boolean mayRead =
+        spec.group().equals("scripting")
+            ? queues || isSelective()
+            : spec.has(CommandSpec.Flag.READONLY);
+    if (tracks && mayRead && !client.transaction().isAborted()) {
       for (cursor.reset(spec, args); cursor.next(); ) {
         int i = cursor.index();
         String key =
@@ -118,6 +125,18 @@ public final class ClientTracking implements TrackingTable.Tracker {
     for (cursor.reset(spec, args); cursor.next(); ) {
       reads(args.text(cursor.index()));
     }
+  }
+
+  /** A group is about to run a script of the client that may read its declared keys. */
+  public void sendsScript(CommandSpec spec, Args args) {
+    if (!isSelective()) {
+      readByScript(spec, args);
+    }
+  }
+
+  /** Whether CLIENT CACHING applies, which is known only when a command arrives. */
+  private boolean isSelective() {
+    return allowsException(true) || allowsException(false);
   }
 
   private void reads(String key) {

@@ -54,6 +54,12 @@ public final class Pushes implements Recipient {
     this.client = client;
     this.loop = client.loop();
     client.state().listening = this::listening;
+    client.state().onPartSent =
+        (part, group) -> {
+          if (tracking != null) {
+            tracking.wrote(group, part);
+          }
+        };
   }
 
   private ClientState.Listening listening() {
@@ -152,6 +158,7 @@ public final class Pushes implements Recipient {
   public boolean admit() {
     if (doomed == null && bytes > 0 && isOverLimit(bytes + client.transport().unsentBytes())) {
       loop.clients().messageMeters().tooSlow();
+      loop.counters().outputOverruns.increment();
       disconnect("its unread messages exceed its output buffer limit");
     }
     return doomed == null;

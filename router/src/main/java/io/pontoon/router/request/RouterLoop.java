@@ -364,6 +364,10 @@ public final class RouterLoop implements TransactionLoop, MessageLoop {
     }
   }
 
+  void addTo(ClientCensus census) {
+    connections.forEach(census::add);
+  }
+
   Optional<ClientContext> find(long client) {
     return connections.stream().filter(each -> each.state().id() == client).findAny();
   }

@@ -27,11 +27,21 @@ public final class RunningScripts {
   private final Set<Run> longRuns = ConcurrentHashMap.newKeySet();
   private final AtomicLong smallEnded = new AtomicLong();
   private final AtomicLong largeEnded = new AtomicLong();
+  private volatile boolean allowsDebug;
 
   /** Small scripts get a quarter of the heap together, and large ones an eighth. */
   public RunningScripts(long heapBytes) {
     small = new Places(Math.clamp(heapBytes / 4 / SMALL_BYTES, 2 * LONG_MAX, SMALL_MAX));
     largeBytes = heapBytes / 8 / LARGE_MAX;
+  }
+
+  /** Sets whether scripts may call DEBUG PROTOCOL and SLEEP. */
+  public void allowDebug(boolean allowed) {
+    allowsDebug = allowed;
+  }
+
+  boolean allowsDebug() {
+    return allowsDebug;
   }
 
   /** A number of places, of which one private keyspace can take at most half. */

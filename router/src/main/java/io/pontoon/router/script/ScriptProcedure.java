@@ -15,7 +15,9 @@ import io.pontoon.common.script.ScriptRun;
 import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.router.auth.PrivateKeyspace;
 import io.pontoon.router.cluster.reply.ReplyScan;
+import io.pontoon.router.read.WaitSyntax;
 import io.pontoon.router.scatter.ScanCursor;
+import io.pontoon.router.status.ProtocolSamples;
 import io.pontoon.router.transaction.plan.Planner;
 import io.pontoon.router.transaction.plan.Prefetch;
 import io.pontoon.router.transaction.plan.Procedure;
@@ -165,7 +167,8 @@ public final class ScriptProcedure implements Procedure {
 
     @Override
     public ScriptRun start() {
-      ScriptRun run = invocation.start(memoryMax, seed);
+      ScriptRun run =
+          invocation.start(memoryMax, seed, planner.clusterVersion() >= ClusterVersion.REDIS_8);
       run.permit(caller.permissions());
       run.clusterVersion(planner.clusterVersion());
       run.knowsServer(planner.clusterVersion() >= ClusterVersion.LUA_SERVER);
@@ -177,7 +180,7 @@ public final class ScriptProcedure implements Procedure {
       boolean isPlanned =
           spec.hasKeys()
               && spec.route() != CommandSpec.Route.ROUTER
-              && invocation.refusal(spec, args) == null;
+              && invocation.refusal(script, spec, args) == null;
       return isPlanned ? to.add(spec, flags(resp3), stored(spec, args), isUsed) : null;
     }
 
@@ -259,7 +262,7 @@ public final class ScriptProcedure implements Procedure {
     private void call(CommandSpec spec, Args args) {
       stepsOfCalls += STEPS_OF_CALL + CommandCodec.sizeBound(args) / BYTES_OF_STEP;
       String denial = caller.denial(spec, args);
-      String refusal = denial != null ? denial : invocation.refusal(spec, args);
+      String refusal = denial != null ? denial : invocation.refusal(script, spec, args);
       if (refusal != null) {
         replyLine("-" + refusal);
       } else if (spec.denyOom() && !mayGrow && planner.isOverMemory()) {
@@ -270,6 +273,10 @@ public final class ScriptProcedure implements Procedure {
         callOnKeys(spec, args);
       } else if (spec.has(Trait.SEARCH)) {
         caller.search(planner, spec, args, database, script.resp3(), this::reply);
+      } else if (spec.has(Trait.WAITS)) {
+        replyToWait(args);
+      } else if (spec.has(Trait.DEBUGS) && running.allowsDebug()) {
+        debug(spec, args);
       } else if (spec.has(Trait.SELECTS_DATABASE)) {
         select(args);
       } else if (Publications.takes(spec)) {
@@ -317,6 +324,23 @@ public final class ScriptProcedure implements Procedure {
           stored,
           script.isResultUsed(),
           keyspace == null ? this::reply : reply -> reply(keyspace.shown(spec, reply)));
+    }
+
+    /** WAIT and WAITAOF do not block, and no replica has a script's writes before it ends. */
+    private void replyToWait(Args args) {
+      boolean isAof = args.count() == 3;
+      String error = isAof ? new WaitSyntax().parseWaitAof(args) : new WaitSyntax().parseWait(args);
+      replyLine(error != null ? "-" + error : isAof ? "*2\r\n:0\r\n:0" : ":0");
+    }
+
+    private void debug(CommandSpec spec, Args args) {
+      if (ProtocolSamples.suitsScripts(args)) {
+        reply(ProtocolSamples.forScript(args, script.resp3()));
+      } else if (args.is(0, "SLEEP")) {
+        caller.runAtRouter(spec, args.copy(), this::reply);
+      } else {
+        replyLine(NOT_ALLOWED);
+      }
     }
 
     private void select(Args args) {

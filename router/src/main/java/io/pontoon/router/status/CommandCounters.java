@@ -89,6 +89,13 @@ public final class CommandCounters {
 
   private final Map<String, Long> errors = new ConcurrentHashMap<>();
   private final LongAdder evictedClients = new LongAdder();
+  public final LongAdder socketReads = new LongAdder();
+  public final LongAdder socketWrites = new LongAdder();
+
+  /** Clients that were disconnected at the limit of their query buffer, and of their output. */
+  public final LongAdder inputOverruns = new LongAdder();
+
+  public final LongAdder outputOverruns = new LongAdder();
   private volatile Traffic rate = new Traffic(0, 0, 0);
   private Traffic sampled;
   private long sampledAt;

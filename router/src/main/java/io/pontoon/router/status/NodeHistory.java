@@ -58,7 +58,8 @@ public final class NodeHistory {
               data.usedBytes(),
               data.maxBytes(),
               data.run(),
-              data.machineBytes()));
+              data.machineBytes(),
+              Math.max(thisRun.expiredFields(), data.expiredFields())));
     }
   }
 

@@ -28,6 +28,10 @@ public final class SlowLog {
     entries.headMap(id - Math.min(lengthMax, LENGTH_MAX), true).clear();
   }
 
+  long added() {
+    return ids.get();
+  }
+
   /** {@code SLOWLOG LEN}. */
   public void length(RespWriter to) {
     to.integer(entries.size());

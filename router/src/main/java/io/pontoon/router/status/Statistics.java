@@ -29,6 +29,9 @@ public final class Statistics {
   /** The current or last session of HOTKEYS; holds null when there is none. */
   public final AtomicReference<@Nullable HotKeys> hotKeys = new AtomicReference<>();
 
+  /** The fields of INFO from the latest walk over all clients. */
+  public final AtomicReference<Map<String, Object>> census = new AtomicReference<>(Map.of());
+
   public final NodeHistory history = new NodeHistory();
   private final CommandTable table;
   private final List<CommandCounters> loops;
@@ -100,8 +103,17 @@ public final class Statistics {
     totals.put("total_net_output_bytes", sum(loop -> loop.bytesOut().value()));
     totals.put("rejected_connections", sum(loop -> loop.refused().value()));
     totals.put("expired_keys", nodes.expired());
+    totals.put(
+        "expired_keys_active", nodes.expired()); // Reads remove nothing, so all expiry is active.
+    totals.put("expired_subkeys", nodes.expiredFields());
+    totals.put("expired_subkeys_active", nodes.expiredFields());
+    totals.put("slowlog_commands_count", slowLog.added());
     totals.put("evicted_keys", nodes.evicted());
     totals.put("evicted_clients", sum(loop -> loop.evictedClients().sum()));
+    totals.put("total_reads_processed", sum(loop -> loop.socketReads.sum()));
+    totals.put("total_writes_processed", sum(loop -> loop.socketWrites.sum()));
+    totals.put("client_query_buffer_limit_disconnections", sum(loop -> loop.inputOverruns.sum()));
+    totals.put("client_output_buffer_limit_disconnections", sum(loop -> loop.outputOverruns.sum()));
     totals.put("keyspace_hits", nodes.hits());
     totals.put("keyspace_misses", nodes.misses());
     totals.put(

@@ -33,6 +33,13 @@ public abstract class Attempt<T extends QueuedTransaction<T>> implements Prepare
     context.migrationPauses.renew(batch.aborts, first.deadline, round::isOver);
   }
 
+  @Override
+  public final void onSent(int group) {
+    if (batch.members().size() == 1) {
+      first.session.sentPart(group, context.args);
+    }
+  }
+
   /** Another transaction holds some keys of the group's part. */
   protected abstract void conflict(int group);
 

@@ -86,6 +86,9 @@ public final class PrepareRound {
     /** Called when the group's turn has come. */
     PartRequest partFor(int group);
 
+    /** Called right after the part has joined the group's batch. */
+    default void onSent(int group) {}
+
     /** About how long the group's part is. */
     default int bytesFor(int group) {
       return 0;
@@ -261,8 +264,11 @@ public final class PrepareRound {
     List<byte[]> keys = new ArrayList<>(part.locks());
     keys.addAll(part.watched());
     part.commands().write(context.compound, header(group, part).encode(), keys, context.args);
+    boolean isUpload = context.loop.clusterClient().transfers().isSplit(context.args);
     if (!context.send(link, context.compound.part(), part.resp3(), context.args, new Vote(group))) {
       vetoed(group, new Veto.QueueFull());
+    } else if (!isUpload) {
+      owner.onSent(group);
     }
   }
 

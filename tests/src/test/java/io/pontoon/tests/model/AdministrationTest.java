@@ -155,7 +155,7 @@ class AdministrationTest {
       CONFIG SET nosuch 1; CONFIG SET hz 1 hz; CONFIG SET hz 1 HZ 2; CONFIG SET hz x
       CONFIG SET hz -1; CONFIG SET databases 16; CONFIG SET dir /tmp; CONFIG SET maxmemory 1tb
       CONFIG SET maxmemory-policy x; CONFIG SET activedefrag 1; CONFIG SET save 1
-      CONFIG SET notify-keyspace-events Q; CONFIG SET maxmemory-clients 101%
+      CONFIG SET maxmemory-clients 101%
       CONFIG SET client-output-buffer-limit normal; CONFIG SET latency-tracking-info-percentiles 101
       CONFIG SET repl-backlog-size 2MB; CONFIG GET repl-backlog-s*
       CONFIG SET slave-priority 7; CONFIG GET Replica-Priority; CONFIG RESETSTAT

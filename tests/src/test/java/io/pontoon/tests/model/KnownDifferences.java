@@ -56,6 +56,10 @@ enum KnownDifferences {
       "the shortest digits, as in Redis 7.2; before that always 17",
       List.of("Z", "BZ", "EXEC"),
       KnownDifferences::sameNumbers),
+  COORDINATES(
+      "the shortest digits, as in Redis 8; before that 17 decimals",
+      List.of("GEOPOS", "GEORADIUS", "GEOSEARCH "),
+      KnownDifferences::sameNumbers),
   SCANNED_SCORES(
       "FIELD_ORDER and SCORES in one reply",
       List.of("ZSCAN"),

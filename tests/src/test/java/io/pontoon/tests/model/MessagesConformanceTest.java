@@ -106,6 +106,56 @@ class MessagesConformanceTest {
         target.port());
   }
 
+  private static void compareWithRedis8(String lines, Target target) {
+    try (RedisServer redis = RedisServer.ofRelease("redis-8.8");
+        Conversation conversation = new Conversation(redis, target.port())) {
+      conversation.compare("w: FLUSHALL\n" + lines);
+    }
+  }
+
+  @Test
+  void overwritesAndHashFieldsHaveTheEventsOfRedis8(Target target) {
+    String writes =
+        """
+        MSET a 1 b 2 a 3 | SET a 4 EX 9000 | APPEND a 5 | SADD c x | SUNIONSTORE a c | RENAME a b
+        BITOP OR c a | SET a 1 | COPY a b REPLACE | COPY a b DB 2 | COPY a b DB 2 REPLACE
+        SETRANGE a 400000 x | SADD c x | RENAME a c | COPY c b REPLACE | DEL b
+        HSET a f 1 g,1:| 2 f 3 | HSETNX a h 1 | HINCRBY a f 1 | HDEL a h none
+        HEXPIRE a 9000 FIELDS 2 f none | HPERSIST a FIELDS 1 f | HGETEX a EX 9000 FIELDS 1 f
+        HSETEX a EX 9000 FIELDS 2 i 1 j 2 | HSETEX a EXAT 1 FIELDS 2 i 1 k 2 | HGETDEL a FIELDS 1 j
+        HSETEX b EXAT 1 FIELDS 1 f 1 | MULTI; HSET a m 1; RENAME a c; HDEL c m; EXEC
+        """
+            .replace(" | ", "\n")
+            .replaceAll("(?m)^", "w: ");
+    compareWithRedis8(
+        """
+        w: CONFIG SET notify-keyspace-events Shaco; CONFIG GET notify-keyspace-events
+        s: SUBSCRIBE __subkeyspace@0__:k
+        w: HSET k f 1; CONFIG SET notify-keyspace-events ?
+        w: CONFIG SET notify-keyspace-events KAnocSTIV
+        s: PSUBSCRIBE __*
+        """
+            + writes.replaceAll("\\b[abc]\\b", "{one}$0")
+            + writes.replaceAll("\\b[abc]\\b", "apart:$0"),
+        target);
+  }
+
+  @Test
+  void scriptsTrackOnlyWhatTheyReadAndKeepNoloop(Target target) {
+    compareWithRedis8(
+        """
+        t3: CLIENT TRACKING ON NOLOOP; MGET a b c
+        t3: EVAL redis.call('set','a',1) 0
+        t3: MSET b 1 c 1
+        t3: EVAL redis.call('set',KEYS[1],1) 1 d; EVAL redis.call('get','e') 2 e f
+        t3: EVAL redis.call('get',KEYS[1]) 1 g
+        w: MSET d 2 f 2
+        w: SET e 2
+        w: SET g 2
+        """,
+        target);
+  }
+
   @Test
   void onlyTheClassesThatAreSetArePublished(Target target) {
     compare(

@@ -82,6 +82,50 @@ class NewerConformanceTest {
   }
 
   @Test
+  void scriptsHaveTheAdditionsOfRedis8(Target target) {
+    try (Pair pair = new Pair("redis-8.8", 3, target)) {
+      pair.compare("XADD s 1 f v; XGROUP CREATE s g 0; XGROUP CREATE t g 0 MKSTREAM");
+      String scripts =
+          """
+          return redis.call('xread', 'block', 0, 'streams', 's', '$')
+          return redis.call('xread', 'block', 0, 'streams', 's', 't', 'u', '$', 0, 0)
+          return redis.call('xreadgroup', 'group', 'g', 'c', 'block', 0, 'streams', 's', '>')
+          return redis.call('xreadgroup', 'group', 'g', 'c', 'block', 0, 'streams', 's', '>')
+          return {redis.call('wait', 2, 0), redis.call('waitaof', 0, 2, 0)}
+          return {redis.pcall('wait', 'x', 0), redis.pcall('debug', 'protocol', 'true')}
+          local from = os.clock() repeat until os.clock() > from return type(os.time)
+          return cjson.encode(setmetatable({x = 1}, {__is_cjson_array = true}))
+          local j = cjson.new() j.decode_array_with_array_mt(true) return j.encode(j.decode '[[]]')
+          """;
+      pair.compare(scripts.lines().map(script -> List.of("EVAL", script, "1", "s")).toList());
+      RespConnection client = pair.ours.client;
+      client.call("DEBUG", "SET-DISABLE-DENY-SCRIPTS", "1");
+      Reply sample =
+          client.call(
+              "EVAL",
+              "redis.call('debug','sleep',0) redis.setresp(3)"
+                  + " return type(redis.call('debug','protocol','true'))",
+              "0");
+      client.call("DEBUG", "SET-DISABLE-DENY-SCRIPTS", "0");
+      assertEquals("boolean", sample.text());
+    }
+  }
+
+  @Test
+  void repliesThatRedis8HasCorrectedAreAlike(Target target) {
+    try (Pair pair = new Pair("redis-8.8", 3, target)) {
+      pair.compare(
+          """
+          XADD s 1 f v; XGROUP CREATE s g 1 ENTRIESREAD 50; XINFO GROUPS s; XADD s 2 f v;
+          XGROUP SETID s g 2 ENTRIESREAD 9; XINFO GROUPS s; XREAD STREAMS s s 0;
+          GEOADD g 8.54 47.37 a 0 0 b; GEOPOS g a b; COMMAND GETKEYS ZUNIONSTORE d 3 a;
+          CLIENT PAUSE 90000000000000 WRITE; CLIENT UNPAUSE;
+          ACL SETUSER bare %R; ACL DELUSER bare; CONFIG GET lookahead; CONFIG GET bio-cpulist
+          """);
+    }
+  }
+
+  @Test
   void trimmingThatSparesPendingEntriesGoesNodeByNode(Target target) {
     try (Pair pair = new Pair("redis-8.8", 2, target)) {
       for (String trim : List.of("200", "100", "~ 0 LIMIT 105", "~ 0 LIMIT 110", "~ 0 LIMIT 50")) {
@@ -206,6 +250,9 @@ class NewerConformanceTest {
       server = RedisServer.ofRelease(release);
       theirs = new Side(server, protocol);
       ours = new Side(target, protocol);
+      if (release.startsWith("redis")) {
+        compare("CONFIG SET notify-keyspace-events EAnoc");
+      }
     }
 
     void compare(String line) {

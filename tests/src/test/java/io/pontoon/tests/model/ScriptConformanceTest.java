@@ -142,7 +142,6 @@ class ScriptConformanceTest {
       EVAL | return redis.call('blmpop', 0, 3, 'a', 'b', 'c', 'left') | 0
       EVAL | redis.call('dbsize') redis.call('xrange', 'x', 'bad', '+') return 1 | 0
       EVAL | return redis.call('multi') | 0
-      EVAL | return redis.call('xread', 'block', 0, 'streams', 's', '$') | 0
       EVAL | return redis.call('eval', 'return 1', 0) | 0
       EVAL | return {redis.call('ping'), #redis.call('time'), type(redis.call('info'))} | 0
       EVAL | redis.call('hset', 'h', 'f', 1) redis.setresp(3) return redis.call('hgetall', 'h') | 0

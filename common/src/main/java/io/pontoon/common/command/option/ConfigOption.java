@@ -60,11 +60,33 @@ public record ConfigOption(
     return BY_NAME.get(name.toLowerCase(Locale.ROOT));
   }
 
+  /** The cluster version from which the cluster's settings may hold this normalized value. */
+  public int clusterVersion(String value) {
+    boolean hasNewClass = syntax == ConfigSyntax.EVENTS && value.matches(".*[aocSTIV].*");
+    return hasNewClass ? ClusterVersion.REDIS_8 : clusterVersion();
+  }
+
   /** The cluster version from which the cluster's settings may hold it. */
   public int clusterVersion() {
     return switch (name()) {
       case "default-expiry" -> ClusterVersion.DEFAULT_EXPIRY;
       case "bf-error-rate", "bf-expansion-factor", "bf-initial-size" -> ClusterVersion.REDIS_8;
+      case "aof-load-corrupt-tail-max-size",
+          "cluster-compatibility-sample-ratio",
+          "cluster-slot-migration-handoff-max-lag-bytes",
+          "cluster-slot-migration-write-pause-timeout",
+          "cluster-slot-stats-enabled",
+          "hide-user-data-from-log",
+          "key-memory-histograms",
+          "lookahead",
+          "max-new-connections-per-cycle",
+          "max-new-tls-connections-per-cycle",
+          "replica-full-sync-buffer-limit",
+          "slowlog-entry-max-argc",
+          "slowlog-entry-max-string-len",
+          "stream-idmp-duration",
+          "stream-idmp-maxsize" ->
+          ClusterVersion.REDIS_8;
       case "expiry-paused-until" -> ClusterVersion.EXPIRY_PAUSE;
       case "seed-compat" -> ClusterVersion.POSITIONAL_EXPIRY;
       case "auto-shards", "leader-zone" -> ClusterVersion.LOAD_REPORTS;

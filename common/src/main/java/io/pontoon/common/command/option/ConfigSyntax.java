@@ -39,7 +39,7 @@ public enum ConfigSyntax {
   /** The classes of events for which {@code A} stands. */
   private static final String ALL_EVENTS = "g$lshzxetd";
 
-  private static final String OTHER_EVENTS = "nKEm";
+  private static final String OTHER_EVENTS = "anocKEmSTIV";
 
   /** See {@link ConfigOption#normalize}. */
   String normalize(String value, String allowed, String current) {
@@ -136,10 +136,10 @@ public enum ConfigSyntax {
     String given = value.replace("A", ALL_EVENTS);
     require(
         given.chars().allMatch(letter -> known.indexOf(letter) >= 0),
-        "Invalid event class character. Use 'Ag$lshzxeKEtmdn'.");
+        "Invalid event class character. Use 'Ag$lshzxeKEtmdnocaSTIV'.");
     StringBuilder ordered = new StringBuilder();
     known.chars().filter(letter -> given.indexOf(letter) >= 0).forEach(ordered::appendCodePoint);
-    return ordered.toString().replace(ALL_EVENTS, "A");
+    return ordered.toString().replace(ALL_EVENTS, "A").replace("Aa", "A");
   }
 
   /** Classes that are not named keep their limits. */

@@ -27,6 +27,7 @@ final class JsonDecoder extends Task {
 
   private final JsonScanner scanner;
   private final int depthMax;
+  private final boolean marksArrays;
   private Expected expected = Expected.VALUE;
   private PartialTable open;
   private Object result;
@@ -39,6 +40,7 @@ final class JsonDecoder extends Task {
       throw LuaError.ofLibrary("JSON parser does not support UTF-16 or UTF-32");
     }
     scanner = new JsonScanner(meter, text, settings.decodeInvalid == JsonSettings.Choice.ON);
+    marksArrays = settings.markArrays == JsonSettings.Choice.ON;
     depthMax = Math.min(settings.decodeDepth, BaseLibrary.RESULTS_MAX);
   }
 
@@ -103,6 +105,9 @@ final class JsonDecoder extends Task {
 
   private Expected close() {
     LuaTable table = open.table;
+    if (marksArrays && open.isList) {
+      table.setMetatable(JsonLibrary.ARRAY_METATABLE);
+    }
     open = open.outer;
     return complete(table);
   }

@@ -98,6 +98,13 @@ final class JsonEncoder extends Task {
     if (open.size() >= Math.min(settings.encodeDepth, BaseLibrary.RESULTS_MAX)) {
       throw LuaError.ofLibrary("Cannot serialise, excessive nesting (" + (open.size() + 1) + ")");
     }
+    if (settings.knowsArrayMarks
+        && table.metatable() instanceof LuaTable meta
+        && Values.isTrue(meta.get(JsonLibrary.ARRAY_MARK))) {
+      open.push(TableCursor.items(table, table.length()));
+      out.add('[');
+      return;
+    }
     int length = TableCursor.largestIndex(table);
     boolean sparse =
         settings.sparseRatio > 0

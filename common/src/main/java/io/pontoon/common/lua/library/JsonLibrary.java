@@ -10,7 +10,11 @@ import java.util.function.BiFunction;
 
 /** {@code cjson}, as Lua CJSON 2.1.0. */
 final class JsonLibrary {
-  static final LuaTable TABLE = sharedModule();
+  static final String ARRAY_MARK = "__is_cjson_array";
+  static final LuaTable ARRAY_METATABLE =
+      new Library("cjson array").value(ARRAY_MARK, true).build();
+  static final LuaTable TABLE = sharedModule(false);
+  static final LuaTable WITH_ARRAY_MARKS = sharedModule(true);
 
   private JsonLibrary() {}
 
@@ -21,7 +25,7 @@ final class JsonLibrary {
   }
 
   private static void defineFunctions(
-      BiConsumer<String, BiFunction<JsonSettings, Arguments, Object>> define) {
+      boolean marks, BiConsumer<String, BiFunction<JsonSettings, Arguments, Object>> define) {
     define.accept("encode", JsonEncoder::new);
     define.accept("decode", JsonDecoder::new);
     define.accept("encode_sparse_array", JsonSettings::encodeSparseArray);
@@ -31,26 +35,32 @@ final class JsonLibrary {
     define.accept("encode_keep_buffer", JsonSettings::encodeKeepBuffer);
     define.accept("encode_invalid_numbers", JsonSettings::encodeInvalidNumbers);
     define.accept("decode_invalid_numbers", JsonSettings::decodeInvalidNumbers);
-    define.accept("new", (_, args) -> newModule(args.meter()));
+    define.accept("new", (_, args) -> newModule(args.meter(), marks));
+    if (marks) {
+      define.accept("decode_array_with_array_mt", JsonSettings::decodeArrayWithArrayMt);
+    }
   }
 
-  private static LuaTable sharedModule() {
+  private static LuaTable sharedModule(boolean marks) {
     Library module = new Library("cjson");
     defineConstants(module::value);
     defineFunctions(
-        (name, body) -> module.function(name, args -> body.apply(settingsOfRun(args), args)));
+        marks,
+        (name, body) ->
+            module.function(name, args -> body.apply(settingsOfRun(args, marks), args)));
     return module.build();
   }
 
-  private static JsonSettings settingsOfRun(Arguments args) {
-    return args.machine().libraryState(JsonSettings.class, JsonSettings::new);
+  private static JsonSettings settingsOfRun(Arguments args, boolean marks) {
+    return args.machine().libraryState(JsonSettings.class, () -> new JsonSettings(marks));
   }
 
-  private static LuaTable newModule(Meter meter) {
-    JsonSettings settings = new JsonSettings();
+  private static LuaTable newModule(Meter meter, boolean marks) {
+    JsonSettings settings = new JsonSettings(marks);
     LuaTable module = new LuaTable(meter);
     defineConstants(module::set);
     defineFunctions(
+        marks,
         (name, body) ->
             module.set(name, new Builtin(meter, null, args -> body.apply(settings, args))));
     return module;

@@ -30,6 +30,19 @@ final class JsonSettings {
   Choice encodeInvalid = Choice.OFF;
   Choice decodeInvalid = Choice.ON;
   private Choice keepBuffer = Choice.ON;
+  Choice markArrays = Choice.OFF;
+
+  /** Whether a metatable can mark a table as an array, as from cluster version 9. */
+  final boolean knowsArrayMarks;
+
+  JsonSettings(boolean knowsArrayMarks) {
+    this.knowsArrayMarks = knowsArrayMarks;
+  }
+
+  Object decodeArrayWithArrayMt(Arguments args) {
+    markArrays = choice(atMost(1, args), markArrays, Choice.ON);
+    return shown(markArrays);
+  }
 
   Object encodeSparseArray(Arguments args) {
     convertSparse = choice(atMost(3, args), convertSparse, Choice.ON);

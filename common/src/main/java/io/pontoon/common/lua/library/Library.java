@@ -16,7 +16,7 @@ public final class Library {
   }
 
   /** The base functions and all libraries, without {@code _G}. */
-  public static Library standardGlobals() {
+  public static Library standardGlobals(boolean followsRedis8) {
     return BaseLibrary.functions()
         .value("coroutine", CoroutineLibrary.TABLE)
         .value("string", StringLibrary.TABLE)
@@ -24,7 +24,7 @@ public final class Library {
         .value("math", MathLibrary.TABLE)
         .value("bit", BitLibrary.TABLE)
         .value("struct", StructLibrary.TABLE)
-        .value("cjson", JsonLibrary.TABLE)
+        .value("cjson", followsRedis8 ? JsonLibrary.WITH_ARRAY_MARKS : JsonLibrary.TABLE)
         .value("cmsgpack", MessagePackLibrary.TABLE);
   }
 

@@ -112,6 +112,7 @@ public final class RestoreCommand {
     long expireAt = expireAt();
     if (x.keyspace.expiry().hasPassed(expireAt, x.now)) {
       builder.discard();
+      x.changes.countExpiredAtOnce();
       x.changes.remove(0);
     } else {
       builder.give();

@@ -43,10 +43,15 @@ public final class FieldExpiryCommands {
     binder.bind("hgetdel", FieldExpiryCommands::getDel);
   }
 
+  private static void event(Execution x, String name, int field) {
+    x.changes.event(name, 0);
+    x.changes.field(name, field);
+  }
+
   private static long remove(Execution x, long hash, int field) {
     Args args = x.args;
     x.changes.changed(0);
-    x.changes.event("hdel", 0);
+    event(x, "hdel", field);
     return x.keyspace.hashes().remove(hash, args.array(), args.offset(field), args.length(field));
   }
 
@@ -57,7 +62,7 @@ public final class FieldExpiryCommands {
     }
     x.changes.changed(0);
     Args args = x.args;
-    x.changes.event(expireAt == NO_EXPIRY ? "hpersist" : "hexpire", 0);
+    event(x, expireAt == NO_EXPIRY ? "hpersist" : "hexpire", field);
     int offset = args.offset(field);
     return x.keyspace
         .hashes()
@@ -197,11 +202,17 @@ public final class FieldExpiryCommands {
     for (int i = 0; i < options.fields(); i++) {
       int field = options.field(i);
       if (isOver(x, options.expireAt())) {
-        hash = HashCommands.find(x, hash, field) ? remove(x, hash, field) : hash;
+        x.changes.field("hset", field);
+        if (HashCommands.find(x, hash, field)) {
+          hash = remove(x, hash, field);
+        } else if (x.settings().followsRedis8()) { // Redis sets the field, and then removes it.
+          x.changes.changed(0);
+          event(x, "hdel", field);
+        }
         continue;
       }
       if (options.expireAt() != NO_EXPIRY) {
-        x.changes.event("hexpire", 0);
+        event(x, "hexpire", field);
       }
       boolean keeps = options.keepsExpiry() && HashCommands.find(x, hash, field);
       hash = HashCommands.put(x, hash, field, keeps ? hashes.expireAt() : options.expireAt());

@@ -58,6 +58,7 @@ public final class HashCommands {
     long there =
         hash == ABSENT ? hashes.create(args.array(), args.offset(0), args.length(0)) : hash;
     x.changes.changed(0);
+    x.changes.field(x.spec().effects().event(), field);
     return hashes.put(
         there,
         args.array(),
@@ -168,7 +169,10 @@ public final class HashCommands {
     int removed = 0;
     for (int i = 1; i < args.count() && hash != ABSENT; i++) {
       hash = hashes.remove(hash, args.array(), args.offset(i), args.length(i));
-      removed += hashes.found() ? 1 : 0;
+      if (hashes.found()) {
+        removed++;
+        x.changes.field("hdel", i);
+      }
     }
     if (removed > 0) {
       x.changes.changed(0);

@@ -132,7 +132,10 @@ final class AppliedScript {
       return null;
     }
     run =
-        invocation.start(sliced == null ? MEMORY + 2 * uploaded : MEMORY_SLICED, random.nextLong());
+        invocation.start(
+            sliced == null ? MEMORY + 2 * uploaded : MEMORY_SLICED,
+            random.nextLong(),
+            x.settings().followsRedis8());
     run.permit(permissions);
     run.knowsServer(isOfVersion7);
     if (!x.acceptsNewOptions()) {
@@ -237,7 +240,7 @@ final class AppliedScript {
 
   /** Writes the command's reply; returns null, or why it cannot be called here. */
   private ScriptRefusal call(CommandSpec spec, Args args) {
-    String error = invocation.refusal(spec, args);
+    String error = invocation.refusal(run, spec, args);
     if (error != null) {
       x.reply.error(error);
     } else if (spec.denyOom() && !mayGrow) {

@@ -8,6 +8,7 @@ import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.CompoundCommand;
 import io.pontoon.common.command.GatheredCommand;
 import io.pontoon.common.command.wire.CommandCodec;
+import io.pontoon.common.message.EventClass;
 import io.pontoon.common.message.Notice;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.ring.Database;
@@ -144,7 +145,8 @@ public final class ValueCommands {
       on.settings().extendedCommands(x.settings().extendedCommands());
       on.settings().moduleTypes(x.settings().moduleTypes());
       on.settings().followsRedis8(x.settings().followsRedis8());
-      on.events(EventBuffer.recording());
+      on.events(EventBuffer.recording(x.settings().current()));
+      on.settings().streamLimits(x.settings().streamLimits());
       on.now = x.now;
       on.seed = x.seed;
       for (int i = 1; i + 1 < args.count(); i += 2) {
@@ -250,7 +252,7 @@ public final class ValueCommands {
     for (Notice.KeyEvent event : events) {
       x.reply.bulk(
           Database.named(event.database(), event.key().getBytes(StandardCharsets.ISO_8859_1)));
-      x.reply.bulk(Integer.toString(event.classes()));
+      x.reply.bulk(Integer.toString(event.classes() & ~EventClass.CHANNELS));
       x.reply.bulk(event.event());
     }
   }

@@ -77,6 +77,7 @@ public final class NameCommands {
       return;
     }
     x.announcePass(x.keyspace.memory().roughBytes(entry));
+    x.changes.replacing(to);
     if (x.parser.isStandIn(0)) {
       x.keyspace.copies().rename(entry, to, 0, to.length, x.seed); // it is a copy already
     } else {

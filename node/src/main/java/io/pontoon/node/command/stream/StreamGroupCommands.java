@@ -54,6 +54,10 @@ final class StreamGroupCommands {
   private static final class Options {
     private boolean makesStream;
     private long entriesRead = StreamGroup.UNKNOWN;
+
+    long entriesRead(Execution x, Streams stream) {
+      return x.settings().followsRedis8() ? Math.min(entriesRead, stream.added()) : entriesRead;
+    }
   }
 
   /** Null when the error is the reply. */
@@ -134,7 +138,7 @@ final class StreamGroupCommands {
       x.reply.error("BUSYGROUP Consumer Group name already exists");
       return;
     }
-    stream.groups().create(args.bytes(GROUP), last, options.entriesRead, x.seed);
+    stream.groups().create(args.bytes(GROUP), last, options.entriesRead(x, stream), x.seed);
     x.changes.event("xgroup-create", KEY);
     x.reply.ok();
   }
@@ -149,7 +153,7 @@ final class StreamGroupCommands {
     StreamId last = x.args.is(ID, "$") ? stream.lastId() : StreamIds.bound(x, ID, 0);
     if (last != null) {
       group.lastId = last;
-      group.entriesRead = options.entriesRead;
+      group.entriesRead = options.entriesRead(x, stream);
       stream.groups().put(group, x.seed);
       x.changes.event("xgroup-setid", KEY);
       x.reply.ok();

@@ -113,10 +113,16 @@ final class StreamIdempotence {
         : entry;
   }
 
+  /** A stream takes the cluster's limits when it first needs them. */
+  static State state(Execution x, StreamProducers producers) {
+    var limits = x.settings().streamLimits();
+    return limits.isEmpty() || producers.isUsed() ? producers.state() : limits.get();
+  }
+
   /** The message was added as this entry. */
   void remember(Streams stream, StreamId entry) {
     StreamProducers producers = stream.producers();
-    State state = producers.state();
+    State state = state(x, producers);
     producers.removeBefore(state.oldestAt(x.toUnix(x.now)), REMOVED_PER_ADD);
     producers.add(new Message(producer, id, entry), state.maxSize(), x.seed);
     producers.put(state.plus(1, 0), x.seed);
@@ -180,7 +186,7 @@ final class StreamIdempotence {
     if (seconds == 0 && maxSize == 0) {
       x.reply.error("ERR At least one parameter must be specified");
     } else if (seconds >= 0 && maxSize >= 0) {
-      State before = stream.producers().state();
+      State before = state(x, stream.producers());
       State after =
           before.withLimits(
               seconds == 0 ? before.seconds() : seconds, maxSize == 0 ? before.maxSize() : maxSize);

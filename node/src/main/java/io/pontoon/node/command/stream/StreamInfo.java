@@ -57,7 +57,7 @@ final class StreamInfo {
       return;
     }
     long count = options == 3 && x.parser.number >= 0 ? x.parser.number : COUNT;
-    boolean hasProducers = stream.producers().isUsed();
+    boolean hasProducers = stream.producers().isUsed() || showsAllFields(x);
     x.reply.map((full ? 9 : 10) + (hasProducers ? 6 : 0));
     number(x, "length", stream.length());
     number(x, "radix-tree-keys", stream.length() == 0 ? 0 : stream.parts());
@@ -81,9 +81,16 @@ final class StreamInfo {
     }
   }
 
-  /** Shown only for streams that use the feature, so other replies keep their form. */
+  /**
+   * Older releases of go-redis reject unknown fields, so those of Redis 8 appear only in a stream
+   * that uses them, or in a cluster that has set an option for them.
+   */
+  private static boolean showsAllFields(Execution x) {
+    return x.settings().streamLimits().isPresent();
+  }
+
   private static void producers(Execution x, StreamProducers producers) {
-    StreamProducers.State state = producers.state();
+    StreamProducers.State state = StreamIdempotence.state(x, producers);
     Set<ByteBuffer> names = new TreeSet<>();
     long[] ids = {0};
     producers.visit(
@@ -226,13 +233,14 @@ final class StreamInfo {
       return false;
     }
     long released = groups.released(group);
-    x.reply.map(released > 0 ? 8 : 7);
+    boolean showsReleased = released > 0 || showsAllFields(x);
+    x.reply.map(showsReleased ? 8 : 7);
     x.reply.bulk("name");
     x.reply.bulk(group.name());
     text(x, "last-delivered-id", group.lastId);
     read(x, lag, group);
     number(x, "pel-count", groups.pending(group));
-    if (released > 0) {
+    if (showsReleased) {
       number(x, "nacked-count", released);
     }
     List<StreamPending> pending = new ArrayList<>();

@@ -184,9 +184,9 @@ public final class StreamReads {
       return fail(
           "ERR Unbalanced "
               + x.spec().quoted()
-              + " list of streams: for each stream key an ID or '"
-              + (byGroup ? ">" : "$")
-              + "' must be specified.");
+              + " list of streams: for each stream key an ID"
+              + (byGroup ? " or '>'" : x.settings().followsRedis8() ? ", '+', or '$'" : " or '$'")
+              + " must be specified.");
     }
     return !byGroup || group >= 0 || fail("ERR Missing GROUP option for XREADGROUP");
   }

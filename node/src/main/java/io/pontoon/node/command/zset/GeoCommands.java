@@ -4,6 +4,7 @@ import static io.pontoon.node.command.Execution.WRONG_TYPE;
 import static io.pontoon.node.store.index.ValueType.SORTED_SET;
 
 import io.pontoon.common.resp.Args;
+import io.pontoon.common.resp.DoubleText;
 import io.pontoon.node.command.Binder;
 import io.pontoon.node.command.Doubles;
 import io.pontoon.node.command.Errors;
@@ -83,6 +84,10 @@ public final class GeoCommands {
   }
 
   private static void replyCoordinate(Execution x, double value) {
+    if (x.settings().followsRedis8()) {
+      x.reply.number(DoubleText.of(value));
+      return;
+    }
     BigDecimal rounded = new BigDecimal(value).setScale(COORDINATE_DIGITS, RoundingMode.HALF_EVEN);
     x.reply.number(rounded.stripTrailingZeros().toPlainString());
   }

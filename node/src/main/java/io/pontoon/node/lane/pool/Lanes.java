@@ -138,7 +138,7 @@ public final class Lanes {
     List<ReplicaStatus> replicas = new ArrayList<>();
     MemoryLimit memory = array[0].parts().memory();
     NodeData data =
-        new NodeData(0, 0, 0, 0, memory.usedBytes(), memory.max(), startedMicros, machineBytes);
+        new NodeData(0, 0, 0, 0, memory.usedBytes(), memory.max(), startedMicros, machineBytes, 0);
     for (Lane lane : array) {
       LaneReport report = lane.report();
       replicas.addAll(report.replicas());

@@ -13,6 +13,7 @@ import io.pontoon.router.cluster.reply.ReplySink;
 import io.pontoon.router.read.Consistency;
 import io.pontoon.router.request.BlockedClient;
 import io.pontoon.router.request.BlockedMoves;
+import io.pontoon.router.request.ClientCensus;
 import io.pontoon.router.request.ClientContext;
 import io.pontoon.router.request.ClientSession;
 import io.pontoon.router.request.PendingReply;
@@ -180,6 +181,11 @@ final class BlockedCommand implements BlockedClient.Waiting, StartQueue.Starter 
   /** Whether it has its result, or needs none. */
   private boolean isOver() {
     return phase == Phase.DELIVER || phase == Phase.ENDED;
+  }
+
+  @Override
+  public void addTo(ClientCensus census) {
+    census.addWait(request);
   }
 
   /** Sends the whole command to the group that has all its keys. */

@@ -1,5 +1,6 @@
 package io.pontoon.router.command.script;
 
+import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.script.Invocation;
 import io.pontoon.router.cluster.reply.Failure;
 import io.pontoon.router.request.Request;
@@ -52,6 +53,11 @@ final class CallStep extends ScriptStep {
 
   @Override
   GroupRequest groupRequest(boolean reserved) {
+    var calls = invocation().script().plainCalls();
+    var tracking = request.client().tracking();
+    if (tracking != null && (calls == null || !calls.stream().allMatch(CommandSpec::isWrite))) {
+      tracking.sendsScript(request.spec(), request.args());
+    }
     ScriptContext context = context(request.client().clusterClient().table());
     return scripts.routing().request(invocation(), request.args(), target, context, reserved);
   }

@@ -135,6 +135,9 @@ final class ScriptResult implements ScriptCaller, ReplySink {
   @Override
   public void runsInSlices(GroupRequest request) {
     writes.add(request.row(), request.args());
+    if (client.tracking() != null) {
+      client.tracking().sendsScript(request.row(), request.args());
+    }
   }
 
   @Override

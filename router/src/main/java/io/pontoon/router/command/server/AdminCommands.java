@@ -9,6 +9,7 @@ import io.pontoon.router.cluster.ClusterStatus;
 import io.pontoon.router.cluster.reply.ReplySink;
 import io.pontoon.router.command.cluster.MigrationReply;
 import io.pontoon.router.read.Consistency;
+import io.pontoon.router.request.ClientCensus;
 import io.pontoon.router.request.ClientContext;
 import io.pontoon.router.request.LocalCommand;
 import io.pontoon.router.request.LocalCommands;
@@ -216,9 +217,28 @@ final class AdminCommands {
       words.add(args.text(i));
     }
     Set<String> sections = InfoReply.sections(words);
-    LocalCommand report = (same, caller, writer, reply) -> report(sections, caller, writer, reply);
+    LocalCommand report =
+        (same, caller, writer, reply) -> countClients(sections, caller, writer, reply);
     return (InfoReply.countsCommands(sections) ? LocalCommand.inOrder(report) : report)
         .run(args, client, to, sink);
+  }
+
+  private boolean countClients(
+      Set<String> sections, ClientContext client, RespWriter to, ReplySink sink) {
+    if (!sections.contains("clients")) {
+      return report(sections, client, to, sink);
+    }
+    RespWriter own = new RespWriter(512).protocol(client.state().resp3);
+    ClientCensus.take(
+        client.loop(),
+        fields -> {
+          client.loop().wake();
+          facts.statistics().census.set(fields);
+          if (report(sections, client, own, sink)) {
+            sink.onReply(own.array(), 0, own.length());
+          }
+        });
+    return false;
   }
 
   private boolean report(

@@ -242,13 +242,17 @@ final class ClientCommands {
       to.error("ERR timeout is not an integer or out of range");
     } else if (millis.getAsLong() < 0) {
       to.error("ERR timeout is negative");
-    } else if (millis.getAsLong() > PAUSE_MILLIS_MAX) {
+    } else if (millis.getAsLong() > Long.MAX_VALUE / 2) {
       to.error("ERR timeout is out of range");
     } else {
       caller
           .loop()
           .clients()
-          .pause(caller.loop(), millis.getAsLong(), all, () -> answer("+OK", sink));
+          .pause(
+              caller.loop(),
+              Math.min(millis.getAsLong(), PAUSE_MILLIS_MAX),
+              all,
+              () -> answer("+OK", sink));
       return false;
     }
     return true;

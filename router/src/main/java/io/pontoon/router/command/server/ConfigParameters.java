@@ -149,7 +149,9 @@ final class ConfigParameters {
     shared.keySet().removeIf(name -> !ConfigOption.find(name).scope().isOfCluster());
     for (String name : values.keySet()) {
       ConfigOption option = ConfigOption.find(name);
-      boolean tooNew = routes == null || routes.map().effectiveVersion() < option.clusterVersion();
+      boolean tooNew =
+          routes == null
+              || routes.map().effectiveVersion() < option.clusterVersion(values.get(name));
       if (tooNew
           && shared.containsKey(name)
           && !shared.remove(name, value(option))

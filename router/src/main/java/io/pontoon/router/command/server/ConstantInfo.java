@@ -13,7 +13,7 @@ final class ConstantInfo {
           """
           redis_git_sha1:00000000 redis_git_dirty:0 redis_build_id:0 multiplexing_api:netty
           gcc_version:0.0.0 process_supervised:no executable:pontoon config_file:
-          io_threads_active:0
+          io_threads_active:0 monotonic_clock:JVM atomicvar_api:VarHandle
           """,
           "clients",
           """
@@ -29,7 +29,12 @@ final class ConstantInfo {
           mem_not_counted_for_evict:0 mem_replication_backlog:0 mem_total_replication_buffers:0
           mem_clients_slaves:0 mem_clients_normal:0 mem_cluster_links:0 mem_aof_buffer:0
           mem_allocator:libc active_defrag_running:0 lazyfree_pending_objects:0
-          lazyfreed_objects:0
+          lazyfreed_objects:0 allocator_muzzy:0 used_memory_vm_eval:0 used_memory_scripts_eval:0
+          used_memory_vm_functions:0 used_memory_vm_total:0 used_memory_vm_total_human:0B
+          used_memory_functions:0 mem_replica_full_sync_buffer:0 mem_clients_normal_shared:0
+          mem_clients_normal_unshared:0 mem_overhead_db_hashtable_rehashing:0
+          mem_cluster_slot_migration_output_buffer:0 mem_cluster_slot_migration_input_buffer:0
+          mem_cluster_slot_migration_input_buffer_peak:0
           """,
           "persistence",
           """
@@ -43,7 +48,7 @@ final class ConstantInfo {
           aof_last_bgrewrite_status:ok aof_rewrites:0 aof_rewrites_consecutive_failures:0
           aof_last_write_status:ok aof_last_cow_size:0 aof_current_size:0 aof_base_size:0
           aof_pending_rewrite:0 aof_buffer_length:0 aof_pending_bio_fsync:0 aof_delayed_fsync:0
-          module_fork_in_progress:0 module_fork_last_cow_size:0
+          module_fork_in_progress:0 module_fork_last_cow_size:0 rdb_saves_consecutive_failures:0
           """,
           "stats",
           """
@@ -53,6 +58,10 @@ final class ConstantInfo {
           active_defrag_misses:0 active_defrag_key_hits:0 active_defrag_key_misses:0
           total_active_defrag_time:0 current_active_defrag_time:0 unexpected_error_replies:0
           io_threaded_reads_processed:0 io_threaded_writes_processed:0
+          io_threaded_total_prefetch_batches:0 io_threaded_total_prefetch_entries:0
+          total_net_repl_input_bytes:0 total_net_repl_output_bytes:0
+          instantaneous_input_repl_kbps:0.00 instantaneous_output_repl_kbps:0.00
+          reply_buffer_shrinks:0 reply_buffer_expands:0 acl_access_denied_tls_cert:0
           """,
           "cpu",
           """

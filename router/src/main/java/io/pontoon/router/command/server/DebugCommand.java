@@ -7,11 +7,9 @@ import io.pontoon.common.resp.RespWriter;
 import io.pontoon.router.cluster.reply.ReplySink;
 import io.pontoon.router.request.ClientContext;
 import io.pontoon.router.request.LocalCommand;
+import io.pontoon.router.status.ProtocolSamples;
 import io.pontoon.router.status.ReplyValue;
-import java.nio.charset.StandardCharsets;
-import java.util.Locale;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.stream.IntStream;
 
 /**
@@ -21,7 +19,6 @@ import java.util.stream.IntStream;
 final class DebugCommand implements LocalCommand {
   private static final byte[] OK = {'+', 'O', 'K', '\r', '\n'};
   private static final long SLEEP_MILLIS_MAX = 3_600_000;
-  private static final String BIG_NUMBER = "1234567999999999999999999999999999999";
 
   private static final String HELP =
       """
@@ -33,9 +30,11 @@ final class DebugCommand implements LocalCommand {
       PROTOCOL <type>
           Answers with an example of a type of RESP3.
       RELOAD [MERGE] [NOFLUSH] [NOSAVE]
-          Does nothing; nor do LOADAOF, CHANGE-REPL-ID and QUICKLIST-PACKED-THRESHOLD.
+          Does nothing; nor do LOADAOF, PAUSE-CRON, CHANGE-REPL-ID and QUICKLIST-PACKED-THRESHOLD.
       SET-ACTIVE-EXPIRE <0|1>
           Whether expired keys are removed, in the whole cluster: the option active-expire.
+      SET-DISABLE-DENY-SCRIPTS <0|1>
+          Whether scripts may call DEBUG PROTOCOL and SLEEP at this router.
       SLEEP <seconds>
           Holds this connection, and no other.
       """;
@@ -55,13 +54,17 @@ final class DebugCommand implements LocalCommand {
       String on = ArgumentNumbers.number(args, 1).orElse(0) == 0 ? "no" : "yes";
       return config.set(Map.of("active-expire", on), caller, to, sink);
     } else if (is(args, "PROTOCOL", 1)) {
-      protocol(args.text(1).toLowerCase(Locale.ROOT), to);
+      ProtocolSamples.write(args.text(1), to);
+    } else if (is(args, "SET-DISABLE-DENY-SCRIPTS", 1)) {
+      caller.loop().clients().scripts().allowDebug(ArgumentNumbers.number(args, 1).orElse(0) != 0);
+      to.ok();
     } else if (is(args, "CHECKSUM", 0)) {
       checksum(caller, to);
     } else if (args.is(0, "RELOAD")) {
       reload(args, to);
     } else if (is(args, "LOADAOF", 0)
         || is(args, "CHANGE-REPL-ID", 0)
+        || is(args, "PAUSE-CRON", 1)
         || is(args, "QUICKLIST-PACKED-THRESHOLD", 1)) {
       to.ok();
     } else if (is(args, "HELP", 0)) {
@@ -91,45 +94,6 @@ final class DebugCommand implements LocalCommand {
     } else {
       to.error("ERR DEBUG RELOAD only supports the MERGE, NOFLUSH and NOSAVE options.");
     }
-  }
-
-  /** The values are Redis's, since tests compare with them. */
-  private static void protocol(String type, RespWriter to) {
-    switch (type) {
-      case "string" -> to.bulk("Hello World");
-      case "integer" -> to.integer(12345);
-      case "double" -> to.number("3.141");
-      case "bignum" -> lines(to, (to.resp3() ? "(" : "$" + BIG_NUMBER.length() + " ") + BIG_NUMBER);
-      case "null" -> to.nil();
-      case "array" -> lines(to, "*3 :0 :1 :2");
-      case "set" -> lines(to, (to.resp3() ? "~" : "*") + "3 :0 :1 :2");
-      case "map" -> ReplyValue.write(to, new TreeMap<>(Map.of(0, false, 1, true, 2, false)));
-      case "verbatim" -> to.verbatim("txt", "This is a verbatim\nstring");
-      case "true", "false" -> to.bool(type.equals("true"));
-      case "attrib" -> {
-        if (to.resp3()) {
-          lines(to, "|1 $14 key-popularity *2 $7 key:123 :90");
-        }
-        to.bulk("Some real reply following the attribute");
-      }
-      case "push" -> {
-        if (to.resp3()) {
-          to.bulk("Some real reply following the push reply");
-          lines(to, ">2 $16 server-cpu-usage :42");
-        } else {
-          to.error("ERR RESP2 is not supported by this command");
-        }
-      }
-      default ->
-          to.error(
-              "ERR Wrong protocol type name. Please use one of the following:"
-                  + " string|integer|double|bignum|null|array|set|map|attrib|push|verbatim|true|false");
-    }
-  }
-
-  /** Writes each word as a line. */
-  private static void lines(RespWriter to, String words) {
-    to.raw((words + " ").replace(" ", "\r\n").getBytes(StandardCharsets.US_ASCII));
   }
 
   /** Pontoon's own command. INFO raft shows the checksums when they have been computed. */

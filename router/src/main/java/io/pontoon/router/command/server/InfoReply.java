@@ -216,6 +216,7 @@ final class InfoReply {
         to,
         "blocked_clients",
         facts.counters().stream().mapToInt(CommandCounters::blockedClients).sum());
+    lines(to, facts.statistics().census.get());
     facts.messages().clientFields((name, value) -> line(to, name, value));
   }
 

@@ -3,11 +3,13 @@ package io.pontoon.router.request.state;
 import io.pontoon.common.acl.Permissions;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.config.choice.CommandOrder;
+import io.pontoon.common.resp.Args;
 import io.pontoon.router.auth.Account;
 import io.pontoon.router.auth.PrivateKeyspace;
 import io.pontoon.router.read.Consistency;
 import io.pontoon.router.read.LastRead;
 import io.pontoon.router.read.SessionIndexes;
+import java.util.function.ObjIntConsumer;
 import java.util.function.Supplier;
 
 /** Settings, names and counters of one client connection. Used on the connection's loop. */
@@ -73,6 +75,9 @@ public final class ClientState {
   public int database;
 
   public Supplier<Listening> listening = () -> Listening.NONE;
+
+  /** Takes each part of a transaction of this client alone, and its group. */
+  public ObjIntConsumer<Args> onPartSent = (_, _) -> {};
 
   public boolean noEvict;
   public boolean noTouch;

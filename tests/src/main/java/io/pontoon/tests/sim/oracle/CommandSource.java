@@ -136,10 +136,18 @@ final class CommandSource {
     return calls;
   }
 
+  /** The oracle has today's replies, which differ from version 8's for some commands. */
+  private static boolean isAsInVersion8(List<String> words) {
+    boolean isUnbalanced =
+        words.getFirst().equalsIgnoreCase("XREAD")
+            && (words.size() - words.indexOf("STREAMS")) % 2 == 0;
+    return !isUnbalanced && !words.contains("WITHCOORD") && !words.contains("ENTRIESREAD");
+  }
+
   Call next(int database) {
     CommandSpec row = nextRow();
     while (clusterVersion < ClusterVersion.VALIDATED_NILS
-        && row.name().matches("object\\|(idletime|freq)")) {
+        && row.name().matches("object\\|(idletime|freq)|geopos")) {
       row = nextRow();
     }
     while (true) {
@@ -151,6 +159,7 @@ final class CommandSource {
       }
       if (row.accepts(words.size() - 1)
           && isPredictable(words)
+          && (clusterVersion >= ClusterVersion.REDIS_8 || isAsInVersion8(words))
           && (!sorts || !sortRows.contains(row) || hasPattern(words))) {
         return Call.of(database, words);
       }

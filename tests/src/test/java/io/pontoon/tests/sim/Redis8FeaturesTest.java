@@ -1,0 +1,51 @@
+package io.pontoon.tests.sim;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.pontoon.common.config.NodeConfig;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** The additions of Redis 8 that depend on the cluster's version, settings or clock. */
+@Tag("integration")
+final class Redis8FeaturesTest extends Scenario {
+  private void checkHas(String line, String part) {
+    String reply = call(line);
+    assertTrue(reply.contains(part), reply);
+  }
+
+  @Test
+  void version8KeepsItsRules() {
+    start(1, config -> config.with(NodeConfig.CLUSTER_VERSION, 8));
+    checkHas("CONFIG SET notify-keyspace-events Ko", "UPGRADE FINISH");
+    checkHas("CONFIG SET stream-idmp-maxsize 5", "UPGRADE FINISH");
+    checkHas("EVAL return(os) 1 k", "nonexistent global variable 'os'");
+    checkHas("EVAL return(os) 0", "nonexistent global variable 'os'");
+    checkHas("EVAL redis.call('wait',1,0) 1 k", "not allowed from script");
+    checkHas("EVAL redis.call('xread','block',0,'streams','k',0) 1 k", "with BLOCK option");
+    check("EVAL return(cjson.encode(setmetatable({},{__is_cjson_array=1}))) 1 k", "${}");
+    checkHas("XADD s 1 f v; XGROUP CREATE s g 1 ENTRIESREAD 50; XINFO GROUPS s", "$lag, :-49");
+  }
+
+  @Test
+  void streamsTakeTheLimitsOfTheCluster() {
+    start(2);
+    assertFalse(call("XGROUP CREATE s g 0 MKSTREAM; XINFO STREAM s FULL").contains("idmp"));
+    checkHas("CONFIG SET stream-idmp-maxsize 1; XINFO STREAM s FULL", "$nacked-count, :0");
+    checkHas("XINFO STREAM s", "$idmp-duration, :100, $idmp-maxsize, :1,");
+    check("XADD s IDMP p a * f v; XADD s IDMP p b * f v; XADD s IDMP p a * f v; XLEN s", ":3");
+  }
+
+  @Test
+  void infoCountsExpiredFieldsAndTheKeysOfClients() {
+    start(3);
+    call("HSETEX h PX 5 FIELDS 2 f 1 g 2");
+    await("expired fields", () -> call("INFO stats").contains("expired_subkeys:2"));
+    call("SET k v PXAT 1");
+    await("an expired key", () -> call("INFO stats").contains("expired_keys:1"));
+    checkHas("WATCH a b; INFO clients", "total_watched_keys:2");
+    var _ = ask(router(2), "BLPOP a b c a 0", null);
+    await("awaited keys", () -> call("INFO clients").contains("total_blocking_keys:3"));
+  }
+}

@@ -87,8 +87,8 @@ class QuerySyntaxTest {
     assertEquals(altered, IndexDefinition.parse(altered.words()));
     assertEquals("x", altered.field("y").identifier());
     assertRefused("Duplicate field in schema - t", "i SCHEMA t TEXT t TAG");
-    assertRefused("Invalid field type for field `t`", "i SCHEMA t GEOSHAPE");
-    assertEquals(define("i SCHEMA t TEXT"), define("i INDEXALL ENABLE SCHEMA t TEXT"));
+    assertRefused("Invalid field type for field `t`", "i SCHEMA t POLYGON");
+    assertEquals(define("i SCHEMA t TEXT"), define("i INDEXALL DISABLE SCHEMA t TEXT"));
     assertRefused("Invalid argument for `INDEXALL`", "i INDEXALL SCHEMA t TEXT");
     assertRefused("Fields arguments are missing", "i SCHEMA");
     assertRefused("Missing mandatory parameter", "i SCHEMA v VECTOR FLAT 2 DIM 2");

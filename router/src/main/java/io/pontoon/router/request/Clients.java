@@ -7,6 +7,7 @@ import io.pontoon.router.message.MessageMeters;
 import io.pontoon.router.request.state.ClientState;
 import io.pontoon.router.script.RunningScripts;
 import io.pontoon.router.search.Cursors;
+import io.pontoon.router.search.IndexUses;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -31,6 +32,7 @@ public final class Clients {
   private final MessageMeters messageMeters;
   private final RunningScripts scripts = new RunningScripts(Runtime.getRuntime().maxMemory());
   private final Cursors cursors = new Cursors(Runtime.getRuntime().maxMemory() / 16);
+  private final IndexUses indexUses = new IndexUses();
   private final Holdings holdings = new Holdings();
   private volatile int max;
   private volatile int silenceMax;
@@ -66,6 +68,10 @@ public final class Clients {
 
   Holdings holdings() {
     return holdings;
+  }
+
+  public IndexUses indexUses() {
+    return indexUses;
   }
 
   public Cursors cursors() {

@@ -5,6 +5,7 @@ import io.pontoon.common.resp.DoubleText;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.common.ring.Slots;
 import io.pontoon.common.search.DefinitionInfo;
+import io.pontoon.common.search.NestedReply;
 import io.pontoon.common.search.catalog.PartialInfo;
 import io.pontoon.common.search.catalog.QueryKind;
 import io.pontoon.common.search.result.IndexFigures;
@@ -15,7 +16,7 @@ import org.jspecify.annotations.NullMarked;
 /** FT.INFO: an index's definition, and its figures summed over the groups. */
 @NullMarked
 final class InfoCommand {
-  private static final int OWN_PAIRS = 9;
+  private static final int OWN_PAIRS = 11;
 
   private static final List<String> COLLECTOR_FIGURES =
       List.of(
@@ -106,7 +107,8 @@ final class InfoCommand {
             figures.vectorBytes(),
             figures.failures(),
             figures.lastError(),
-            figures.lastErrorKey())
+            figures.lastErrorKey(),
+            figures.details())
         .write(out);
     out.simple("total_indexing_time");
     out.number("0");
@@ -114,10 +116,17 @@ final class InfoCommand {
     out.integer(isIndexing ? 1 : 0);
     out.simple("percent_indexed");
     out.number(DoubleText.of(1 - (double) unindexedSlots / Slots.COUNT));
+    call.context().uses.add(call.catalog(), index.entry().id(), 0);
+    IndexUses.Count uses = call.context().uses.of(index.entry().id());
+    out.simple("number_of_uses");
+    out.integer(uses.uses());
     writeUnmeasured(out);
     writeCursors(call, index, out);
     DefinitionInfo.writeStopWords(index.definition(), out);
+    out.simple("dialect_stats");
+    NestedReply.write(uses.byDialect(), out);
     figures.writeErrors(out);
+    figures.details().writeFields(index.definition(), out);
     out.simple("pending_vectors");
     out.integer(pendingVectors);
     out.simple("aliases");
@@ -126,10 +135,9 @@ final class InfoCommand {
     call.reply(out);
   }
 
-  /** Clients expect these entries, although Pontoon counts no uses and has no index collector. */
+  /** Clients expect these entries, although Pontoon has no index collector. */
   private static void writeUnmeasured(RespWriter out) {
-    out.simple("number_of_uses");
-    out.integer(0);
+
     out.simple("cleaning");
     out.integer(0);
     out.simple("gc_stats");

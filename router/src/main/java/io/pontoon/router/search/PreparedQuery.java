@@ -20,6 +20,11 @@ import org.jspecify.annotations.NullMarked;
 record PreparedQuery(
     SearchCall call, KnownIndex index, QueryKind kind, List<String> words, Query query) {
 
+  /** Call it once the groups have answered, because the handler may run again until then. */
+  void countUse() {
+    call.context().uses.add(call.catalog(), index.entry().id(), query.dialect());
+  }
+
   /** Passes on the statistics of all groups. */
   void withStatistics(Consumer<TextStatistics> then) {
     TextStatistics sum = new TextStatistics(query);
@@ -65,7 +70,10 @@ record PreparedQuery(
                         kind,
                         complete,
                         statistics.encode(),
-                        parts -> then.accept(parts, statistics.warnings(query)))));
+                        parts -> {
+                          countUse();
+                          then.accept(parts, statistics.warnings(query));
+                        })));
   }
 
   void survey(Survey survey, TextStatistics statistics, Consumer<List<byte[]>> then) {

@@ -34,8 +34,12 @@ final class QueryCommands {
     request.query().checkFormat(call.caller().resp3());
     PreparedQuery query =
         new PreparedQuery(call, index, QueryKind.SEARCH, request.words(), request.query());
-    Consumer<SearchRequest> run =
-        complete -> new Search(call, index, complete, out -> then.accept(query, out)).nextRound();
+    Consumer<RespWriter> answer =
+        out -> {
+          query.countUse();
+          then.accept(query, out);
+        };
+    Consumer<SearchRequest> run = complete -> new Search(call, index, complete, answer).nextRound();
     if (request.query().needsTopScore()) {
       query.withStatistics(
           statistics ->

@@ -23,6 +23,7 @@ public final class SearchContext {
   final CommandTable table;
   final TransactionLoop loop;
   final Cursors cursors;
+  final IndexUses uses;
   final Randomness randomness;
   final CatalogCache catalog;
   final TemporaryIndexes temporary;
@@ -45,12 +46,14 @@ public final class SearchContext {
       CommandTable table,
       TransactionLoop loop,
       Cursors cursors,
+      IndexUses uses,
       Randomness randomness,
       LongSupplier unixMillis,
       Consumer<PlannedTransaction> transactions) {
     this.table = table;
     this.loop = loop;
     this.cursors = cursors;
+    this.uses = uses;
     this.randomness = randomness;
     this.unixMillis = unixMillis;
     this.catalog = new CatalogCache(table, loop);

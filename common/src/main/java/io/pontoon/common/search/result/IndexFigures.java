@@ -24,8 +24,10 @@ public record IndexFigures(
     long vectorBytes,
     long failures,
     String lastError,
-    String lastErrorKey) {
-  public static final IndexFigures NONE = new IndexFigures(0, 0, 0, 0, 0, 0, "", "");
+    String lastErrorKey,
+    IndexDetails details) {
+  public static final IndexFigures NONE =
+      new IndexFigures(0, 0, 0, 0, 0, 0, "", "", IndexDetails.NONE);
 
   /** The number of entries that {@link #write} and {@link #writeErrors} add to a map. */
   public static final int PAIRS = 21;
@@ -42,7 +44,8 @@ public record IndexFigures(
         in.nextVarint(),
         in.nextVarint(),
         ByteStrings.read(in),
-        ByteStrings.read(in));
+        ByteStrings.read(in),
+        IndexDetails.read(in));
   }
 
   public byte[] encode() {
@@ -53,6 +56,7 @@ public record IndexFigures(
     }
     ByteStrings.write(lastError, out);
     ByteStrings.write(lastErrorKey, out);
+    details.write(out);
     return out.toBytes();
   }
 
@@ -67,7 +71,8 @@ public record IndexFigures(
         Math.round(share * vectorBytes),
         theirFailures,
         lastError,
-        lastErrorKey);
+        lastErrorKey,
+        details.share(share, (double) theirFailures / Math.max(1, failures)));
   }
 
   public IndexFigures plus(IndexFigures other) {
@@ -80,29 +85,28 @@ public record IndexFigures(
         vectorBytes + other.vectorBytes,
         failures + other.failures,
         failed.lastError,
-        failed.lastErrorKey);
+        failed.lastErrorKey,
+        details.plus(other.details));
   }
 
-  /**
-   * Writes Redis's entries in Redis's order, because some clients read them by position. All memory
-   * other than vectors counts as the inverted index, so the sizes of Redis's other tables are 0.
-   */
+  /** Writes Redis's entries in Redis's order, because some clients read them by position. */
   public void write(RespWriter out) {
     count("num_docs", documents, out);
     count("max_doc_id", documents, out);
     count("num_terms", terms, out);
     count("num_records", records, out);
-    ratio("inverted_sz_mb", invertedBytes / MEGABYTE, out);
+    long others = details.bytes().values().stream().mapToLong(Long::longValue).sum();
+    ratio("inverted_sz_mb", Math.max(0, invertedBytes - others) / MEGABYTE, out);
     ratio("vector_index_sz_mb", vectorBytes / MEGABYTE, out);
     count("total_inverted_index_blocks", 0, out);
-    ratio("offset_vectors_sz_mb", 0, out);
-    ratio("doc_table_size_mb", 0, out);
-    ratio("sortable_values_size_mb", 0, out);
-    ratio("key_table_size_mb", 0, out);
-    ratio("tag_overhead_sz_mb", 0, out);
-    ratio("text_overhead_sz_mb", 0, out);
+    part(IndexDetails.OFFSETS, out);
+    part(IndexDetails.DOCUMENTS, out);
+    part(IndexDetails.SORTABLES, out);
+    part(IndexDetails.KEYS, out);
+    part(IndexDetails.TAGS, out);
+    part(IndexDetails.WORDS, out);
     ratio("total_index_memory_sz_mb", (invertedBytes + vectorBytes) / MEGABYTE, out);
-    ratio("geoshapes_sz_mb", 0, out);
+    part(IndexDetails.SHAPES, out);
     ratio("records_per_doc_avg", documents == 0 ? 0 : (double) records / documents, out);
     ratio("bytes_per_record_avg", records == 0 ? 0 : (double) invertedBytes / records, out);
     ratio("offsets_per_term_avg", 0, out);
@@ -112,12 +116,15 @@ public record IndexFigures(
 
   public void writeErrors(RespWriter out) {
     out.simple("Index Errors");
-    out.map(3);
-    count("indexing failures", failures, out);
-    out.simple("last indexing error");
-    out.bulk(failures == 0 ? "N/A" : lastError);
-    out.simple("last indexing error key");
-    out.bulk(failures == 0 ? "N/A" : lastErrorKey);
+    out.map(4);
+    new IndexDetails.OfField(0, failures, lastError, lastErrorKey).writeErrors(out);
+    // Redis gives up a backfill when memory is short; here it is never given up.
+    out.simple("background indexing status");
+    out.simple("OK");
+  }
+
+  private void part(String name, RespWriter out) {
+    ratio(name, details.bytes().getOrDefault(name, 0L) / MEGABYTE, out);
   }
 
   private static void count(String name, long value, RespWriter out) {

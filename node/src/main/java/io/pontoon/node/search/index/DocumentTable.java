@@ -72,6 +72,14 @@ public final class DocumentTable {
     return keys.end();
   }
 
+  long rowBytes() {
+    return (long) ROW_BYTES * size();
+  }
+
+  long keyBytes() {
+    return keys.stringBytes();
+  }
+
   public Bits live() {
     return keys.used();
   }

@@ -4,6 +4,7 @@ import io.pontoon.common.search.ByteStrings;
 import io.pontoon.common.search.Field;
 import io.pontoon.common.search.Field.Flag;
 import io.pontoon.common.search.FieldType;
+import io.pontoon.common.search.result.IndexDetails;
 import io.pontoon.node.search.shape.ShapeIndex;
 import io.pontoon.node.search.table.Bits;
 import io.pontoon.node.search.table.TableMemory;
@@ -12,6 +13,7 @@ import io.pontoon.node.search.vector.VectorIndex;
 import io.pontoon.node.search.vector.VectorOptions;
 import io.pontoon.node.search.vector.VectorType;
 import java.util.Deque;
+import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -69,6 +71,12 @@ public final class FieldIndex {
 
   public @Nullable Bits missing() {
     return missing;
+  }
+
+  void addBytes(Map<String, Long> parts) {
+    parts.merge(IndexDetails.TAGS, tags == null ? 0 : tags.terms().textBytes(), Long::sum);
+    parts.merge(IndexDetails.SORTABLES, sortTexts == null ? 0 : sortTexts.bytes(), Long::sum);
+    parts.merge(IndexDetails.SHAPES, shapes == null ? 0 : shapes.bytes(), Long::sum);
   }
 
   long records() {

@@ -6,6 +6,7 @@ import io.pontoon.common.search.FieldType;
 import io.pontoon.common.search.IndexDefinition;
 import io.pontoon.common.search.SearchException;
 import io.pontoon.common.search.expression.Condition;
+import io.pontoon.common.search.result.IndexDetails;
 import io.pontoon.common.search.result.IndexFigures;
 import io.pontoon.common.search.text.WordForms;
 import io.pontoon.node.search.document.DocumentReader;
@@ -21,6 +22,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -53,6 +55,7 @@ public final class IndexContents implements AutoCloseable {
 
   private long updateBytes;
   private long changes;
+  private final Map<String, IndexDetails.OfField> failedFields = new TreeMap<>();
   private long failures;
   private String lastError = "";
   private String lastErrorKey = "";
@@ -240,7 +243,34 @@ public final class IndexContents implements AutoCloseable {
         vectorBytes(),
         failures,
         lastError,
-        lastErrorKey);
+        lastErrorKey,
+        details());
+  }
+
+  private IndexDetails details() {
+    IndexDetails details = new IndexDetails(new TreeMap<>(), new TreeMap<>(failedFields));
+    details.bytes().put(IndexDetails.DOCUMENTS, documents.rowBytes());
+    details.bytes().put(IndexDetails.KEYS, documents.keyBytes());
+    details.bytes().put(IndexDetails.OFFSETS, text.recordBytes());
+    details.bytes().put(IndexDetails.WORDS, text.terms().textBytes());
+    fields.forEach(field -> field.addBytes(details.bytes()));
+    vectors.forEach(
+        (name, index) ->
+            details
+                .fields()
+                .merge(
+                    name,
+                    new IndexDetails.OfField(index.bytes(), 0, "", ""),
+                    IndexDetails.OfField::plus));
+    return details;
+  }
+
+  private void blame(Field field, byte[] key, SearchException cause) {
+    String name = SearchException.excerpt(ByteStrings.of(key));
+    failedFields.merge(
+        field.name(),
+        new IndexDetails.OfField(0, 1, cause.reply(), name),
+        IndexDetails.OfField::plus);
   }
 
   /** Returns some idle memory to the system; returns whether there is more. */
@@ -273,7 +303,9 @@ public final class IndexContents implements AutoCloseable {
   private @Nullable ParsedDocument parse(byte[] key, int source, StoredDocument stored) {
     try {
       boolean wanted = filter == null || filter.test(name -> property(name, key, stored));
-      return wanted ? ParsedDocument.of(definition, stored) : null;
+      return wanted
+          ? ParsedDocument.of(definition, stored, (field, e) -> blame(field, key, e))
+          : null;
     } catch (SearchException e) {
       failures++;
       documents.sources().failed(source);

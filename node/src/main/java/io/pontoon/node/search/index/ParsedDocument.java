@@ -9,6 +9,7 @@ import io.pontoon.node.search.document.StoredDocument;
 import io.pontoon.node.search.shape.Shapes;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.locationtech.jts.geom.Geometry;
@@ -43,13 +44,19 @@ record ParsedDocument(List<Values> fields, Language language, float score, List<
   }
 
   /** Reads a document; throws a {@link SearchException} if it cannot be indexed. */
-  static ParsedDocument of(IndexDefinition definition, StoredDocument stored) {
+  static ParsedDocument of(
+      IndexDefinition definition, StoredDocument stored, BiConsumer<Field, SearchException> blame) {
     List<Values> fields = new ArrayList<>(definition.fields().size());
     int tags = 0;
     int points = 0;
     for (Field field : definition.fields()) {
       boolean unused = field.has(Field.Flag.NOINDEX) && !field.has(Field.Flag.SORTABLE);
-      fields.add(unused ? Values.NONE : convert(field, stored));
+      try {
+        fields.add(unused ? Values.NONE : convert(field, stored));
+      } catch (SearchException e) {
+        blame.accept(field, e);
+        throw e;
+      }
       tags += fields.getLast().tags.size();
       checkCount(tags);
       Geometry shape = fields.getLast().shape;

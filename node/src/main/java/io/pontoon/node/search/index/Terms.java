@@ -71,6 +71,10 @@ public final class Terms {
     return dictionary.end();
   }
 
+  long textBytes() {
+    return dictionary.stringBytes();
+  }
+
   long records() {
     return records;
   }

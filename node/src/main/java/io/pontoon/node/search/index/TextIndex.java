@@ -28,6 +28,7 @@ public final class TextIndex {
   private final CellArena cells;
   private final Terms terms;
   private final Column records;
+  private long recordBytes;
 
   /** Receives the occurrences of a term in order, until it returns false. */
   @FunctionalInterface
@@ -103,6 +104,10 @@ public final class TextIndex {
     return true;
   }
 
+  long recordBytes() {
+    return recordBytes;
+  }
+
   void fit(int end) {
     records.fit(end);
   }
@@ -120,8 +125,10 @@ public final class TextIndex {
     int[] before = termsOf(records.get(document));
 
     if (before.length > 0) {
+      recordBytes -= cells.capacity(records.get(document));
       cells.free(records.get(document));
     }
+    recordBytes += cell == 0 ? 0 : cells.capacity(cell);
     records.set(document, cell);
     return terms.replace(document, before, termsOf(cell));
   }

@@ -25,6 +25,7 @@ public final class Dictionary {
 
   private final Column buckets;
   private final int rowBytes;
+  private long stringBytes;
   private int size;
   private int end;
   private int firstWordWithRoom;
@@ -66,6 +67,10 @@ public final class Dictionary {
     return end;
   }
 
+  public long stringBytes() {
+    return stringBytes;
+  }
+
   public Bits used() {
     return used;
   }
@@ -93,6 +98,7 @@ public final class Dictionary {
     int id = takeId();
     strings.set(id, memory.store(string));
     hashes.setInt(id, hash(string));
+    stringBytes += cells.capacity(strings.get(id));
     buckets.fit(++size);
     buckets.setInt(size - 1, 0);
     if (size > 1) {
@@ -115,6 +121,7 @@ public final class Dictionary {
     }
     redistribute(--size);
     buckets.fit(size);
+    stringBytes -= cells.capacity(strings.get(id));
     cells.free(strings.get(id));
     releaseId(id);
   }

@@ -18,6 +18,11 @@ final class IndexInfoTest {
   @ValueSource(
       strings = {
         "i SCHEMA a TEXT",
+        "i TEMPORARY 60 INDEXALL ENABLE LANGUAGE chinese SCHEMA a GEOSHAPE FLAT b GEOSHAPE"
+            + " INDEXMISSING",
+        "i SCHEMA v VECTOR SVS-VAMANA 6 TYPE FLOAT16 DIM 4 DISTANCE_METRIC IP w VECTOR SVS-VAMANA"
+            + " 10 TYPE FLOAT32 DIM 8 DISTANCE_METRIC L2 COMPRESSION leanvec4x8 GRAPH_MAX_DEGREE"
+            + " 41",
         "i ON HASH PREFIX 2 a: b: FILTER @n>1 LANGUAGE german SCORE 0.5 SCORE_FIELD s NOFREQS"
             + " STOPWORDS 2 x y SCHEMA t TEXT WEIGHT 2 NOSTEM WITHSUFFIXTRIE SORTABLE UNF n NUMERIC"
             + " SORTABLE NOINDEX g GEO",
@@ -33,6 +38,7 @@ final class IndexInfoTest {
     DefinitionInfo.write(definition, info);
     Reply reply = ReplyParser.ofReplication(new ByteArrayInputStream(info.toBytes())).read();
 
+    assertEquals(definition, IndexDefinition.parse(definition.words()));
     assertEquals(definition, IndexDefinition.parse(new IndexInfo(reply).words("i")));
   }
 }

@@ -64,6 +64,7 @@ public final class SearchHandlers {
                 table,
                 loop,
                 loop.clients().cursors(),
+                loop.clients().indexUses(),
                 randomness,
                 () -> loop.wallMicros() / 1000,
                 planned::run));

@@ -15,6 +15,7 @@ import io.pontoon.router.request.LocalCommand;
 import io.pontoon.router.request.LocalCommands;
 import io.pontoon.router.request.state.ClientState;
 import io.pontoon.router.scatter.FanOut;
+import io.pontoon.router.search.IndexUses;
 import io.pontoon.router.status.RouterFacts;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,11 +43,11 @@ final class AdminCommands {
   private final InfoReply info;
   private final FanOut fanOut;
 
-  AdminCommands(RouterFacts facts, FanOut fanOut) {
+  AdminCommands(RouterFacts facts, FanOut fanOut, IndexUses indexUses) {
     this.fanOut = fanOut;
     this.facts = facts;
 
-    this.info = new InfoReply(facts);
+    this.info = new InfoReply(facts, indexUses);
   }
 
   void register(LocalCommands commands) {

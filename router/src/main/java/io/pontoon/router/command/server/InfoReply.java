@@ -5,6 +5,7 @@ import io.pontoon.common.config.choice.EvictionPolicy;
 import io.pontoon.common.membership.Member;
 import io.pontoon.router.cluster.ClusterStatus;
 import io.pontoon.router.read.ReadMeters;
+import io.pontoon.router.search.IndexUses;
 import io.pontoon.router.status.ArchiveView;
 import io.pontoon.router.status.CommandCounters;
 import io.pontoon.router.status.CommandStats;
@@ -40,9 +41,11 @@ final class InfoReply {
   private static final Set<String> ALL_WORDS = Set.of("all", "everything");
 
   private final RouterFacts facts;
+  private final IndexUses indexUses;
   private final String replicationId;
 
-  InfoReply(RouterFacts facts) {
+  InfoReply(RouterFacts facts, IndexUses indexUses) {
+    this.indexUses = indexUses;
     this.facts = facts;
     this.replicationId = replicationId(facts.config().clusterName());
   }
@@ -76,6 +79,7 @@ final class InfoReply {
         sections.add("raft");
         sections.add("reads");
         sections.add("archive");
+        sections.add("search");
       }
       sections.add(name);
     }
@@ -122,6 +126,8 @@ final class InfoReply {
                 facts.replicaOf().get()));
     section(text, sections, "cpu", InfoReply::cpu);
     section(text, sections, "modules", Modules::describe);
+    section(
+        text, sections, "search", to -> indexUses.describe((name, value) -> line(to, name, value)));
     section(text, sections, "commandstats", this::commandStats);
     section(text, sections, "errorstats", this::errorStats);
     section(text, sections, "latencystats", this::latencyStats);

@@ -61,7 +61,7 @@ public final class RouterCommands {
         "ratelimit", request -> loop.admission().report(request.client(), request.reply()));
     handlers.bind("config|get", search.configGet(config::get));
     handlers.bind("config|set", search.configSet(local.handler(config::set)));
-    new AdminCommands(facts, fanOut).register(local);
+    new AdminCommands(facts, fanOut, loop.clients().indexUses()).register(local);
     local.bind("stats", new StatsReply(facts).command(loop.admission()));
     new RaftCommands(facts, loop, routing).register(handlers, local);
     new AclCommands(facts).register(local);

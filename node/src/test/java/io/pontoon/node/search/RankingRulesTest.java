@@ -111,7 +111,7 @@ class RankingRulesTest {
   void sortableTextIsFoldedAndAnEmptyOneIsAWord() {
     create("SCHEMA t TEXT INDEXEMPTY SORTABLE", "a;t;Floß", "b;t;", "c;t;flot");
     check("*", "NOCONTENT SORTBY t WITHSORTKEYS", "[3, b, $, a, $floss, c, $flot]");
-    check("%x%", "HIGHLIGHT", "[1, b, [t, <b></b>]]");
+    check("%x%", "HIGHLIGHT DIALECT 2", "[1, b, [t, <b></b>]]");
     check("flots", "NOCONTENT EXPANDER SYNONYM", "[0]");
   }
 

@@ -88,10 +88,14 @@ class ShapesAndChineseTest {
     try (IndexedGroups index = new IndexedGroups(3, "LANGUAGE chinese SCHEMA t TEXT")) {
       index.write("HSET", "a", "t", ByteStrings.encode("我們的Java學生，喜歡音樂。"));
       index.write("HSET", "b", "t", ByteStrings.encode("学生".repeat(300)) + "\u00e4\u00b8 x");
+      for (String options : List.of("NOCONTENT", "NOCONTENT DIALECT 2")) {
+        assertEquals("[1, a]", index.show(ByteStrings.encode("\"喜欢音乐\""), options));
+        assertEquals("[0]", index.show(ByteStrings.encode("\"音乐喜欢\""), options));
+      }
       assertEquals("[2]", index.show(ByteStrings.encode("學生"), "LIMIT 0 0"));
       assertEquals("[0]", index.show(ByteStrings.encode("生"), ""));
       assertEquals(
-          "[1, a, [t, 我們的<b>Java</b><b>學生</b>，喜歡<b>音樂</b>。]]",
+          "[1, a, [t, 我們的<b>Java學生</b>，喜歡<b>音樂</b>。]]",
           ByteStrings.decode(index.show(ByteStrings.encode("java 学生音乐"), "HIGHLIGHT")));
     }
   }

@@ -175,8 +175,7 @@ public final class Explanation {
         + vector.parameter()
         + "` in vector index associated with field @"
         + vector.field().name()
-        + (vector.efRuntime() > 0 ? ", EF_RUNTIME = " + vector.efRuntime() : "")
-        + (vector.epsilon() > 0 ? ", EPSILON = " + ByteStrings.shortNumber(vector.epsilon()) : "")
+        + vector.written
         + (vector.yieldsDistance() ? ", yields distance as `" + vector.distanceName() + "`" : "");
   }
 

@@ -188,16 +188,16 @@ final class FieldParser {
       lexer.next();
       return field == null ? null : operands.pattern(field, first);
     }
-    List<String> words = new ArrayList<>();
+    List<Token> words = new ArrayList<>();
     while (lexer.peek().isPlain()
         || lexer.peek().kind() == Kind.PARAMETER
         || lexer.peek().kind() == Kind.STRING) {
-      words.add(operands.value(lexer.expect(lexer.peek().kind())));
+      words.add(lexer.expect(lexer.peek().kind()));
     }
     if (words.isEmpty()) {
       throw lexer.unexpected();
     }
-    return field == null ? null : operands.tag(field, words);
+    return operands.tag(field, words);
   }
 
   private Clause range(Token name, Bound min, Bound max) {

@@ -4,6 +4,7 @@ import io.pontoon.common.search.ByteStrings;
 import io.pontoon.common.search.Field;
 import io.pontoon.common.search.FieldType;
 import io.pontoon.common.search.IndexDefinition;
+import io.pontoon.common.search.Language;
 import io.pontoon.common.search.SearchException;
 import io.pontoon.common.search.query.Operator.Origin;
 import io.pontoon.common.search.query.Token.Kind;
@@ -34,13 +35,19 @@ final class Operands {
   private final Map<String, String> params;
   private final boolean keepsStopWords;
   private final List<Operator.Pattern> patterns = new ArrayList<>();
+  final Language language;
   private int leaves;
   private int words;
   private int vectorRanges;
   private long substituted;
 
   Operands(
-      Lexer lexer, IndexDefinition definition, Map<String, String> params, boolean keepsStopWords) {
+      Lexer lexer,
+      IndexDefinition definition,
+      Map<String, String> params,
+      boolean keepsStopWords,
+      Language language) {
+    this.language = language;
     this.lexer = lexer;
     this.definition = definition;
     this.params = params;
@@ -106,13 +113,21 @@ final class Operands {
     return leaf(new Operator.Term(null, text, origin));
   }
 
-  Clause tag(Field field, List<String> written) {
+  /** The tag with these words; null for an unknown field. */
+  @Nullable Clause tag(@Nullable Field field, List<Token> tokens) {
+    List<String> written = tokens.stream().map(this::value).toList();
+    if (field == null) {
+      return null;
+    }
     String escaped = String.join(" ", written);
     if (escaped.isEmpty() && !field.has(Field.Flag.INDEXEMPTY)) {
       throw emptyNotIndexed();
     }
     Clause tag = leaf(new Operator.Term(field, normalize(field, escaped), Origin.QUOTED));
-    tag.written = written;
+    tag.written =
+        tokens.getFirst().kind() == Kind.STRING
+            ? written.stream().map(Tokenizer::unescape).toList()
+            : written;
     return tag;
   }
 

@@ -116,7 +116,8 @@ public final class QueryOptions {
   /** As {@link #parse}, but takes vectors of any size, as FT.EXPLAIN does. */
   Query parseWithoutBlobs(String text, IndexDefinition definition, boolean wantsScores) {
     Lexer lexer = new Lexer(text, dialect);
-    Operands operands = new Operands(lexer, definition, params, keepsStopWords);
+    Language stemming = language == null ? definition.language() : language;
+    Operands operands = new Operands(lexer, definition, params, keepsStopWords, stemming);
     QueryParser parser = new QueryParser(lexer, operands);
     Clause root = parser.parse();
     if (!inFields.isEmpty()) {
@@ -128,7 +129,7 @@ public final class QueryOptions {
       root = new Clause(Logic.AND, List.of(root));
       root.children.addAll(filters);
     }
-    Language stemming = language == null ? definition.language() : language;
+
     if (!verbatim && operands.hasText()) {
       new WordExpansion(definition, stemming, synonyms, expander).expand(root, null);
     }

@@ -3,6 +3,7 @@ package io.pontoon.common.search.query;
 import io.pontoon.common.search.ByteStrings;
 import io.pontoon.common.search.Field;
 import io.pontoon.common.search.FieldType;
+import io.pontoon.common.search.Language;
 import io.pontoon.common.search.SearchException;
 import io.pontoon.common.search.query.Operator.Logic;
 import io.pontoon.common.search.query.Operator.Origin;
@@ -235,7 +236,12 @@ final class QueryParser {
       if (!lexer.peek().isPlain()) {
         throw lexer.unexpected();
       }
-      add(words, Logic.PHRASE, word(Origin.QUOTED));
+      if (operands.language == Language.CHINESE) {
+        Clause parts = phrase(lexer.next().text());
+        words.addAll(parts == null ? List.of() : parts.children);
+      } else {
+        add(words, Logic.PHRASE, word(Origin.QUOTED));
+      }
     } while (!lexer.accept("\""));
     return join(Logic.PHRASE, words);
   }
@@ -245,7 +251,7 @@ final class QueryParser {
       return operands.word(text, Origin.QUOTED);
     }
     List<Clause> words = new ArrayList<>();
-    Tokenizer tokenizer = new Tokenizer(text);
+    Tokenizer tokenizer = new Tokenizer(text, operands.language);
     while (tokenizer.next()) {
       String word = tokenizer.word();
       if (!operands.isStopWord(word)) {

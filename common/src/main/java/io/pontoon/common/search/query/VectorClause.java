@@ -21,6 +21,9 @@ public final class VectorClause {
   private double epsilon;
   private boolean exact;
 
+  /** Its tuning parameters as the query has them, for FT.EXPLAIN. */
+  final StringBuilder written = new StringBuilder(0);
+
   /**
    * @param limit k if {@code nearest}, otherwise the radius
    */
@@ -106,6 +109,7 @@ public final class VectorClause {
           throw new SearchException("Invalid value () for `" + name + "`");
         }
         distanceName = value;
+        return;
       }
       case "EF_RUNTIME" -> {
         check(name, nearest && hnsw, count);
@@ -130,6 +134,7 @@ public final class VectorClause {
       case "SHARD_K_RATIO" -> check(name, nearest, number > 0 && number <= 1);
       default -> check(name, false, false);
     }
+    written.append(", ").append(name).append(" = ").append(value);
   }
 
   private void check(String name, boolean applies, boolean valid) {

@@ -71,7 +71,11 @@ final class WordExpansion {
     List<Clause> variants = new ArrayList<>();
     // A word is among its own synonyms, so it ranks above them, as in Redis.
     if (uses("SYNONYM")) {
-      variants.addAll(added(synonyms.getOrDefault(term.text(), Set.of()), fields));
+      Set<String> others = synonyms.getOrDefault(term.text(), Set.of());
+      variants.addAll(added(others, fields));
+      if (language == Language.CHINESE) {
+        others.forEach(other -> addParts(other, fields, variants));
+      }
     }
     boolean canSound = fields == null ? !sounded.isEmpty() : fields.intersects(sounded);
     if (phonetic != null && !canSound) {

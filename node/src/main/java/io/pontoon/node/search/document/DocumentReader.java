@@ -83,6 +83,13 @@ public final class DocumentReader {
     return path;
   }
 
+  /** Tells the lane's peers that the open document may keep it busy for a while. */
+  public void announceLongWork() {
+    if (effort != null) {
+      effort.announce(STEPS_MAX * LANE_STEPS_OF_STEP);
+    }
+  }
+
   /** How much more may be read of the document that was opened last. */
   public long bytesLeft() {
     return bytesLeft;
@@ -112,8 +119,8 @@ public final class DocumentReader {
   }
 
   private void charge(long more) {
-    if (effort != null && steps < ANNOUNCED_FROM && steps + more >= ANNOUNCED_FROM) {
-      effort.announce(STEPS_MAX * LANE_STEPS_OF_STEP);
+    if (steps < ANNOUNCED_FROM && steps + more >= ANNOUNCED_FROM) {
+      announceLongWork();
     }
     steps += more;
     work += more * UNITS_OF_STEP;

@@ -4,6 +4,7 @@ import io.pontoon.common.search.ByteStrings;
 import io.pontoon.common.search.Field;
 import io.pontoon.common.search.FieldType;
 import io.pontoon.common.search.IndexDefinition;
+import io.pontoon.common.search.Language;
 import io.pontoon.common.search.SearchException;
 import io.pontoon.common.search.expression.Condition;
 import io.pontoon.common.search.result.IndexDetails;
@@ -54,6 +55,7 @@ public final class IndexContents implements AutoCloseable {
   private final Deque<Work> todo = new ArrayDeque<>(0);
 
   private long updateBytes;
+  private boolean hasSeenChinese;
   private long changes;
   private final Map<String, IndexDetails.OfField> failedFields = new TreeMap<>();
   private long failures;
@@ -164,6 +166,10 @@ public final class IndexContents implements AutoCloseable {
       return;
     }
     budget.spend(parsed.shapeWork());
+    if (parsed.language() == Language.CHINESE && !hasSeenChinese) {
+      hasSeenChinese = true;
+      reader.announceLongWork(); // The first use in a process loads ICU's dictionaries.
+    }
     updateBytes = HEAP_OF_BYTE * (ParsedDocument.BYTES_MAX - reader.bytesLeft());
     changes++;
     if (documents.size() == 0) {

@@ -110,7 +110,9 @@ public final class TermCounter {
         break;
       }
       budget.spend(UNITS_OF_TERM + term.length() / 32 + wanted.cost(term) / 8);
-      long frequency = wanted.matches(term) ? visibility.frequency(terms, id, budget) : 0;
+      // Dialect 1 has no empty words.
+      boolean matches = wanted.matches(term) && (query.dialect() > 1 || !term.isEmpty());
+      long frequency = matches ? visibility.frequency(terms, id, budget) : 0;
       if (frequency > 0) {
         found.add(term);
         count(operator.tagField(), term, frequency);

@@ -169,7 +169,11 @@ final class Passages {
   private void append(int from, int to, int firstMatch, int count, StringBuilder out) {
     int at = from;
     for (int match = firstMatch; match < firstMatch + count; match++) {
-      out.append(text, at, bounds[2 * match]).append(open);
+      if (match > firstMatch && at == bounds[2 * match]) {
+        out.setLength(out.length() - close.length()); // Adjacent Chinese words share their tags.
+      } else {
+        out.append(text, at, bounds[2 * match]).append(open);
+      }
       at = bounds[2 * match + 1];
       out.append(text, bounds[2 * match], at).append(close);
     }

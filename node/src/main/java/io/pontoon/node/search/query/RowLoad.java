@@ -113,7 +113,8 @@ final class RowLoad {
       if (Double.isNaN(distance) && (i > 0 || request.query().knn() == null)) {
         continue;
       }
-      String text = ByteStrings.shortNumber(distance);
+      String text =
+          request.query().expands() ? Double.toString(distance) : ByteStrings.shortNumber(distance);
       if (request.returned().isEmpty()) {
         fields.put(name, text);
       }

@@ -64,6 +64,10 @@ public final class SlotMigrations implements KeyChangeListener {
   private record Held(int source, SlotChange.Piece piece, List<Transactions.Id> holders) {}
 
   private Set<SlotMove> moves = Set.of();
+
+  /** Whether {@link #giving} may have moves that the map no longer shows. */
+  private boolean hasNewMoves;
+
   private ClusterMap map;
   private long attempts;
   private long pausedUntil = NEVER;
@@ -119,6 +123,7 @@ public final class SlotMigrations implements KeyChangeListener {
       }
     }
     moves = mine;
+    hasNewMoves = true;
     goneAt = Long.MIN_VALUE;
   }
 
@@ -227,7 +232,14 @@ public final class SlotMigrations implements KeyChangeListener {
     if (moves.isEmpty() && giving.isEmpty() && slots.table().outgoing().isEmpty()) {
       return;
     }
-    begin(slots);
+    // A wave has hundreds of moves, which most cycles need not compare.
+    if (hasNewMoves) {
+      dropEnded();
+    }
+    if (giving.size() < moves.size()) {
+      begin(slots);
+    }
+    slots.watch(giving.isEmpty() ? null : this);
     for (Giving each : giving.values()) {
       if (!replica.runs().pins(each.copy.move().slot())) {
         goOn(each);
@@ -247,7 +259,8 @@ public final class SlotMigrations implements KeyChangeListener {
     unindexed.clear();
   }
 
-  private void begin(SlotStateMachine slots) {
+  private void dropEnded() {
+    hasNewMoves = false;
     Iterator<Giving> each = giving.values().iterator();
     while (each.hasNext()) {
       Giving given = each.next();
@@ -256,6 +269,13 @@ public final class SlotMigrations implements KeyChangeListener {
         given(given);
       }
     }
+  }
+
+  private void begin(SlotStateMachine slots) {
+    // Keys are copied by the rules of the map that moves their slot.
+    if (!slots.keyspace().rules().equals(map.rules().current())) {
+      return;
+    }
     for (SlotMove move : moves) {
       SlotOwnership.Outgoing frozen = slots.table().outgoing().get(move.slot());
       // An outdated map may still show a move that was completed before the slot came back.
@@ -263,9 +283,7 @@ public final class SlotMigrations implements KeyChangeListener {
           frozen == null
               ? slots.table().holds(move.slot()) && slots.table().since(move.slot()) < move.id()
               : frozen.move() == move.id();
-      // Keys are copied by the rules of the map that moves their slot.
-      boolean sameRules = slots.keyspace().rules().equals(map.rules().current());
-      if (here && sameRules && !giving.containsKey(move.slot())) {
+      if (here && !giving.containsKey(move.slot())) {
         long attempt = (replica.softState().term() << 20) + ++attempts;
         giving.put(
             move.slot(),
@@ -273,7 +291,6 @@ public final class SlotMigrations implements KeyChangeListener {
                 new SlotCopy(move, slots, attempt, map.version() >= ClusterVersion.RANGE_COPIES)));
       }
     }
-    slots.watch(giving.isEmpty() ? null : this);
   }
 
   /** The map shows that the slot has arrived: from now on no command need wait for it. */

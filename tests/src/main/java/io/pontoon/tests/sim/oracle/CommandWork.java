@@ -13,6 +13,8 @@ import io.pontoon.tests.sim.oracle.CommandSource.Scope;
 import io.pontoon.tests.sim.oracle.Operation.Outcome;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -50,6 +52,10 @@ public final class CommandWork {
   private @Nullable Round round;
   private @Nullable SimFailure failure;
   private long nextRoundAt;
+
+  /** The cluster versions that nodes have had during the round. */
+  private final SortedSet<Integer> versions = new TreeSet<>();
+
   private int preparing;
   private boolean isRunning;
   private boolean isStopped;
@@ -202,6 +208,8 @@ public final class CommandWork {
     OperationSource source = new OperationSource(random, commands, scripts, keys);
     round = new Round(world, random, source, ready);
     Round started = round;
+    versions.clear();
+    noteVersions(started);
     started.start(
         () -> {
           judge(keys, started);
@@ -212,7 +220,22 @@ public final class CommandWork {
         });
   }
 
+  /** A node that restarts during a round may bring an old map, so this repeats until the end. */
+  private void noteVersions(Round during) {
+    if (isRunning && during.equals(round)) {
+      noteVersions();
+      world.after(STEP, () -> noteVersions(during));
+    }
+  }
+
+  private void noteVersions() {
+    world.nodes().stream()
+        .filter(node -> node.core() != null && node.core().isInMap())
+        .forEach(node -> versions.add(node.core().map().effectiveVersion()));
+  }
+
   private void judge(RoundKeys keys, Round ended) {
+    noteVersions();
     if (ended.operations().isEmpty()) {
       return; // All its connections were lost.
     }
@@ -220,11 +243,13 @@ public final class CommandWork {
     if (world.plan().hasMemoryPressure()
         && ended.operations().stream().anyMatch(CommandWork::isUnknownScript)) {
       counts.add(Count.ROUNDS_SKIPPED_FOR_AN_UNKNOWN_SCRIPT_AT_MAXMEMORY);
+    } else if (versions.size() != 1) {
+      counts.add(Count.ROUNDS_SKIPPED_FOR_TWO_CLUSTER_VERSIONS);
     } else if (!isMisled) {
       try {
         requireService(ended);
         new Oracle(keys, ended.operations(), this::isDisrupted, world.evictions()::hasInAnyDatabase)
-            .check(counts);
+            .check(counts, versions.first());
       } catch (SimFailure failed) {
         world.say(failed::getMessage);
         failure = failed;

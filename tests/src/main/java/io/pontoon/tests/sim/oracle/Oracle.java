@@ -51,8 +51,10 @@ final class Oracle {
     this.isEvicted = isEvicted;
   }
 
-  /** Throws a {@link SimFailure} if there is no such order. */
-  void check(CommandCounts counts) {
+  /**
+   * Throws a {@link SimFailure} if there is no such order under the rules of this cluster version.
+   */
+  void check(CommandCounts counts, int clusterVersion) {
     for (Operation operation : operations) {
       Count obstacle = obstacle(operation);
       if (obstacle != null) {
@@ -63,6 +65,7 @@ final class Oracle {
           operation.mayBlock() && operations.stream().anyMatch(each -> contends(each, operation));
     }
     try (ReferenceStore store = new ReferenceStore()) {
+      store.clusterVersion(clusterVersion);
       Replay replay = new Replay(store, keys, isEvicted);
       SerialSearch search = new SerialSearch(replay, steps(), this::precedes);
       switch (search.run()) {

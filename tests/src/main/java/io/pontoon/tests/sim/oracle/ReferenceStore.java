@@ -34,6 +34,11 @@ final class ReferenceStore implements AutoCloseable {
       new Execution(
           keyspace, reply, Limits.STANDARD, watches, new BlockedCommands(), new Transactions());
 
+  /** Commands follow the rules of this cluster version from now on. */
+  void clusterVersion(int version) {
+    execution.settings().entryVersion(version);
+  }
+
   Reply execute(int database, String... words) {
     return execute(Call.of(database, words));
   }

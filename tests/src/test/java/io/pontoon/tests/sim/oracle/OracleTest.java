@@ -2,6 +2,7 @@ package io.pontoon.tests.sim.oracle;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.tests.sim.base.Reply;
 import io.pontoon.tests.sim.base.SimFailure;
 import io.pontoon.tests.sim.oracle.CommandCounts.Count;
@@ -56,7 +57,8 @@ final class OracleTest {
   private String verdict() {
     CommandCounts counts = new CommandCounts();
     try {
-      new Oracle(KEYS, history, _ -> isDisrupted, _ -> evicts).check(counts);
+      new Oracle(KEYS, history, _ -> isDisrupted, _ -> evicts)
+          .check(counts, ClusterVersion.CURRENT);
     } catch (SimFailure failure) {
       return failure.kind();
     }

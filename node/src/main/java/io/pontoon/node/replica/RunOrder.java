@@ -216,9 +216,10 @@ public final class RunOrder {
     }
     machine.runs().unapplied().changed(log);
     Reservations reservations = machine.runs().reservations();
-    boolean behind =
-        isParked(batch.session()) || (proposals.defers(batch) && !isAwaited(reservations, batch));
-    if (!behind && (!reservations.hasOpen() || isAwaited(reservations, batch))) {
+    // A repeated batch must pass too, or the session's reserved one would wait behind it.
+    boolean isReserved = reservations.isOpen(batch.session());
+    boolean behind = isParked(batch.session()) || proposals.defers(batch);
+    if (isReserved || (!behind && !reservations.hasOpen())) {
       propose(reservations, batch, body, sink);
       return;
     }
@@ -239,13 +240,9 @@ public final class RunOrder {
     parked.add(new Parked(batch.copy(), commands, sink, reservations.newest(), replica.now()));
   }
 
-  private static boolean isAwaited(Reservations reservations, ClientBatch batch) {
-    return batch.count() > 0 && reservations.awaits(batch.session(), batch.seq());
-  }
-
   private void propose(
       Reservations reservations, ClientBatch batch, ByteBuf body, BatchReply.Sink sink) {
-    boolean awaited = isAwaited(reservations, batch);
+    boolean awaited = batch.count() > 0 && reservations.awaits(batch.session(), batch.seq());
     Status status = proposals.add(batch, body, sink);
     if (awaited && status == Status.OK) {
       reservations.gathered(batch.session());
@@ -342,15 +339,17 @@ public final class RunOrder {
       Parked each = all.next();
       ClientBatch batch = each.batch();
       if (waiting.contains(batch.session())
-          || (!isAwaited(runs.reservations(), batch)
-              && (isDeferred(each) || runs.isBlocked(each.commands(), each.serial())))) {
+          || isDeferred(each)
+          || runs.isBlocked(each.commands(), each.serial())) {
         waiting.add(batch.session());
       } else {
+        assert runs.reservations().hasLinked() || !runs.isBlocked(each.commands(), Long.MAX_VALUE)
+            : "a batch passes the reservation of its key";
         all.remove();
         runs.unapplied().changed(log);
         parkedBytes -= batch.length() + ClientBatch.HEADER;
         ByteBuf body = Unpooled.wrappedBuffer(each.commands().bytes());
-        propose(runs.reservations(), batch, body, each.sink());
+        proposals.add(batch, body, each.sink());
       }
     }
   }

@@ -27,6 +27,7 @@ public final class Reservations {
   private final List<Reservation> all = new ArrayList<>();
   private long serials;
   private int open;
+  private long timeouts;
 
   private static final class Reservation {
     final ReserveRequest request;
@@ -138,6 +139,11 @@ public final class Reservations {
     return -1;
   }
 
+  /** Whether the session has an open reservation. */
+  public boolean isOpen(long session) {
+    return findOpen(session) >= 0;
+  }
+
   /** Whether an open reservation was made for this batch. */
   public boolean awaits(long session, long seq) {
     int at = findOpen(session);
@@ -185,14 +191,15 @@ public final class Reservations {
       Reservation each = all.get(i);
       if (each.index == OPEN ? now - each.since > OPEN_NANOS : each.index <= applied) {
         open -= each.index == OPEN ? 1 : 0;
+        timeouts += each.index == OPEN ? 1 : 0;
         all.remove(i);
       }
     }
   }
 
   /**
-   * The lane has executed a slow command, and read no batch meanwhile. So old reservations get
-   * their time anew, but only once, since their router may be dead.
+   * The lane has executed a slow command, and read no batch meanwhile. So the timeout of old
+   * reservations restarts, but only once, since their router may be dead.
    */
   public void renew(long now) {
     for (Reservation each : all) {
@@ -201,6 +208,26 @@ public final class Reservations {
         each.since = now;
       }
     }
+  }
+
+  /** How many reservations have ended because their batch was overdue. */
+  public long timeouts() {
+    return timeouts;
+  }
+
+  /** Whether this batch has arrived under a reservation that has not ended. */
+  public boolean covers(long session, long seq) {
+    return all.stream()
+        .anyMatch(
+            each ->
+                each.index != OPEN
+                    && each.request.session() == session
+                    && each.request.seq() <= seq);
+  }
+
+  /** Whether a reservation has more keys than its router has named. */
+  public boolean hasLinked() {
+    return all.stream().anyMatch(each -> each.keys.conflicts(Footprint.LINKED | KeyHashes.WRITE));
   }
 
   public void clear() {

@@ -189,6 +189,7 @@ public final class LockTable {
 
   /** Gives keys that are free to somebody; returns the number by which he gives them back. */
   long hold(LockRequest request) {
+    assert !request.isEverything() || holders.isEmpty() : "all keys are granted beside a holder";
     long number = nextOrder();
     hold(number, request);
     return number;

@@ -91,6 +91,21 @@ class RunOrderTest {
     assertEquals("reserve " + Status.OK, replies.getLast());
   }
 
+  /** The router has resent a batch whose reply was late, behind the request of its next round. */
+  @Test
+  void aRepeatedBatchDoesNotWaitForItsOwnSessionsReservation() {
+    set(RUNS, "run");
+    reserve(2, "k");
+    replies.clear();
+
+    set(OTHER, "later");
+    set(RUNS, "run");
+    leader.command(RUNS, 2, reply -> replies.add("next " + reply.status()), "set", "k", "next");
+    leader.settle();
+
+    assertEquals(List.of("run OK", "next OK", "later OK"), replies);
+  }
+
   @Test
   void aSlowCommandRenewsAReservationOnce() {
     set(OTHER, "later");

@@ -33,11 +33,12 @@ public final class KeyReach {
     }
   }
 
-  private final CompoundCommand compound;
+  /** The only instance, for the commands of {@link CommandTable#standard}. */
+  public static final KeyReach STANDARD = new KeyReach();
 
-  public KeyReach(CommandTable table) {
-    compound = new CompoundCommand(table);
-  }
+  private final CompoundCommand compound = new CompoundCommand(CommandTable.standard());
+
+  private KeyReach() {}
 
   /** Whether the command, with all that it holds, touches only the keys that it names. */
   public boolean isExact(CommandSpec spec, Args args) {

@@ -1,6 +1,7 @@
 package io.pontoon.node.blocked;
 
 import io.pontoon.common.command.KeyHashes;
+import io.pontoon.common.ring.Database;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -20,9 +21,11 @@ public final class LinkedKeys {
   /** Counts a command's keys up for a {@code sign} of 1, and down for -1. */
   void count(List<ByteBuffer> keys, int sign) {
     for (ByteBuffer key : keys) {
-      // Reservations before cluster version 9 include the database.
-      count(KeyHashes.access(crc, key.array(), key.arrayOffset(), key.limit(), true), sign);
       count(KeyHashes.accessByName(crc, key.array(), key.arrayOffset(), key.limit(), true), sign);
+      // Reservations before cluster version 9 include the database.
+      if (Database.hasPrefix(key.array(), key.arrayOffset(), key.limit())) {
+        count(KeyHashes.access(crc, key.array(), key.arrayOffset(), key.limit(), true), sign);
+      }
     }
   }
 

@@ -28,7 +28,6 @@ public final class Footprint {
 
   private final IntPredicate isLinked;
   private final CompoundCommand compound;
-  private final KeyReach reach;
   private final CommandSpec runUpload;
   private final KeyCursor cursor = new KeyCursor();
   private final CRC32C crc = new CRC32C();
@@ -42,7 +41,6 @@ public final class Footprint {
   public Footprint(CommandTable table, IntPredicate isLinked) {
     this.isLinked = isLinked;
     compound = new CompoundCommand(table);
-    reach = new KeyReach(table);
     runUpload = table.internal("run_upload");
   }
 
@@ -51,7 +49,9 @@ public final class Footprint {
     count = 0;
     locks =
         compound.isPart(spec) || spec.id() == runUpload.id(); // what it stands for is not known yet
-    anyKey = !reach.isExact(spec, args) && (spec.isWrite() || (flags & CommandCodec.ROUGHLY) == 0);
+    anyKey =
+        !KeyReach.STANDARD.isExact(spec, args)
+            && (spec.isWrite() || (flags & CommandCodec.ROUGHLY) == 0);
     boolean hasLinked = false;
     for (cursor.reset(spec, args); cursor.next(); ) {
       int offset = args.offset(cursor.index());

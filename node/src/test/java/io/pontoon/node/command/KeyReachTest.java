@@ -21,7 +21,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Which keys a command touches, and the assertion that holds a row to its claim. */
 final class KeyReachTest {
   private static final CommandTable TABLE = CommandTable.standard();
-  private final KeyReach reach = new KeyReach(TABLE);
 
   private static byte[][] words(String line) {
     return Stream.of(line.split(" ")).map(word -> word.getBytes(ISO_8859_1)).toArray(byte[][]::new);
@@ -63,17 +62,17 @@ final class KeyReachTest {
     assertEquals(
         Stream.ofNullable(kind).toList(),
         Arrays.stream(KeyReach.Kind.values())
-            .filter(each -> reach.has(each, TABLE.find(name), args))
+            .filter(each -> KeyReach.STANDARD.has(each, TABLE.find(name), args))
             .toList());
-    assertEquals(kind == null, reach.isExact(TABLE.find(name), args));
+    assertEquals(kind == null, KeyReach.STANDARD.isExact(TABLE.find(name), args));
   }
 
   @Test
   void aRowWithoutTheTraitMayReachAnyKey() {
     CommandSpec row = withTraits(TABLE.find("incr"), 0);
     Args args = Args.of(List.of(words("k")));
-    assertFalse(reach.isExactByName(row, args));
-    assertTrue(reach.has(KeyReach.Kind.UNDECLARED, row, args));
+    assertFalse(KeyReach.STANDARD.isExactByName(row, args));
+    assertTrue(KeyReach.STANDARD.has(KeyReach.Kind.UNDECLARED, row, args));
   }
 
   @Test

@@ -56,7 +56,6 @@ final class GroupRouting implements Routing {
   private final MoveChains moveChains;
   private final Pipelines pipelines;
   private final CompoundCommand compound;
-  private final KeyReach reach = new KeyReach(CommandTable.standard());
   private final boolean isNodePort;
   private final KeyGroups keyGroups = new KeyGroups();
 
@@ -199,7 +198,7 @@ final class GroupRouting implements Routing {
   }
 
   boolean isExact(Request request) {
-    return reach.isExact(request.spec(), request.args());
+    return KeyReach.STANDARD.isExact(request.spec(), request.args());
   }
 
   /** Whether each group can execute its part of a command or MULTI block without the others. */

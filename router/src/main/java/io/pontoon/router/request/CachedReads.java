@@ -1,7 +1,6 @@
 package io.pontoon.router.request;
 
 import io.pontoon.common.command.CommandSpec;
-import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.KeyCursor;
 import io.pontoon.common.command.KeyReach;
 import io.pontoon.common.resp.Args;
@@ -25,7 +24,6 @@ public final class CachedReads {
   private final Consistency usual;
   private final ReadMeters meters;
   private final NearCache.ForLoop near;
-  private final KeyReach reach = new KeyReach(CommandTable.standard());
   private final KeyCursor keys = new KeyCursor();
   private final RespWriter writer = new RespWriter(256);
 
@@ -173,7 +171,7 @@ public final class CachedReads {
       near.invalidateAll();
       return;
     }
-    if (!reach.isExact(spec, args)) {
+    if (!KeyReach.STANDARD.isExact(spec, args)) {
       near.outdateAll();
       return;
     }

@@ -35,14 +35,12 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 public final class ExecRouting {
   private final CompoundCommand compound;
-  private final KeyReach reach;
   private final CommandSpec time;
   private final ScriptRouting routing;
   private final KeyCursor cursor = new KeyCursor();
 
   public ExecRouting(CommandTable table, ScriptRouting routing) {
     this.compound = new CompoundCommand(table);
-    this.reach = new KeyReach(table);
     this.time = table.find("time");
     this.routing = routing;
   }
@@ -180,6 +178,6 @@ public final class ExecRouting {
 
   /** Whether the request touches only the keys that it names. */
   public boolean isExact(GroupRequest request) {
-    return reach.isExact(request.row(), request.args());
+    return KeyReach.STANDARD.isExact(request.row(), request.args());
   }
 }

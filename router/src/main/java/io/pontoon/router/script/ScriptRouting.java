@@ -141,7 +141,8 @@ public final class ScriptRouting {
    */
   public boolean mayPipeline(Invocation invocation, ScriptContext context) {
     List<byte[]> keys = invocation.keys();
-    if (!isPlain(invocation)
+    ScriptHistory history = history(invocation);
+    if (!isPlain(invocation, history)
         || invocation.script().source().length > INLINE_MAX
         || keys.isEmpty()) {
       return false;
@@ -151,16 +152,16 @@ public final class ScriptRouting {
         return false;
       }
     }
-    ScriptHistory history = history(invocation);
     return history.hasFinished()
-        && mayTravel(invocation, context)
+        && !history.isAvoided(context.now())
+        && mayEverTravel(invocation, context)
         && context.permissions().allowsEach(invocation.script().plainCalls(), keys);
   }
 
-  private boolean isPlain(Invocation invocation) {
+  private static boolean isPlain(Invocation invocation, ScriptHistory history) {
     return invocation.script().plainCalls() != null
         && invocation.words() <= PLAIN_ARGUMENTS_MAX
-        && !history(invocation).hasExceededBudget();
+        && !history.hasExceededBudget();
   }
 
   /**
@@ -187,7 +188,7 @@ public final class ScriptRouting {
         isInline ? 0 : history.isStored(group) ? ScriptRequest.STORED : ScriptRequest.STORE;
     int flags =
         source
-            | (mayBeOvertaken || isPlain(invocation) ? ScriptRequest.PIPELINED : 0)
+            | (mayBeOvertaken || isPlain(invocation, history) ? ScriptRequest.PIPELINED : 0)
             | (hasWholeGroup(invocation.readOnly(), context) ? ScriptRequest.WHOLE_GROUP : 0)
             | messageFlag(group, context);
     return new GroupRequest(

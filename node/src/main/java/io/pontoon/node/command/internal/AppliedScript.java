@@ -3,7 +3,6 @@ package io.pontoon.node.command.internal;
 import io.pontoon.common.acl.Permissions;
 import io.pontoon.common.command.CommandErrors;
 import io.pontoon.common.command.CommandSpec;
-import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.KeyCursor;
 import io.pontoon.common.command.KeyNames;
 import io.pontoon.common.command.KeyReach;
@@ -36,8 +35,6 @@ import java.util.SplittableRandom;
 final class AppliedScript {
   /** Its calls may touch so many bytes of the keyspace for each step of its budget. */
   private static final int TOUCHED_OF_STEP = 128;
-
-  private static final KeyReach REACH = new KeyReach(CommandTable.standard());
 
   private static final long REPORTED_STEPS = 250_000;
   private static final long STEPS_OF_CALL = 100;
@@ -337,7 +334,7 @@ final class AppliedScript {
 
   /** Returns null if all keys of the command are here and free. Declared keys are. */
   private ScriptRefusal checkKeys(CommandSpec spec, Args args, Args named) {
-    if (!REACH.isExactByName(spec, args)) {
+    if (!KeyReach.STANDARD.isExactByName(spec, args)) {
       return whyNotAllKeys();
     }
     for (cursor.reset(spec, args); cursor.next(); ) {

@@ -32,18 +32,16 @@ public final class LockedKeys {
       "BUSY too many commands wait for transactions in this group; not executed";
 
   private final CompoundCommand compound;
-  private final KeyReach reach;
 
   public LockedKeys(CommandTable table) {
     this.compound = new CompoundCommand(table);
-    this.reach = new KeyReach(table);
   }
 
   /** The keys of a command, each as it needs it. */
   LockRequest of(CommandSpec spec, Args args) {
     if (!spec.hasKeys() && spec.isWrite()
         || compound.isOfAllKeys(spec, args)
-        || reach.has(KeyReach.Kind.UNDECLARED, spec, args)) {
+        || KeyReach.STANDARD.has(KeyReach.Kind.UNDECLARED, spec, args)) {
       return LockRequest.ofEverything();
     }
     LockRequest request = new LockRequest();
@@ -156,7 +154,7 @@ public final class LockedKeys {
     Args args = x.args;
     if (compound.isPart(spec)
         || spec.equals(compound.trial())
-        || !reach.has(KeyReach.Kind.PATTERNS, spec, args)) {
+        || !KeyReach.STANDARD.has(KeyReach.Kind.PATTERNS, spec, args)) {
       return false;
     }
     PrefixRules rules = x.keyspace.rules();
@@ -200,7 +198,8 @@ public final class LockedKeys {
 
   /** The patterns of SORT lead to keys that it does not name, which may have uncommitted values. */
   private boolean maySeeOpenTransaction(Execution x, CommandSpec spec) {
-    return x.transactions.open() != null && reach.has(KeyReach.Kind.PATTERNS, spec, x.args);
+    return x.transactions.open() != null
+        && KeyReach.STANDARD.has(KeyReach.Kind.PATTERNS, spec, x.args);
   }
 
   /** Whether {@link #waits} would return true; changes nothing. */
@@ -224,7 +223,7 @@ public final class LockedKeys {
     if (maySeeOpenTransaction(x, spec)) {
       return !compound.isPart(spec) || x.transactions.part(partId(args)) == null;
     }
-    boolean isUndeclared = reach.has(KeyReach.Kind.UNDECLARED, spec, args);
+    boolean isUndeclared = KeyReach.STANDARD.has(KeyReach.Kind.UNDECLARED, spec, args);
     if (isUndeclared && !compound.isPart(spec)) {
       return locks.mustWait(LockRequest.ofEverything());
     }

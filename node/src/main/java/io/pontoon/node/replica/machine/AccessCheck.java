@@ -26,12 +26,10 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 final class AccessCheck {
-  private final KeyReach reach;
   private final CompoundCommand compound;
   private final int copy;
 
   AccessCheck(CommandTable table) {
-    reach = new KeyReach(table);
     compound = new CompoundCommand(table);
     copy = table.find("copy").id();
   }
@@ -40,7 +38,7 @@ final class AccessCheck {
   void run(Execution x, CommandFunction command) {
     CommandSpec spec = x.spec();
     // The end of a transaction executes the commands that its prepared part has named and locked.
-    if (compound.endsPart(spec) || !reach.isExactByName(spec, x.args)) {
+    if (compound.endsPart(spec) || !KeyReach.STANDARD.isExactByName(spec, x.args)) {
       command.run(x);
       return;
     }
@@ -48,7 +46,7 @@ final class AccessCheck {
       x.keyspace.guard(new Guard());
     }
     Guard guard = (Guard) x.keyspace.guard();
-    guard.push(spec, x.args, !reach.isExact(spec, x.args));
+    guard.push(spec, x.args, !KeyReach.STANDARD.isExact(spec, x.args));
     if (compound.isTransaction(spec) && x.args.length(0) == CompoundCommand.WATCH_ID) {
       // EXEC expires the keys of its watch, which the sweep may do to any key at any time.
       long watch = ByteBuffer.wrap(x.args.array()).getLong(x.args.offset(0));

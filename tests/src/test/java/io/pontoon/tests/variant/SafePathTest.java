@@ -1,0 +1,26 @@
+package io.pontoon.tests.variant;
+
+import static org.junit.jupiter.api.Assertions.assertNull;
+
+import io.pontoon.tests.sim.UnnamedKeyScenario;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Every row declares its keys, so a build without SORT's declaration stands for a new command. */
+@Tag("integration")
+final class SafePathTest {
+  @Test
+  void aCommandThatDeclaresNothingRespectsLocksAndReservations()
+      throws ReflectiveOperationException {
+    Variant undeclared =
+        Variant.of(
+            "SORT declares nothing",
+            "common/src/main/java/io/pontoon/common/command/KeyReach.java",
+            "spec.across() == Across.PATTERNS",
+            "false",
+            1,
+            "");
+
+    assertNull(Hunt.hunt(UnnamedKeyScenario.class.getName(), undeclared).seen());
+  }
+}

@@ -32,6 +32,7 @@ public final class Nemesis {
   private final MemberFaults members;
   private final LaneStalls laneStalls;
   private final MemoryFaults memory;
+  private final Congestion congestion;
   private boolean mostWallsWrong;
   private boolean struckDown;
   private int struck;
@@ -45,6 +46,7 @@ public final class Nemesis {
     this.members = new MemberFaults(world, this);
     this.laneStalls = new LaneStalls(world);
     this.memory = new MemoryFaults(world);
+    this.congestion = new Congestion(world);
   }
 
   /** The lowest rate that any clock may have while these faults may happen; 1 is true. */
@@ -100,7 +102,8 @@ public final class Nemesis {
     switch (fault.kind()) {
       case LOSS, DUPLICATION, DISORDER, DELAY, COMMAND_LOSS, REPLY_DUPLICATION ->
           weather(fault, chance);
-      case LAG -> network.networkQuality().commandsLag = 0.01 + 0.1 * chance.unit();
+      case LAG -> congestion.lag(chance);
+      case FULL_BUFFERS -> congestion.fillBuffers(fault, chance);
       case RESET -> reset(chance);
       case CLOG -> clog(fault, chance);
       case PARTITION -> partition(fault);

@@ -125,6 +125,15 @@ public record Plan(
         : drawn;
   }
 
+  /** Sessions expire under pipelines only if they last no longer than a group is left unused. */
+  private static NodeConfig withSessions(NodeConfig node, Settings settings, SimRandom chance) {
+    boolean races =
+        settings.pipelines() != ConnectionOrder.NONE && settings.faults().contains(FaultKind.LAG);
+    return races && chance.stream("sessions").chance(0.4)
+        ? node.with(NodeConfig.SESSION_EXPIRY, 1_000)
+        : node;
+  }
+
   private static boolean isPlacementOnly(Set<FaultKind> kinds) {
     return kinds.contains(FaultKind.MAXMEMORY) && kinds.stream().allMatch(Plan::causesNoErrors);
   }
@@ -192,7 +201,8 @@ public record Plan(
 
   /**
    * Order across groups is not checked during a disruption, so two worlds in three have few of
-   * those or none. All have more slot moves and handovers.
+   * those or none. All have more slot moves, handovers and full buffers, and most lag from the
+   * start.
    */
   private static List<Fault> pipelineFaults(Set<FaultKind> kinds, SimRandom random, long safety) {
     SimRandom own = random.stream("pipelines");
@@ -201,9 +211,12 @@ public record Plan(
     if (kinds.stream().anyMatch(Disruptions.HARMLESS::contains)) {
       faults.removeIf(fault -> !Disruptions.HARMLESS.contains(fault.kind()) && !own.chance(kept));
     }
-    Set<FaultKind> more = EnumSet.of(FaultKind.SLOTS, FaultKind.HAND_OVER);
+    Set<FaultKind> more = EnumSet.of(FaultKind.SLOTS, FaultKind.HAND_OVER, FaultKind.FULL_BUFFERS);
     more.retainAll(kinds);
     faults.addAll(Fault.draw(own, more, 500 * MILLI, safety));
+    if (kinds.contains(FaultKind.LAG) && own.chance(0.8)) {
+      faults.add(new Fault(FaultKind.LAG, 500 * MILLI, 0, own.nextLong()));
+    }
     faults.sort(Comparator.comparingLong(Fault::at));
     return List.copyOf(faults);
   }
@@ -284,7 +297,8 @@ public record Plan(
         latency,
         syncNanos,
         thinkNanos,
-        AutoShards.config(withPlacement(node, places), settings, places),
+        AutoShards.config(
+            withPlacement(withSessions(node, settings, chance), places), settings, places),
         router,
         lostAreWiped,
         zones,

@@ -18,6 +18,7 @@ final class ReplicaWatch {
   private final SimNode node;
   private final Replica replica;
   private final GroupTruth truth;
+  private final ReservationWatch reservations;
   private final Coverage.OfReplica coverage;
 
   /** Entries seen, the first of them at {@code first}, and the history up to each. */
@@ -38,6 +39,7 @@ final class ReplicaWatch {
     this.node = node;
     this.replica = replica;
     this.truth = truth;
+    this.reservations = new ReservationWatch(world, replica);
     this.coverage = world.coverage().new OfReplica(node, replica);
     if (replica.appliedIndex() > 0 && !world.promises().areBroken()) {
       startAt(replica.appliedIndex(), replica.appliedTerm());
@@ -117,6 +119,7 @@ final class ReplicaWatch {
       history = GroupTruth.extend(history, entry);
       truth.stands(node, entry, history);
       world.watch().appended(replica, entry);
+      reservations.appended(entry);
       add(entry, history);
     }
   }

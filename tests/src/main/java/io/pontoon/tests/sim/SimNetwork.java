@@ -244,6 +244,9 @@ public final class SimNetwork {
     double lags = networkQuality.lags(packet.kind());
     if (lags > 0 && chance.chance(lags)) {
       arrival += chance.magnitude(2 * MILLI, 150 * MILLI);
+    } else {
+      int receiver = from.other().processRun.process().index();
+      arrival += networkQuality.slowLink.nanos(from.processRun.process().index(), receiver);
     }
     boolean late = NetworkQuality.isOfReplicas(packet.kind()) && chance.chance(networkQuality.late);
     boolean disordered =

@@ -60,12 +60,16 @@ record Access(Verb verb, String key, String element, int millis) {
     return new Access(verb == Verb.RPUSH ? Verb.LRANGE : read, key, "");
   }
 
+  String command() {
+    return key.equals(Channel.SHARD.key()) ? "SPUBLISH" : verb.command;
+  }
+
   List<String> words() {
     if (verb == Verb.LEASE) {
       return List.of(verb.command, key, Integer.toString(millis), element);
     }
     if (writes()) {
-      return List.of(verb.command, key, element);
+      return List.of(command(), key, element);
     }
     return verb == Verb.LRANGE ? List.of(verb.command, key, "0", "-1") : List.of(verb.command, key);
   }

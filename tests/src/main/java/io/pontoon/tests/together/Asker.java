@@ -15,6 +15,11 @@ public interface Asker {
     return true;
   }
 
+  /** Whether the servers may evict keys that have a TTL. */
+  default boolean evicts() {
+    return false;
+  }
+
   /** By chance, from 0 to {@code bound}, exclusive. */
   int below(int bound);
 

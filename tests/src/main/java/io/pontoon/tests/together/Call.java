@@ -19,6 +19,11 @@ record Call(List<String> words, String summary, List<Access> accesses, boolean r
     return of(access.words(), List.of(access), false);
   }
 
+  /** A command whose reply and effect the history leaves out. */
+  static Call unchecked(String... words) {
+    return of(List.of(words), List.of(), false);
+  }
+
   static Call mget(List<Access> reads) {
     List<String> words = new ArrayList<>(List.of("MGET"));
     reads.forEach(read -> words.add(read.key()));

@@ -304,7 +304,7 @@ public final class PipelineHistory {
     /** Replies come in order, so messages are numbered in the order sent. */
     private void ended(Access access, Fate fate, String description) {
       if (access.verb() == Verb.PUBLISH) {
-        boolean guaranteed = faultless || summary.startsWith("PUBLISH");
+        boolean guaranteed = faultless || summary.startsWith(access.command());
         messages.add(
             new Message(
                 access.element(),

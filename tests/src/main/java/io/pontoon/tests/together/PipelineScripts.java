@@ -43,7 +43,22 @@ final class PipelineScripts {
   /** Such a script is undone and repeated in the router, which holds up its connection. */
   private static final int OVER_BUDGET_EVERY = 150;
 
+  /** A plain script that counts for more steps than a log entry's budget of work. */
+  private static final String SLOW =
+      "local s = string.rep('x', 64000) local t = {[s] = 1} local n for i = 1, 100 do"
+          + " n = t[s]".repeat(11)
+          + " end return {redis.call('APPEND', KEYS[1], ARGV[1])}";
+
   private int scripts;
+
+  /** A slow script that makes this {@code APPEND}, and can be part of a run over several groups. */
+  static Call slow(Access append) {
+    return new Call(
+        List.of("EVAL", SLOW, "1", append.key(), append.element()),
+        "EVAL (slow) <" + String.join(" ", append.words()) + ">",
+        List.of(append),
+        true);
+  }
 
   /**
    * A script that makes these accesses and returns their replies.
@@ -121,7 +136,7 @@ final class PipelineScripts {
         keys.add(access.key());
       }
       String key = declared ? "" + keys.size() : access.key();
-      argv.addAll(List.of(access.verb().command, key, access.element()));
+      argv.addAll(List.of(access.command(), key, access.element()));
     }
   }
 

@@ -24,8 +24,6 @@ public final class Pipelines {
   /** Every key begins with one of these. */
   public static final List<String> TAGS = List.of("{p0}", "{p1}", "{p2}", "{p3}", "{p4}", "{p5}");
 
-  public static final String CHANNEL = "pipelines";
-
   private static final List<String> QUEUE_TAGS = TAGS.subList(0, 3);
   private static final int DEPTH_MAX = 30;
 
@@ -39,6 +37,7 @@ public final class Pipelines {
   private static final int ELEMENTS_A_GENERATION = 300;
 
   private final PipelineHistory history;
+  private final Channel channel;
   private final ToIntFunction<String> groupOfKey;
   private final PipelineScripts scripts = new PipelineScripts();
   private final Map<Connection, Set<String>> loaded = new HashMap<>();
@@ -57,7 +56,8 @@ public final class Pipelines {
 
   private int elements;
 
-  public Pipelines(PipelineHistory history, ToIntFunction<String> groupOfKey) {
+  public Pipelines(PipelineHistory history, ToIntFunction<String> groupOfKey, Channel channel) {
+    this.channel = channel;
     this.history = history;
     this.groupOfKey = groupOfKey;
   }
@@ -73,6 +73,25 @@ public final class Pipelines {
       pipeline.add(client.percent(plain) ? plain(client, by, tags) : compound(client, by, tags));
     }
     return pipeline;
+  }
+
+  /** Begins a pipeline with the commands that create the missing indexes of these tags. */
+  List<List<Request>> begin(List<String> sorted) {
+    newest = new ArrayList<>();
+    return new ArrayList<>(
+        sorted.stream().filter(tag -> !isIndexed(tag)).map(this::createIndex).toList());
+  }
+
+  boolean isIndexed(String tag) {
+    return indexed.contains(tag);
+  }
+
+  /** A tag that has a queue, and a second one, of another group if there is one. */
+  List<String> tagsApart(Asker client) {
+    String first = client.pick(QUEUE_TAGS);
+    int group = groupOfKey.applyAsInt(first);
+    List<String> apart = TAGS.stream().filter(tag -> groupOfKey.applyAsInt(tag) != group).toList();
+    return List.of(first, apart.isEmpty() ? TAGS.getLast() : client.pick(apart));
   }
 
   /** With these percentages one tag or the tags of one group; otherwise all. */
@@ -106,20 +125,39 @@ public final class Pipelines {
   /** A command on one key, which may be one that expires. */
   private Call single(Asker client, List<String> tags) {
     String tag = client.pick(tags);
-    List<String> recent = leases.computeIfAbsent(tag, _ -> new ArrayList<>());
+    List<String> recent = recentLeases(tag);
     int kind = client.below(100);
     if (kind < 5) {
-      recent.addFirst(tag + "lease" + elements);
-      if (recent.size() > RECENT_LEASES) {
-        recent.removeLast();
-      }
-      return Call.plain(write(Verb.LEASE, recent.getFirst(), client.pick(LEASE_MILLIS)));
+      return Call.plain(lease(client, tag));
     }
     return Call.plain(
-        kind < 15 && !recent.isEmpty()
-            ? new Access(
-                Verb.GET_LEASE, client.percent(60) ? recent.getFirst() : client.pick(recent), "")
-            : access(client, tags));
+        kind < 15 && !recent.isEmpty() ? getLease(client, recent) : access(client, tags));
+  }
+
+  List<String> recentLeases(String tag) {
+    return leases.computeIfAbsent(tag, _ -> new ArrayList<>());
+  }
+
+  Access lease(Asker client, String tag) {
+    List<String> recent = recentLeases(tag);
+    recent.addFirst(tag + "lease" + elements);
+    if (recent.size() > RECENT_LEASES) {
+      recent.removeLast();
+    }
+    return write(Verb.LEASE, recent.getFirst(), client.pick(LEASE_MILLIS));
+  }
+
+  private static Access getLease(Asker client, List<String> recent) {
+    return new Access(
+        Verb.GET_LEASE, client.percent(60) ? recent.getFirst() : client.pick(recent), "");
+  }
+
+  Access publish() {
+    return write(Verb.PUBLISH, channel.key());
+  }
+
+  Call script(Asker client, List<Access> accesses) {
+    return scripts.script(client, accesses, new HashSet<>());
   }
 
   private List<Request> createIndex(String tag) {
@@ -143,6 +181,11 @@ public final class Pipelines {
       }
     }
     return Call.sort(client.percent(50) ? "SORT" : "SORT_RO", index(tag), patterns);
+  }
+
+  Call sortWithinSlot(Asker client, String tag) {
+    return Call.sort(
+        client.percent(20) ? "SORT" : "SORT_RO", index(tag), List.of(strings(tag) + "*"));
   }
 
   /** Moves an item of a queue to a list that pipelines use, mostly within the queue's slot. */
@@ -221,7 +264,7 @@ public final class Pipelines {
     } else if (kind < 50) {
       return set(tag);
     } else if (kind < 58) {
-      return write(Verb.PUBLISH, CHANNEL);
+      return publish();
     } else if (kind < 70 && QUEUE_TAGS.contains(tag)) {
       return write(Verb.ENQUEUE, queue(tag));
     }
@@ -238,7 +281,7 @@ public final class Pipelines {
     return write(Verb.SET, once(tag, elements));
   }
 
-  private Access write(Verb verb, String key) {
+  Access write(Verb verb, String key) {
     return write(verb, key, 0);
   }
 
@@ -254,11 +297,11 @@ public final class Pipelines {
     return write;
   }
 
-  private String list(Asker client, String tag) {
+  String list(Asker client, String tag) {
     return tag + "list" + elements / ELEMENTS_A_GENERATION + ":" + client.below(2);
   }
 
-  private String string(Asker client, String tag) {
+  String string(Asker client, String tag) {
     return strings(tag) + client.pick(DIGITS);
   }
 
@@ -275,7 +318,7 @@ public final class Pipelines {
     return tag + "once" + number;
   }
 
-  private static String queue(String tag) {
+  static String queue(String tag) {
     return tag + "queue";
   }
 

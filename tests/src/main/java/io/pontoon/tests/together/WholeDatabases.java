@@ -42,6 +42,11 @@ final class WholeDatabases implements SharedTask {
     String amount = Integer.toString(1 + client.below(100));
     String[] decrease = {"DECRBY", some.get(0), amount};
     String[] increase = {"INCRBY", some.get(1), amount};
+    // The TTL outlasts every run, but commands wait differently for a key that has one.
+    String[] expire =
+        client.evicts()
+            ? new String[] {"PERSIST", some.get(1)}
+            : new String[] {"EXPIRE", some.get(1), "100000000"};
     String[] flush = {"FLUSHDB"};
     return switch (client.below(12)) {
       case 0 -> new Change().alone("SWAPDB", "5", "6");
@@ -57,7 +62,7 @@ final class WholeDatabases implements SharedTask {
         some.forEach(account -> commands.add(new String[] {"GET", account}));
         yield new Audit(true).transaction(commands);
       }
-      default -> new Change().transaction(List.of(select, decrease, increase));
+      default -> new Change().transaction(List.of(select, decrease, increase, expire));
     };
   }
 

@@ -25,8 +25,8 @@ class BurstsTest {
 
   @Test
   void clientsPauseUntilTheNextSecondAndMakeUpForAnOutage() {
-    assertEquals(0, pauseAfter(1_000, 10_200));
+    assertEquals(0, pauseAfter(2_000, 10_200));
     assertEquals(700, pauseAfter(1, 10_300));
-    assertEquals(0, pauseAfter(9_000, 20_500));
+    assertEquals(0, pauseAfter(18_000, 20_500));
   }
 }

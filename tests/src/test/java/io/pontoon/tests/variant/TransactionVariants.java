@@ -52,6 +52,14 @@ final class TransactionVariants {
   static final List<Variant> OVER_GROUPS =
       List.of(
           Variant.of(
+                  "a wait for all keys ends with one of them",
+                  NODE + "command/internal/LockedKeys.java",
+                  "isStrict && !keys.isEverything()",
+                  "isStrict",
+                  30,
+                  "all keys are granted beside a holder")
+              .under("none", 3),
+          Variant.of(
                   "strong reads ignore locks",
                   NODE + "replica/machine/BatchExecutor.java",
                   "now, readSeed, false, waits);",

@@ -69,6 +69,7 @@ class VariantsTest {
   private static final String MESSAGES = "Messages, keyspace events and client-side caching";
   private static final String SCRIPTS = "Scripts";
   private static final String RUNS = "The order of pipelines";
+  private static final String RACES = "Pipelines that race on a few keys";
   private static final String ARCHIVE = "The cuts of an archive";
   private static final String SEARCH = "Search, and documents in transactions";
   private static final String SCENARIOS = "Transactions over several groups, in scenarios";
@@ -91,6 +92,7 @@ class VariantsTest {
           MESSAGES,
           SCRIPTS,
           RUNS,
+          RACES,
           ARCHIVE,
           SEARCH,
           SCENARIOS,
@@ -160,6 +162,11 @@ class VariantsTest {
   @TestFactory
   Stream<DynamicTest> ofRunsAreCaught() {
     return hunts(RUNS, RunVariants.SIMULATION, RunVariants.ALL);
+  }
+
+  @TestFactory
+  Stream<DynamicTest> ofRacesAreCaught() {
+    return hunts(RACES, RaceVariants.SIMULATION, RaceVariants.ALL);
   }
 
   @TestFactory
@@ -306,6 +313,7 @@ class VariantsTest {
                 MessageVariants.ALL,
                 ScriptVariants.ALL,
                 RunVariants.ALL,
+                RaceVariants.ALL,
                 ArchiveVariants.ALL,
                 SearchVariants.ALL,
                 NodeVariants.ALL)

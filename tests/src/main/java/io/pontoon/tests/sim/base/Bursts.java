@@ -14,7 +14,7 @@ public final class Bursts {
   /** Short worlds, such as those that hunt mutation variants, are never slowed. */
   private static final long UNBOUNDED_NANOS = 10 * SECOND;
 
-  private static final long REPLIES_A_SECOND = 1_000;
+  private static final long REPLIES_A_SECOND = 2_000;
 
   private long replies;
 

@@ -16,7 +16,7 @@ public final class Disruptions {
       FaultKind.parse(
           "lag,duplication,reply-duplication,clock-jump,clock-drift,snapshot,hand-over,move,slots,"
               + "groups,join,leave,rules,auto-shards,maxmemory,packed-leaders,archive,search,"
-              + "volatile-eviction,allkeys-eviction,out-of-memory,users,messages");
+              + "volatile-eviction,allkeys-eviction,out-of-memory,users,messages,full-buffers");
 
   /** Faults that disrupt only when they end a process, which is recorded then. */
   private static final Set<FaultKind> END_A_PROCESS =

@@ -25,10 +25,13 @@ public enum FaultKind {
   /** The answers come twice. */
   REPLY_DUPLICATION,
   /**
-   * From then on some frames of clients' commands, and of their answers, take up to 150 ms. That is
-   * no stall, so it must not affect order, but it widens every race between groups.
+   * From then on one link of a router after the other, or some frames of clients' commands and
+   * replies, take up to 150 ms. That is no stall, so it must not affect order, but it widens every
+   * race between groups.
    */
   LAG,
+  /** A node's buffers are full for moments, in which its leaders refuse batches as busy. */
+  FULL_BUFFERS,
   /** A connection breaks. */
   RESET,
   /** A connection takes nothing for a while. */

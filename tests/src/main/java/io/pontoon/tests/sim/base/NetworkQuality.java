@@ -24,7 +24,19 @@ public final class NetworkQuality {
   /** The probability that a frame of commands or answers lags; see {@link FaultKind#LAG}. */
   public double commandsLag;
 
+  /** All frames from one process to another, by their indexes, take so much longer. */
+  public record SlowLink(int from, int to, long nanos) {
+    static final SlowLink NONE = new SlowLink(0, 0, 0);
+
+    public long nanos(int sender, int receiver) {
+      return sender == from && receiver == to ? nanos : 0;
+    }
+  }
+
+  public SlowLink slowLink = SlowLink.NONE;
+
   public void clear() {
+    slowLink = SlowLink.NONE;
     commandsLag = 0;
     lost = 0;
     twice = 0;

@@ -12,6 +12,7 @@ import io.pontoon.tests.sim.base.SimRandom;
 import io.pontoon.tests.together.Asker;
 import io.pontoon.tests.together.PipelineHistory.Connection;
 import io.pontoon.tests.together.Pipelines;
+import io.pontoon.tests.together.Races;
 import io.pontoon.tests.together.Request;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -170,7 +171,7 @@ final class PipelineClient implements Work, Asker {
       unsent.add(new Exchange("HELLO 3", this::requireSuccess));
       unsent.add(
           new Exchange(
-              "SUBSCRIBE " + Pipelines.CHANNEL,
+              work.channel().subscription(),
               reply -> {
                 subscribed = reply.isError() ? -1 : world.now();
                 requireSuccess(reply);
@@ -191,21 +192,41 @@ final class PipelineClient implements Work, Asker {
       commands.addAll(pipelines.observe(this, connection, received));
       received = null;
     }
+    Races races = work.races();
+    commands.addAll(races == null ? ofFullMix(pipelines) : of(races));
     if (role == Role.WRITER) {
-      commands.addAll(pipelines.pipeline(this, connection));
       work.pipelineBegan();
-    } else if (role == Role.POPPER) {
+    }
+    commands.forEach(requests -> unsent.addAll(SeveralKeysWork.pending(requests)));
+    Pace other = role == Role.WRITER ? Pace.TRICKLE : Pace.SERIAL;
+    double atOnce = role == Role.WRITER ? 0.9 : 0.1;
+    pace = random.chance(races == null ? 0.5 : atOnce) ? Pace.AT_ONCE : other;
+    if (random.chance(0.01)) {
+      world.after(random.around(4 * roundTrip()), this::hangUpUnlessStopped);
+    }
+  }
+
+  private List<List<Request>> ofFullMix(Pipelines pipelines) {
+    if (role == Role.WRITER) {
+      return pipelines.pipeline(this, connection);
+    }
+    List<List<Request>> commands = new ArrayList<>();
+    if (role == Role.POPPER) {
       commands.add(pipelines.blockingPop(this, connection, item -> received = item));
     }
     if (role == Role.OBSERVER || (role == Role.POPPER && random.chance(0.2))) {
       commands.addAll(pipelines.observe(this, connection));
     }
-    commands.forEach(requests -> unsent.addAll(SeveralKeysWork.pending(requests)));
-    Pace other = role == Role.WRITER ? Pace.TRICKLE : Pace.SERIAL;
-    pace = random.chance(0.5) ? Pace.AT_ONCE : other;
-    if (random.chance(0.01)) {
-      world.after(random.around(4 * roundTrip()), this::hangUpUnlessStopped);
+    return commands;
+  }
+
+  private List<List<Request>> of(Races races) {
+    if (role == Role.WRITER) {
+      return races.pipeline(this, connection);
+    } else if (role == Role.POPPER && races.feature() == Races.Feature.BLOCKING_MOVES) {
+      return List.of(races.move(this, connection, item -> received = item));
     }
+    return role == Role.SUBSCRIBER ? List.of() : races.observe(this, connection);
   }
 
   private void hangUpUnlessStopped() {
@@ -236,8 +257,10 @@ final class PipelineClient implements Work, Asker {
 
   /** Nothing is in flight any more. */
   private void drained() {
-    if (unsent.isEmpty() && role == Role.WRITER) {
-      long pause = world.bursts().pause(world.now());
+    long pause = work.pause();
+    if (unsent.isEmpty() && received == null && work.races() != null && role != Role.SUBSCRIBER) {
+      wakeAfter(pause + random.around(20 * MILLI));
+    } else if (unsent.isEmpty() && role == Role.WRITER) {
       wakeAfter(pause + random.around(40 * MILLI + world.plan().thinkNanos()));
     } else if (unsent.isEmpty() && role == Role.POPPER && received == null) {
       wakeAfter(random.around(10 * MILLI));
@@ -257,12 +280,12 @@ final class PipelineClient implements Work, Asker {
 
   @Override
   public boolean takesPush(Reply value) {
-    if (value.kind() != '>' || !value.elements().getFirst().text().equals("message")) {
+    if (value.kind() != '>' || !value.elements().getFirst().text().endsWith("message")) {
       return false;
     }
     String text = value.elements().getLast().text();
     messages.add(text);
-    work.history().received(connection, Pipelines.CHANNEL, text);
+    work.history().received(connection, work.channel().key(), text);
     received = text;
     if (isIdle()) {
       wakeAfter(0);

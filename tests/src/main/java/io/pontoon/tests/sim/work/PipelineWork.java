@@ -1,5 +1,8 @@
 package io.pontoon.tests.sim.work;
 
+import io.pontoon.common.config.NodeConfig;
+import io.pontoon.common.topology.ClusterMap;
+import io.pontoon.node.meta.MapChange;
 import io.pontoon.tests.check.History;
 import io.pontoon.tests.check.queue.Publications.Subscription;
 import io.pontoon.tests.check.serial.OrderExemption;
@@ -11,11 +14,15 @@ import io.pontoon.tests.sim.base.PendingCommand;
 import io.pontoon.tests.sim.base.RareEvent;
 import io.pontoon.tests.sim.base.Reply;
 import io.pontoon.tests.sim.base.SimFailure;
+import io.pontoon.tests.sim.base.SimRandom;
 import io.pontoon.tests.sim.work.PipelineClient.Role;
 import io.pontoon.tests.together.BrokenPromise;
+import io.pontoon.tests.together.Channel;
 import io.pontoon.tests.together.PipelineHistory;
 import io.pontoon.tests.together.PipelineHistory.Connection;
 import io.pontoon.tests.together.Pipelines;
+import io.pontoon.tests.together.Races;
+import io.pontoon.tests.together.Races.Feature;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -25,6 +32,7 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Clients that pipeline plain commands, scripts and transactions over all groups, and clients that
@@ -36,6 +44,7 @@ final class PipelineWork {
   private static final long STEP = 100 * MILLI;
   private static final long DRAINS_WITHIN = 30_000 * MILLI;
   private static final long DELIVERS_WITHIN = 5_000 * MILLI;
+  private static final long QUIET_MAX = 2_000 * MILLI;
   private static final int FIRST_CLIENT = 4_000;
   private static final int FINAL_READS_AT_ONCE = 200;
 
@@ -58,7 +67,18 @@ final class PipelineWork {
   private final Pipelines pipelines;
   private final List<PipelineClient> clients = new ArrayList<>();
   private final List<Subscription> subscriptions = new ArrayList<>();
+  private final SimRandom random;
+  private final Channel channel;
   private int connections;
+
+  /** Clients pause until then, so that their next runs meet expired sessions. */
+  private long quietUntil;
+
+  /** What all clients concentrate on at present; null while they send the full mix. */
+  private @Nullable Races races;
+
+  /** The feature of all phases; null in mixed worlds. */
+  private @Nullable Feature only;
 
   PipelineWork(SimWorld world) {
     this.world = world;
@@ -66,7 +86,9 @@ final class PipelineWork {
     this.history =
         new PipelineHistory(
             History.ofOneThread(world::now), faultless, world.plan().hasMemoryPressure());
-    this.pipelines = new Pipelines(history, this::groupOf);
+    this.random = world.chance().stream("races");
+    this.channel = random.chance(0.35) ? Channel.SHARD : Channel.PLAIN;
+    this.pipelines = new Pipelines(history, this::groupOf, channel);
     for (Role role : ROLES) {
       clients.add(new PipelineClient(world, this, FIRST_CLIENT + clients.size(), role));
     }
@@ -93,6 +115,62 @@ final class PipelineWork {
 
   void start() {
     clients.forEach(PipelineClient::start);
+    if (world.plan().has(FaultKind.LAG)) {
+      nextPhase();
+    }
+    if (world.plan().has(FaultKind.LAG) && world.plan().has(FaultKind.SLOTS)) {
+      moveChannel();
+    }
+  }
+
+  /** Races need the wide windows of lag, so other worlds keep the full mix. */
+  private void nextPhase() {
+    if (!world.nemesis().isHealed()) {
+      Feature feature = only != null ? only : random.pick(List.of(Feature.values()));
+      races =
+          only != null || random.chance(0.75)
+              ? new Races(pipelines, history, feature, clients.getFirst())
+              : null;
+      world.say(() -> "pipelines use " + (races == null ? "the full mix" : feature));
+      // A node's own expiry is up to twice the world's.
+      long expiry = 2 * MILLI * world.plan().nodeConfig().get(NodeConfig.SESSION_EXPIRY);
+      long quiet = expiry <= QUIET_MAX && random.chance(0.25) ? expiry : 0;
+      quietUntil = world.now() + quiet;
+      world.after(quiet + random.between(500, 1_500) * MILLI, this::nextPhase);
+    }
+  }
+
+  /** While clients concentrate on messages, the channel moves between the groups of their keys. */
+  private void moveChannel() {
+    if (world.nemesis().isHealed()) {
+      return;
+    }
+    world.after(random.around(STEP), this::moveChannel);
+    ClusterMap map = world.newestMap();
+    if (map != null && races != null && races.feature() == Feature.MESSAGES) {
+      int slot = map.slotOf(channel.home().getBytes(StandardCharsets.US_ASCII));
+      int to = groupOf(random.pick(races.tags()));
+      if (to != 0 && to != map.slots().of(slot)) {
+        world.nemesis().request(new MapChange.Depart(slot, map.slots().of(slot), to));
+      }
+    }
+  }
+
+  void concentrateOn(Feature feature) {
+    only = feature;
+  }
+
+  @Nullable Races races() {
+    return races;
+  }
+
+  /** For how many nanoseconds a client must pause before its next pipeline. */
+  long pause() {
+    return Math.max(quietUntil - world.now(), world.bursts().pause(world.now()));
+  }
+
+  Channel channel() {
+    return channel;
   }
 
   void stop() {

@@ -82,6 +82,11 @@ final class SeveralKeysWork implements Work {
     }
 
     @Override
+    public boolean evicts() {
+      return world.plan().evicts();
+    }
+
+    @Override
     public int below(int bound) {
       return client.chance().below(bound);
     }

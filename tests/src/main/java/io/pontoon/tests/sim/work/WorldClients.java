@@ -14,8 +14,10 @@ import io.pontoon.tests.sim.oracle.CommandCounts;
 import io.pontoon.tests.sim.oracle.CommandWork;
 import io.pontoon.tests.sim.search.SearchWork;
 import io.pontoon.tests.together.Pipelines;
+import io.pontoon.tests.together.Races;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -126,6 +128,11 @@ public final class WorldClients {
   public void addMessages() {
     messages = new MessageWork(world);
     clients.addAll(messages.clients());
+  }
+
+  /** Has the pipelining clients race with this feature throughout; before the run. */
+  public void concentrateOn(Races.Feature feature) {
+    Objects.requireNonNull(pipelines).concentrateOn(feature);
   }
 
   /** Adds an archiver, and clients whose writes show in each restored point; before the run. */

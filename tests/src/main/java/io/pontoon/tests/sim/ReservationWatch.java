@@ -1,0 +1,104 @@
+package io.pontoon.tests.sim;
+
+import io.pontoon.common.command.CommandTable;
+import io.pontoon.common.command.wire.CommandCodec;
+import io.pontoon.common.config.RouterConfig;
+import io.pontoon.node.raft.Entry;
+import io.pontoon.node.replica.Replica;
+import io.pontoon.node.replica.batch.EncodedCommands;
+import io.pontoon.node.replica.batch.LogPayload;
+import io.pontoon.node.replica.machine.KeyspaceStateMachine;
+import io.pontoon.node.run.Reservations;
+import io.pontoon.tests.sim.base.SimFailure;
+import java.util.HashSet;
+import java.util.Set;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Checks that a reserved run enters a leader's log under its reservation. Clients see a lost
+ * reservation only if they read the right key in the right millisecond.
+ */
+@NullMarked
+final class ReservationWatch {
+  private static final long MILLI = 1_000_000;
+
+  /** A batch of blocking moves has the flags of a reserved run, but only one group. */
+  private static final Set<String> MOVES = Set.of("blmove", "brpoplpush");
+
+  private final SimWorld world;
+  private final Replica replica;
+  private final long deadline;
+  private final LogPayload.Reader reader = new LogPayload.Reader();
+
+  /** The batches in the log. A repeated one needs no reservation. */
+  private final Set<Batch> logged = new HashSet<>();
+
+  private record Batch(long session, long seq) {}
+
+  private long timeouts;
+
+  /** Since when the replica has led without a reservation timing out. */
+  private long steadySince;
+
+  ReservationWatch(SimWorld world, Replica replica) {
+    this.world = world;
+    this.replica = replica;
+    this.deadline = world.plan().routerConfig().get(RouterConfig.DEADLINE) * MILLI;
+  }
+
+  /** Takes an entry that the replica has just appended. */
+  void appended(Entry entry) {
+    // Scenarios have no planned faults, and do not record their disruptions.
+    if (world.plan().faults().isEmpty()
+        || !(replica.machine() instanceof KeyspaceStateMachine machine)) {
+      return;
+    }
+    Reservations reservations = machine.runs().reservations();
+    if (!replica.leads()
+        || entry.term() != replica.appliedTerm()
+        || timeouts != reservations.timeouts()) {
+      timeouts = reservations.timeouts();
+      steadySince = world.now();
+    }
+    if (replica.leads()
+        && entry.kind() == Entry.Kind.COMMANDS
+        && entry.index() > replica.appliedIndex()) {
+      for (reader.reset(entry.payload()); reader.next(); ) {
+        if (reader.kind() == LogPayload.BATCH && isReservedRun(reader.commands())) {
+          check(reservations, reader.session(), reader.seq());
+        }
+      }
+    }
+  }
+
+  private static boolean isReservedRun(EncodedCommands commands) {
+    return commands.count() > 0
+        && CommandCodec.runFlags(commands.bytes(), commands.from()) == CommandCodec.NO_WAIT
+        && !MOVES.contains(
+            CommandTable.standard()
+                .byId(CommandCodec.id(commands.bytes(), commands.from()))
+                .name());
+  }
+
+  private void check(Reservations reservations, long session, long seq) {
+    if (!logged.add(new Batch(session, seq))) {
+      return;
+    }
+    long sentAfter = world.now() - deadline - Reservations.OPEN_NANOS;
+    if (!reservations.covers(session, seq)
+        && steadySince < sentAfter
+        && !world.disruptions().overlap(sentAfter, world.now())) {
+      throw new SimFailure(
+          "a lost reservation",
+          "group "
+              + replica.group()
+              + " logs batch "
+              + seq
+              + " of session "
+              + session
+              + " without its reservation, at "
+              + world.now() / MILLI
+              + " ms");
+    }
+  }
+}

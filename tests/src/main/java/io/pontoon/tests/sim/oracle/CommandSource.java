@@ -175,10 +175,12 @@ final class CommandSource {
     } else if (expires && random.chance(0.15)) {
       return CommandTable.standard().find("pexpire");
     }
-    return random.pick(
-        random.chance(0.2)
-            ? untypedRows
-            : rowsOfType.getOrDefault(random.pick(keys.types()), untypedRows));
+    CommandSpec row =
+        random.pick(
+            random.chance(0.2)
+                ? untypedRows
+                : rowsOfType.getOrDefault(random.pick(keys.types()), untypedRows));
+    return row.clusterVersion() <= clusterVersion ? row : nextRow();
   }
 
   private static boolean hasPattern(List<String> words) {

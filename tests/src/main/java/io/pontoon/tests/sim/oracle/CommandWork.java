@@ -13,6 +13,7 @@ import io.pontoon.tests.sim.oracle.CommandSource.Scope;
 import io.pontoon.tests.sim.oracle.Operation.Outcome;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
@@ -53,7 +54,7 @@ public final class CommandWork {
   private @Nullable SimFailure failure;
   private long nextRoundAt;
 
-  /** The cluster versions that nodes have had during the round. */
+  /** The cluster versions that nodes and routers have had during the round. */
   private final SortedSet<Integer> versions = new TreeSet<>();
 
   private int preparing;
@@ -232,6 +233,12 @@ public final class CommandWork {
     world.nodes().stream()
         .filter(node -> node.core() != null && node.core().isInMap())
         .forEach(node -> versions.add(node.core().map().effectiveVersion()));
+    world.routers().stream()
+        .filter(router -> router.core() != null)
+        .flatMap(router -> router.core().clientGateway().loops().stream())
+        .map(loop -> loop.clusterClient().table())
+        .filter(Objects::nonNull)
+        .forEach(routes -> versions.add(routes.map().effectiveVersion()));
   }
 
   private void judge(RoundKeys keys, Round ended) {

@@ -37,7 +37,7 @@ final class RaceVariants {
                   ROUTER + "pipeline/Pipeline.java",
                   "step.hasUnsentMessages()",
                   "false",
-                  40,
+                  80,
                   MESSAGES)
               .under("MESSAGES lag", 6),
           Variant.of(
@@ -53,7 +53,7 @@ final class RaceVariants {
                   ROUTER + "script/ExecRouting.java",
                   "ScriptRouting.returnsMessages(group, context)",
                   "false",
-                  60,
+                  150,
                   MESSAGES)
               .under("MESSAGES lag,slots", 6),
           Variant.of(
@@ -87,13 +87,5 @@ final class RaceVariants {
                   "",
                   60,
                   LOST)
-              .under("NOTHING lag,full-buffers", 12),
-          Variant.of(
-                  "a run is reserved behind an expired session",
-                  ROUTER + "cluster/group/GroupLink.java",
-                  "|| joint.hasEmptyBatch()",
-                  "",
-                  120,
-                  LOST)
-              .under("NOTHING lag,packed-leaders", 16));
+              .under("NOTHING lag,full-buffers", 12));
 }

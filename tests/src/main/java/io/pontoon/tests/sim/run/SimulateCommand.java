@@ -20,6 +20,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionService;
 import java.util.concurrent.ExecutionException;
@@ -193,6 +195,9 @@ public final class SimulateCommand implements Verb, Callable<Integer> {
   private final RunTotals totals = new RunTotals();
   private LongFunction<Settings> settingsOf;
 
+  /** Progress names these seeds, so that an interrupted run shows which have ended. */
+  private final SortedSet<Long> running = new TreeSet<>();
+
   @Override
   public Integer call() throws Exception {
     out = spec.commandLine().getOut();
@@ -308,6 +313,7 @@ public final class SimulateCommand implements Verb, Callable<Integer> {
         if (ended != null) {
           Simulation.Outcome outcome = ended.get();
           totals.add(outcome);
+          running.remove(outcome.seed());
           if (outcome.failed()) {
             report(outcome);
             if (!keepGoing) {
@@ -333,11 +339,13 @@ public final class SimulateCommand implements Verb, Callable<Integer> {
   }
 
   private void submit(CompletionService<Simulation.Outcome> worlds, long each) {
+    running.add(each);
     worlds.submit(() -> Simulation.run(each, settingsOf.apply(each)));
   }
 
   private void progress(long began) {
-    out.println(totals.progress(seeds, (clock.monotonicNanos() - began) / 1e9));
+    String sums = totals.progress(seeds, (clock.monotonicNanos() - began) / 1e9);
+    out.println(running.isEmpty() ? sums : sums + "; running " + running);
     out.flush();
   }
 

@@ -5,6 +5,7 @@ import io.pontoon.common.search.SearchException;
 import io.pontoon.common.search.Words;
 import io.pontoon.common.search.query.Operator;
 import io.pontoon.common.search.query.Query;
+import io.pontoon.common.search.query.UnscoredTags;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -67,7 +68,7 @@ public final class HybridRequest {
 
   /** The arguments of the FT.AGGREGATE that finds the best matches of the text. */
   public List<String> textWords() {
-    List<String> head = new ArrayList<>(List.of(clauses.text, "ADDSCORES"));
+    List<String> head = new ArrayList<>(List.of(clauses.text, "ADDSCORES", UnscoredTags.OPTION));
     head.addAll(clauses.textOptions);
     return words(head, window("0 - @" + SCORE), clauses.steps.unarranged());
   }

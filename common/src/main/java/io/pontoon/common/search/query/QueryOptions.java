@@ -34,6 +34,7 @@ public final class QueryOptions {
   private final Map<String, Set<String>> synonyms = new LinkedHashMap<>();
   private int dialect;
   private boolean verbatim;
+  private boolean scoresTags = true;
   private boolean keepsStopWords;
   private boolean inOrder;
   private int slop = Clause.ANY_SLOP;
@@ -57,6 +58,8 @@ public final class QueryOptions {
       verbatim = true;
     } else if (words.accept("NOSTOPWORDS")) {
       keepsStopWords = true;
+    } else if (words.accept(UnscoredTags.OPTION)) {
+      scoresTags = false;
     } else if (words.accept("INORDER")) {
       inOrder = true;
     } else if (words.accept("SLOP")) {
@@ -125,6 +128,9 @@ public final class QueryOptions {
     }
     root.visit(this::applyProximity);
     root.visit(operands::checkEmptyText);
+    if (!scoresTags) {
+      root.visit(UnscoredTags::apply);
+    }
     if (!filters.isEmpty()) {
       root = new Clause(Logic.AND, List.of(root));
       root.children.addAll(filters);

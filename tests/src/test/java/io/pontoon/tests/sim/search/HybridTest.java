@@ -85,4 +85,15 @@ final class HybridTest extends SearchScenario {
     String reply = call("FT.HYBRID idx SEARCH riv* VSIM @v $q PARAMS 2 q a");
     assertTrue(reply.contains("[+Max prefix expansions limit was reached (SEARCH)]"), reply);
   }
+
+  @Test
+  void tagsAddNothingToTheTextScore() {
+    fill();
+    call("FT.ALTER idx SCHEMA ADD kind TAG; HSET canoe kind boat body canoe");
+    await("the document", () -> call("FT.SEARCH idx @kind:{boat} LIMIT 0 0").equals("[:1]"));
+    checkStart(
+        "FT.HYBRID idx SEARCH @kind:{boat} YIELD_SCORE_AS text VSIM @v $q"
+            + " FILTER canoe LOAD 1 @kind PARAMS 2 q a",
+        "[+total_results, :1, +results, [[$text, $0, $kind, $boat]]");
+  }
 }

@@ -38,6 +38,9 @@ final class CommandSource {
 
   private static final String NEVER_IDLE = "1000000000000000";
 
+  /** The document {"a": 1}. */
+  private static final String BSON_DOCUMENT = "\14\0\0\0\20a\0\1\0\0\0\0";
+
   /** What a round may do besides commands on its own keys. */
   enum Scope {
     KEYS,
@@ -156,6 +159,9 @@ final class CommandSource {
       if (words.contains("BYPOLYGON")) { // The table demands a centre, which a polygon forbids.
         int centre = Math.max(words.indexOf("FROMMEMBER"), words.indexOf("FROMLONLAT"));
         words.subList(centre, words.indexOf("BYPOLYGON")).clear();
+      }
+      if (words.contains("BSON")) {
+        words.set(3, BSON_DOCUMENT);
       }
       if (row.accepts(words.size() - 1)
           && isPredictable(words)

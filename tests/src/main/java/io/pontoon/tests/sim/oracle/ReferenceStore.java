@@ -58,6 +58,14 @@ final class ReferenceStore implements AutoCloseable {
     return reader.next();
   }
 
+  /** Executes a command for a client of RESP3, and returns whether its reply is no error. */
+  boolean succeedsInResp3(Call call) {
+    reply.protocol(true);
+    run(call);
+    reply.protocol(false);
+    return reply.array()[0] != '-';
+  }
+
   /** Executes a command whose reply is of no interest. */
   void run(Call call) {
     run(call, null);

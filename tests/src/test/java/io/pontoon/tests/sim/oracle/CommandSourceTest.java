@@ -32,7 +32,9 @@ final class CommandSourceTest {
         source.setup().forEach(store::run);
         for (int i = 0; i < COMMANDS_OF_ROUND; i++) {
           Call call = source.next(keys.home());
-          if (!store.execute(call).isError()) {
+          // Only RESP3 has the reply formats of JSON commands.
+          boolean hasFormat = call.words().contains("FORMAT");
+          if (hasFormat ? store.succeedsInResp3(call) : !store.execute(call).isError()) {
             missing.remove(call.row().name());
             call.words().forEach(word -> missing.remove(call.row().name() + " " + word));
           }

@@ -178,6 +178,14 @@ public final class ReplyBatch {
     return leaderHint;
   }
 
+  /**
+   * The size of batches that a leader with busy search indexes asks for, by a negative hint; else
+   * 0.
+   */
+  public int preferredBytes() {
+    return Math.max(0, -leaderHint);
+  }
+
   /** The log index up to which the replica had applied; for writes at least their own. */
   public long index() {
     return index;

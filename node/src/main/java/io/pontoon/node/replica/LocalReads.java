@@ -111,6 +111,11 @@ final class LocalReads implements BatchOrigin.Position {
   }
 
   @Override
+  public int preferredBytes() {
+    return replica.search().batchBytes();
+  }
+
+  @Override
   public int lagMillis() {
     if (raft.isLeased(replica.now())) {
       return 0;

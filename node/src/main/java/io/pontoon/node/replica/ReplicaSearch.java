@@ -232,6 +232,11 @@ public final class ReplicaSearch {
     return writerDelay;
   }
 
+  /** See {@link WriterDelay#batchBytes}; it may be called while an entry is applied. */
+  int batchBytes() {
+    return writerDelay.batchBytes();
+  }
+
   /** See {@link GroupIndexes#isRestoring}. */
   public boolean isRestoring() {
     return attached != null && !attached.indexes.isEmpty() && attached.indexes.isRestoring();

@@ -67,6 +67,7 @@ public final class ClusterClient implements NodeSender {
   private final NodeLinks nodes;
   private final GroupLinks groups;
   private final GroupDemand demand;
+  private final BatchSize batchSize = new BatchSize();
   private final int ownNode;
   private final ReserveRound reserveRound;
   private final RoutingMap current;
@@ -258,6 +259,10 @@ public final class ClusterClient implements NodeSender {
         group, group == GroupInfo.META ? admin.changes.leader() : link == null ? 0 : link.leader());
   }
 
+  public BatchSize batchSize() {
+    return batchSize;
+  }
+
   /** The number of a node's lanes; 0 when it is not known. */
   public int lanesOf(int node) {
     NodeLink link = nodes.find(node);
@@ -406,6 +411,7 @@ public final class ClusterClient implements NodeSender {
       return;
     }
     long now = clock.monotonicNanos();
+    batchSize.asked(batch.preferredBytes(), now);
     replySource.begin(node, batch);
     GroupReply reply = GroupReply.of(batch, bytes, offset, length, replyFrames);
     GroupLink link =

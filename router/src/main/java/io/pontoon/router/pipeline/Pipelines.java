@@ -2,6 +2,7 @@ package io.pontoon.router.pipeline;
 
 import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.topology.ClusterVersion;
+import io.pontoon.router.cluster.BatchSize;
 import io.pontoon.router.cluster.ClusterClient;
 import io.pontoon.router.cluster.group.GroupLink;
 import io.pontoon.router.cluster.reply.Failure;
@@ -78,6 +79,7 @@ public final class Pipelines {
   /** At the start of a tick: sends the runs whose keys are reserved, and begins new ones. */
   public void flush() {
     long now = loop.now();
+    plan.preferredBytes = cluster.batchSize().bytes(now);
     reserved.sendIfReserved(now);
     if (!unreserved.isEmpty() && reserved.hasRoom(now)) {
       while (!unreserved.isEmpty()) {
@@ -110,12 +112,14 @@ public final class Pipelines {
     int limit = steps.size() == 1 ? 1 : runLimit(pipeline);
     if (limit == 1 && steps.getFirst().isPlain()) {
       steps.getFirst().group = steps.getFirst().route(cluster.table()); // in case it times out
+      endFullBatch(steps.getFirst().group);
       alone(pipeline);
       return;
     }
     boolean shortReplies = pipeline.client.areRepliesShort();
     plan.choose(steps, limit, cluster.table(), shortReplies, pipeline.mayReserve);
     observe(pipeline);
+    endFullBatch(steps.getFirst().group);
     switch (plan.kind) {
       case ALONE -> alone(pipeline);
       case READS ->
@@ -123,6 +127,14 @@ public final class Pipelines {
       case GROUP -> toGroup(pipeline, plan.count);
       case TRANSACTION -> asTransaction(pipeline, plan.count, now);
       case RESERVED -> reserve(pipeline, plan.count, now);
+    }
+  }
+
+  private void endFullBatch(int group) {
+    GroupLink link =
+        plan.preferredBytes == BatchSize.ANY || group <= 0 ? null : cluster.link(group);
+    if (link != null) {
+      link.endBatchAt(plan.preferredBytes / 2);
     }
   }
 

@@ -90,7 +90,7 @@ final class ReservedRuns {
   /** Whether the next round takes another run. */
   boolean hasRoom(long now) {
     isDraining = isDraining && round.undecidedLane(now) != 0;
-    if (isSent || bytes > BYTES_MAX) {
+    if (isSent || bytes > Math.min(BYTES_MAX, cluster.batchSize().bytes(now) / 2)) {
       return false;
     }
     sent.removeIf(each -> each.runs == 0 || now - each.at >= ROUND_NANOS);

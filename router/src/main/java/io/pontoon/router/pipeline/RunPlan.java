@@ -43,6 +43,9 @@ final class RunPlan {
   Kind kind = Kind.ALONE;
   int count;
 
+  /** A lower limit than {@link #BYTES_MAX}, while leaders ask for small batches. */
+  int preferredBytes = BYTES_MAX;
+
   /**
    * Routes the first steps and sets {@link #kind} and {@link #count}.
    *
@@ -81,7 +84,7 @@ final class RunPlan {
   }
 
   /** Returns how many steps could be in one run. */
-  private static int route(List<Step> steps, int limit, RouteTable routes) {
+  private int route(List<Step> steps, int limit, RouteTable routes) {
     long bytes = 0;
     for (int i = 0; i < Math.min(limit, steps.size()); i++) {
       Step step = steps.get(i);
@@ -93,7 +96,7 @@ final class RunPlan {
         return i;
       }
       bytes += step.bytes();
-      if (i > 0 && bytes > BYTES_MAX) {
+      if (i > 0 && bytes > Math.min(BYTES_MAX, preferredBytes)) {
         return i;
       }
       if (step.request.reply().whole().delay != null) {

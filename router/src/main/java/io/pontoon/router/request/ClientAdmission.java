@@ -5,6 +5,7 @@ import io.pontoon.common.command.Trait;
 import io.pontoon.common.command.WriteSize;
 import io.pontoon.common.resp.Args;
 import io.pontoon.router.auth.AccessControl;
+import io.pontoon.router.cluster.BatchSize;
 import io.pontoon.router.limit.ClientQuota;
 import io.pontoon.router.limit.ClientShare;
 import io.pontoon.router.limit.LoadShedder;
@@ -155,7 +156,9 @@ public final class ClientAdmission {
     }
     if (tellsOfDelay(command)) {
       share.answered(command.writes >= 0, took, client.replies().size(), loop.now());
-      if (!isDeferred(command)) {
+      // Writers that leaders slow down for their search indexes are no overload.
+      if (!isDeferred(command)
+          && loop.clusterClient().batchSize().bytes(loop.now()) == BatchSize.ANY) {
         shedder.answered(took, command.next == null);
       }
     }

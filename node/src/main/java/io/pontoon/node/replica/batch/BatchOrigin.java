@@ -30,6 +30,11 @@ public record BatchOrigin(
 
     boolean leads();
 
+    /** See {@link ReplyBatch#preferredBytes}. */
+    default int preferredBytes() {
+      return 0;
+    }
+
     /** Whether this replica holds the lease and has applied all that is committed. */
     default boolean isCurrent() {
       return false;
@@ -42,7 +47,8 @@ public record BatchOrigin(
   }
 
   public void reply(Replies replies) {
-    reply(Status.OK, 0, replies.count(), replies.array(), replies.length());
+    reply(
+        Status.OK, -position.preferredBytes(), replies.count(), replies.array(), replies.length());
   }
 
   /** Answers a reservation with the accesses that it has left out. */

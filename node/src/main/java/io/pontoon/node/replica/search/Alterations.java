@@ -14,7 +14,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class Alterations {
   /** Queries wait for this much of a backfill, so that a small index switches at once. */
-  private static final long AWAITED_BYTES = 512 << 10;
+  private static final long AWAITED_BYTES = 128 << 10;
 
   private Alterations() {}
 

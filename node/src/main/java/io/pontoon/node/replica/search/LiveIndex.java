@@ -25,6 +25,7 @@ import org.slf4j.LoggerFactory;
 final class LiveIndex {
   private static final Logger log = LoggerFactory.getLogger(LiveIndex.class);
   private static final int EXAMINED_AT_ONCE = 256;
+  private static final int LAST_DOCUMENT_SLICES = 3;
 
   /** Comparing with a shorter pending vector takes about as long as with one of so many bytes. */
   private static final int VECTOR_BYTES_MIN = 800;
@@ -221,9 +222,10 @@ final class LiveIndex {
     if (isWanted && !isInUse()) {
       isWanted = false;
       yields = false;
-      lane.work(slice.renewed());
+      lane.work(slice.renewed(1));
     }
-    yields = !finishUpdate(slice);
+    // Other queries begin further documents, so this one gets more time for the last.
+    yields = isUpdating() && !finishUpdate(slice.renewed(LAST_DOCUMENT_SLICES));
     if (yields) {
       lane.activate(this);
     }

@@ -268,7 +268,7 @@ final class RunningQuery {
     endTask();
     if (step.kind() == QueryKind.KEYS && !done.isComplete && !QueryTasks.isFullBatch(found, args)) {
       // The router would take a short batch for the last one.
-      Slice further = slice.renewed();
+      Slice further = slice.renewed(1);
       groups.forEach(group -> group.proved.indexes().backfill().hurry(further, group.feed()));
       steps = 0;
       return Status.BACKFILLING;

@@ -31,9 +31,9 @@ public final class Slice {
     this.units = nanos / NANOS_OF_UNIT;
   }
 
-  /** A new slice of the usual length. */
-  Slice renewed() {
-    return new Slice(clock, NANOS);
+  /** A new slice of so many times the usual length. */
+  Slice renewed(int times) {
+    return new Slice(clock, times * NANOS);
   }
 
   /** Whether a piece of work may begin. The first always may. */

@@ -6,6 +6,9 @@ import org.jspecify.annotations.NullMarked;
  * Slows a group's writers to the speed of its indexes. Above a bound, the leader's next entry waits
  * until the work that the last one has caused is done, and a little more. No write is refused, so a
  * bulk load only takes longer.
+ *
+ * <p>A query may have to wait for a whole entry. So entries are sized by the time that they take to
+ * index, and replies tell routers that size.
  */
 @NullMarked
 public final class WriterDelay {
@@ -18,10 +21,14 @@ public final class WriterDelay {
   /** Routers take a leader for lost after a second. */
   static final long DELAY_NANOS_MAX = 750_000_000;
 
-  /** Entries stay small for this long after a bound was last exceeded. */
+  /** Entries stay small for this long after the indexes were last busy with one. */
   private static final long PRESSURE_NANOS = 200_000_000;
 
-  private static final int ENTRY_BYTES_MAX = 256 << 10;
+  /** The time that indexing one entry should take. */
+  private static final long ENTRY_NANOS = 20_000_000;
+
+  private static final int ENTRY_BYTES_MIN = 16 << 10;
+  private static final int ENTRY_BYTES_MAX = 1 << 20;
 
   /** A batch below this size always joins the next entry. */
   private static final int SMALL_BYTES = 4 << 10;
@@ -33,6 +40,12 @@ public final class WriterDelay {
   private long proposedAt;
   private long exceededAt;
   private boolean isUnderPressure;
+  private int entryBytes = 4 * ENTRY_BYTES_MIN;
+  private int proposedBytes;
+  private long measuredAt;
+
+  /** For how long the work of the last entry has been in progress. */
+  private long busyNanos;
 
   /**
    * Takes the present work, in bytes.
@@ -42,14 +55,27 @@ public final class WriterDelay {
    * @param ofVectors of the lane's vectors that are not linked yet
    */
   public void measured(long ofGroup, long ofLane, long ofVectors, long now) {
-    backlog = Math.max(ofGroup, ofLane) > BACKLOG_BYTES_MAX ? ofGroup : 0;
+    boolean wasBusy = isBusy();
+    busyNanos += wasBusy ? now - measuredAt : 0;
+    measuredAt = now;
+    boolean exceeds = ofGroup > 0 && Math.max(ofGroup, ofLane) > BACKLOG_BYTES_MAX;
+    backlog = exceeds || isUnderPressure ? ofGroup : 0;
     pending = Math.max(0, ofVectors - PENDING_BYTES_MAX);
-    if (backlog > 0 || pending > 0) {
+    if (exceeds || pending > 0 || (wasBusy && busyNanos > ENTRY_NANOS / 4)) {
       isUnderPressure = true;
       exceededAt = now;
     } else {
       isUnderPressure &= now - exceededAt < PRESSURE_NANOS;
     }
+  }
+
+  private boolean isBusy() {
+    return backlog > backlogAtProposal || pending > pendingAtProposal;
+  }
+
+  /** The size up to which routers should fill their batches; 0 for any. */
+  public int batchBytes() {
+    return isUnderPressure ? entryBytes : 0;
   }
 
   public boolean isUnderPressure() {
@@ -58,9 +84,7 @@ public final class WriterDelay {
 
   /** Whether the next entry must wait. The work of an entry in flight is not known yet. */
   public boolean delays(boolean hasEntryInFlight, long now) {
-    return isUnderPressure
-        && now - proposedAt < DELAY_NANOS_MAX
-        && (hasEntryInFlight || backlog > backlogAtProposal || pending > pendingAtProposal);
+    return isUnderPressure && now - proposedAt < DELAY_NANOS_MAX && (hasEntryInFlight || isBusy());
   }
 
   /** Whether a batch should wait for a later entry, because queries wait for a whole one. */
@@ -68,10 +92,16 @@ public final class WriterDelay {
     return isUnderPressure
         && gatheredBytes > 0
         && batchBytes > SMALL_BYTES
-        && gatheredBytes + batchBytes > ENTRY_BYTES_MAX;
+        && gatheredBytes + batchBytes > entryBytes;
   }
 
   public void proposed(int bytes, long now) {
+    if (isUnderPressure && (busyNanos > ENTRY_NANOS || proposedBytes > entryBytes / 2)) {
+      long fitting = proposedBytes * ENTRY_NANOS / Math.max(1, busyNanos);
+      entryBytes = Math.clamp(fitting, ENTRY_BYTES_MIN, Math.min(ENTRY_BYTES_MAX, 2 * entryBytes));
+    }
+    proposedBytes = bytes;
+    busyNanos = 0;
     // Each writer also pays for a part of the excess, so that this shrinks.
     long repaid = bytes / 2;
     backlogAtProposal = Math.max(0, backlog - repaid);

@@ -82,18 +82,22 @@ public final class Column {
 
   /**
    * Keeps those of the first {@code count} IDs whose elements are from {@code min} to {@code max},
-   * as unsigned numbers, and returns how many. The loop has no branch, so its cache misses overlap.
+   * as unsigned numbers, and returns how many. The reads have a loop of their own, in which nothing
+   * depends on them, so their cache misses overlap.
    */
   public int retain(int[] ids, int count, long min, long max) {
     long base = address;
+    long[] values = new long[count];
+    for (int i = 0; i < count; i++) {
+      assert ids[i] < capacity;
+      values[i] = NativeMemory.getLong(base + (long) ids[i] * Long.BYTES);
+    }
     long width = max - min;
     int kept = 0;
     for (int i = 0; i < count; i++) {
-      int id = ids[i];
-      assert id < capacity;
-      long value = NativeMemory.getLong(base + (long) id * Long.BYTES) - min;
+      long value = values[i] - min;
       long borrow = (~width & value) | (~(width ^ value) & (width - value));
-      ids[kept] = id;
+      ids[kept] = ids[i];
       kept += (int) (~borrow >>> 63);
     }
     return kept;

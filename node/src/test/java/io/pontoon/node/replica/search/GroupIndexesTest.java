@@ -211,7 +211,7 @@ final class GroupIndexesTest {
   void aQueryComesBetweenTwoLargeDocuments() {
     start(List.of("SCHEMA t TEXT"));
     settle();
-    store.run("HSET", "first", "t", words(0, 20_000, " "));
+    store.run("HSET", "first", "t", words(0, 50_000, " "));
     long position = feed(0).dirty().marked();
     store.run("HSET", "second", "t", words(0, 20_000, " "));
     turn();

@@ -1,5 +1,6 @@
 package io.pontoon.node.replica.search;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -42,5 +43,22 @@ class WriterDelayTest {
     assertFalse(delay.defers(1 << 20, 100));
     assertTrue(delay.defers(200_000, 200_000));
     assertFalse(delay.delays(true, WriterDelay.DELAY_NANOS_MAX));
+  }
+
+  @Test
+  void entriesAreSizedByTheTimeThatTheyTakeToIndex() {
+    long now = 0;
+    for (long nanosOfByte : new long[] {500, 1, 100}) {
+      for (int entry = 0; entry < 10; entry++) {
+        int bytes = Math.max(30_000, delay.batchBytes());
+        delay.proposed(bytes, now);
+        delay.measured(bytes, OVER, 0, now);
+        now += bytes * nanosOfByte;
+        delay.measured(0, 0, 0, now);
+      }
+      assertEquals(Math.min(1 << 20, 20_000_000 / nanosOfByte), delay.batchBytes());
+    }
+    delay.measured(0, 0, 0, now + 1_000_000_000);
+    assertEquals(0, delay.batchBytes());
   }
 }

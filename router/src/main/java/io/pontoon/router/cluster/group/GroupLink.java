@@ -183,6 +183,13 @@ public final class GroupLink {
     groupQueue.makeRoom(bytes);
   }
 
+  /** The next ordered command begins a new batch if the open one has so many bytes. */
+  public void endBatchAt(int bytes) {
+    if (ordered.open != null && ordered.open.length() >= bytes) {
+      groupQueue.sealOrdered();
+    }
+  }
+
   /**
    * Asks the leader whether the keys of the plain read just added have changed since before it is
    * sent. If not, its sink gets {@link ReplySink#onUnchanged}.

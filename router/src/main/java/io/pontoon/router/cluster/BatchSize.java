@@ -1,0 +1,29 @@
+package io.pontoon.router.cluster;
+
+import org.jspecify.annotations.NullMarked;
+
+/** The smallest size of batches that leaders have asked one loop for lately. */
+@NullMarked
+public final class BatchSize {
+  public static final int ANY = Integer.MAX_VALUE;
+
+  /** A larger size replaces a smaller one only after this time, since leaders may disagree. */
+  private static final long HELD_NANOS = 100_000_000;
+
+  /** This bridges the pauses of a loader, whose next batches would otherwise be large again. */
+  private static final long VALID_NANOS = 2_000_000_000;
+
+  private int bytes = ANY;
+  private long askedAt;
+
+  void asked(int preferred, long now) {
+    if (preferred > 0 && (preferred <= bytes || now - askedAt > HELD_NANOS)) {
+      bytes = preferred;
+      askedAt = now;
+    }
+  }
+
+  public int bytes(long now) {
+    return now - askedAt < VALID_NANOS ? bytes : ANY;
+  }
+}

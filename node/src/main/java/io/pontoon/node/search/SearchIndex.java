@@ -10,6 +10,7 @@ import io.pontoon.common.search.result.Round;
 import io.pontoon.common.search.result.Survey;
 import io.pontoon.common.search.result.TextStatistics;
 import io.pontoon.common.search.spelling.SpellCheck;
+import io.pontoon.node.search.index.Composites;
 import io.pontoon.node.search.index.Deadlines;
 import io.pontoon.node.search.index.DocumentTable;
 import io.pontoon.node.search.index.IndexContents;
@@ -98,6 +99,10 @@ public final class SearchIndex implements AutoCloseable {
   public void beginRemoval(int document, Budget budget) {
     contents.beginRemoval(document);
     contents.continueUpdate(budget);
+  }
+
+  public Composites composites() {
+    return contents.composites();
   }
 
   public DocumentTable documents() {

@@ -3,6 +3,7 @@ package io.pontoon.node.search;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.pontoon.node.search.task.Budget;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -18,7 +19,15 @@ class SelectiveQueriesTest {
   private static void fill(IndexedGroups groups) {
     for (int i = 0; i < SIZE; i++) {
       String tag = i % 3 == 0 ? "common" : "t" + i % 23;
-      groups.write("HSET", "k" + i, "tag", tag, "n", "" + i * 7919 % 3001, "t", "w" + i % 700);
+      groups.write(
+          "HSET",
+          "k" + i,
+          "tag",
+          tag,
+          "n",
+          "" + (i * 7919 % 3001 + i % 4 * 1e-9),
+          "t",
+          "w" + i % 700);
     }
   }
 
@@ -31,6 +40,22 @@ class SelectiveQueriesTest {
         if (i == 100) {
           groups.write("HSET", "k1", "tag", "common,t1,t2");
           groups.write("HDEL", "k3", "n");
+        }
+        // Writes meet a composite index before, while and after it is built.
+        SearchIndex index = groups.groups.getFirst().index;
+        index.composites().build(index.documents().end(), new Budget(100_000));
+        for (int j = 0; j < 20; j++) {
+          groups.write("DEL", "k" + (4 + random.nextInt(SIZE)));
+          groups.write(
+              "HSET",
+              "k" + (4 + random.nextInt(SIZE)),
+              "tag",
+              "t" + j,
+              "n",
+              "" + random.nextInt(3001));
+        }
+        for (int j = 0; i == 50 && j < 10; j++) {
+          search(groups, "@tag:{common} @n:[0 2000]", "LIMIT 0 0");
         }
         int low = random.nextInt(3100);
         String range = " @n:[" + low + " " + (low + (1 << random.nextInt(12))) + "]";
@@ -53,12 +78,19 @@ class SelectiveQueriesTest {
   }
 
   @Test
-  void theFirstRowsWithoutATotalCostNoPassOverTheMatches() {
+  void theWorkFollowsTheRowsWithoutATotalAndTheMatchesWithOne() {
     try (IndexedGroups groups = new IndexedGroups(1, SCHEMA)) {
       fill(groups);
       groups.slice = Integer.MAX_VALUE;
       search(groups, "@tag:{common} @n:[100 2900]", "NOCONTENT SORTBY n WITHOUTCOUNT");
       assertTrue(groups.longestStep < SIZE / 8, groups.longestStep + " units");
+      SearchIndex index = groups.groups.getFirst().index;
+      for (int i = 0; i < 200; i++) {
+        groups.longestStep = 0;
+        search(groups, "@tag:{t5} @n:[100 400]", "LIMIT 0 0");
+        index.composites().build(SIZE, new Budget(Long.MAX_VALUE));
+      }
+      assertTrue(groups.longestStep < 400, groups.longestStep + " units with a composite index");
     }
   }
 

@@ -193,6 +193,9 @@ final class LiveIndex {
   void addQueries(int more) {
     queries += more;
     isAwaited &= queries > 0;
+    if (mayCompose()) {
+      lane.activate(this);
+    }
     lane.touch();
   }
 
@@ -288,16 +291,21 @@ final class LiveIndex {
 
   /** Whether it has nothing to do or to wait for, until a feed or a query uses it. */
   boolean isSettled() {
-    return !yields && (failure != null || (unpurged == 0 && !isUpdating() && !mayMaintain()));
+    return !yields
+        && (failure != null || (unpurged == 0 && !isUpdating() && !mayMaintain() && !mayCompose()));
   }
 
   boolean hasWork() {
-    return failure == null && (isUpdating() || mayMaintain() || mayPurge());
+    return failure == null && (isUpdating() || mayMaintain() || mayCompose() || mayPurge());
   }
 
   /** A saved graph can be loaded only when all vectors are there and none is linked. */
   private boolean mayMaintain() {
     return needsMaintenance && (graphs.hasBegun() || scanningFeeds == 0);
+  }
+
+  private boolean mayCompose() {
+    return index.composites().isBuilding() && failure == null && !lane.isFull();
   }
 
   /** A backfill comes first, since its vectors may inherit the links of the dropped ones. */
@@ -306,11 +314,15 @@ final class LiveIndex {
   }
 
   /**
-   * Removes the documents of dropped feeds, then builds and repairs graphs, until the slice ends.
+   * Removes the documents of dropped feeds, and builds graphs and composite indexes, until the
+   * slice ends.
    */
   void maintain(Slice slice) {
     while (finishUpdate(slice) && mayPurge() && slice.take(Slice.KEY)) {
       update(this::purgeNext);
+    }
+    while (mayCompose() && !isUpdating() && slice.take(Slice.STEP)) {
+      update(() -> index.composites().build(index.documents().end(), QueryTasks.budget()));
     }
     while (mayMaintain() && failure == null && slice.take(vectors.isEmpty() ? 1 : Slice.STEP)) {
       update(

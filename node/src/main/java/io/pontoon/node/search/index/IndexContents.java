@@ -44,6 +44,7 @@ public final class IndexContents implements AutoCloseable {
   private final DocumentTable documents;
   private final Deadlines deadlines = new Deadlines(memory);
   private final TextIndex text = new TextIndex(memory);
+  private final Composites composites = new Composites(memory);
   private final Stems stems;
   private final @Nullable SortTexts payloads;
   private final List<FieldIndex> fields;
@@ -113,6 +114,10 @@ public final class IndexContents implements AutoCloseable {
 
   public Deadlines deadlines() {
     return deadlines;
+  }
+
+  public Composites composites() {
+    return composites;
   }
 
   public TextIndex text() {
@@ -330,6 +335,7 @@ public final class IndexContents implements AutoCloseable {
   }
 
   private void write(int document, ParsedDocument parsed) {
+    composites.update(document, todo);
     if (payloads != null) {
       payloads.set(document, parsed.payload());
     }

@@ -8,7 +8,9 @@ interface Listable {
   /** A cursor over documents, each of which it returns once. */
   @FunctionalInterface
   interface Listing {
-    /** Fills the array with the next documents, and returns their number; 0 at the end. */
+    int END = -1;
+
+    /** Fills the array with the next documents, and returns their number or {@link #END}. */
     int read(int[] into);
   }
 

@@ -53,8 +53,10 @@ public final class Matches {
    * The first rows in the order of a numeric field.
    *
    * @param wanted whether a document with this code could still be among them
+   * @param countsAll whether the total must include the other matches
    */
-  public record Top(NumberIndex numbers, boolean descending, int rows, LongPredicate wanted) {}
+  public record Top(
+      NumberIndex numbers, boolean descending, int rows, LongPredicate wanted, boolean countsAll) {}
 
   private final IndexContents contents;
   private final Query query;
@@ -100,7 +102,7 @@ public final class Matches {
     word = bits.length;
   }
 
-  /** Lets it skip the matches behind these rows, which then do not count in the total. */
+  /** Lets it skip the matches behind these rows. */
   public void limitTo(Top rows) {
     top = rows;
   }
@@ -130,8 +132,7 @@ public final class Matches {
     tree = tree == null ? new MatcherTree(evaluation, query.root(), statistics, visibility) : tree;
     if (!isPlanned && tree.prepare()) {
       isPlanned = true;
-      selection =
-          query.knn() == null ? Selection.of(tree.root(), contents.documents().size(), top) : null;
+      selection = query.knn() == null ? Selection.of(tree.root(), contents, top) : null;
     }
     return isPlanned;
   }
@@ -254,7 +255,7 @@ public final class Matches {
     int document = from.next(visibility, budget);
     for (; document >= 0; document = from.next(visibility, budget)) {
       total++;
-      if (pruner.keep(document & -Long.SIZE, 1L << document) != 0) {
+      if (!from.isBehindTop() && pruner.keep(document & -Long.SIZE, 1L << document) != 0) {
         break;
       }
     }

@@ -1,5 +1,7 @@
 package io.pontoon.node.search.match;
 
+import io.pontoon.node.search.index.Composites;
+import io.pontoon.node.search.index.IndexContents;
 import io.pontoon.node.search.index.NumberIndex;
 import io.pontoon.node.search.task.Budget;
 import java.util.ArrayList;
@@ -14,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 final class Selection {
-  private static final int BATCH = 256;
+  private static final int BATCH = 64;
 
   /** Bounds the work of one batch. */
   private static final int CONDITIONS_MAX = 32;
@@ -34,9 +36,14 @@ final class Selection {
   private final int[] batch = new int[BATCH];
   private int count;
   private int next;
+  private boolean isBehindTop;
 
-  private Selection(Listable.Listing listing, List<Listable> others, @Nullable Matcher rest) {
-    this.listing = listing;
+  private Selection(
+      Listable leading, Matches.@Nullable Top top, List<Listable> others, @Nullable Matcher rest) {
+    this.listing =
+        top != null && leading instanceof RangeList range && range.numbers().equals(top.numbers())
+            ? range.inOrder(top.descending(), code -> continuesAt(code, top))
+            : leading.list();
     this.others = others;
     this.rest = rest;
   }
@@ -44,18 +51,21 @@ final class Selection {
   /**
    * Returns null if scanning the windows is probably cheaper.
    *
-   * @param top null if all matches are needed
+   * @param top null unless rows are sorted by a numeric field
    */
-  static @Nullable Selection of(Matcher root, int documents, Matches.@Nullable Top top) {
+  static @Nullable Selection of(Matcher root, IndexContents contents, Matches.@Nullable Top top) {
+    int documents = contents.documents().size();
     List<Listable> required = new ArrayList<>();
     Matcher rest = root.addRequired(required) ? null : root;
     if (required.size() > CONDITIONS_MAX) {
       return null;
     }
     required.sort(Comparator.comparingLong(Listable::estimate));
+    intersect(required, contents.composites());
     long affordable = documents / LISTING_COST / (rest == null ? 1 : EVALUATION_COST);
     long rarest = required.isEmpty() ? documents : required.getFirst().estimate();
-    RangeList sorted = top == null ? null : sortedRange(top.numbers(), required, documents);
+    RangeList sorted =
+        top == null || top.countsAll() ? null : sortedRange(top.numbers(), required, documents);
     if (top != null && sorted != null) {
       List<Listable> others = new ArrayList<>(required);
       others.remove(sorted);
@@ -67,12 +77,37 @@ final class Selection {
         listed = Math.max(listed, (double) top.rows() * documents / Math.max(1, root.estimate()));
       }
       if (listed < Math.min(rarest, affordable)) {
-        return new Selection(sorted.inOrder(top.descending(), top.wanted()), others, rest);
+        return new Selection(sorted, top, others, rest);
       }
     }
-    return rarest < affordable
-        ? new Selection(required.removeFirst().list(), required, rest)
-        : null;
+    return rarest < affordable ? new Selection(required.removeFirst(), top, required, rest) : null;
+  }
+
+  /** Replaces the rarest tag and the narrowest range by their composite list, if there is one. */
+  private static void intersect(List<Listable> rarestFirst, Composites composites) {
+    TermList tag = null;
+    RangeList range = null;
+    for (Listable each : rarestFirst.reversed()) {
+      tag = each instanceof TermList term && term.tags() != null ? term : tag;
+      range = each instanceof RangeList numbers ? numbers : range;
+    }
+    RangeList both = tag == null || range == null ? null : range.with(tag, composites);
+    if (both != null) {
+      rarestFirst.remove(tag);
+      rarestFirst.remove(range);
+      rarestFirst.add(both);
+      rarestFirst.sort(Comparator.comparingLong(Listable::estimate));
+    }
+  }
+
+  private boolean continuesAt(long code, Matches.Top top) {
+    isBehindTop = !top.wanted().test(code);
+    return !isBehindTop || top.countsAll();
+  }
+
+  /** Whether the remaining matches sort behind the wanted rows, and so are only counted. */
+  boolean isBehindTop() {
+    return isBehindTop;
   }
 
   /** A range of the sorted field that has all matches; null if some may lack a single value. */
@@ -112,6 +147,6 @@ final class Selection {
       budget.spend(count);
       count = others.get(i).retain(batch, count);
     }
-    return listed > 0;
+    return listed != Listable.Listing.END;
   }
 }

@@ -21,7 +21,10 @@ record TermList(Postings postings, int term, @Nullable FieldIndex tags) implemen
       @Override
       public int read(int[] into) {
         int count = postings.read(term, from, into);
-        from = count == 0 ? from : into[count - 1] + 1;
+        if (count == 0) {
+          return END;
+        }
+        from = into[count - 1] + 1;
         return count;
       }
     };

@@ -39,8 +39,10 @@ final class Ranking {
     this.values = values;
     this.maxBytes = maxBytes;
     rows = new TopRows(table, capacity, request.descending(), request.reversesTies());
-    if (!request.countsAll() && values.numbers != null) {
-      matches.limitTo(new Matches.Top(values.numbers, request.descending(), capacity, this::wants));
+    if (capacity > 0 && values.numbers != null) {
+      matches.limitTo(
+          new Matches.Top(
+              values.numbers, request.descending(), capacity, this::wants, request.countsAll()));
     }
   }
 

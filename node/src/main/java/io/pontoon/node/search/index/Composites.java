@@ -1,0 +1,73 @@
+package io.pontoon.node.search.index;
+
+import io.pontoon.node.search.table.TableMemory;
+import io.pontoon.node.search.task.Budget;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Adds a {@link CompositeIndex} for a tag field and a numeric field once queries have spent about
+ * its cost on intersecting them. A schema cannot declare one, and all pairs would be too many.
+ */
+@NullMarked
+public final class Composites {
+  private static final int INDEXES_MAX = 4;
+  private static final int OBSERVED_MAX = 64;
+
+  /** A query that tests fewer documents gains too little. */
+  private static final int TESTED_MIN = 512;
+
+  /** An index is built when queries have tested so many times the number of its entries. */
+  private static final int BUILD_COST = 4;
+
+  private record Pair(Terms tags, NumberIndex numbers) {}
+
+  private final TableMemory memory;
+  private final Map<Pair, CompositeIndex> indexes = new LinkedHashMap<>();
+  private final Map<Pair, Long> tested = new LinkedHashMap<>();
+  private @Nullable CompositeIndex building;
+
+  Composites(TableMemory memory) {
+    this.memory = memory;
+  }
+
+  /** The index of two fields, or null; the query then tests about so many documents instead. */
+  public @Nullable CompositeIndex find(Terms tags, NumberIndex numbers, long documents) {
+    Pair pair = new Pair(tags, numbers);
+    CompositeIndex index = indexes.get(pair);
+    if (index != null) {
+      return index.isComplete() && tags.end() <= CompositeIndex.TAGS_MAX ? index : null;
+    }
+    if (tested.size() > OBSERVED_MAX) {
+      tested.clear();
+    }
+    if (documents >= TESTED_MIN
+        && building == null
+        && indexes.size() < INDEXES_MAX
+        && tested.merge(pair, documents, Long::sum) > BUILD_COST * tags.records()) {
+      building = new CompositeIndex(memory, tags, numbers);
+      indexes.put(pair, building);
+    }
+    return null;
+  }
+
+  public boolean isBuilding() {
+    return building != null;
+  }
+
+  /** Queries may be open meanwhile, but no update. All documents' IDs are below {@code end}. */
+  public void build(int end, Budget budget) {
+    if (building != null) {
+      building.build(end, budget);
+      building = building.isComplete() ? null : building;
+    }
+  }
+
+  /** Call this before a document's fields put their work at the front of {@code todo}. */
+  void update(int document, Deque<Work> todo) {
+    indexes.values().forEach(index -> todo.add(index.update(document, todo)));
+  }
+}

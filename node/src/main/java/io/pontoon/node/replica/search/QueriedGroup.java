@@ -221,6 +221,7 @@ final class QueriedGroup {
   }
 
   Scope.Part scope(QueryDocuments documents) {
-    return new Scope.Part(feed.source(), documents, slots, group.useLogTime());
+    boolean hasAll = slots == null || slots.cardinality() == Slots.COUNT;
+    return new Scope.Part(feed.source(), documents, hasAll ? null : slots, group.useLogTime());
   }
 }

@@ -65,9 +65,7 @@ public final class IndexDefinition {
             "Unknown argument `" + SearchException.excerpt(words.next()) + "`");
       }
     }
-    if (!(score >= 0 && score <= 1)) {
-      throw new SearchException("Invalid score: it must be between 0 and 1");
-    }
+
     fieldsByName = SchemaParser.parse(words, json, List.of());
     fields = List.copyOf(fieldsByName.values());
   }
@@ -301,6 +299,9 @@ public final class IndexDefinition {
       languageField = value(words, "LANGUAGE_FIELD");
     } else if (words.accept("SCORE")) {
       score = ByteStrings.number(words.next("SCORE"));
+      if (!(score >= 0 && score <= 1)) {
+        throw new SearchException("Invalid score: it must be between 0 and 1");
+      }
 
     } else if (words.accept("SCORE_FIELD")) {
       scoreField = value(words, "SCORE_FIELD");

@@ -94,7 +94,7 @@ class RankingRulesTest {
 
   @Test
   void moreTagsRankFirstAndDescendingOrderReversesTies() {
-    create("SCHEMA g TAG n NUMERIC", "a;g;sail;n;1", "b;g;sail,oar;n;1", "c;g;x", "d;g;x");
+    create("SCHEMA g TAG n NUMERIC t TEXT", "a;g;sail;n;1", "b;g;sail,oar;n;1", "c;g;x", "d;g;x");
     check("@g:{sail|oar}", "NOCONTENT LIMIT 0 1", "[2, b]");
     check("@g:{sail}|@g:{oar}", "NOCONTENT LIMIT 0 1", "[2, b]");
     check("*", "NOCONTENT SORTBY n DESC", "[4, b, a, d, c]");
@@ -122,5 +122,11 @@ class RankingRulesTest {
     check("@n!>=5", "DIALECT 2", "Syntax error at offset 2 near n");
     check("*", "FILTER m 1 2", "[0]");
     check("*", "FILTER m 1 2 DIALECT 2", "Unknown Field 'm'");
+  }
+
+  @Test
+  void tagsDoNotRankInAnIndexWithoutText() {
+    create("SCHEMA g TAG", "a;g;sail", "b;g;sail,oar");
+    check("@g:{sail|oar}", "NOCONTENT", "[2, a, b]");
   }
 }

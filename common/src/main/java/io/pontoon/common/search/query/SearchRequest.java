@@ -1,5 +1,6 @@
 package io.pontoon.common.search.query;
 
+import io.pontoon.common.search.FieldType;
 import io.pontoon.common.search.IndexDefinition;
 import io.pontoon.common.search.IndexDefinition.Option;
 import io.pontoon.common.search.SearchException;
@@ -178,8 +179,14 @@ public final class SearchRequest {
       return Order.DISTANCE;
     }
     boolean ranks = relevance || has(Flag.WITHSCORES) || parsed.definition().scoreField() != null;
-    ranks |= isRevised && (namesScorer || parsed.root().hasAlternativeTags(false));
+    ranks |= isRevised && (namesScorer || ranksByTags(parsed));
     return ranks ? Order.SCORE : Order.KEY;
+  }
+
+  /** In an index without text, Redis's default scorer divides by zero and so ranks nothing. */
+  private static boolean ranksByTags(Query parsed) {
+    return parsed.root().hasAlternativeTags(false)
+        && parsed.definition().fields().stream().anyMatch(field -> field.type() == FieldType.TEXT);
   }
 
   private static int rowsMax(QuerySettings settings) {

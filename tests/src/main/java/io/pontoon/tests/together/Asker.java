@@ -15,8 +15,8 @@ public interface Asker {
     return true;
   }
 
-  /** Whether the servers may evict keys that have a TTL. */
-  default boolean evicts() {
+  /** Whether the servers are known never to evict a key that has a TTL. */
+  default boolean keepsVolatileKeys() {
     return false;
   }
 

@@ -44,9 +44,9 @@ final class WholeDatabases implements SharedTask {
     String[] increase = {"INCRBY", some.get(1), amount};
     // The TTL outlasts every run, but commands wait differently for a key that has one.
     String[] expire =
-        client.evicts()
-            ? new String[] {"PERSIST", some.get(1)}
-            : new String[] {"EXPIRE", some.get(1), "100000000"};
+        client.keepsVolatileKeys()
+            ? new String[] {"EXPIRE", some.get(1), "100000000"}
+            : new String[] {"PERSIST", some.get(1)};
     String[] flush = {"FLUSHDB"};
     return switch (client.below(12)) {
       case 0 -> new Change().alone("SWAPDB", "5", "6");

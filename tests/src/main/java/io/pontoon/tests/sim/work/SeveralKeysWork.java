@@ -82,8 +82,8 @@ final class SeveralKeysWork implements Work {
     }
 
     @Override
-    public boolean evicts() {
-      return world.plan().evicts();
+    public boolean keepsVolatileKeys() {
+      return !world.plan().evicts();
     }
 
     @Override

@@ -43,8 +43,8 @@ final class QueryFailures {
   }
 
   private void watchMajorities() {
-    ClusterMap map = world.watch().map();
-    if (map != null && !map.groups().stream().allMatch(group -> hasMajority(group.id()))) {
+    ClusterMap map = world.newestMap();
+    if (map == null || !map.groups().stream().allMatch(group -> hasMajority(group.id()))) {
       majorityLostAt = world.now();
     }
     if (hasUsualDeadline) {

@@ -106,7 +106,10 @@ public record Plan(
     RouterConfig router = RouterConfig.defaults().with(RouterConfig.CLUSTER_NODES, nodes);
     int deadline = (int) chance.magnitude(200, 5_000);
     boolean faultless = settings.faults().isEmpty() && settings.pipelines() != ConnectionOrder.NONE;
-    return faultless || isPlacementOnly(settings.faults())
+    // A query that fails is a finding only if its deadline outlasts an election.
+    boolean judgesQueries =
+        settings.faults().contains(FaultKind.SEARCH) && chance.stream("queries").chance(0.75);
+    return faultless || judgesQueries || isPlacementOnly(settings.faults())
         ? router
         : router.with(RouterConfig.DEADLINE, deadline);
   }

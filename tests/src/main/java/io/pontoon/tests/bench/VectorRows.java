@@ -17,6 +17,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.IntFunction;
+import java.util.function.IntToDoubleFunction;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -37,8 +38,8 @@ final class VectorRows {
     }
   }
 
-  /** {@code least}: the target for our rate over the peer's. */
-  private record Peer(String name, double least, Future<Tuned> built) {}
+  /** {@code least}: the target for our rate over the peer's, by the number of groups. */
+  private record Peer(String name, IntToDoubleFunction least, Future<Tuned> built) {}
 
   private final Run run;
   private final int count;
@@ -63,10 +64,11 @@ final class VectorRows {
                 : new RedisServer(run, Path.of(redisHome, "bin", "redis-server"));
         Postgres postgres = Search.postgres(run)) {
       if (redis != null) {
-        peers.add(new Peer("Redis's vector sets", 0.9, builders.submit(() -> vectorSet(redis))));
+        IntToDoubleFunction least = groups -> groups == 1 ? 1.2 : groups <= 6 ? 1 : 0.9;
+        peers.add(new Peer("Redis's vector sets", least, builders.submit(() -> vectorSet(redis))));
       }
       if (postgres != null) {
-        peers.add(new Peer("pgvector", 1, builders.submit(() -> pgvector(postgres))));
+        peers.add(new Peer("pgvector", _ -> 1, builders.submit(() -> pgvector(postgres))));
       }
       int groups = run.numbers("groups").getFirst();
       try (Cluster cluster = Search.cluster(run, groups)) {
@@ -250,8 +252,8 @@ final class VectorRows {
       run.report(
           Search.name("queries, and those of %s (%s)".formatted(peer.name, other), groups),
           rates.toString(),
-          "at least " + peer.least,
-          rates.ratio() >= peer.least);
+          "at least " + peer.least.applyAsDouble(groups),
+          rates.ratio() >= peer.least.applyAsDouble(groups));
     }
   }
 

@@ -26,6 +26,7 @@ final class LiveIndex {
   private static final Logger log = LoggerFactory.getLogger(LiveIndex.class);
   private static final int EXAMINED_AT_ONCE = 256;
   private static final int LAST_DOCUMENT_SLICES = 3;
+  private static final int UNMEASURED_ONE_IN = 32;
 
   /** Comparing with a shorter pending vector takes about as long as with one of so many bytes. */
   private static final int VECTOR_BYTES_MIN = 800;
@@ -54,6 +55,10 @@ final class LiveIndex {
 
   private boolean needsMaintenance;
   private boolean wasBuilt;
+
+  /** Whether the last measurement included a backlog or a half-indexed document. */
+  private boolean hadBacklog;
+
   private @Nullable String failure;
   private SearchUsage.Figures figures = SearchUsage.Figures.NONE;
 
@@ -177,7 +182,9 @@ final class LiveIndex {
   SearchUsage.Figures measure() {
     wasBuilt |= graphs.hasBegun() && pendingBytes() <= 2 * WriterDelay.PENDING_BYTES_MAX;
     long heap = index.updateBytes();
+    hadBacklog = isUpdating();
     for (Feed feed : feeds) {
+      hadBacklog |= feed.dirty().size() > 0;
       heap += feed.dirty().heapBytes();
     }
     figures = new SearchUsage.Figures(index.bytes(), heap, 0, index.pendingVectors());
@@ -261,7 +268,7 @@ final class LiveIndex {
 
   /** Every replica would meet the same fault, so it ends only this index and not the node. */
   void update(Runnable change) {
-    changed();
+    needsMaintenance = true;
     try {
       if (failure == null) {
         change.run();
@@ -270,6 +277,21 @@ final class LiveIndex {
       log.error("search index '{}' has failed", entry.name(), broken);
       failure = broken.toString();
     }
+    if (!isSmallStepOfBackfill()) {
+      lane.activate(this);
+    }
+  }
+
+  /**
+   * A backfill of many indexes adds a document or two to each in a slice. Measuring them all after
+   * every slice would cost a third as much again.
+   */
+  private boolean isSmallStepOfBackfill() {
+    if (scanningFeeds == 0 || hadBacklog || failure != null || isUpdating() || !vectors.isEmpty()) {
+      return false;
+    }
+    long growth = index.bytes() - figures.indexBytes();
+    return growth >= 0 && growth < figures.indexBytes() / UNMEASURED_ONE_IN;
   }
 
   private void changed() {

@@ -99,4 +99,14 @@ class ShapesAndChineseTest {
           ByteStrings.decode(index.show(ByteStrings.encode("java 学生音乐"), "HIGHLIGHT")));
     }
   }
+
+  @Test
+  void aChineseSummaryHasContextOfWholeCharacters() {
+    try (IndexedGroups index = new IndexedGroups(1, "LANGUAGE chinese SCHEMA t TEXT")) {
+      index.write("HSET", "a", "t", ByteStrings.encode("我们的老师和3个学生喜欢音乐和5本新书"));
+      assertEquals(
+          "[1, a, [t, 3个学生喜欢... ]]",
+          ByteStrings.decode(index.show(ByteStrings.encode("学生"), "SUMMARIZE LEN 2")));
+    }
+  }
 }

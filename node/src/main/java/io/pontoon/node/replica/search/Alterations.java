@@ -6,6 +6,7 @@ import io.pontoon.common.search.IndexDefinition;
 import io.pontoon.common.search.Words;
 import io.pontoon.common.search.catalog.IndexEntry;
 import io.pontoon.common.search.catalog.QueryStep;
+import io.pontoon.node.search.SearchIndex;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
@@ -15,6 +16,9 @@ import org.jspecify.annotations.NullMarked;
 final class Alterations {
   /** Queries wait for this much of a backfill, so that a small index switches at once. */
   private static final long AWAITED_BYTES = 128 << 10;
+
+  /** The backfill of a larger index cannot end within {@link #AWAITED_BYTES}. */
+  private static final long SMALL_INDEX_BYTES = 32 * AWAITED_BYTES;
 
   private Alterations() {}
 
@@ -36,12 +40,16 @@ final class Alterations {
       return feed;
     }
     long backfilled = feed.owner().lane().backfilledBytes() - feed.backfilledBefore;
-    if (backfilled < AWAITED_BYTES && !feed.isPaused()) {
+    if (backfilled < AWAITED_BYTES && !feed.isPaused() && isSmall(old.index().index())) {
       return feed;
     }
     List<Field> fields = feed.index().definition().fields();
     List<Field> added = fields.subList(old.index().definition().fields().size(), fields.size());
     return mayNameAny(Words.of(args, QueryStep.WORDS), added) ? feed : old;
+  }
+
+  private static boolean isSmall(SearchIndex index) {
+    return index.size() <= AWAITED_BYTES / Feed.KEY_BYTES && index.bytes() <= SMALL_INDEX_BYTES;
   }
 
   /** A wrong guess only makes the query wait, so this need not parse each kind of query. */

@@ -163,7 +163,14 @@ final class Backfill {
     forced = null;
   }
 
-  void work(Slice slice) {
+  /** Works for a query that waits only for arriving slots, and not for the pass. */
+  void hurryArrivals(Slice slice) {
+    isUrgent = true;
+    readArrivals(slice);
+    isUrgent = firstServedArrival() >= 0;
+  }
+
+  private void readArrivals(Slice slice) {
     while (!arrivals.isEmpty()) {
       int slot = arrival.slot() < 0 ? nextArrival() : arrival.slot();
       if (!arrival.scan(slot, slice, isUrgent)) {
@@ -171,6 +178,10 @@ final class Backfill {
       }
       arrivals.clear(slot);
     }
+  }
+
+  void work(Slice slice) {
+    readArrivals(slice);
     boolean continues = hasUnpaused() || (forced != null && forced.isScanning());
     while (continues && pass.scan((int) (position % Slots.COUNT), slice, isUrgent)) {
       if (++position >= nextEnd) {

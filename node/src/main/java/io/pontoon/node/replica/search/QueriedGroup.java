@@ -201,7 +201,11 @@ final class QueriedGroup {
     if (step.partial() && feed.isFirstBuild() && feed.predecessor == null) {
       return false;
     }
-    indexes.backfill().hurry(slice, null);
+    if (feed.isScanning()) {
+      indexes.backfill().hurry(slice, null);
+    } else {
+      indexes.backfill().hurryArrivals(slice);
+    }
     return !isComplete();
   }
 

@@ -92,7 +92,7 @@ final class QueryTasks {
         });
   }
 
-  private static int batchSize(Args args) {
+  static int batchSize(Args args) {
     return new Words(Words.of(args, QueryStep.WORDS)).nextInt("KEYS", 1, Integer.MAX_VALUE);
   }
 

@@ -33,6 +33,9 @@ final class RunningQuery {
   /** An evaluation may hold up others for so many steps, about a tenth of a second of work. */
   private static final int UNSPLIT_STEPS = 512;
 
+  /** A paused backfill advances only in the steps of its deletion, so those are longer. */
+  private static final int DELETION_SLICES = 4;
+
   private static final byte[] NONE = {};
 
   private final IndexEntry entry;
@@ -126,6 +129,9 @@ final class RunningQuery {
         return new StepReply(Status.RESULT, false, refused.toByteArray(), 0, -1, NONE, applied());
       }
       obstacle = prepare(serving, step, context);
+      if (obstacle == null && step.kind() == QueryKind.KEYS && lacksBatch(serving)) {
+        obstacle = findMoreKeys(context.slice());
+      }
       if (obstacle == null) {
         begin(serving, step);
       }
@@ -267,14 +273,24 @@ final class RunningQuery {
     byte[] found = done.task.result();
     endTask();
     if (step.kind() == QueryKind.KEYS && !done.isComplete && !QueryTasks.isFullBatch(found, args)) {
-      // The router would take a short batch for the last one.
-      Slice further = slice.renewed(1);
-      groups.forEach(group -> group.proved.indexes().backfill().hurry(further, group.feed()));
-      steps = 0;
-      return Status.BACKFILLING;
+      return findMoreKeys(slice);
     }
     result = found;
     return null;
+  }
+
+  private boolean lacksBatch(List<QueriedGroup> serving) {
+    return !serving.stream().allMatch(QueriedGroup::isComplete)
+        && serving.stream().mapToInt(group -> group.feed().size()).sum()
+            < QueryTasks.batchSize(args);
+  }
+
+  /** Continues the backfill, because the router would take a short batch for the last one. */
+  private Status findMoreKeys(Slice slice) {
+    Slice further = slice.renewed(DELETION_SLICES);
+    groups.forEach(group -> group.proved.indexes().backfill().hurry(further, group.feed()));
+    steps = 0;
+    return Status.BACKFILLING;
   }
 
   private byte[] applied() {

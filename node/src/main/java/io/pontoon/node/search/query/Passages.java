@@ -128,10 +128,20 @@ final class Passages {
       long reach = (words - inner) / 2 * (long) BYTES_OF_WORD;
       from = skipWord((int) Math.max(floor, from - reach), from, 1);
       to = Math.max(to, skipWord((int) Math.min(ceiling, to + reach), to, -1) + 1);
+      while (isInsideCharacter(from) && from < start(passage)) {
+        from++;
+      }
+      while (isInsideCharacter(to) && to > end(passage)) {
+        to--;
+      }
     }
     StringBuilder out = new StringBuilder();
     append(from, to, passage.firstMatch, passage.matchCount, out);
     return collapseSpaces(out);
+  }
+
+  private boolean isInsideCharacter(int at) {
+    return at < text.length() && (text.charAt(at) & 0xc0) == 0x80;
   }
 
   /** Moves towards {@code limit} over a word that may be cut, and the separators next to it. */
@@ -139,6 +149,9 @@ final class Passages {
     int at = from;
     while ((limit - at) * direction > 0 && Tokenizer.isWordByte(text.charAt(at))) {
       at += direction;
+    }
+    if (at == limit && direction * (limit - from) > 0 && Tokenizer.isWordByte(text.charAt(at))) {
+      return from; // Chinese words follow each other without separators.
     }
     while ((limit - at) * direction > 0 && !Tokenizer.isWordByte(text.charAt(at))) {
       at += direction;
@@ -159,7 +172,7 @@ final class Passages {
     // A text without separators is cut within a word, but never within a UTF-8 character.
     if (end == 0) {
       end = (int) length - BYTES_OF_WORD;
-      while (end > 0 && (text.charAt(end) & 0xc0) == 0x80) {
+      while (end > 0 && isInsideCharacter(end)) {
         end--;
       }
     }

@@ -4,12 +4,15 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.pontoon.common.resp.Args;
 import io.pontoon.common.search.catalog.IndexEntry;
+import io.pontoon.common.search.catalog.QueryStep;
 import io.pontoon.common.search.catalog.SearchCatalog;
 import io.pontoon.node.command.IndexDefinitions;
 import io.pontoon.node.command.Store;
 import io.pontoon.node.migration.SlotOwnership;
 import io.pontoon.node.transaction.Transactions;
+import java.util.Collections;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -256,5 +259,19 @@ final class GroupIndexesTest {
     settle();
     assertEquals(0, indexes.transientBytes());
     assertTrue(index(0).index().figures().vectorBytes() < full / 5);
+  }
+
+  @Test
+  void theOldSchemaOfALargeIndexAnswersAtOnce() {
+    IntStream.range(0, 5000).forEach(i -> store.run("HSET", "k" + i, "n", "1"));
+    start(List.of("SCHEMA n NUMERIC"));
+    settle();
+    Feed old = feed(0);
+    IndexEntry altered =
+        new IndexEntry(1, "", List.of("0 SCHEMA n NUMERIC t TAG".split(" ")), List.of(), 0);
+    definitions.read(new SearchCatalog(2, new TreeMap<>(), List.of(altered)).encode());
+    indexes.catalog().follow(true, true);
+    Args query = Args.of(Collections.nCopies(QueryStep.WORDS + 1, new byte[] {'*'}));
+    assertEquals(old, Alterations.answering(indexes.catalog().use(altered, 2, 0), query));
   }
 }

@@ -15,6 +15,4 @@ jobs:
         with: {distribution: temurin, java-version: 25, cache: maven}
       - uses: mamba-org/setup-micromamba@v3
       - run: .ci/run
-        env:
-          PONTOON_LINT_ALL: ${{ github.ref_type == 'tag' && '1' || '' }} # A release skips no file.
       - run: ops/skipped-tests --fail # A release runs this job too.

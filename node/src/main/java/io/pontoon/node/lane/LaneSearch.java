@@ -29,6 +29,11 @@ final class LaneSearch {
 
   private static final int SLICES_MAX = 50;
 
+  /**
+   * A turn lasts as long as it has waited, up to this, so that long cycles do not starve search.
+   */
+  private static final int FAIR_SLICES_MAX = 10;
+
   private record Step(@Nullable Replica replica, int bytes, Consumer<Slice> work) {}
 
   private final Lane lane;
@@ -41,6 +46,7 @@ final class LaneSearch {
 
   private long queryNanos;
   private long waitingBytes;
+  private long scheduledAt;
   private boolean isScheduled;
   private boolean updatesNext;
 
@@ -134,6 +140,7 @@ final class LaneSearch {
   private void schedule() {
     if (!isScheduled) {
       isScheduled = true;
+      scheduledAt = lane.monotonicNanos();
       lane.loop().schedule(() -> lane.guarded(this::turn), GAP_NANOS);
     }
   }
@@ -141,11 +148,13 @@ final class LaneSearch {
   private void turn() {
     isScheduled = false;
     lane.readClock();
+    int length =
+        Math.clamp((lane.monotonicNanos() - scheduledAt) / Slice.NANOS, 1, FAIR_SLICES_MAX);
     if (indexes.review() && (updatesNext || steps.isEmpty())) {
-      update();
+      update(length);
       updatesNext = false;
     } else {
-      runSteps();
+      runSteps(length);
       updatesNext = true;
     }
     if (indexes.review() || !steps.isEmpty()) {
@@ -155,8 +164,8 @@ final class LaneSearch {
     lane.wake();
   }
 
-  private void runSteps() {
-    Slice slice = slice(1);
+  private void runSteps(int length) {
+    Slice slice = slice(length);
     while (!steps.isEmpty() && !slice.isOver()) {
       Step step = steps.remove();
       waitingBytes -= step.bytes;
@@ -167,9 +176,10 @@ final class LaneSearch {
     }
   }
 
-  private void update() {
+  private void update(int length) {
     followMemory();
-    indexes.work(slice((int) Math.min(SLICES_MAX, 1 + indexes.backlogBytes() / BACKLOG_OF_SLICE)));
+    indexes.work(
+        slice((int) Math.min(SLICES_MAX, length + indexes.backlogBytes() / BACKLOG_OF_SLICE)));
   }
 
   /** The next cycle tracks each replica again. */

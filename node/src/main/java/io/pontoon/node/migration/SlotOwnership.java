@@ -91,6 +91,27 @@ public final class SlotOwnership implements OwnedSlots {
     return !serves(slot) || epoch < rulesEpoch || since != null && epoch < since.get(slot);
   }
 
+  /** Those of these slots that it {@link #redirects}, found faster than one by one. */
+  public BitSet redirected(BitSet slots, long epoch) {
+    BitSet found = new BitSet();
+    if (frozenForRules || epoch < rulesEpoch) {
+      found.or(slots);
+      return found;
+    }
+    for (int slot = slots.nextSetBit(0); slot >= 0; slot = slots.nextSetBit(slot)) {
+      for (int end = slots.nextClearBit(slot); slot < end; slot++) {
+        if (states[slot] != HELD) {
+          found.set(slot);
+        }
+      }
+    }
+    if (since != null && epoch < lastChange) {
+      since.forEachAtLeast(epoch + 1, found::set);
+      found.and(slots);
+    }
+    return found;
+  }
+
   @Override
   public int firstRedirected(int from, int end, long epoch) {
     int slot = mustCheck(epoch) ? from : end;

@@ -103,12 +103,10 @@ final class QueriedGroup {
     if (served.length() > Slots.COUNT) {
       throw new IllegalArgumentException("a slot that does not exist");
     }
-    int first = group.slots().mustCheck(step.epoch()) ? served.nextSetBit(0) : -1;
-    for (int slot = first; slot >= 0; slot = served.nextSetBit(slot + 1)) {
-      if (group.slots().redirects(slot, step.epoch())) {
-        served.clear(slot);
-        refused.set(slot);
-      }
+    if (group.slots().mustCheck(step.epoch())) {
+      BitSet redirected = group.slots().redirected(served, step.epoch());
+      served.andNot(redirected);
+      refused.or(redirected);
     }
     slots = served;
   }

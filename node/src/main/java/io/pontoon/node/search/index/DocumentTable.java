@@ -127,6 +127,13 @@ public final class DocumentTable {
     System.arraycopy(cached, 0, bits, 0, bits.length);
   }
 
+  /** Clears the documents of a window whose {@link #place} is not in this bitmap of places. */
+  public void retainPlaces(long[] wanted, int window, long[] bits) {
+    for (int word = 0; word < bits.length; word++) {
+      bits[word] = places.selectMembers(Window.first(window, word), bits[word], wanted);
+    }
+  }
+
   private long[] select(BitSet wanted, int window, Budget budget) {
     long[] bits = new long[Window.WORDS];
     live().copy(window, bits);

@@ -42,6 +42,9 @@ public final class Matches {
   private static final int BYTES_OF_MATCHER = 200;
   private static final int BYTES_OF_NEIGHBOR = 24;
 
+  /** KNN over a smaller share of the index, as over slots that just moved, lists its documents. */
+  private static final double LISTED_SHARE = 0.05;
+
   /** Drops matches that the caller has no use for. They still count in the total. */
   @FunctionalInterface
   public interface Pruner {
@@ -292,7 +295,9 @@ public final class Matches {
       return END;
     }
     if (nearest == null || rank == searched) {
-      if (query.root().operator() != Operator.Logic.ALL && !collectFilter()) {
+      boolean filters =
+          query.root().operator() != Operator.Logic.ALL || visibility.share() < LISTED_SHARE;
+      if (filters && !collectFilter()) {
         return PAUSED;
       }
       nearest = search(knn, nearest == null ? lacking : Math.max(2 * lacking, spareNeighbors));

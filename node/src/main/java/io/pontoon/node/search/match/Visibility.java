@@ -1,5 +1,6 @@
 package io.pontoon.node.search.match;
 
+import io.pontoon.common.ring.Slots;
 import io.pontoon.node.search.index.DocumentTable;
 import io.pontoon.node.search.index.IndexContents;
 import io.pontoon.node.search.index.Terms;
@@ -41,10 +42,15 @@ public final class Visibility {
 
   private long[] scratch = {};
   private long[] visible = {};
+
+  /** The places of the documents in scope, as a bitmap; empty until a window needs it. */
+  private long[] places = {};
+
   private boolean checksSlots;
   private long latest = Long.MIN_VALUE;
   private long count;
   private long length;
+  private int summedWindows;
 
   public Visibility(IndexContents contents, Scope scope) {
     this.contents = contents;
@@ -73,7 +79,28 @@ public final class Visibility {
       }
       findHidden(budget);
     }
-    return true;
+    while (summedWindows < hidden.size() && !budget.isSpent()) {
+      sumLengths(summedWindows++, budget);
+    }
+    return summedWindows == hidden.size();
+  }
+
+  /** Subtracts the hidden documents of a window, or adds up the visible ones if those are few. */
+  private void sumLengths(int window, Budget budget) {
+    boolean addsVisible = checksSlots && count < documents.size() / 8;
+    long[] bits = hidden.get(window);
+    if (addsVisible) {
+      length = window == 0 ? 0 : length;
+      copy(window, visible, budget);
+      bits = visible;
+    }
+    if (bits != null) {
+      for (int at = Window.next(bits, 0); at >= 0; at = Window.next(bits, at + 1)) {
+        long each = contents.text().length(Window.first(window, 0) + at);
+        length += addsVisible ? each : -each;
+      }
+      budget.spend(Window.size(bits));
+    }
   }
 
   public boolean sees(int document) {
@@ -180,11 +207,9 @@ public final class Visibility {
       copySources(window, scratch, budget);
     }
     if (checksSlots) {
-      for (int at = Window.next(scratch, 0); at >= 0; at = Window.next(scratch, at + 1)) {
-        hideIfUnseen(Window.first(window, 0) + at, budget);
-      }
-      budget.spend(Window.size(scratch) / 2);
-    } else if (checksTimes) {
+      hideOtherSlots(window, budget);
+    }
+    if (checksTimes) {
       contents
           .deadlines()
           .visitExpired(
@@ -197,8 +222,37 @@ public final class Visibility {
     }
   }
 
+  /** {@link #scratch} holds the window's documents of the query's sources. */
+  private void hideOtherSlots(int window, Budget budget) {
+    budget.spend(Window.size(scratch) / 8);
+    long[] unseen = scratch.clone();
+    documents.retainPlaces(places(), window, scratch);
+    Window.andNot(unseen, scratch);
+    if (Window.next(unseen, 0) >= 0) {
+      hidden.set(window, unseen);
+      count -= Window.size(unseen);
+    }
+  }
+
+  private long[] places() {
+    if (places.length == 0) {
+      int words = Slots.COUNT / Long.SIZE;
+      places = new long[slots.length * words];
+      for (int source = 0; source < slots.length; source++) {
+        BitSet allowed = slots[source];
+        if (allowed == null) {
+          Arrays.fill(places, source * words, (source + 1) * words, -1L);
+        } else {
+          long[] bits = allowed.toLongArray();
+          System.arraycopy(bits, 0, places, source * words, bits.length);
+        }
+      }
+    }
+    return places;
+  }
+
   private void hideIfUnseen(int document, Budget budget) {
-    if (sees(document) || !sources.get(documents.source(document))) {
+    if (sees(document) || !isInScope(document)) {
       return;
     }
     long[] bits = hidden.getLast();
@@ -208,7 +262,7 @@ public final class Visibility {
     }
     Window.set(bits, document);
     count--;
-    length -= contents.text().length(document);
+
     budget.spend(5);
   }
 }

@@ -102,4 +102,17 @@ public final class Column {
     }
     return kept;
   }
+
+  /** Of the 64 ints from {@code first} on, returns the candidates whose values are in a bitmap. */
+  public long selectMembers(int first, long candidates, long[] members) {
+    long base = address + (long) first * Integer.BYTES;
+    long selected = 0;
+    for (long rest = candidates; rest != 0; rest &= rest - 1) {
+      int bit = Long.numberOfTrailingZeros(rest);
+      assert first + bit < capacity;
+      int value = NativeMemory.getInt(base + (long) bit * Integer.BYTES);
+      selected |= ((members[value >>> 6] >>> value) & 1) << bit;
+    }
+    return selected;
+  }
 }

@@ -98,6 +98,7 @@ class InfoTest {
     assertEquals(usual, titles(info()));
     assertEquals(usual, titles(info("default")));
     assertEquals(all, titles(info("all")));
+    all.add(8, "Search");
     all.add("Raft");
     all.add("Reads");
     all.add("Archive");

@@ -89,7 +89,7 @@ public final class ScriptRun {
     }
   }
 
-  private static LuaTable list(Meter meter, List<byte[]> items) {
+  static LuaTable list(Meter meter, List<byte[]> items) {
     LuaTable table = LuaTable.forList(meter, items.size());
     int key = 0;
     for (byte[] item : items) {

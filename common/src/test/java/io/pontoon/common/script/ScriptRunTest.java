@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a run promises its owner, and what cannot be compared with every version of Redis. */
@@ -131,10 +132,12 @@ return seen
    * Replicas of two builds must stop a script at the same step: other prices need a new cluster
    * version.
    */
-  @Test
-  void thePricesOfStepsAndMemoryStayAsTheyAre() {
+  @ParameterizedTest
+  @CsvSource({"8, *1 :19873 after 10391", "9, *1 :19955 after 10392"})
+  void thePricesOfStepsAndMemoryStayAsTheyAre(int clusterVersion, String expected) {
     ScriptRun run =
         Scripts.start(
+            clusterVersion,
 """
 local rows = {}
 for i = 1, 20 do rows[i] = {name = ('%s:%.1f'):format(KEYS[1], i / 3), n = redis.call('incr', i)} end
@@ -144,6 +147,6 @@ pcall(error, redis.sha1hex(text .. #cjson.decode(text)))
 collectgarbage()
 return {collectgarbage('count') * 1024}
 """);
-    assertEquals("*1 :19873 after 10391", Scripts.finish(run) + " after " + run.steps());
+    assertEquals(expected, Scripts.finish(run) + " after " + run.steps());
   }
 }

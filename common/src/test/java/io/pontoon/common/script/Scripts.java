@@ -27,6 +27,16 @@ final class Scripts {
     return start(Script.compile(bytes(source)), "");
   }
 
+  static ScriptRun start(int clusterVersion, String source) {
+    return new ScriptRun(
+        Script.compile(bytes(source)),
+        "",
+        meter -> ScriptRun.list(meter, KEYS.stream().map(Scripts::bytes).toList()),
+        meter -> ScriptRun.list(meter, ARGV.stream().map(Scripts::bytes).toList()),
+        MEMORY,
+        clusterVersion > 8);
+  }
+
   static ScriptRun start(Script script, String function) {
     return new ScriptRun(
         script,

@@ -33,7 +33,7 @@ final class SearchVariants {
           Variant.of(
                   "a group does not name the slots that it has left out",
                   SEARCH + "QueriedGroup.java",
-                  "refused.set(slot);",
+                  "refused.or(redirected);",
                   "",
                   40,
                   WRONG_RESULT)

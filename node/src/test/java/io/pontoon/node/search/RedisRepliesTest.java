@@ -94,4 +94,16 @@ class RedisRepliesTest {
           standard);
     }
   }
+
+  @Test
+  void neighborsWithEqualScoresComeNearestFirst() {
+    String schema = "SCHEMA t TEXT v VECTOR FLAT 6 TYPE INT8 DIM 1 DISTANCE_METRIC L2";
+    try (IndexedGroups index = new IndexedGroups(3, schema)) {
+      index.write("HSET", "a", "t", "red hat", "v", "5");
+      index.write("HSET", "b", "t", "red cap", "v", "2");
+      index.write("HSET", "c", "t", "red red", "v", "9");
+      assertEquals(
+          "[3, c, b, a]", index.show("red=>[KNN 3 @v $q]", "PARAMS 2 q 1 DIALECT 2 NOCONTENT"));
+    }
+  }
 }

@@ -28,6 +28,10 @@ public record Row(
   public static final Comparator<Row> NEAREST =
       Comparator.comparingDouble(Row::distance).thenComparing(Row::key);
 
+  /** Libraries use a word as a plain filter of KNN, and expect equal scores nearest first. */
+  static final Comparator<Row> RANKED_NEIGHBORS =
+      Comparator.comparingDouble(Row::number).reversed().thenComparing(NEAREST);
+
   /** The order of a reply: rows without a value come last, and ties go by key. */
   public static Comparator<Row> order(boolean descending, boolean reversesTies) {
     return (one, other) -> {

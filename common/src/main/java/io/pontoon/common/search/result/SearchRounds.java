@@ -67,7 +67,11 @@ public final class SearchRounds {
     this.oneGroup = oneGroup;
     this.maxBytes = maxBytes;
     knn = request.query().knn();
-    rows = new TreeSet<>(Row.order(request.descending(), request.reversesTies()));
+    rows =
+        new TreeSet<>(
+            knn != null && request.order() == SearchRequest.Order.SCORE
+                ? Row.RANKED_NEIGHBORS
+                : Row.order(request.descending(), request.reversesTies()));
   }
 
   /** Has the groups load all rows as they rank them, so that none can change between two rounds. */

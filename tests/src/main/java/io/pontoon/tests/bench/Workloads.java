@@ -72,6 +72,7 @@ final class Workloads {
           Rest.WORKLOAD,
           Types.WORKLOAD,
           Documents.WORKLOAD,
+          NewerTypes.WORKLOAD,
           Search.WORKLOAD,
           Import.WORKLOAD,
           Failover.WORKLOAD,

@@ -5,16 +5,15 @@ import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Commands and categories of Redis 8.8, Valkey 9.1 and their bundled modules that Pontoon lacks.
- * Rules written for those servers may name them, without effect. Any other unknown name is an
- * error, because a misspelled {@code -flushall} must not pass silently.
+ * Commands of Redis 8.8, Valkey 9.1 and their bundled modules that Pontoon lacks. Rules written for
+ * those servers may name them, without effect. Any other unknown name is an error, because a
+ * misspelled {@code -flushall} must not pass silently.
  */
 @NullMarked
 final class ForeignCommands {
   private static final Set<String> NAMES =
       Set.of(
           """
-          @array @cms @cuckoo @tdigest @timeseries @topk
           arcount ardel ardelrange arget argetrange argrep arinfo arinsert arlastitems arlen armget
           armset arnext arop arring arscan arseek arset
           vadd vcard vdim vemb vgetattr vinfo vismember vlinks vrandmember vrange vrem vsetattr vsim
@@ -46,7 +45,7 @@ final class ForeignCommands {
 
   private ForeignCommands() {}
 
-  /** {@code name} is in lower case; a category begins with {@code @}. */
+  /** {@code name} is in lower case. */
   static boolean contains(String name) {
     return NAMES.contains(name) || MODULE_PREFIXES.stream().anyMatch(name::startsWith);
   }

@@ -23,6 +23,7 @@ public final class CommandTable {
           "list",
           "hash",
           "string",
+          "array",
           "bitmap",
           "hyperloglog",
           "geo",
@@ -38,6 +39,11 @@ public final class CommandTable {
           "scripting",
           "json",
           "bloom",
+          "cuckoo",
+          "cms",
+          "topk",
+          "tdigest",
+          "timeseries",
           "search");
 
   private static final int ID_MAX = 0xffff; // two bytes in CommandCodec

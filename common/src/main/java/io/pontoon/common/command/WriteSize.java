@@ -15,8 +15,8 @@ public final class WriteSize {
   /** The header of a key or an element, and its place in a table. */
   private static final int ELEMENT_BYTES = 64;
 
-  /** An item sets about this many bytes of new pages in a large, sparse Bloom filter. */
-  private static final int BLOOM_ITEM_BYTES = 8 << 10;
+  /** By command group: the bytes of new pages that one argument may need in a sparse value. */
+  private static final Map<String, Integer> SPARSE_BYTES = Map.of("bf", 8 << 10);
 
   /** A RESTORE payload can be compressed by this factor and more. */
   private static final int COMPRESSION = 16;
@@ -65,7 +65,7 @@ public final class WriteSize {
     boolean isDocument =
         indexes > 0 && (isRestore || categories.contains("hash") || categories.contains("json"));
     long copies = (isRestore ? COMPRESSION : MORE_COPIES) + (isDocument ? indexes : 0);
-    long perArgument = categories.contains("bloom") ? BLOOM_ITEM_BYTES : ELEMENT_BYTES;
+    long perArgument = SPARSE_BYTES.getOrDefault(spec.group(), ELEMENT_BYTES);
     return copies * ofArguments(args) + perArgument * args.count();
   }
 

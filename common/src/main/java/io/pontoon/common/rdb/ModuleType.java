@@ -1,5 +1,6 @@
 package io.pontoon.common.rdb;
 
+import io.pontoon.common.topology.ClusterVersion;
 import java.util.Arrays;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
@@ -50,6 +51,17 @@ public enum ModuleType {
   /** The {@code group} of the type's rows in the command table. */
   public String commandGroup() {
     return commandGroup;
+  }
+
+  /** The cluster version from which keys can hold the type. */
+  public int clusterVersion() {
+    return this == JSON || this == BLOOM ? ClusterVersion.MODULE_TYPES : ClusterVersion.REDIS_8;
+  }
+
+  public static ModuleType[] newerThan(int clusterVersion) {
+    return Arrays.stream(values())
+        .filter(type -> type.clusterVersion() > clusterVersion)
+        .toArray(ModuleType[]::new);
   }
 
   public static Optional<ModuleType> named(String typeName) {

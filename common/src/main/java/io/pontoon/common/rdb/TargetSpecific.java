@@ -45,7 +45,7 @@ public enum TargetSpecific {
           "a stream uses XNACK or idempotent producers, so only Pontoon and Redis from 8.8 on load"
               + " this file";
       case MODULE_VALUE ->
-          "some keys hold JSON documents or Bloom filters, so only Pontoon, Redis from 8.0 on and"
+          "some keys hold module types, such as JSON, so only Pontoon, Redis from 8.0 on and"
               + " servers with Redis's modules for these types load this file";
     };
   }

@@ -11,6 +11,7 @@ import io.pontoon.common.rdb.StreamVisitor;
 import io.pontoon.common.rdb.ValueVisitor;
 import io.pontoon.common.script.Script;
 import io.pontoon.common.script.ScriptException;
+import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.ops.client.Endpoint;
 import io.pontoon.ops.client.Reply;
 import io.pontoon.ops.source.SourceServer;
@@ -67,9 +68,9 @@ public final class TargetFit implements Snapshots.Keys {
     try (InputStream bytes = Files.newInputStream(file)) {
       Snapshots.read(DumpInput.of(bytes, file), false, fit);
     }
-    if (fit.size.hasModuleValues && lacksModuleTypes(target)) {
+    if (fit.size.clusterVersion > 0 && lacksVersion(target, fit.size.clusterVersion)) {
       throw fit.refusal(
-          "cannot store the backup's JSON documents or Bloom filters, or its search indexes;"
+          "cannot store the backup's newer types of values, or its search indexes;"
               + " upgrade all its members, then run UPGRADE FINISH");
     }
     if (maxmemory > 0 && fit.size.bytes * replicas > maxmemory) {
@@ -84,9 +85,13 @@ public final class TargetFit implements Snapshots.Keys {
   }
 
   /** Only writes depend on the cluster version, so this one deletes a key that does not exist. */
-  private static boolean lacksModuleTypes(Endpoint target) {
+  private static boolean lacksVersion(Endpoint target, int version) {
     try (SourceServer server = new SourceServer(target)) {
-      Reply reply = server.call("JSON.DEL", "pontoon:restore:" + UUID.randomUUID());
+      String key = "pontoon:restore:" + UUID.randomUUID();
+      Reply reply =
+          version > ClusterVersion.MODULE_TYPES
+              ? server.call("FT.SUGDEL", key, "x")
+              : server.call("JSON.DEL", key);
       return reply.isError() && reply.utf8().matches("(?s).*(unknown command|cluster version).*");
     }
   }
@@ -126,7 +131,7 @@ public final class TargetFit implements Snapshots.Keys {
     if (!name.equals(RdbWriter.SEARCH_CATALOG)) {
       return;
     }
-    size.hasModuleValues = true;
+    size.needs(ClusterVersion.MODULE_TYPES);
     try (SourceServer server = new SourceServer(target)) {
       IndexWriter.conflict(
               value, index -> server.call("FT.INFO", new String(index.getBytes(ISO_8859_1), UTF_8)))
@@ -173,11 +178,15 @@ public final class TargetFit implements Snapshots.Keys {
   /** A lower bound on the memory of the keys, so that no restore is refused that would succeed. */
   private static final class Size extends IgnoredValue {
     private long bytes;
-    private boolean hasModuleValues;
+    private int clusterVersion;
+
+    void needs(int version) {
+      clusterVersion = Math.max(clusterVersion, version);
+    }
 
     @Override
     public void module(ModuleType type, ModuleInput fields) {
-      hasModuleValues = true;
+      needs(type.clusterVersion());
     }
 
     @Override

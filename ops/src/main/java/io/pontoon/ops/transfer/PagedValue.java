@@ -1,14 +1,14 @@
 package io.pontoon.ops.transfer;
 
-import io.pontoon.common.rdb.ImportedPayload;
+import io.pontoon.common.rdb.ModuleType;
 import io.pontoon.common.rdb.StreamVisitor;
 import io.pontoon.common.rdb.ValueVisitor;
 import io.pontoon.ops.client.Reply;
 import io.pontoon.ops.source.KeyReader;
-import io.pontoon.ops.transfer.key.BloomPieces;
 import io.pontoon.ops.transfer.key.Key;
 import io.pontoon.ops.transfer.key.KeySet;
 import io.pontoon.ops.transfer.key.TransferException;
+import io.pontoon.ops.transfer.key.ValueSummary;
 import io.pontoon.ops.transfer.key.Words;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -34,8 +34,9 @@ final class PagedValue {
     this.key = key;
   }
 
-  void read(ValueVisitor to) {
-    switch (ask("TYPE").utf8()) {
+  void read(ValueSummary to) {
+    String type = ask("TYPE").utf8();
+    switch (type) {
       case "string" -> to.string(string());
       case "list" -> ranges(List.of(), "LRANGE", 1, part -> to.element(part.getFirst().bytes()));
       case "zset" ->
@@ -48,9 +49,7 @@ final class PagedValue {
           scan("SSCAN", 1, page -> page.forEach(member -> to.member(member.getFirst().bytes())));
       case "hash" -> scan("HSCAN", 2, page -> fields(page, to));
       case "stream" -> stream(to.stream());
-      case "MBbloom--" ->
-          new ImportedPayload(BloomPieces.scan(at -> ask("BF.SCANDUMP", at)).payload()).read(to);
-      default -> {} // it has gone
+      default -> ModuleType.named(type).ifPresent(module -> to.largeModule(module, this::ask));
     }
   }
 

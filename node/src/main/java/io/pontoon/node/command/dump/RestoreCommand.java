@@ -158,8 +158,8 @@ public final class RestoreCommand {
     }
     if (!x.settings().moduleTypes()) {
       in.skipModules(ModuleType.values());
-    } else if (x.settings().entryVersion() < ClusterVersion.SEARCH_FEATURES) {
-      in.skipModules(ModuleType.SUGGESTIONS);
+    } else if (!x.settings().followsRedis8()) {
+      in.skipModules(ModuleType.newerThan(ClusterVersion.MODULE_TYPES));
     }
     try {
       String skipped = ValueReader.readPayload(in, version(), builder);

@@ -25,9 +25,22 @@ public final class BloomPieces {
     this.bits = bits;
   }
 
-  static BloomPieces read(ModuleInput fields) {
-    List<byte[]> bits = new ArrayList<>();
-    return new BloomPieces(BloomLayout.read(fields, bits), bits);
+  static final class Transfer extends ModuleTransfer {
+    Transfer() {
+      super(ModuleType.BLOOM);
+    }
+
+    @Override
+    Runnable send(ModuleInput fields, byte[] key, ValuePieces.Sink sink) {
+      List<byte[]> bits = new ArrayList<>();
+      BloomPieces filter = new BloomPieces(BloomLayout.read(fields, bits), bits);
+      return () -> filter.send(key, sink);
+    }
+
+    @Override
+    void summarizeLarge(KeyCalls key, Digest content) {
+      summarizePayload(scan(at -> key.ask("BF.SCANDUMP", at)).payload(), content);
+    }
   }
 
   /**

@@ -1,6 +1,7 @@
 package io.pontoon.ops.transfer.key;
 
 import io.pontoon.common.rdb.ModuleInput;
+import io.pontoon.common.rdb.ModuleType;
 import io.pontoon.node.command.json.JsonType;
 import io.pontoon.node.store.json.JsonKind;
 import io.pontoon.node.store.json.JsonNode;
@@ -14,10 +15,13 @@ import org.jspecify.annotations.NullMarked;
  * not matter, and neither does the order of members, which Redis changes when it deletes one.
  */
 @NullMarked
-final class DocumentSummary {
-  private DocumentSummary() {}
+final class DocumentSummary extends ModuleTransfer {
+  DocumentSummary() {
+    super(ModuleType.JSON);
+  }
 
-  static void add(ModuleInput dumped, Digest to) {
+  @Override
+  void summarize(ModuleInput dumped, Digest to) {
     JsonBudget budget = JsonBudget.unlimited();
     Slice text =
         JsonType.read(dumped.readString(), dumped.encoding(), DumpInput.STRING_MAX, 0, budget);

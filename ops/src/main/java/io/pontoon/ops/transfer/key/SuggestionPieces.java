@@ -13,11 +13,14 @@ import org.jspecify.annotations.NullMarked;
 
 /** Moves a suggestion dictionary: its first entries as a payload, and the others by FT.SUGADD. */
 @NullMarked
-final class SuggestionPieces {
-  private SuggestionPieces() {}
+final class SuggestionPieces extends ModuleTransfer {
+  SuggestionPieces() {
+    super(ModuleType.SUGGESTIONS);
+  }
 
-  /** Returns false for an empty dictionary, which Redis can store and Pontoon cannot. */
-  static boolean send(ModuleInput fields, byte[] key, ValuePieces.Sink sink) {
+  /** Sends nothing for an empty dictionary, which Redis can store and Pontoon cannot. */
+  @Override
+  Runnable send(ModuleInput fields, byte[] key, ValuePieces.Sink sink) {
     long left = fields.readUnsigned();
     List<Suggestion> first = new ArrayList<>();
     for (long bytes = 0; left > 0 && bytes < ValuePieces.PIECE; left--) {
@@ -36,11 +39,12 @@ final class SuggestionPieces {
       String score = Double.toString(next.score());
       sink.moreUnawaited(Words.of("FT.SUGADD", key, text, score, "PAYLOAD", payload));
     }
-    return !first.isEmpty();
+    return () -> {};
   }
 
   /** Adds the entries to a digest. FT.SUGADD and Redis's loader ignore those with the score 0. */
-  static void summarize(ModuleInput fields, Digest content) {
+  @Override
+  void summarize(ModuleInput fields, Digest content) {
     for (long left = fields.readUnsigned(); left > 0; left--) {
       Suggestion next = Suggestion.read(fields, fields.encoding());
       if (next.score() != 0) {

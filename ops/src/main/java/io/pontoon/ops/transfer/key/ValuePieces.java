@@ -1,7 +1,6 @@
 package io.pontoon.ops.transfer.key;
 
 import io.pontoon.common.rdb.ModuleInput;
-import io.pontoon.common.rdb.ModuleOutput;
 import io.pontoon.common.rdb.ModuleType;
 import io.pontoon.common.rdb.StreamVisitor;
 import io.pontoon.common.rdb.ValueForm;
@@ -61,8 +60,7 @@ public final class ValuePieces implements ValueVisitor {
   private boolean hasNoEvictMark;
   private byte @Nullable [] string;
   private @Nullable StreamPieces stream;
-  private @Nullable BloomPieces filter;
-  private byte @Nullable [] modulePayload;
+  private @Nullable Runnable endModuleValue;
 
   public ValuePieces(byte[] key, Sink sink, Path tempDirectory) {
     this.key = key;
@@ -123,23 +121,10 @@ public final class ValuePieces implements ValueVisitor {
     return stream;
   }
 
-  /** A module's value is one payload, unless its type has commands that load it in pieces. */
   @Override
   public void module(ModuleType module, ModuleInput fields) {
     type = module.typeName();
-    if (module == ModuleType.BLOOM) {
-      filter = BloomPieces.read(fields);
-      return;
-    }
-    if (module == ModuleType.SUGGESTIONS) {
-      type = SuggestionPieces.send(fields, key, sink) ? type : "";
-      return;
-    }
-    ValueWriter writer = new ValueWriter(256);
-    ModuleOutput value = new ModuleOutput(writer, module, fields.encoding());
-    value.copy(fields);
-    value.end();
-    modulePayload = finish(writer);
+    endModuleValue = ModuleTransfer.of(module).send(fields, key, sink);
   }
 
   private void add(String itsType, int itsForm, Element element) {
@@ -159,10 +144,8 @@ public final class ValuePieces implements ValueVisitor {
       sendString(string);
     } else if (stream != null) {
       stream.end();
-    } else if (filter != null) {
-      filter.send(key, sink);
-    } else if (modulePayload != null) {
-      sink.whole(modulePayload);
+    } else if (endModuleValue != null) {
+      endModuleValue.run();
     } else if (isBegun) {
       sendPiece();
     } else if (!elements.isEmpty()) {

@@ -153,20 +153,12 @@ public final class ValueSummary implements ValueVisitor {
   @Override
   public void module(ModuleType module, ModuleInput fields) {
     type = module.typeName();
-    if (module == ModuleType.JSON) {
-      DocumentSummary.add(fields, content);
-      return;
-    }
-    if (module == ModuleType.SUGGESTIONS) {
-      SuggestionPieces.summarize(fields, content);
-      return;
-    }
-    while (fields.next() != ModuleInput.Field.END) {
-      if (fields.next() == ModuleInput.Field.STRING) {
-        content.add(content.count(), fields.readString());
-      } else {
-        content.add(content.count(), fields.readBits());
-      }
-    }
+    ModuleTransfer.of(module).summarize(fields, content);
+  }
+
+  /** Summarizes a module's value that is too large for DUMP. */
+  public void largeModule(ModuleType module, ModuleTransfer.KeyCalls key) {
+    type = module.typeName();
+    ModuleTransfer.of(module).summarizeLarge(key, content);
   }
 }

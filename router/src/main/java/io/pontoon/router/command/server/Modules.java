@@ -12,7 +12,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class Modules {
   private static final List<String> NAMES =
-      Stream.of(ModuleType.values()).map(ModuleType::moduleName).toList();
+      Stream.of(ModuleType.values()).map(ModuleType::moduleName).distinct().toList();
 
   private Modules() {}
 

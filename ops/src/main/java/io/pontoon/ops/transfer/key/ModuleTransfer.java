@@ -1,0 +1,82 @@
+package io.pontoon.ops.transfer.key;
+
+import io.pontoon.common.rdb.ImportedPayload;
+import io.pontoon.common.rdb.ModuleInput;
+import io.pontoon.common.rdb.ModuleOutput;
+import io.pontoon.common.rdb.ModuleType;
+import io.pontoon.common.rdb.ValueWriter;
+import io.pontoon.ops.client.Reply;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * How imports and restores send and compare the values of one module type. This class suits a type
+ * whose values fit one RESTORE and are dumped alike by Redis and Pontoon; other types extend it.
+ */
+@NullMarked
+public class ModuleTransfer {
+  /** Reads one key of a server. */
+  public interface KeyCalls {
+    /** Calls a command with the key as its first argument. An error reply throws. */
+    Reply ask(String command, Object... rest);
+  }
+
+  private final ModuleType type;
+
+  ModuleTransfer(ModuleType type) {
+    this.type = type;
+  }
+
+  static ModuleTransfer of(ModuleType type) {
+    return switch (type) {
+      case JSON -> new DocumentSummary();
+      case BLOOM -> new BloomPieces.Transfer();
+      case SUGGESTIONS -> new SuggestionPieces();
+    };
+  }
+
+  /**
+   * Reads a dumped value, and may send its first pieces meanwhile. The returned action sends the
+   * rest; it runs only if the whole value could be read.
+   */
+  Runnable send(ModuleInput fields, byte[] key, ValuePieces.Sink sink) {
+    ValueWriter writer = new ValueWriter(256);
+    ModuleOutput value = new ModuleOutput(writer, type, fields.encoding());
+    value.copy(fields);
+    value.end();
+    return () -> sink.whole(ValuePieces.finish(writer));
+  }
+
+  /** Adds a dumped value's content to a digest, without what depends on the server that has it. */
+  void summarize(ModuleInput fields, Digest content) {
+    while (fields.next() != ModuleInput.Field.END) {
+      if (fields.next() == ModuleInput.Field.STRING) {
+        content.add(content.count(), fields.readString());
+      } else {
+        content.add(content.count(), fields.readBits());
+      }
+    }
+  }
+
+  /**
+   * Reads a value that is too large for DUMP with other commands, and adds to the digest what
+   * {@link #summarize} would.
+   */
+  void summarizeLarge(KeyCalls key, Digest content) {
+    throw new TransferException(
+        "cannot compare a value of type "
+            + type.typeName()
+            + " that DUMP refuses; give the nodes more heap, or use --skip-compare");
+  }
+
+  /** As {@link #summarize}, for a payload that {@link #summarizeLarge} has put together. */
+  final void summarizePayload(byte[] payload, Digest content) {
+    new ImportedPayload(payload)
+        .read(
+            new IgnoredValue() {
+              @Override
+              public void module(ModuleType module, ModuleInput fields) {
+                summarize(fields, content);
+              }
+            });
+  }
+}

@@ -1,5 +1,6 @@
 package io.pontoon.router;
 
+import io.pontoon.common.command.RedisVersion;
 import io.pontoon.common.config.HostPort;
 import io.pontoon.common.membership.Member;
 import io.pontoon.router.sentinel.ServedRouter;
@@ -15,6 +16,11 @@ record RouterForSentinel(RouterCore core, int clientPort) implements ServedRoute
   @Override
   public long id() {
     return core.membership().id();
+  }
+
+  @Override
+  public RedisVersion redisVersion() {
+    return RedisVersion.of(core.settings());
   }
 
   @Override

@@ -12,9 +12,6 @@ public enum ModuleType {
   BLOOM("MBbloom--", "bf", "bf", BloomLayout.ENCODING, BloomLayout.ENCODING),
   SUGGESTIONS("trietype0", "search", "suggestion", 0, 2);
 
-  /** The version that MODULE LIST reports: that of the modules in Redis 8.2. */
-  public static final int VERSION = 80200;
-
   private static final String LETTERS =
       "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
   private static final int ENCODING_BITS = 10;

@@ -3,6 +3,7 @@ package io.pontoon.common.script;
 import io.pontoon.common.command.CommandErrors;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.Publications;
+import io.pontoon.common.command.RedisVersion;
 import io.pontoon.common.lua.vm.LuaTable;
 import io.pontoon.common.lua.vm.Meter;
 import io.pontoon.common.resp.Args;
@@ -137,7 +138,7 @@ public final class Invocation {
    * Begins a run that may take so many bytes beside those of its arguments; {@code seed} is for
    * math.random.
    */
-  public ScriptRun start(long memoryMax, long seed, boolean followsRedis8) {
+  public ScriptRun start(long memoryMax, long seed, boolean followsRedis8, RedisVersion version) {
     long bytes = 0;
     for (int i = firstKey; i < args.count(); i++) {
       bytes += length(i) + ARGUMENT_OVERHEAD;
@@ -149,7 +150,8 @@ public final class Invocation {
             meter -> table(meter, firstKey, firstArgument),
             meter -> table(meter, firstArgument, args.count()),
             memoryMax + bytes,
-            followsRedis8);
+            followsRedis8,
+            version);
     run.seed(seed);
     return run;
   }

@@ -22,10 +22,10 @@ final class RedisLibrary {
 
   private RedisLibrary() {}
 
-  private static Library common(String name) {
+  private static Library common(String name, RedisVersion version) {
     return new Library(name)
-        .value("REDIS_VERSION", RedisVersion.TEXT)
-        .value("REDIS_VERSION_NUM", (double) RedisVersion.NUMBER)
+        .value("REDIS_VERSION", version.text())
+        .value("REDIS_VERSION_NUM", (double) version.number())
         .value("LOG_DEBUG", 0.0)
         .value("LOG_VERBOSE", 1.0)
         .value("LOG_NOTICE", LOG_NOTICE)
@@ -33,12 +33,13 @@ final class RedisLibrary {
         .function("log", RedisLibrary::log);
   }
 
-  static Library forLoading() {
-    return common("redis while loading").function("register_function", RedisLibrary::register);
+  static Library forLoading(RedisVersion version) {
+    return common("redis while loading", version)
+        .function("register_function", RedisLibrary::register);
   }
 
-  static Library forFunctions() {
-    return common("redis")
+  static Library forFunctions(RedisVersion version) {
+    return common("redis", version)
         .function("call", args -> RunContext.of(args).command.begin(args, true))
         .function("pcall", args -> RunContext.of(args).command.begin(args, false))
         .function("error_reply", args -> reply(args, true))
@@ -55,8 +56,8 @@ final class RedisLibrary {
   }
 
   /** The additions do nothing, as in a Redis 7 outside of its debugger. */
-  static Library forEval() {
-    return forFunctions()
+  static Library forEval(RedisVersion version) {
+    return forFunctions(version)
         .function("replicate_commands", _ -> true)
         .function("breakpoint", _ -> false)
         .function("debug", _ -> Values.NONE);

@@ -1,5 +1,6 @@
 package io.pontoon.common.script;
 
+import io.pontoon.common.command.RedisVersion;
 import io.pontoon.common.lua.library.Library;
 import io.pontoon.common.lua.library.ProtectedCall;
 import io.pontoon.common.lua.vm.Arguments;
@@ -14,35 +15,42 @@ final class Sandbox {
   private static final LuaTable STRICT =
       new Library("strict").function("__index", Sandbox::missing).build();
 
-  /** While a library is loaded. */
-  static final LuaTable LOADING =
-      new Library("loading").value("redis", RedisLibrary.forLoading().build(STRICT)).build(STRICT);
-
   /** Replicas must agree on {@code os.clock}, so it counts work at about the real speed. */
   private static final double STEPS_OF_SECOND = 50e6;
 
   private static final long STEPS_OF_CALL = 100;
 
-  private static final Sandbox CURRENT = new Sandbox(true);
-  private static final Sandbox VERSION_8 = new Sandbox(false);
+  private static final Sandbox REDIS_8_8 = new Sandbox(true, RedisVersion.V8_8);
+  private static final Sandbox REDIS_7_4 = new Sandbox(true, RedisVersion.V7_4);
+  private static final Sandbox VERSION_8 = new Sandbox(false, RedisVersion.V7_4);
+
+  /** While a library is loaded. */
+  final LuaTable loading;
 
   /** While a function of a library runs. */
   final LuaTable functions;
 
   private final LuaTable eval;
 
-  private Sandbox(boolean followsRedis8) {
-    functions = withSelf(globals(RedisLibrary.forFunctions(), followsRedis8).build(STRICT));
+  private Sandbox(boolean followsRedis8, RedisVersion version) {
+    loading =
+        new Library("loading")
+            .value("redis", RedisLibrary.forLoading(version).build(STRICT))
+            .build(STRICT);
+    functions = withSelf(globals(RedisLibrary.forFunctions(version), followsRedis8).build(STRICT));
     eval =
-        globals(RedisLibrary.forEval(), followsRedis8)
+        globals(RedisLibrary.forEval(version), followsRedis8)
             .value("KEYS", false)
             .value("ARGV", false)
             .build(STRICT);
   }
 
   /** Log entries from before cluster version 9 see the globals that they saw then. */
-  static Sandbox of(boolean followsRedis8) {
-    return followsRedis8 ? CURRENT : VERSION_8;
+  static Sandbox of(boolean followsRedis8, RedisVersion version) {
+    if (!followsRedis8) {
+      return VERSION_8;
+    }
+    return version == RedisVersion.V8_8 ? REDIS_8_8 : REDIS_7_4;
   }
 
   /** For one run of an EVAL script. */

@@ -1,6 +1,7 @@
 package io.pontoon.common.script;
 
 import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.command.RedisVersion;
 import io.pontoon.common.lua.code.Dialect;
 import io.pontoon.common.lua.code.FunctionCompiler;
 import io.pontoon.common.lua.library.Library;
@@ -31,6 +32,11 @@ public final class Script {
 
   private static final long LOAD_MEMORY_MAX = 16 << 20;
 
+  /**
+   * The functions of a stored library must not change with a setting, so this version lists them.
+   */
+  private static final RedisVersion LISTING = RedisVersion.V7_4;
+
   private final byte[] source;
   private final String sha1;
   private final Chunk chunk;
@@ -42,6 +48,7 @@ public final class Script {
   private final KeyAnalysis.Proof proof;
   private final long heapBytes;
   private final boolean needsServer;
+  private final boolean namesVersion;
 
   private Script(
       byte[] source, Chunk chunk, Dialect dialect, ScriptFunction body, KeyAnalysis.Proof proof) {
@@ -52,6 +59,7 @@ public final class Script {
     sha1 = sha1(source);
     libraryName = null;
     needsServer = false;
+    namesVersion = false;
     functions = List.of(body);
     byName = Map.of("", body);
     sharedCallbacks = Map.of();
@@ -69,6 +77,7 @@ public final class Script {
     RunContext loading = load(chunk, dialect, meter);
     Registrations loaded = loading.registrations;
     needsServer = loading.usedServer;
+    namesVersion = new String(source, StandardCharsets.ISO_8859_1).contains("REDIS_VERSION");
     functions = List.copyOf(loaded.functions);
     byName = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
     functions.forEach(function -> byName.putIfAbsent(function.name(), function));
@@ -135,7 +144,7 @@ public final class Script {
     RunContext context = new RunContext();
     context.registrations = new Registrations();
     Machine machine = new Machine(meter, Library.stringMetatable(), dialect, context);
-    machine.start(Sandbox.LOADING, chunk.instantiate(meter));
+    machine.start(Sandbox.of(true, LISTING).loading, chunk.instantiate(meter));
     Machine.State state = machine.run(LOAD_STEPS_MAX);
     if (state != Machine.State.RETURNED) {
       String reason =
@@ -228,10 +237,10 @@ public final class Script {
   }
 
   /**
-   * Null when the library has tables or variables that a run could change; each run loads it anew
-   * then.
+   * Null when the library has tables or variables that a run could change, or may have kept another
+   * version; each run loads it anew then.
    */
-  LuaFunction sharedCallback(ScriptFunction function) {
-    return sharedCallbacks.get(function.name());
+  LuaFunction sharedCallback(ScriptFunction function, RedisVersion version) {
+    return namesVersion && version != LISTING ? null : sharedCallbacks.get(function.name());
   }
 }

@@ -2,6 +2,7 @@ package io.pontoon.common.script;
 
 import io.pontoon.common.acl.Permissions;
 import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.command.RedisVersion;
 import io.pontoon.common.lua.library.Library;
 import io.pontoon.common.lua.library.Rand48;
 import io.pontoon.common.lua.vm.LuaError;
@@ -40,6 +41,7 @@ public final class ScriptRun {
   private final Script script;
   private final ScriptFunction function;
   private final RunContext context = new RunContext();
+  private final Sandbox sandbox;
   private final Meter meter;
   private final Machine machine;
   private State state = State.PAUSED;
@@ -61,7 +63,14 @@ public final class ScriptRun {
    */
   public ScriptRun(
       Script script, String function, List<byte[]> keys, List<byte[]> argv, long memoryMax) {
-    this(script, function, meter -> list(meter, keys), meter -> list(meter, argv), memoryMax, true);
+    this(
+        script,
+        function,
+        meter -> list(meter, keys),
+        meter -> list(meter, argv),
+        memoryMax,
+        true,
+        RedisVersion.V8_8);
   }
 
   /** The same with functions that build KEYS and ARGV. */
@@ -71,7 +80,9 @@ public final class ScriptRun {
       Function<Meter, LuaTable> keys,
       Function<Meter, LuaTable> argv,
       long memoryMax,
-      boolean followsRedis8) {
+      boolean followsRedis8,
+      RedisVersion version) {
+    sandbox = Sandbox.of(followsRedis8, version);
     context.command.followsRedis8 = followsRedis8;
     this.script = script;
     this.function = script.function(function);
@@ -83,7 +94,7 @@ public final class ScriptRun {
     try {
       keyTable = keys.apply(meter);
       argumentTable = argv.apply(meter);
-      start();
+      start(version);
     } catch (MemoryExceeded e) {
       state = State.OUT_OF_MEMORY;
     }
@@ -98,23 +109,21 @@ public final class ScriptRun {
     return table;
   }
 
-  private void start() {
+  private void start(RedisVersion version) {
     if (!script.isLibrary()) {
-      machine.start(
-          Sandbox.of(followsRedis8()).forEval(keyTable, argumentTable),
-          script.chunk().instantiate(meter));
-    } else if (script.sharedCallback(function) instanceof LuaFunction callback) {
+      machine.start(sandbox.forEval(keyTable, argumentTable), script.chunk().instantiate(meter));
+    } else if (script.sharedCallback(function, version) instanceof LuaFunction callback) {
       startFunction(callback);
     } else {
       context.registrations = new Registrations();
-      machine.start(Sandbox.LOADING, script.chunk().instantiate(meter));
+      machine.start(sandbox.loading, script.chunk().instantiate(meter));
     }
   }
 
   private void startFunction(LuaFunction callback) {
     context.registrations = null;
     context.log.clear();
-    machine.start(Sandbox.of(followsRedis8()).functions, callback, keyTable, argumentTable);
+    machine.start(sandbox.functions, callback, keyTable, argumentTable);
     keyTable = null;
     argumentTable = null;
   }
@@ -176,7 +185,12 @@ public final class ScriptRun {
 
   private State returned() {
     if (context.registrations != null) {
-      startFunction(context.registrations.callbacks.get(function.name()));
+      LuaFunction callback = context.registrations.callbacks.get(function.name());
+      if (callback == null) {
+        error = "ERR Function not found: its library does not register it under this redis-version";
+        return State.DONE;
+      }
+      startFunction(callback);
       return State.PAUSED;
     }
     if (Values.first(machine.outcome()) instanceof LuaTable table) {

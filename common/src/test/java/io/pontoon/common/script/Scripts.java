@@ -1,5 +1,6 @@
 package io.pontoon.common.script;
 
+import io.pontoon.common.command.RedisVersion;
 import io.pontoon.common.resp.RespWriter;
 import java.io.IOException;
 import java.io.InputStream;
@@ -34,7 +35,8 @@ final class Scripts {
         meter -> ScriptRun.list(meter, KEYS.stream().map(Scripts::bytes).toList()),
         meter -> ScriptRun.list(meter, ARGV.stream().map(Scripts::bytes).toList()),
         MEMORY,
-        clusterVersion > 8);
+        clusterVersion > 8,
+        RedisVersion.V7_4);
   }
 
   static ScriptRun start(Script script, String function) {

@@ -2,6 +2,7 @@ package io.pontoon.node.command;
 
 import io.pontoon.common.codec.MessageCodec;
 import io.pontoon.common.command.CommandTable;
+import io.pontoon.common.command.RedisVersion;
 import io.pontoon.common.command.option.ClusterSettings;
 import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.node.store.Keyspace;
@@ -33,6 +34,7 @@ public final class GroupSettings {
   private ClusterSettings current = newest;
   private long defaultExpiryMillis;
   private Optional<StreamProducers.State> streamLimits = Optional.empty();
+  private RedisVersion redisVersion = RedisVersion.of(current);
   private int entryVersion = ClusterVersion.CURRENT;
   private boolean extendedCommands = true;
   private boolean moduleTypes = true;
@@ -132,6 +134,14 @@ public final class GroupSettings {
     streamLimits = limits;
   }
 
+  public RedisVersion redisVersion() {
+    return redisVersion;
+  }
+
+  public void redisVersion(RedisVersion announced) {
+    redisVersion = announced;
+  }
+
   public IndexDefinitions indexes() {
     return indexes;
   }
@@ -164,6 +174,7 @@ public final class GroupSettings {
     if (settings != current) {
       current = settings;
       keyspace.configure(settings);
+      redisVersion = RedisVersion.of(settings);
       defaultExpiryMillis = settings.number("default-expiry") * 1000;
       streamLimits =
           settings

@@ -1,5 +1,6 @@
 package io.pontoon.node.server;
 
+import io.pontoon.common.command.RedisVersion;
 import io.pontoon.common.config.NodeAddress;
 import io.pontoon.common.config.NodeConfig;
 import io.pontoon.common.config.PlacementConfig;
@@ -74,6 +75,11 @@ final class NodeSettings {
             config.get(NodeConfig.CLUSTER_REPLICAS),
             config.get(NodeConfig.RING_VIRTUAL_NODES),
             version);
+    if (version >= ClusterVersion.REDIS_8) {
+      first =
+          first.founded(
+              first.settings().with(Map.of(RedisVersion.OPTION, RedisVersion.V8_8.text())));
+    }
     if (onDemand && packsLeaders(config)) {
       first = Bootstrap.packed(first);
     }

@@ -168,7 +168,11 @@ public final class ScriptProcedure implements Procedure {
     @Override
     public ScriptRun start() {
       ScriptRun run =
-          invocation.start(memoryMax, seed, planner.clusterVersion() >= ClusterVersion.REDIS_8);
+          invocation.start(
+              memoryMax,
+              seed,
+              planner.clusterVersion() >= ClusterVersion.REDIS_8,
+              planner.redisVersion());
       run.permit(caller.permissions());
       run.clusterVersion(planner.clusterVersion());
       run.knowsServer(planner.clusterVersion() >= ClusterVersion.LUA_SERVER);

@@ -57,7 +57,7 @@ public final class ConfigCommand {
       RespWriter out = call.writer();
       out.map(settings.size());
       for (SearchSetting setting : settings) {
-        String value = setting.value(call.catalog().settings());
+        String value = call.setting(setting, call.catalog());
         out.bulk(setting.configName());
         out.bulk(CONFIG_WORDS.getOrDefault(value, value));
       }
@@ -129,7 +129,7 @@ public final class ConfigCommand {
             }
             List.of("Description", setting.description(), "Value").forEach(out::simple);
           }
-          out.bulk(setting.value(call.catalog().settings()));
+          out.bulk(call.setting(setting, call.catalog()));
         });
     call.reply(out);
   }
@@ -140,7 +140,7 @@ public final class ConfigCommand {
           SearchCatalog catalog = before;
           for (Map.Entry<SearchSetting, String> each : values.entrySet()) {
             SearchSetting setting = each.getKey();
-            if (!setting.value(before.settings()).equals(each.getValue())) {
+            if (!call.setting(setting, before).equals(each.getValue())) {
               if (setting != SearchSetting.DEFAULT_DIALECT && setting != SearchSetting.TIMEOUT) {
                 call.context().requireFeatures(setting.name());
               }

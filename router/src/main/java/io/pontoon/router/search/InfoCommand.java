@@ -56,8 +56,7 @@ final class InfoCommand {
   }
 
   static void run(SearchCall call) {
-    KnownIndex index =
-        call.index(call.catalog(), call.words().getFirst(), SearchCall.UNKNOWN_INDEX);
+    KnownIndex index = call.describedIndex(call.words().getFirst());
     ask(call, index, call.now());
   }
 

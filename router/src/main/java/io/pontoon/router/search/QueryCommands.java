@@ -98,7 +98,7 @@ final class QueryCommands {
 
   static void tagValues(SearchCall call) {
     List<String> words = call.words();
-    KnownIndex index = call.index(call.catalog(), words.getFirst(), SearchCall.UNKNOWN_INDEX);
+    KnownIndex index = call.describedIndex(words.getFirst());
     TagValues.field(index.definition(), words.get(1));
     call.scatter(
         index,

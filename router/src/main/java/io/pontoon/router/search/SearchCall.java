@@ -34,8 +34,10 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public final class SearchCall {
-  /** The error of commands that manage an index. */
+  /** The error of commands that change an index. Redis OM for Node.js compares the whole text. */
   public static final String UNKNOWN_INDEX = "Unknown Index name";
+
+  static final String NO_SUCH_INDEX = ": no such index";
 
   static final String TIMED_OUT =
       "Timeout limit was reached: narrow the query, or give it a longer TIMEOUT";
@@ -190,6 +192,12 @@ public final class SearchCall {
     return port.transaction() != QueryStep.NO_TRANSACTION;
   }
 
+  /** An option's value. Under Redis 7.4 a query fails at its timeout by default, as in 0.5.0. */
+  String setting(SearchSetting option, SearchCatalog in) {
+    boolean returns = option == SearchSetting.ON_TIMEOUT && context.announcesRedis8();
+    return in.settings().getOrDefault(option.name(), returns ? "return" : option.initial());
+  }
+
   public int defaultDialect() {
     return SearchSetting.DEFAULT_DIALECT.number(catalog.settings());
   }
@@ -198,7 +206,7 @@ public final class SearchCall {
   public void timeout(long millis) {
     long chosen = millis > 0 ? millis : SearchSetting.TIMEOUT.number(catalog.settings());
     timeoutNanos = Math.min(chosen, TIMEOUT_MILLIS_MAX) * 1_000_000;
-    if (hasTimeout() && !SearchSetting.ON_TIMEOUT.value(catalog.settings()).equals("fail")) {
+    if (hasTimeout() && !setting(SearchSetting.ON_TIMEOUT, catalog).equals("fail")) {
       // The client wants rows and no error. A result is never partial, so the query goes on.
       timeoutNanos = Math.max(timeoutNanos, context.loop.clusterClient().deadline());
     }
@@ -206,7 +214,13 @@ public final class SearchCall {
 
   /** The index that a query names; throws if there is none, or the user may not read its keys. */
   public KnownIndex index(String name) {
-    return index(catalog, name, name + ": no such index");
+    return index(
+        catalog, name, context.announcesRedis8() ? "No such index " + name : name + NO_SUCH_INDEX);
+  }
+
+  /** The index that a command describes. */
+  KnownIndex describedIndex(String name) {
+    return index(catalog, name, context.announcesRedis8() ? name + NO_SUCH_INDEX : UNKNOWN_INDEX);
   }
 
   KnownIndex index(SearchCatalog in, String name, String missing) {

@@ -2,6 +2,7 @@ package io.pontoon.router.search;
 
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
+import io.pontoon.common.command.RedisVersion;
 import io.pontoon.common.env.Randomness;
 import io.pontoon.common.search.SearchException;
 import io.pontoon.common.topology.ClusterVersion;
@@ -72,6 +73,10 @@ public final class SearchContext {
   /** Whether all members know what cluster version 9 has added to search. */
   boolean hasFeatures() {
     return loop.clusterClient().table().map().effectiveVersion() >= ClusterVersion.SEARCH_FEATURES;
+  }
+
+  boolean announcesRedis8() {
+    return RedisVersion.of(loop.clusterClient().table().map().settings()) == RedisVersion.V8_8;
   }
 
   void requireFeatures(String what) {

@@ -46,7 +46,7 @@ final class SynonymCommands {
 
   private static WordList list(SearchCall call, SearchCatalog catalog) {
     String name = call.words().getFirst();
-    return catalog.synonyms(call.index(catalog, name, name + ": no such index").entry());
+    return catalog.synonyms(call.index(catalog, name, name + SearchCall.NO_SUCH_INDEX).entry());
   }
 
   static void dump(SearchCall call) {

@@ -92,7 +92,9 @@ public final class Sentinel {
     this.router = router;
     this.clock = clock;
     holdsUntil = clock.monotonicNanos() + FIRST_MAP_NANOS;
-    port = new SentinelPort(config, tls, loop, this::viewAt);
+    port =
+        new SentinelPort(
+            config, tls, loop, new SentinelConnection.Source(this::viewAt, router::redisVersion));
     try {
       AnnouncedHost.check(config.get(SentinelConfig.ANNOUNCE_HOST));
       boundPort = listen(config.get(SentinelConfig.PORT));

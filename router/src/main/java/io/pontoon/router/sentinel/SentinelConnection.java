@@ -21,6 +21,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -28,11 +30,11 @@ import org.jspecify.annotations.Nullable;
 /** One client of the Sentinel port. Used on its event loop. */
 @NullMarked
 final class SentinelConnection extends SimpleChannelInboundHandler<ByteBuf> {
-  /** Gives the view for a client of this local address; null while no master is known. */
-  @FunctionalInterface
-  interface Source {
-    @Nullable SentinelView viewAt(InetSocketAddress local);
-  }
+  /**
+   * {@code views} gives the view for a client of a local address; null while no master is known.
+   */
+  record Source(
+      Function<InetSocketAddress, @Nullable SentinelView> views, Supplier<RedisVersion> version) {}
 
   private static final RespReader.Limits LIMITS = new RespReader.Limits(512, 256, 4096, 128 << 10);
 
@@ -209,7 +211,7 @@ final class SentinelConnection extends SimpleChannelInboundHandler<ByteBuf> {
       to.error("ERR wrong number of arguments for '" + name + "' command");
       return;
     }
-    SentinelView view = source.viewAt(local);
+    SentinelView view = source.views().apply(local);
     if (view == null && (name.equals("hello") || name.equals("client"))) {
       // Lettuce asks only the first Sentinel whose handshake succeeds.
       to.error(SentinelView.NO_MASTER);
@@ -227,8 +229,8 @@ final class SentinelConnection extends SimpleChannelInboundHandler<ByteBuf> {
       case "info" ->
           to.bulk(
               view == null
-                  ? SentinelView.infoWithoutMaster(RedisVersion.TEXT)
-                  : view.info(RedisVersion.TEXT));
+                  ? SentinelView.infoWithoutMaster(source.version().get().text())
+                  : view.info(source.version().get().text()));
       case "command" -> to.array(0);
       case "role" -> {
         to.array(2);
@@ -324,7 +326,7 @@ final class SentinelConnection extends SimpleChannelInboundHandler<ByteBuf> {
     }
     resp3 = words.isEmpty() ? resp3 : words.getFirst().equals("3");
     to.protocol(resp3).map(6);
-    List.of("server", "redis", "version", RedisVersion.TEXT, "proto").forEach(to::bulk);
+    List.of("server", "redis", "version", source.version().get().text(), "proto").forEach(to::bulk);
     to.integer(resp3 ? 3 : 2);
     to.bulk("id");
     to.integer(id);

@@ -1,5 +1,6 @@
 package io.pontoon.router.sentinel;
 
+import io.pontoon.common.command.RedisVersion;
 import io.pontoon.common.config.HostPort;
 import io.pontoon.common.membership.Member;
 import io.pontoon.router.status.ReplicaOf;
@@ -26,6 +27,8 @@ public interface ServedRouter {
   long id();
 
   int clientPort();
+
+  RedisVersion redisVersion();
 
   /** Completed when the router has the cluster's map and users. */
   CompletableFuture<Void> ready();

@@ -66,8 +66,9 @@ public record RouterFacts(
     Statistics statistics,
     AccessControl access,
     Supplier<ReplicaOf> replicaOf) {
-  /** The Redis version whose commands and replies Pontoon follows; clients adapt to it. */
-  public static final String REDIS_VERSION = RedisVersion.TEXT;
+  public RedisVersion redisVersion() {
+    return RedisVersion.of(settings.get());
+  }
 
   /** The same for another lane of a node, which has its own port. */
   public RouterFacts onLane(int other) {

@@ -82,7 +82,7 @@ class AggregateCommandsTest {
     assertEquals(List.of("rare"), best.get(3).texts());
     assertEquals(DOCUMENTS + 1, ask("FT.AGGREGATE items * LOAD *").parts().size());
     assertTrue(printed("FT.AGGREGATE items * APPLY @kind+1").startsWith("Could not convert"));
-    assertEquals("other: no such index", printed("FT.AGGREGATE other *"));
+    assertEquals("No such index other", printed("FT.AGGREGATE other *"));
   }
 
   @Test

@@ -19,6 +19,16 @@ enum KnownDifferences {
       "in the words of Redis 7.2, which names the command",
       List.of("XREAD"),
       (redis, ours) -> redis.startsWith("-ERR Unbalanced") && ours.startsWith("-ERR Unbalanced")),
+  STREAM_PRODUCERS(
+      "Redis 8 has six more fields; all others must be equal",
+      List.of("XINFO STREAM"),
+      (redis, ours) ->
+          ours.contains("idmp-duration")
+              && redis
+                  .substring(redis.indexOf('\n'))
+                  .equals(
+                      ours.substring(ours.indexOf('\n'))
+                          .replaceAll("\\$\\d+\r\n(idmp|pids|iids)-[a-z]+\r\n:\\d+\r\n", ""))),
   KEY_ORDER(
       "keys come group by group, so their order is ours; the same keys must come",
       List.of("KEYS"),

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pontoon.common.config.NodeConfig;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -29,10 +30,43 @@ final class Redis8FeaturesTest extends Scenario {
   }
 
   @Test
+  void anUpgradedClusterAnnouncesRedis7UntilItIsTold() {
+    start(4, config -> config.with(NodeConfig.CLUSTER_VERSION, 8));
+    checkHas("CONFIG SET redis-version 8.8.0", "UPGRADE FINISH");
+    call("UPGRADE FINISH");
+    pass(SECOND);
+    check(
+        "FUNCTION LOAD #!lua\tname=l\n"
+            + "local\tv=redis.REDIS_VERSION;redis.register_function('f',function()return(v)end)",
+        "$l");
+    checkAnnounces("7.4.0", 80200);
+    assertFalse(call("XGROUP CREATE s g 0 MKSTREAM; XINFO STREAM s FULL").contains("idmp"));
+    check("FT.INFO i", "-Unknown Index name");
+    check("FT.SEARCH i *", "-i: no such index");
+    checkHas("FT.CONFIG GET ON_TIMEOUT", "fail");
+
+    check("CONFIG SET redis-version 8.8.0", "+OK");
+    checkAnnounces("8.8.0", 80800);
+    checkHas("XINFO STREAM s FULL", "$nacked-count, :0");
+    check("FT.INFO i", "-i: no such index");
+    check("FT.SEARCH i *", "-No such index i");
+    checkHas("FT.CONFIG GET ON_TIMEOUT", "return");
+  }
+
+  private void checkAnnounces(String version, int ofModules) {
+    checkHas("INFO server", "redis_version:" + version);
+    checkHas("HELLO 2", "$version, $" + version);
+    checkHas("MODULE LIST", "$ver, :" + ofModules);
+    for (String keys : List.of("1 k", "2 " + key(1) + " " + key(2))) {
+      check("EVAL return(redis.REDIS_VERSION) " + keys, "$" + version);
+      check("FCALL f " + keys, "$" + version);
+    }
+  }
+
+  @Test
   void streamsTakeTheLimitsOfTheCluster() {
     start(2);
-    assertFalse(call("XGROUP CREATE s g 0 MKSTREAM; XINFO STREAM s FULL").contains("idmp"));
-    checkHas("CONFIG SET stream-idmp-maxsize 1; XINFO STREAM s FULL", "$nacked-count, :0");
+    check("XGROUP CREATE s g 0 MKSTREAM; CONFIG SET stream-idmp-maxsize 1", "+OK");
     checkHas("XINFO STREAM s", "$idmp-duration, :100, $idmp-maxsize, :1,");
     check("XADD s IDMP p a * f v; XADD s IDMP p b * f v; XADD s IDMP p a * f v; XLEN s", ":3");
   }

@@ -81,6 +81,7 @@ public record ConfigOption(
           "lookahead",
           "max-new-connections-per-cycle",
           "max-new-tls-connections-per-cycle",
+          "redis-version",
           "replica-full-sync-buffer-limit",
           "slowlog-entry-max-argc",
           "slowlog-entry-max-string-len",

@@ -132,7 +132,8 @@ final class AppliedScript {
         invocation.start(
             sliced == null ? MEMORY + 2 * uploaded : MEMORY_SLICED,
             random.nextLong(),
-            x.settings().followsRedis8());
+            x.settings().followsRedis8(),
+            x.settings().redisVersion());
     run.permit(permissions);
     run.knowsServer(isOfVersion7);
     if (!x.acceptsNewOptions()) {

@@ -147,6 +147,7 @@ public final class ValueCommands {
       on.settings().followsRedis8(x.settings().followsRedis8());
       on.events(EventBuffer.recording(x.settings().current()));
       on.settings().streamLimits(x.settings().streamLimits());
+      on.settings().redisVersion(x.settings().redisVersion());
       on.now = x.now;
       on.seed = x.seed;
       for (int i = 1; i + 1 < args.count(); i += 2) {

@@ -4,6 +4,7 @@ import static io.pontoon.node.command.Execution.WRONG_TYPE;
 import static io.pontoon.node.store.Keyspace.ABSENT;
 import static io.pontoon.node.store.index.ValueType.STREAM;
 
+import io.pontoon.common.command.RedisVersion;
 import io.pontoon.node.command.Binder;
 import io.pontoon.node.command.Errors;
 import io.pontoon.node.command.Execution;
@@ -83,10 +84,10 @@ final class StreamInfo {
 
   /**
    * Older releases of go-redis reject unknown fields, so those of Redis 8 appear only in a stream
-   * that uses them, or in a cluster that has set an option for them.
+   * that uses them, or in a cluster that announces Redis 8.
    */
   private static boolean showsAllFields(Execution x) {
-    return x.settings().streamLimits().isPresent();
+    return x.settings().redisVersion() == RedisVersion.V8_8;
   }
 
   private static void producers(Execution x, StreamProducers producers) {

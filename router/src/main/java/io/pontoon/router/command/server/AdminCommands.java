@@ -195,7 +195,7 @@ final class AdminCommands {
       to.protocol(state.resp3);
       to.map(7);
       pair(to, "server", "redis");
-      pair(to, "version", RouterFacts.REDIS_VERSION);
+      pair(to, "version", facts.redisVersion().text());
       to.bulk("proto");
       to.integer(state.resp3 ? 3 : 2);
       to.bulk("id");
@@ -203,7 +203,7 @@ final class AdminCommands {
       pair(to, "mode", facts.isNodePort() ? "cluster" : "standalone");
       pair(to, "role", facts.replicaOf().get() == null ? "master" : "replica");
       to.bulk("modules");
-      Modules.list(to);
+      Modules.list(facts.redisVersion(), to);
     };
   }
 

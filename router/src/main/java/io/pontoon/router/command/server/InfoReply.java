@@ -125,7 +125,7 @@ final class InfoReply {
                 facts.statistics().history.offset(cluster),
                 facts.replicaOf().get()));
     section(text, sections, "cpu", InfoReply::cpu);
-    section(text, sections, "modules", Modules::describe);
+    section(text, sections, "modules", to -> Modules.describe(facts.redisVersion(), to));
     section(
         text, sections, "search", to -> indexUses.describe((name, value) -> line(to, name, value)));
     section(text, sections, "commandstats", this::commandStats);
@@ -190,7 +190,7 @@ final class InfoReply {
 
   private void server(StringBuilder to) {
     long up = (facts.clock().monotonicNanos() - facts.startedNanos()) / 1_000_000_000L;
-    line(to, "redis_version", RouterFacts.REDIS_VERSION);
+    line(to, "redis_version", facts.redisVersion().text());
     line(to, "redis_mode", facts.isNodePort() ? "cluster" : "standalone");
     line(
         to,

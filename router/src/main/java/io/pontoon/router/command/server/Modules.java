@@ -1,5 +1,6 @@
 package io.pontoon.router.command.server;
 
+import io.pontoon.common.command.RedisVersion;
 import io.pontoon.common.rdb.ModuleType;
 import io.pontoon.common.resp.RespWriter;
 import java.util.List;
@@ -17,13 +18,13 @@ final class Modules {
   private Modules() {}
 
   /** The reply of MODULE LIST, which is also a part of HELLO's. */
-  static void list(RespWriter to) {
+  static void list(RedisVersion version, RespWriter to) {
     to.array(NAMES.size());
     for (String name : NAMES) {
       to.map(4);
       AdminCommands.pair(to, "name", name);
       to.bulk("ver");
-      to.integer(ModuleType.VERSION);
+      to.integer(version.moduleVersion());
       AdminCommands.pair(to, "path", "");
       to.bulk("args");
       to.array(0);
@@ -31,9 +32,9 @@ final class Modules {
   }
 
   /** The lines of INFO modules. */
-  static void describe(StringBuilder to) {
+  static void describe(RedisVersion version, StringBuilder to) {
     for (String name : NAMES) {
-      to.append("module:name=").append(name).append(",ver=").append(ModuleType.VERSION);
+      to.append("module:name=").append(name).append(",ver=").append(version.moduleVersion());
       to.append(",api=1,filters=0,usedby=[],using=[],options=[]\r\n");
     }
   }

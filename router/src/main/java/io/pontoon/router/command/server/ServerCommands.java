@@ -70,7 +70,8 @@ final class ServerCommands {
     commands.bindWriting(
         "lastsave", (args, client, to) -> to.integer(facts.clock().wallMillis() / 1000));
     commands.bindWriting("lolwut", (args, client, to) -> lolwut(args, to));
-    commands.bindWriting("module|list", (args, client, to) -> Modules.list(to));
+    commands.bindWriting(
+        "module|list", (args, client, to) -> Modules.list(facts.redisVersion(), to));
     commands.bindWriting("replicaof", (args, client, to) -> replicaOf(args, to));
     commands.bindWriting("slaveof", (args, client, to) -> replicaOf(args, to));
     commands.bind(
@@ -130,11 +131,11 @@ final class ServerCommands {
     }
   }
 
-  private static void lolwut(Args args, RespWriter to) {
+  private void lolwut(Args args, RespWriter to) {
     if (args.count() >= 2 && args.is(0, "VERSION") && ArgumentNumbers.number(args, 1).isEmpty()) {
       to.error("ERR value is not an integer or out of range");
     } else {
-      to.verbatim("txt", "Redis ver. " + RouterFacts.REDIS_VERSION + "\n");
+      to.verbatim("txt", "Redis ver. " + facts.redisVersion().text() + "\n");
     }
   }
 

@@ -3,6 +3,7 @@ package io.pontoon.router.transaction.plan;
 import io.pontoon.common.command.Across;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.KeyCursor;
+import io.pontoon.common.command.RedisVersion;
 import io.pontoon.common.command.SortSyntax;
 import io.pontoon.common.command.Trait;
 import io.pontoon.common.command.wire.CommandCodec;
@@ -69,6 +70,10 @@ public final class Planner {
 
   public int clusterVersion() {
     return routes.map().effectiveVersion();
+  }
+
+  public RedisVersion redisVersion() {
+    return RedisVersion.of(routes.map().settings());
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.pontoon.tests.sim.oracle;
 
+import io.pontoon.common.command.RedisVersion;
 import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.tests.sim.SimWorld;
@@ -256,7 +257,7 @@ public final class CommandWork {
       try {
         requireService(ended);
         new Oracle(keys, ended.operations(), this::isDisrupted, world.evictions()::hasInAnyDatabase)
-            .check(counts, versions.first());
+            .check(counts, versions.first(), RedisVersion.of(world.newestMap().settings()));
       } catch (SimFailure failed) {
         world.say(failed::getMessage);
         failure = failed;

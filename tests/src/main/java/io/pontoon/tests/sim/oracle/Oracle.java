@@ -1,6 +1,7 @@
 package io.pontoon.tests.sim.oracle;
 
 import io.pontoon.common.command.Across;
+import io.pontoon.common.command.RedisVersion;
 import io.pontoon.tests.sim.base.Reply;
 import io.pontoon.tests.sim.base.SimFailure;
 import io.pontoon.tests.sim.oracle.CallReplay.Context;
@@ -54,7 +55,7 @@ final class Oracle {
   /**
    * Throws a {@link SimFailure} if there is no such order under the rules of this cluster version.
    */
-  void check(CommandCounts counts, int clusterVersion) {
+  void check(CommandCounts counts, int clusterVersion, RedisVersion announced) {
     for (Operation operation : operations) {
       Count obstacle = obstacle(operation);
       if (obstacle != null) {
@@ -66,6 +67,7 @@ final class Oracle {
     }
     try (ReferenceStore store = new ReferenceStore()) {
       store.clusterVersion(clusterVersion);
+      store.announce(announced);
       Replay replay = new Replay(store, keys, isEvicted);
       SerialSearch search = new SerialSearch(replay, steps(), this::precedes);
       switch (search.run()) {

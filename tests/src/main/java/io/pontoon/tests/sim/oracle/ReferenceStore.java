@@ -3,6 +3,7 @@ package io.pontoon.tests.sim.oracle;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.pontoon.common.command.CommandTable;
+import io.pontoon.common.command.RedisVersion;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.common.ring.Database;
@@ -37,6 +38,10 @@ final class ReferenceStore implements AutoCloseable {
   /** Commands follow the rules of this cluster version from now on. */
   void clusterVersion(int version) {
     execution.settings().entryVersion(version);
+  }
+
+  void announce(RedisVersion version) {
+    execution.settings().redisVersion(version);
   }
 
   Reply execute(int database, String... words) {

@@ -9,6 +9,7 @@ import io.pontoon.tests.sim.search.Indexes.Index;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.NullMarked;
@@ -94,7 +95,7 @@ final class Query {
    */
   void check(Reply reply, long sent, List<Version> own) {
     if (reply.isError()) {
-      if (!index.mayBeDropped || !reply.text().endsWith("no such index")) {
+      if (!index.mayBeDropped || !reply.text().toLowerCase(Locale.ROOT).contains("no such index")) {
         work.failures.check(toString(), reply, sent);
       }
       return;

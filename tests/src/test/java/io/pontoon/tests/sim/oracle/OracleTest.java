@@ -2,6 +2,7 @@ package io.pontoon.tests.sim.oracle;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.pontoon.common.command.RedisVersion;
 import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.tests.sim.base.Reply;
 import io.pontoon.tests.sim.base.SimFailure;
@@ -58,7 +59,7 @@ final class OracleTest {
     CommandCounts counts = new CommandCounts();
     try {
       new Oracle(KEYS, history, _ -> isDisrupted, _ -> evicts)
-          .check(counts, ClusterVersion.CURRENT);
+          .check(counts, ClusterVersion.CURRENT, RedisVersion.V8_8);
     } catch (SimFailure failure) {
       return failure.kind();
     }

@@ -252,7 +252,9 @@ final class RunningQuery {
       return Status.SPLIT;
     }
     groups.forEach(group -> group.proved.indexes().state().useLogTime());
-    while (slice.take(Slice.STEP)) {
+    // A short query that began late in a slice would otherwise need a second round trip.
+    Slice own = steps == 0 && slice.take(Slice.STEP) ? slice.renewed(1) : slice;
+    while (own.take(Slice.STEP)) {
       steps++;
       boolean isDone = running.task.step(QueryTasks.budget());
       for (QueryDocuments read : running.documents) {

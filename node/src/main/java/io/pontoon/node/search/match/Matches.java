@@ -192,19 +192,26 @@ public final class Matches {
 
   /** A match's distance with this position in the query's distance names, or NaN. */
   public double distance(int document, int position) {
-    while (rulers.size() <= position) {
-      // These searches never run; they only hold the prepared query vectors.
-      VectorClause clause = query.distances().get(rulers.size());
-      rulers.add(vectors(contents, clause).within(clause.blob(), 0, 0, Candidates.ALL));
-    }
     VectorClause clause = query.distances().get(position);
     if (!vectors(contents, clause).contains(document)) {
       return Double.NaN;
     }
     budget.spend(10 + clause.field().vector().blobBytes() / 128);
-    double distance = rulers.get(position).distanceOf(document);
+    double distance = ruler(position).distanceOf(document);
     boolean isRange = position > 0 || query.knn() == null;
     return isRange && distance > clause.radius() ? Double.NaN : distance;
+  }
+
+  private VectorSearch ruler(int position) {
+    if (position == 0 && nearest != null) {
+      return nearest;
+    }
+    while (rulers.size() <= position) {
+      // These searches never run; they only hold the prepared query vectors.
+      VectorClause clause = query.distances().get(rulers.size());
+      rulers.add(vectors(contents, clause).within(clause.blob(), 0, 0, Candidates.ALL));
+    }
+    return rulers.get(position);
   }
 
   public List<MatchedTerm> terms(int document) {

@@ -30,6 +30,10 @@ final class Links {
 
   private int poolLists;
 
+  /** Written only so that the compiler keeps the reads of {@link #prefetch}. */
+  @SuppressWarnings("UnusedVariable")
+  private int prefetched;
+
   Links(int m) {
     this.m = m;
     row = LIST + 1 + 2L * m;
@@ -102,6 +106,12 @@ final class Links {
       into[i] = table.get(list + 1 + i);
     }
     return count;
+  }
+
+  /** Brings a node's list of level 0 into the cache, as {@link Space#prefetch} does for vectors. */
+  void prefetch(int node) {
+    long first = node * row + LEVEL;
+    prefetched = rows.get(first) + rows.get(first + m) + rows.get(first + 2L * m + 1);
   }
 
   void write(int node, int level, int[] targets, int count) {

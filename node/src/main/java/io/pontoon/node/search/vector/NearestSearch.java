@@ -133,7 +133,7 @@ public final class NearestSearch extends VectorSearch {
   @Override
   boolean isSatisfied(Walk walk) {
     // Pending vectors can fill the heap although the walk found too few documents.
-    NodeSet found = new NodeSet();
+    NodeSet found = new NodeSet(k);
     for (int i = 0; i < walk.best().size() && found.size() < k; i++) {
       int node = NodeHeap.node(walk.best().get(i));
       for (int left = k + COPIES_TESTED; left > 0 && node != Nodes.NONE; left--) {

@@ -6,8 +6,12 @@ import org.jspecify.annotations.NullMarked;
 /** A hash set of nodes. Unlike a bit set, its size does not depend on the size of the graph. */
 @NullMarked
 final class NodeSet {
-  private int[] table = new int[1024];
+  private int[] table;
   private int size;
+
+  NodeSet(long expected) {
+    table = new int[Integer.highestOneBit(Math.clamp(expected, 4, 4096)) * 4];
+  }
 
   /** Returns whether the node is new. */
   boolean add(int node) {

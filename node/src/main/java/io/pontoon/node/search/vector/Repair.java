@@ -21,7 +21,7 @@ final class Repair {
   private final Links links;
   private final RoaringBitmap batch;
   private final RoaringBitmap emptied = new RoaringBitmap();
-  private final NodeSet seen = new NodeSet();
+  private final NodeSet seen = new NodeSet(256);
   private final NodeHeap candidates = NodeHeap.nearestFirst();
   private final int[] kept;
   private final int[] behind;

@@ -21,6 +21,9 @@ final class Space {
   /** Shorter vectors take too few cache lines to gain from {@link SplitFloats}. */
   private static final int SPLIT_DIMENSION_MIN = 128;
 
+  /** A quarter of a shorter vector predicts its distance too poorly. */
+  private static final int PARTIAL_DIMENSION_MIN = 512;
+
   /** Below this distance the upper halves are too coarse to order neighbors. */
   private static final float COARSE_FROM = 0.02f;
 
@@ -34,6 +37,7 @@ final class Space {
   private final int dimension;
   private final int blobBytes;
   private final int distanceWork;
+  private final int partialDimension;
 
   /** Whether vectors are {@link SplitFloats}; only those of length one bound the error of that. */
   private final boolean isSplit;
@@ -64,6 +68,9 @@ final class Space {
             && metric == Metric.COSINE
             && dimension >= SPLIT_DIMENSION_MIN
             && SplitFloats.fits(dimension);
+    boolean hasPartials =
+        type == VectorType.FLOAT32 && metric != Metric.IP && dimension >= PARTIAL_DIMENSION_MIN;
+    partialDimension = hasPartials ? (dimension / 4) & -(CACHE_LINE / Short.BYTES) : 0;
     halves = new short[isHalf() ? PIECE : 0];
     widened = new float[halves.length];
   }
@@ -137,14 +144,36 @@ final class Space {
    * independent, so their cache misses overlap: that saves a third of a walk's time.
    */
   void prefetch(long[] vectors, int count) {
+    prefetch(vectors, count, isSplit ? blobBytes / 2 : blobBytes);
+  }
+
+  private void prefetch(long[] vectors, int count, int length) {
     int sum = 0;
-    int bytes = Math.min(isSplit ? blobBytes / 2 : blobBytes, PREFETCHED_BYTES);
+    int bytes = Math.min(length, PREFETCHED_BYTES);
     for (int at = 0; at < bytes; at += CACHE_LINE) {
       for (int i = 0; i < count; i++) {
         sum += NativeMemory.getByte(vectors[i] + at);
       }
     }
     prefetched = sum;
+  }
+
+  /** The share of a vector's elements that {@link #partialDistances} reads, or 0 if it cannot. */
+  float partialShare() {
+    return (float) partialDimension / dimension;
+  }
+
+  /** Measures what the first cache lines of each vector contribute to its distance. */
+  void partialDistances(long[] vectors, int count, float[] into) {
+    prefetch(vectors, count, partialDimension * (isSplit ? Short.BYTES : Float.BYTES));
+    work += (long) count * distanceWork / 5;
+    for (int i = 0; i < count; i++) {
+      float squares =
+          isSplit
+              ? sums.coarseSquares(origin, vectors[i], partialDimension)
+              : sums.floats(origin, vectors[i], partialDimension, true);
+      into[i] = metric == Metric.COSINE ? squares / 2 : squares;
+    }
   }
 
   double distanceTo(long vector) {

@@ -3,6 +3,7 @@ package io.pontoon.node.search.vector;
 import java.util.function.IntConsumer;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A resumable best-first search of a graph for the nodes nearest to the origin of its space. The
@@ -21,11 +22,13 @@ final class Walk {
   private final Links links;
   private final NodeHeap frontier = NodeHeap.nearestFirst();
   private final NodeHeap best = NodeHeap.farthestFirst();
-  private final NodeSet visited = new NodeSet();
+
   private final int[] neighbors;
   private final long[] vectors;
   private IntPredicate admitted = node -> true;
   private IntConsumer inRange = node -> {};
+  private NodeSet visited = new NodeSet(0);
+  private @Nullable Pruning pruning;
   private float radius = Float.NaN;
   private int level;
   private int ef;
@@ -74,7 +77,8 @@ final class Walk {
     level--;
     best.clear();
     frontier.clear();
-    visited.clear();
+    visited = new NodeSet((long) ef * neighbors.length);
+    pruning = Pruning.suits(space, ef) ? new Pruning(space, neighbors.length) : null;
     for (long start : starts) {
       visited.add(NodeHeap.node(start));
       consider(NodeHeap.node(start), NodeHeap.distance(start));
@@ -103,18 +107,38 @@ final class Walk {
   private void expand(int node) {
     int count = links.level(node) < level ? 0 : links.read(node, level, neighbors);
     space.charge((count + 4L) * LINK_WORK);
+    if (frontier.size() > 0) {
+      links.prefetch(NodeHeap.node(frontier.top()));
+    }
+    // This loop has no branches, so its cache misses overlap.
+    for (int i = 0; i < count; i++) {
+      vectors[i] = nodes.vector(neighbors[i]);
+    }
     int fresh = 0;
     for (int i = 0; i < count; i++) {
-      long vector = visited.add(neighbors[i]) ? nodes.vector(neighbors[i]) : 0;
-      if (vector != 0) {
+      if (visited.add(neighbors[i]) && vectors[i] != 0) {
         neighbors[fresh] = neighbors[i];
-        vectors[fresh++] = vector;
+        vectors[fresh++] = vectors[i];
       }
+    }
+    if (pruning != null) {
+      // A range search wants all nodes up to its very edge.
+      fresh =
+          pruning.retain(
+              neighbors, vectors, fresh, Float.isNaN(radius) ? worst() : Float.POSITIVE_INFINITY);
     }
     space.prefetch(vectors, fresh);
     for (int i = 0; i < fresh; i++) {
-      consider(neighbors[i], space.graphDistanceTo(vectors[i]));
+      float distance = space.graphDistanceTo(vectors[i]);
+      if (pruning != null && distance < worst()) {
+        pruning.sample(i, distance);
+      }
+      consider(neighbors[i], distance);
     }
+  }
+
+  private float worst() {
+    return best.size() < ef ? Float.POSITIVE_INFINITY : NodeHeap.distance(best.top());
   }
 
   private void consider(int node, float distance) {

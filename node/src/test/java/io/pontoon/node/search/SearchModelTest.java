@@ -7,6 +7,7 @@ import io.pontoon.node.search.RandomCorpus.Condition;
 import io.pontoon.node.search.RandomCorpus.Document;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
@@ -119,9 +120,10 @@ class SearchModelTest {
         descending ? byNumber.thenComparing(Document::key, Comparator.reverseOrder()) : byNumber;
     checkPage(query, descending ? "SORTBY n DESC" : "SORTBY n", sorted(matches, byNumber));
     boolean sortable = random.nextBoolean();
-    Comparator<Document> byText =
-        Comparator.comparing(
-            d -> sortable ? String.join(" ", d.title()) : String.join(", ", d.body()));
+    IdentityHashMap<Document, String> texts = new IdentityHashMap<>();
+    matches.forEach(
+        d -> texts.put(d, sortable ? String.join(" ", d.title()) : String.join(", ", d.body())));
+    Comparator<Document> byText = Comparator.comparing(texts::get);
     checkPage(query, sortable ? "SORTBY title" : "SORTBY body", sorted(matches, byText));
     String page = " LIMIT " + random.nextInt(150) + " " + random.nextInt(30);
     String scorer = "WITHSCORES SCORER " + SCORERS.get(random.nextInt(SCORERS.size()));

@@ -35,6 +35,18 @@ final class WalModel {
     byte[] metadata = new byte[0];
     final TreeMap<Long, WalEntry> log = new TreeMap<>();
 
+    Group copy() {
+      Group copy = new Group();
+      copy.term = term;
+      copy.votedFor = votedFor;
+      copy.mark = mark;
+      copy.markTerm = markTerm;
+      copy.settled = settled;
+      copy.metadata = metadata;
+      copy.log.putAll(log);
+      return copy;
+    }
+
     long last() {
       return log.isEmpty() ? mark : log.lastKey();
     }
@@ -48,6 +60,12 @@ final class WalModel {
       model.apply(op);
     }
     return model;
+  }
+
+  WalModel copy() {
+    WalModel copy = new WalModel();
+    groups.forEach((id, group) -> copy.groups.put(id, group.copy()));
+    return copy;
   }
 
   void apply(Op op) {

@@ -158,7 +158,7 @@ class WalModelTest {
 
   private static Op[] randomBatch(WalRig rig) {
     // The next operation must fit the state that all before it, acknowledged or not, have led to.
-    WalModel model = WalModel.of(rig.ops, rig.ops.size());
+    WalModel model = rig.model.copy();
     List<Op> batch = new ArrayList<>();
     int count = 1 + rig.random.nextInt(4);
     for (int i = 0; i < count; i++) {

@@ -23,7 +23,7 @@ final class Search {
           "search",
           "rows=tags,vectors,restart,replaced,texts,indexes,memory,rolling groups=1,6,24 nodes=1"
               + " lanes=1 scale=1 dimension=768 construction=200 rounds=3 seconds=3 redis="
-              + " postgres= library= before=",
+              + " postgres= library= before= warm-up=30",
           """
           FT.SEARCH beside Redis's vector sets and PostgreSQL, with its targets, in 25 min
           Use ops/bench/search.sh, which installs the peers; --redis and --postgres name their
@@ -40,9 +40,9 @@ final class Search {
             indexes   a node's start with 1,000 indexes, and with one over the same documents
             memory    the memory at OOM, and after a burst with eviction
             rolling   queries while three nodes with a million documents restart in turn
-          Sizes are multiplied by --scale. Servers take turns for --rounds of --seconds each;
-          rates are medians. --before names a built checkout, whose SET and GET are compared
-          with this one's.
+          Sizes are multiplied by --scale. After --warm-up seconds, servers take turns for --rounds
+          of --seconds each; rates are medians. --before names a built checkout, whose SET and GET
+          are compared with this one's.
           """,
           Search::measure);
 
@@ -205,7 +205,7 @@ final class Search {
       Cluster cluster, int groups, String total, @Nullable Postgres postgres) throws Exception {
     Run run = cluster.run;
     double seconds = run.decimal("seconds");
-    query(cluster, total, CONNECTIONS, 8 * seconds);
+    query(cluster, total, CONNECTIONS, run.decimal("warm-up"));
     Sample single = query(cluster, total, 1, seconds);
     run.report(
         name("tag and range, top 10, " + total, groups),

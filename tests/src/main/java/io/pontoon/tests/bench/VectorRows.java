@@ -243,7 +243,7 @@ final class VectorRows {
     }
     double seconds = run.decimal("seconds");
     Callable<Double> rate = () -> tuned.server.rate(tuned.ef, seconds);
-    tuned.server.rate(tuned.ef, 6 * seconds);
+    tuned.server.rate(tuned.ef, run.decimal("warm-up"));
     for (Peer peer : peers) {
       Tuned other = peer.built.get();
       Documents.Rates rates =

@@ -247,6 +247,10 @@ public final class ReplicaSearch {
     return attached != null && attached.indexes.isIndexing(slot);
   }
 
+  boolean hasIndexes() {
+    return attached != null && !attached.indexes.isEmpty();
+  }
+
   public boolean hasQueries() {
     return attached != null && !attached.queries.isEmpty();
   }

@@ -39,6 +39,9 @@ public final class SlotMigrations implements KeyChangeListener {
   /** A resent piece is not proposed again this soon; under load the copies would fill the log. */
   static final long PROPOSED_NANOS = 3_000_000_000L;
 
+  /** In this time a new group elects a leader, and gets the definitions of the search indexes. */
+  private static final long NEW_GROUP_NANOS = 2_000_000_000;
+
   private static final int HOPS_MAX = 3;
   private static final long NEVER = Long.MIN_VALUE;
 
@@ -71,6 +74,7 @@ public final class SlotMigrations implements KeyChangeListener {
   private ClusterMap map;
   private long attempts;
   private long pausedUntil = NEVER;
+  private long newGroupUntil = NEVER;
   private long goneAt = Long.MIN_VALUE;
 
   /** A slot being given away, and the node that its pieces are sent to. */
@@ -115,6 +119,9 @@ public final class SlotMigrations implements KeyChangeListener {
 
   /** The map has changed. */
   public void follow(ClusterMap changed) {
+    if (map != null && changed.groups().getLast().id() > map.groups().getLast().id()) {
+      newGroupUntil = host.monotonicNanos() + NEW_GROUP_NANOS;
+    }
     map = changed;
     Set<SlotMove> mine = new LinkedHashSet<>();
     for (SlotMove move : changed.moves()) {
@@ -236,7 +243,9 @@ public final class SlotMigrations implements KeyChangeListener {
     if (hasNewMoves) {
       dropEnded();
     }
-    if (giving.size() < moves.size()) {
+    // Queries would wait for a slot that a group has taken before it knew the indexes.
+    boolean isTooEarly = replica.now() < newGroupUntil && replica.search().hasIndexes();
+    if (giving.size() < moves.size() && !isTooEarly) {
       begin(slots);
     }
     slots.watch(giving.isEmpty() ? null : this);

@@ -1,5 +1,6 @@
 package io.pontoon.tests.sim.search;
 
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -148,5 +149,19 @@ final class SearchAvailabilityTest extends SearchScenario {
       assertEquals("[:" + (199 - n) + "]", reply(send(client, router(1), line).getLast()));
     }
     assertTrue(call("FT.INFO idx").contains("hash_indexing_failures, :1,"));
+  }
+
+  @Test
+  void aNewGroupKnowsTheIndexesBeforeItServesASlot() {
+    start(7, 1, config -> config);
+    check(CREATE, "+OK");
+    write(0, 2000);
+    check("REBALANCE START; SHARDS ADD 1", "+OK");
+    for (SimNode node : world.nodes()) {
+      delay(router(1), node, 500 * MILLI);
+      delay(router(2), node, 500 * MILLI);
+    }
+    await("a moved key", () -> IntStream.range(0, 2000).anyMatch(n -> groupOf("d:" + n) == 2));
+    assertTrue(indexBytes(2).stream().anyMatch(bytes -> bytes > 0));
   }
 }

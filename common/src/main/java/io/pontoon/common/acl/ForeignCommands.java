@@ -14,9 +14,6 @@ final class ForeignCommands {
   private static final Set<String> NAMES =
       Set.of(
           """
-          arcount ardel ardelrange arget argetrange argrep arinfo arinsert arlastitems arlen armget
-          armset arnext arop arring arscan arseek arset
-          vadd vcard vdim vemb vgetattr vinfo vismember vlinks vrandmember vrange vrem vsetattr vsim
           client|capa client|import-source clusterscan
           cluster|addslots cluster|addslotsrange cluster|bumpepoch cluster|cancelslotmigrations
           cluster|count-failure-reports cluster|delslots cluster|delslotsrange cluster|failover

@@ -68,7 +68,8 @@ public final class Glob {
         UNCOUNTED);
   }
 
-  private static boolean matches(
+  /** The general form, which takes the ends of pattern and text instead of their lengths. */
+public static boolean matches(
       byte[] pattern,
       int p,
       int pEnd,

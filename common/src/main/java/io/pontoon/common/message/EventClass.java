@@ -24,7 +24,6 @@ public enum EventClass {
   /** Events are published on {@code __keyevent@<db>__:<event>}. */
   KEYEVENT('E'),
   MISS('m'),
-  /** Accepted for Redis's arrays; no command has it. */
   ARRAY('a'),
   OVERWRITTEN('o'),
   TYPE_CHANGED('c'),
@@ -41,9 +40,9 @@ public enum EventClass {
   public static final int FIELD_CHANNELS =
       SUBKEYSPACE.bit() | SUBKEYEVENT.bit() | SUBKEYSPACE_ITEM.bit() | SUBKEYSPACE_EVENT.bit();
 
-  /** The classes that need cluster version 9. */
+  /** The classes that cluster version 9 adds to the events of older commands. */
   public static final int OF_REDIS_8 =
-      ARRAY.bit() | OVERWRITTEN.bit() | TYPE_CHANGED.bit() | FIELD_CHANNELS;
+      OVERWRITTEN.bit() | TYPE_CHANGED.bit() | FIELD_CHANNELS;
 
   /** Without one of these nothing is published. */
   public static final int CHANNELS = KEYSPACE.bit() | KEYEVENT.bit() | FIELD_CHANNELS;
@@ -66,7 +65,7 @@ public enum EventClass {
 
   /** The classes that are turned on; none when no channel is. */
   public static int of(ClusterSettings settings) {
-    String all = settings.text("notify-keyspace-events").replace("A", "g$lshzxetd");
+    String all = settings.text("notify-keyspace-events").replace("A", "g$lshzxetda");
     int classes = 0;
     for (EventClass each : values()) {
       classes |= all.indexOf(each.letter) < 0 ? 0 : each.bit();

@@ -44,6 +44,7 @@ public final class RdbInput {
   private StringTokenizer activeTimes;
   private HashTemplates templates;
   private boolean isRestricted;
+private boolean skipsArrays;
   private Set<ModuleType> skippedModules = Set.of();
 
   /**
@@ -101,7 +102,12 @@ public final class RdbInput {
     return skippedModules.contains(type);
   }
 
-  /** Strings that were too long: they were read as empty ones. */
+  /** Treats arrays as unsupported, as RESTORE does below their cluster version. */
+public void skipArrays() { skipsArrays = true; }
+
+boolean skipsArrays() { return skipsArrays; }
+
+/** Strings that were too long: they were read as empty ones. */
   public long tooLong() {
     return tooLong;
   }

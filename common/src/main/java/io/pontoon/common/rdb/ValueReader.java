@@ -39,7 +39,9 @@ public final class ValueReader {
       return readModule(in, to);
     }
     if (type == ValueForm.ARRAY && !RdbVersion.isValkey(in.version())) {
-      return UnsupportedValues.skipArray(in);
+      if (in.skipsArrays()) { return UnsupportedValues.skipArray(in); }
+ArrayDump.read(in, to);
+return null;
     }
     if (HashTemplates.isHash(type, in.version())) {
       in.templates().readHash(type, to::field);

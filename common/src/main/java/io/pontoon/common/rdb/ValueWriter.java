@@ -106,7 +106,7 @@ public final class ValueWriter {
         switch (bytes[0]) {
           case ValueForm.HASH_EXPIRING -> RdbVersion.REDIS_7_4;
           case ValueForm.STREAM_LISTPACKS_3 -> RdbVersion.REDIS_7_2;
-          case ValueForm.STREAM_LISTPACKS_5 -> RdbVersion.REDIS_8_8;
+          case ValueForm.STREAM_LISTPACKS_5, ValueForm.ARRAY -> RdbVersion.REDIS_8_8;
           case ValueForm.VALKEY_HASH_EXPIRING -> RdbVersion.VALKEY_9;
           default -> VERSION;
         };

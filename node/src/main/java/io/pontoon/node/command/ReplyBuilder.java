@@ -1,5 +1,6 @@
 package io.pontoon.node.command;
 
+import io.pontoon.node.store.memory.NativeMemory;
 import io.pontoon.common.protocol.LongReply;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
@@ -255,7 +256,14 @@ public final class ReplyBuilder {
     return true;
   }
 
-  /** Writes an element that was sought; false when the error is the reply. */
+  /** Writes stored bytes; false when the error is the reply. */
+public boolean bulk(long address, int length) {
+if (!fits(length, true)) { return false; }
+int at = reply.bulkSpace(length);
+NativeMemory.copyOut(address, reply.array(), at, length);
+return true; }
+
+/** Writes an element that was sought; false when the error is the reply. */
   public boolean element(Lists element) {
     if (!fits(element.length(), true)) {
       return false;

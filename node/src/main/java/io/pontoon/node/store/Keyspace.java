@@ -62,6 +62,10 @@ public final class Keyspace implements AutoCloseable {
   private EntryListener listener;
   private KeyObserver observer;
   private KeyGuard guard;
+
+/** Null until it is used, so that idle groups stay small. */
+private OrderedRecords records;
+
   private final Effort effort = new Effort();
   final ReusedBuffers buffers = new ReusedBuffers();
   private final Hashes hashes = new Hashes(this, ValueType.HASH);
@@ -204,7 +208,11 @@ public final class Keyspace implements AutoCloseable {
     return streams;
   }
 
-  public WholeValues wholeValues() {
+  public OrderedRecords records() {
+if (records == null) { records = new OrderedRecords(this); }
+return records; }
+
+public WholeValues wholeValues() {
     return wholeValues;
   }
 

@@ -41,7 +41,8 @@ class DataTypeContractTest {
       case STRING -> new Sample("string", (s, n) -> s.run("APPEND", "k", "v" + n), "GET k");
       case HASH -> new Sample("hash", (s, n) -> s.run("HSET", "k", "f" + n, "v" + n), "HGETALL k");
       case LIST -> new Sample("list", (s, n) -> s.run("RPUSH", "k", "v" + n), "LRANGE k 0 -1");
-      case SET -> new Sample("set", (s, n) -> s.run("SADD", "k", "v" + n), "SMEMBERS k");
+      case ARRAY -> new Sample("array", (s, n) -> s.run("ARSET", "k", "" + n * 7919 % 10007, "v" + n), "ARSCAN k 0 99999");
+case SET -> new Sample("set", (s, n) -> s.run("SADD", "k", "v" + n), "SMEMBERS k");
       case SORTED_SET ->
           new Sample(
               "zset", (s, n) -> s.run("ZADD", "k", "" + n, "v" + n), "ZRANGE k 0 -1 WITHSCORES");

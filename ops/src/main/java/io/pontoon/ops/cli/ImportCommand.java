@@ -134,7 +134,7 @@ final class ImportCommand implements Callable<Integer> {
   @Option(
       names = "--skip-unsupported",
       description =
-          "Leave behind what Pontoon cannot hold: module types, arrays, vector sets and databases"
+          "Leave behind what Pontoon cannot hold: unknown module types and databases"
               + " above 15. Without it such a source is refused.")
   private boolean skips;
 

@@ -51,7 +51,7 @@ final class SourceCommand {
 
   private static final Pattern OF_UNSUPPORTED_TYPE =
       Pattern.compile(
-          ".*\\..*|V(ADD|REM|SETATTR)|AR[A-Z]+|PH[A-Z]+|GCRA[A-Z]*|BITCONVERT|BITROAROP");
+          ".*\\..*|PH[A-Z]+|GCRA[A-Z]*|BITCONVERT|BITROAROP");
 
   private final String name;
   private final List<byte[]> words;

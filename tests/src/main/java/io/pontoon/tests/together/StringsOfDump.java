@@ -66,6 +66,12 @@ public record StringsOfDump(Map<String, String> strings)
   }
 
   @Override
+public void array(long cursor) {}
+
+@Override
+public void indexed(long index, byte[] value) {}
+
+@Override
   public StreamVisitor stream() {
     return this;
   }

@@ -210,8 +210,7 @@ class ImportVerdictTest {
     assertEquals(1, refused.exit());
     for (String text :
         List.of(
-            "example vectors",
-            "example array",
+            
             "2 keys of databases above 15",
             "--skip-unsupported")) {
       assertTrue(refused.text().contains(text), refused.text());
@@ -225,7 +224,7 @@ class ImportVerdictTest {
         how,
         "--skip-unsupported",
         "--compare");
-    assertEquals(List.of("a"), call(pontoon, "KEYS", "*").texts());
+assertEquals(List.of("a", "array", "vectors"), call(pontoon, "KEYS", "*").texts().stream().sorted().toList());
   }
 
   @Tag("long")

@@ -16,7 +16,7 @@ final class SampleValues {
 
   /** Commands for any type use the keys of these groups. */
   private static final List<String> TYPES =
-      List.of("string", "hash", "list", "set", "sorted-set", "stream", "json", "bf", "suggestion");
+      List.of("string", "hash", "list", "array", "set", "sorted-set", "stream", "json", "bf", "suggestion");
 
   /** The words for an argument; "GROUP.NAME" comes before "NAME". */
   private static final Map<String, List<String>> WORDS =
@@ -25,6 +25,7 @@ final class SampleValues {
           "milliseconds: 1 50 2000 100000",
           "timeout: 0.01 0.05",
           "cursor: 0",
+"array.index array.start array.end: 0 0 1 2 3 5 9 40 18446744073709551614",
           "db destination-db index1 index2: 0 1 2 15",
           "pattern: * *1* ?*0 nosort #",
           "type: string hash list",

@@ -1,5 +1,6 @@
 package io.pontoon.node.command.dump;
 
+import io.pontoon.node.command.array.ArrayType;
 import static io.pontoon.node.store.Keyspace.ABSENT;
 import static io.pontoon.node.store.Keyspace.NO_EXPIRY;
 
@@ -185,6 +186,12 @@ final class ValueBuilder implements ValueVisitor {
   }
 
   @Override
+public void array(long cursor) {type = ValueType.ARRAY; draft = ArrayType.draft(x, cursor);}
+
+@Override
+public void indexed(long index, byte[] value) {count(value.length); draft = ArrayType.set(x, draft, index, value);}
+
+@Override
   public StreamVisitor stream() {
     type = ValueType.STREAM;
     stream = new StreamBuilder(x, this::count);

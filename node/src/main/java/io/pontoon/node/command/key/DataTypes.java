@@ -1,5 +1,6 @@
 package io.pontoon.node.command.key;
 
+import io.pontoon.node.command.array.ArrayType;
 import io.pontoon.common.rdb.ModuleType;
 import io.pontoon.node.command.bloom.BloomType;
 import io.pontoon.node.command.hash.HashType;
@@ -40,6 +41,7 @@ public final class DataTypes {
       case STRING -> new StringType();
       case HASH -> new HashType();
       case LIST -> new ListType();
+case ARRAY -> new ArrayType();
       case SET -> new SetType();
       case SORTED_SET -> new SortedSetType();
       case STREAM -> new StreamType();

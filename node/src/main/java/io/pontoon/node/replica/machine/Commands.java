@@ -1,5 +1,6 @@
 package io.pontoon.node.replica.machine;
 
+import io.pontoon.node.command.array.ArrayType;
 import io.pontoon.common.command.CommandErrors;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
@@ -81,6 +82,7 @@ public final class Commands implements CommandRunner {
     HashCommands.bind(binder);
     FieldExpiryCommands.bind(binder);
     ListCommands.bind(binder);
+ArrayType.bind(binder);
     SetCommands.bind(binder);
     SetAlgebra.bind(binder);
     SortedSetCommands.bind(binder);

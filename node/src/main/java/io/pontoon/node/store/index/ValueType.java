@@ -13,6 +13,7 @@ public enum ValueType {
   JSON(6),
   BLOOM(7),
   SUGGESTIONS(8),
+ARRAY(10),
 
   /** A part of a large value, which its key's entry names. No key finds it. */
   PAGE(14),

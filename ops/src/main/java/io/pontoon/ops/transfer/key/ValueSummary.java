@@ -144,6 +144,12 @@ public final class ValueSummary implements ValueVisitor {
   }
 
   @Override
+public void array(long cursor) {type = "array"; content.add(cursor);}
+
+@Override
+public void indexed(long index, byte[] value) {content.add(index, value);}
+
+@Override
   public StreamVisitor stream() {
     type = "stream";
     stream = new StreamSummary(content);

@@ -1,5 +1,6 @@
 package io.pontoon.node.store.json.path;
 
+import java.util.function.LongConsumer;
 import io.pontoon.node.store.json.text.Slice;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * is told to follow Unicode.
  */
 @NullMarked
-final class Automaton {
+public final class Automaton {
   // RE2/J's conditions at a position.
   private static final int BEGIN_LINE = 1;
   private static final int END_LINE = 2;
@@ -40,7 +41,8 @@ final class Automaton {
   private final RegexProgram program;
   private final boolean followsUnicode;
   private final Map<BitSet, State> states = new LinkedHashMap<>();
-  private final int[] stack;
+  private final State start = new State(new BitSet(), new LinkedHashMap<>());
+private final int[] stack;
 
   /** The step in which each instruction was last visited, and each class last tested. */
   private final int[] visitedIn;
@@ -49,6 +51,8 @@ final class Automaton {
   private final boolean[] accepts;
   private int step;
   private int transitions;
+private boolean readsBytes;
+private LongConsumer work = _ -> {};
 
   Automaton(RegexProgram program) {
     this(program, false);
@@ -67,7 +71,20 @@ final class Automaton {
     accepts = new boolean[testedIn.length];
   }
 
-  /** Whether a text is valid UTF-8. RE2/J reads other texts in a way of its own. */
+  /**
+ * An automaton for any number of texts, in which each byte is a character.
+ *
+ * @param sharers how many automata share the bound on the heap
+ * @param work gets the steps for each transition that is computed
+ */
+public static Automaton ofBytes(com.google.re2j.Pattern pattern, int sharers, LongConsumer work) {
+Automaton automaton = new Automaton(new RegexProgram(pattern));
+automaton.readsBytes = true;
+automaton.transitions = TRANSITIONS_MAX - TRANSITIONS_MAX / sharers;
+automaton.work = work;
+return automaton; }
+
+/** Whether a text is valid UTF-8. RE2/J reads other texts in a way of its own. */
   static boolean canRead(Slice text) {
     CharsetDecoder decoder = StandardCharsets.UTF_8.newDecoder();
     ByteBuffer in = text.asKey();
@@ -79,15 +96,14 @@ final class Automaton {
     return !result.isError();
   }
 
-  boolean finds(Slice text) {
+  public boolean finds(Slice text) {
     boolean isAnchored = (program.startCondition & BEGIN_TEXT) != 0;
-    State state = new State(new BitSet(), new LinkedHashMap<>());
+    State state = start;
     byte[] bytes = text.bytes();
     int before = END;
     for (int at = text.from(); ; ) {
       int rune = at == text.to() ? END : bytes[at++] & 0xff;
-      if (rune >= 0x80) {
-        int following = rune >= 0xf0 ? 3 : rune >= 0xe0 ? 2 : 1;
+      if (rune >= 0x80 && !readsBytes) { int following = rune >= 0xf0 ? 3 : rune >= 0xe0 ? 2 : 1;
         for (rune &= 0x3f >> following; following > 0; following--) {
           rune = (rune << 6) | (bytes[at++] & 0x3f);
         }
@@ -104,7 +120,7 @@ final class Automaton {
 
   /** RE2/J takes the position behind any character outside ASCII for the beginning of the text. */
   private int conditions(int before, int after) {
-    return (before == END || (before >= 0x80 && !followsUnicode) ? BEGIN_TEXT | BEGIN_LINE : 0)
+    return (before == END || (before >= 0x80 && !followsUnicode && !readsBytes) ? BEGIN_TEXT | BEGIN_LINE : 0)
         | (before == '\n' ? BEGIN_LINE : 0)
         | (after == END ? END_TEXT | END_LINE : 0)
         | (after == '\n' ? END_LINE : 0)
@@ -125,7 +141,8 @@ final class Automaton {
     if (known != null) {
       return known;
     }
-    BitSet reached = follow(from.instructions, conditions, rune);
+    work.accept(program.operations.length);
+BitSet reached = follow(from.instructions, conditions, rune);
     if (reached == null) {
       return null;
     } else if (transitions == TRANSITIONS_MAX) {

@@ -1,0 +1,185 @@
+package io.pontoon.node.store;
+
+import io.pontoon.node.store.memory.NativeMemory;
+import io.pontoon.node.store.encoding.ScoredMembers;
+import io.pontoon.node.store.index.ValueType;
+import io.pontoon.node.store.memory.KeyHash;
+import org.jspecify.annotations.NullMarked;
+import io.pontoon.node.store.encoding.PackedBuffer;
+import java.util.function.BooleanSupplier;
+
+/**
+ * A value that is a sorted sequence of records, each a number and bytes. The number and the first
+ * bytes are a record's key, and no key may be a prefix of another. A small value has its records in
+ * its cell, and a large one in a {@link ScoreTree}, which leaves the even pages to the value's type.
+ *
+ * <pre>
+ * head of {@link Pages} (13), number of records (8), tag (8), records or tree
+ * </pre>
+ *
+ * <p>A method that changes a value returns its handle, which may be a new one.
+ */
+@NullMarked
+public final class OrderedRecords {
+  private static final int SIZE = Pages.HEAD;
+  private static final int TAG = SIZE + Long.BYTES;
+  private static final int HEAD = TAG + Long.BYTES;
+  private static final int CELL_BYTES_MAX = 1024;
+  private static final byte[] EMPTY = new byte[HEAD];
+
+  private final Keyspace keyspace;
+  private final ScoredMembers current = new ScoredMembers();
+  private final ScoreTree tree;
+  private final PackedBuffer buffer;
+
+  OrderedRecords(Keyspace keyspace) {
+    this.keyspace = keyspace;
+    tree = new ScoreTree(keyspace, current, HEAD, false);
+    buffer = new PackedBuffer(keyspace.buffers);
+  }
+
+  /** Gives a key that is absent or has expired a value without records. */
+  public long create(ValueType type, byte[] key) {
+    return keyspace.create(type, key, 0, key.length, EMPTY);
+  }
+
+  /** Begins a value for {@link Keyspace#give} or {@link Keyspace#discard}. */
+  public long draft(byte[] key, long seed) {
+    return keyspace.writer().pages().draft(keyspace.rules().slot(key), seed, EMPTY);
+  }
+
+  public long size(long value) {
+    return NativeMemory.getLong(keyspace.valueAddress(value) + SIZE);
+  }
+
+  /** A number whose meaning the value's type defines; 0 at first. */
+  public long tag(long value) {
+    return NativeMemory.getLong(keyspace.valueAddress(value) + TAG);
+  }
+
+  public long setTag(long value, long tag) {
+    long own = keyspace.writer().writable(value);
+    NativeMemory.putLong(keyspace.valueAddress(own) + TAG, tag);
+    return own;
+  }
+
+  /** The record that was found or visited last. It is valid until the next change. */
+  public ScoredMembers current() { return current; }
+
+  /** Returns whether a record has this key, and makes it the current one. */
+  public boolean find(long value, long number, byte[] key, int keyLength) {
+    boolean any = isPaged(value)
+        ? tree.find(value, (double) number, key, keyLength)
+        : seekInCell(value, number, key, keyLength) < end(value);
+    return any && (long) current.score == number && current.memberLength >= keyLength
+        && KeyHash.same(key, 0, keyLength, current.memberAt);
+  }
+
+  /** The number of records before a key. */
+  public long rank(long value, long number, byte[] key, int keyLength) {
+    if (isPaged(value)) {
+      return tree.rank(value, (double) number, key, 0, keyLength);
+    }
+    seekInCell(value, number, key, keyLength);
+    return current.passed;
+  }
+
+  /** Visits records from an existing rank on, until the visitor returns false. */
+  public void visit(long value, long rank, boolean descending, BooleanSupplier visitor) {
+    if (isPaged(value) && descending) {
+      tree.visitBack(value, rank, visitor);
+    } else if (isPaged(value)) {
+      tree.visit(value, rank, size(value), visitor);
+    } else if (descending) {
+      current.visitBack(begin(value), end(value), (int) rank, visitor);
+    } else {
+      long end = end(value);
+      long at = current.skip(begin(value), end, rank);
+      do {
+        at = current.read(at, end);
+      } while (visitor.getAsBoolean() && at < end);
+    }
+  }
+
+  /** Adds a record, or replaces the one with its key. The number must be below 2<sup>53</sup>. */
+  public long put(long value, long number, byte[] record, int keyLength, int length, long seed) {
+    boolean exists = find(value, number, record, keyLength);
+    if (isPaged(value)) {
+      return exists
+          ? resized(tree.replaceHere((double) number, record, length), 0)
+          : resized(tree.insertHere((double) number, record, 0, length), 1);
+    }
+    long at = seekInCell(value, number, record, keyLength);
+    buffer.addScore((double) number);
+    buffer.add(record, 0, length);
+    long changed = resized(splice(value, at, exists ? current.read(at, end(value)) : at), exists ? 0 : 1);
+    return end(changed) - begin(changed) > CELL_BYTES_MAX ? toPages(changed, seed) : changed;
+  }
+
+  /** Removes consecutive records. At least one must remain: an empty value's key is deleted instead. */
+  public long remove(long value, long rank, long count) {
+    if (!isPaged(value)) {
+      long from = current.skip(begin(value), end(value), rank);
+      return resized(splice(value, from, current.skip(from, end(value), count)), -count);
+    }
+    long kept = size(value) - count;
+    long rest = value;
+    for (long left = count; left > 0; left = tree.size(rest) - kept) {
+      rest = tree.removePart(rest, rank, left);
+    }
+    return resized(rest, -count);
+  }
+
+  /** Moves the records of a value that has some into pages, unless they are there. Page 0 begins empty. */
+  public long toPages(long value, long seed) {
+    if (isPaged(value)) {
+      return value;
+    }
+    byte[] records = new byte[keyspace.valueLength(value) - HEAD];
+    keyspace.readValue(value, HEAD, records, 0, records.length);
+    int slot = keyspace.writer().slotOf(value);
+    long id = keyspace.writer().pages().freeId(slot, seed);
+    keyspace.writer().pages().put(slot, id, 0, EMPTY, 0);
+    long paged = splice(value, begin(value), end(value));
+    NativeMemory.putByte(keyspace.valueAddress(paged), Pages.PAGED);
+    NativeMemory.putLong(keyspace.valueAddress(paged) + Pages.ID, id);
+    return resized(tree.create(paged, records, size(paged)), 0);
+  }
+
+  /** Makes the pages below a bound part of a paged value, so that they are copied and freed with it. */
+  public long includePages(long value, int bound) {
+    if (bound <= NativeMemory.getInt(keyspace.valueAddress(value) + Pages.BOUND)) {
+      return value;
+    }
+    long own = keyspace.writer().writable(value);
+    NativeMemory.putInt(keyspace.valueAddress(own) + Pages.BOUND, bound);
+    return own;
+  }
+
+  private long resized(long value, long more) {
+    long own = value;
+    if (more != 0) {
+      own = keyspace.writer().writable(value);
+      NativeMemory.putLong(keyspace.valueAddress(own) + SIZE, size(own) + more);
+    }
+    return isPaged(own) ? includePages(own, tree.bound(keyspace.valueAddress(own))) : own;
+  }
+
+  /** Replaces the bytes between two addresses with the buffer's, and empties the buffer. */
+  private long splice(long value, long from, long to) {
+    int at = (int) (from - keyspace.valueAddress(value));
+    long spliced = keyspace.writer().splice(value, at, (int) (to - from), buffer.array(), 0, buffer.length());
+    buffer.clear();
+    return spliced;
+  }
+
+  private long seekInCell(long value, long number, byte[] key, int keyLength) {
+    return current.seek(begin(value), end(value), (double) number, key, 0, keyLength);
+  }
+
+  private boolean isPaged(long value) { return NativeMemory.getByte(keyspace.valueAddress(value)) == Pages.PAGED; }
+
+  private long begin(long value) { return keyspace.valueAddress(value) + HEAD; }
+
+  private long end(long value) { return keyspace.valueAddress(value) + keyspace.valueLength(value); }
+}

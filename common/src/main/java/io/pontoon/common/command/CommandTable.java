@@ -23,7 +23,7 @@ public final class CommandTable {
           "list",
           "hash",
           "string",
-"array",
+          "array",
           "bitmap",
           "hyperloglog",
           "geo",

@@ -69,7 +69,7 @@ public final class Glob {
   }
 
   /** The general form, which takes the ends of pattern and text instead of their lengths. */
-public static boolean matches(
+  public static boolean matches(
       byte[] pattern,
       int p,
       int pEnd,

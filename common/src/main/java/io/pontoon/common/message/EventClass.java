@@ -41,8 +41,7 @@ public enum EventClass {
       SUBKEYSPACE.bit() | SUBKEYEVENT.bit() | SUBKEYSPACE_ITEM.bit() | SUBKEYSPACE_EVENT.bit();
 
   /** The classes that cluster version 9 adds to the events of older commands. */
-  public static final int OF_REDIS_8 =
-      OVERWRITTEN.bit() | TYPE_CHANGED.bit() | FIELD_CHANNELS;
+  public static final int OF_REDIS_8 = OVERWRITTEN.bit() | TYPE_CHANGED.bit() | FIELD_CHANNELS;
 
   /** Without one of these nothing is published. */
   public static final int CHANNELS = KEYSPACE.bit() | KEYEVENT.bit() | FIELD_CHANNELS;

@@ -1,10 +1,14 @@
 package io.pontoon.common.rdb;
 
-import org.jspecify.annotations.NullMarked;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import io.pontoon.common.resp.DoubleText;
 
-/** An array in a dump: its count and last inserted index, then an index, a tag and a value for each element. */
+import io.pontoon.common.resp.DoubleText;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * An array in a dump: its count and last inserted index, then an index, a tag and a value for each
+ * element.
+ */
 @NullMarked
 public final class ArrayDump {
   /** The most bytes that precede an element's value. */
@@ -23,7 +27,9 @@ public final class ArrayDump {
     to.begin(ValueForm.ARRAY);
     to.count(count);
     to.number(cursor == 0 ? 0 : 1);
-    if (cursor != 0) { to.number(cursor - 1); }
+    if (cursor != 0) {
+      to.number(cursor - 1);
+    }
   }
 
   /** Adds an element, and returns where the caller must put its value in the writer's array. */
@@ -36,17 +42,25 @@ public final class ArrayDump {
   static void read(RdbInput in, ValueVisitor to) {
     long count = in.readLength();
     long hasCursor = in.readLength();
-    if (count == 0 || hasCursor > 1) { throw damaged(); }
+    if (count == 0 || hasCursor > 1) {
+      throw damaged();
+    }
     to.array(hasCursor == 0 ? 0 : in.readNumber() + 1);
     for (; count > 0; count--) {
       long index = in.readNumber();
-      if (index == -1) { throw damaged(); }
-      to.indexed(index, switch (Math.clamp(in.readLength(), 0, Integer.MAX_VALUE)) {
-        case STRING, SHORT_STRING -> in.readString();
-        case INTEGER -> RdbInput.digits(in.readLittleEndian(Long.BYTES));
-        case DOUBLE -> text(Double.longBitsToDouble(in.readLittleEndian(Double.BYTES))).getBytes(ISO_8859_1);
-        default -> throw damaged();
-      });
+      if (index == -1) {
+        throw damaged();
+      }
+      to.indexed(
+          index,
+          switch (Math.clamp(in.readLength(), 0, Integer.MAX_VALUE)) {
+            case STRING, SHORT_STRING -> in.readString();
+            case INTEGER -> RdbInput.digits(in.readLittleEndian(Long.BYTES));
+            case DOUBLE ->
+                text(Double.longBitsToDouble(in.readLittleEndian(Double.BYTES)))
+                    .getBytes(ISO_8859_1);
+            default -> throw damaged();
+          });
     }
   }
 
@@ -56,5 +70,7 @@ public final class ArrayDump {
     return !Double.isFinite(value) || text.contains(".") || text.contains("e") ? text : text + ".0";
   }
 
-  private static RdbException damaged() { return new RdbException("an array is damaged"); }
+  private static RdbException damaged() {
+    return new RdbException("an array is damaged");
+  }
 }

@@ -10,6 +10,7 @@ import org.jspecify.annotations.NullMarked;
 public enum ModuleType {
   JSON("ReJSON-RL", "ReJSON", "json", 3, 4),
   BLOOM("MBbloom--", "bf", "bf", BloomLayout.ENCODING, BloomLayout.ENCODING),
+  VECTOR_SET("vectorset", "vectorset", "vector-set", 0, 0),
   SUGGESTIONS("trietype0", "search", "suggestion", 0, 2);
 
   private static final String LETTERS =

@@ -44,7 +44,7 @@ public final class RdbInput {
   private StringTokenizer activeTimes;
   private HashTemplates templates;
   private boolean isRestricted;
-private boolean skipsArrays;
+  private boolean skipsArrays;
   private Set<ModuleType> skippedModules = Set.of();
 
   /**
@@ -103,11 +103,15 @@ private boolean skipsArrays;
   }
 
   /** Treats arrays as unsupported, as RESTORE does below their cluster version. */
-public void skipArrays() { skipsArrays = true; }
+  public void skipArrays() {
+    skipsArrays = true;
+  }
 
-boolean skipsArrays() { return skipsArrays; }
+  boolean skipsArrays() {
+    return skipsArrays;
+  }
 
-/** Strings that were too long: they were read as empty ones. */
+  /** Strings that were too long: they were read as empty ones. */
   public long tooLong() {
     return tooLong;
   }

@@ -9,7 +9,7 @@ public enum TargetSpecific {
   FIELD_EXPIRY,
   BOUNDARY_STRING,
   STREAM_EXTENSIONS,
-ARRAY,
+  ARRAY,
   MODULE_VALUE;
 
   /** What the user must know about a dump with this content that was written for a target. */
@@ -19,8 +19,12 @@ ARRAY,
           ? Optional.empty()
           : Optional.of(limit());
     }
-    if (this == ARRAY) { return !target.isValkey() && target.release() >= 808 ? Optional.empty() : Optional.of(limit()); }
-if (target.equals(RdbTarget.DEFAULT)) {
+    if (this == ARRAY) {
+      return !target.isValkey() && target.release() >= 808
+          ? Optional.empty()
+          : Optional.of(limit());
+    }
+    if (target.equals(RdbTarget.DEFAULT)) {
       return Optional.of(limit() + "; for another server, name it with --for");
     }
     if (this == FIELD_EXPIRY && !target.hasFieldExpiry()) {
@@ -44,7 +48,7 @@ if (target.equals(RdbTarget.DEFAULT)) {
           "a stream holds a string of a length that Redis from 8.8 on and Valkey from 9.1 on"
               + " encode differently, so only Pontoon and older servers load this file";
       case ARRAY -> "some keys hold arrays, so only Pontoon and Redis from 8.8 on load this file";
-case STREAM_EXTENSIONS ->
+      case STREAM_EXTENSIONS ->
           "a stream uses XNACK or idempotent producers, so only Pontoon and Redis from 8.8 on load"
               + " this file";
       case MODULE_VALUE ->

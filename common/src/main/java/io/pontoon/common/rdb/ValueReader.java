@@ -39,9 +39,11 @@ public final class ValueReader {
       return readModule(in, to);
     }
     if (type == ValueForm.ARRAY && !RdbVersion.isValkey(in.version())) {
-      if (in.skipsArrays()) { return UnsupportedValues.skipArray(in); }
-ArrayDump.read(in, to);
-return null;
+      if (in.skipsArrays()) {
+        return UnsupportedValues.skipArray(in);
+      }
+      ArrayDump.read(in, to);
+      return null;
     }
     if (HashTemplates.isHash(type, in.version())) {
       in.templates().readHash(type, to::field);

@@ -28,13 +28,15 @@ public interface ValueVisitor {
   /** A member of a sorted set; the score is a number. */
   void scored(byte[] member, double score);
 
-  /** The value is an array, whose next insertion goes to this unsigned index. Its elements follow. */
-void array(long cursor);
+  /**
+   * The value is an array, whose next insertion goes to this unsigned index. Its elements follow.
+   */
+  void array(long cursor);
 
-/** An element of an array, with its unsigned index. */
-void indexed(long index, byte[] value);
+  /** An element of an array, with its unsigned index. */
+  void indexed(long index, byte[] value);
 
-/** The value is a stream, and told to whom this returns. */
+  /** The value is a stream, and told to whom this returns. */
   StreamVisitor stream();
 
   /** The value is of a module type. Fields that this method does not read are skipped. */

@@ -180,11 +180,17 @@ public final class RespWriter {
   }
 
   /** An unsigned integer. One beyond the signed range is a big number, or a string in RESP2. */
-public void unsigned(long value) {
-if (value >= 0) { integer(value); } else if (resp3) { line('(', Long.toUnsignedString(value)); } else { bulk(Long.toUnsignedString(value)); }
-}
+  public void unsigned(long value) {
+    if (value >= 0) {
+      integer(value);
+    } else if (resp3) {
+      line('(', Long.toUnsignedString(value));
+    } else {
+      bulk(Long.toUnsignedString(value));
+    }
+  }
 
-/** Bytes that are a reply, or a part of one, already. */
+  /** Bytes that are a reply, or a part of one, already. */
   public void raw(byte[] bytes) {
     raw(bytes, 0, bytes.length);
   }

@@ -107,12 +107,14 @@ class ServerDumpsTest {
   }
 
   @Test
-  void releasedEntriesAreReadAndForeignTypesAreNamed() throws IOException {
+  void releasedEntriesAreReadWithArraysAndVectorSets() throws IOException {
     Map<String, String> keys = savedBy("redis-8.8");
 
     assertTrue(keys.get("stream").contains(";owned 1 2;released 1 1;"));
-    assertEquals("untold an array;", keys.get("array"));
-    assertEquals("untold a vector set;", keys.get("vectors"));
+    assertEquals(
+        "array 1;indexed 0 -5;indexed 1 1;indexed 2 3.5;indexed 3 a-string-that-is-not-small;",
+        keys.get("array"));
+    assertTrue(keys.get("vectors").startsWith("module VECTOR_SET"), keys.get("vectors"));
   }
 
   @ParameterizedTest

@@ -197,7 +197,7 @@ public final class KeyspaceEvents {
     return switch (x.spec().group()) {
       case "string", "bitmap", "hyperloglog" -> EventClass.STRING;
       case "list" -> EventClass.LIST;
-case "array" -> EventClass.ARRAY;
+      case "array" -> EventClass.ARRAY;
       case "set" -> EventClass.SET;
       case "hash" -> EventClass.HASH;
       case "sorted-set", "geo" -> EventClass.SORTED_SET;

@@ -1,6 +1,5 @@
 package io.pontoon.node.command;
 
-import io.pontoon.node.store.memory.NativeMemory;
 import io.pontoon.common.protocol.LongReply;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
@@ -11,6 +10,7 @@ import io.pontoon.node.store.Keyspace;
 import io.pontoon.node.store.Lists;
 import io.pontoon.node.store.Sets;
 import io.pontoon.node.store.SortedSets;
+import io.pontoon.node.store.memory.NativeMemory;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.NullMarked;
@@ -257,13 +257,16 @@ public final class ReplyBuilder {
   }
 
   /** Writes stored bytes; false when the error is the reply. */
-public boolean bulk(long address, int length) {
-if (!fits(length, true)) { return false; }
-int at = reply.bulkSpace(length);
-NativeMemory.copyOut(address, reply.array(), at, length);
-return true; }
+  public boolean bulk(long address, int length) {
+    if (!fits(length, true)) {
+      return false;
+    }
+    int at = reply.bulkSpace(length);
+    NativeMemory.copyOut(address, reply.array(), at, length);
+    return true;
+  }
 
-/** Writes an element that was sought; false when the error is the reply. */
+  /** Writes an element that was sought; false when the error is the reply. */
   public boolean element(Lists element) {
     if (!fits(element.length(), true)) {
       return false;

@@ -1,7 +1,9 @@
 package io.pontoon.node.command;
 
+import io.pontoon.node.distance.Sums;
 import java.util.Arrays;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Buffers that commands reuse, so that they allocate nothing. Their contents are valid for one
@@ -22,6 +24,7 @@ public final class Scratch {
   private long[] found = new long[FIRST_FOUND];
 
   private int foundCount;
+  private @Nullable Sums sums;
 
   Scratch() {}
 
@@ -37,6 +40,14 @@ public final class Scratch {
       scratch = larger;
     }
     return larger;
+  }
+
+  /** For distances between vectors. Its results are the same on every processor. */
+  public Sums sums() {
+    if (sums == null) {
+      sums = new Sums();
+    }
+    return sums;
   }
 
   long grownBytes() {

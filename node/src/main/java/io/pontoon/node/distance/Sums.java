@@ -1,5 +1,6 @@
 package io.pontoon.node.distance;
 
+import io.pontoon.node.store.memory.NativeMemory;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import org.jspecify.annotations.NullMarked;
@@ -86,6 +87,15 @@ public final class Sums {
     int whole = count & -Kernels.BLOCK;
     int sum = whole == 0 ? 0 : kernels(whole).bytes(a, b, whole, squares, signed);
     return sum + scalar.bytes(a + whole, b + whole, count - whole, squares, signed);
+  }
+
+  /** The number of bits in which two arrays differ. Their length is a multiple of eight bytes. */
+  public static int differentBits(long a, long b, int bytes) {
+    int count = 0;
+    for (int at = 0; at < bytes; at += Long.BYTES) {
+      count += Long.bitCount(NativeMemory.getLong(a + at) ^ NativeMemory.getLong(b + at));
+    }
+    return count;
   }
 
   /** Copies 16-bit values out of native memory. */

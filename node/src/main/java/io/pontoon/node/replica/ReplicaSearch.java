@@ -212,7 +212,7 @@ public final class ReplicaSearch {
       attached.queries.expire(replica.now());
     }
     attached.indexes.tick(replica.now(), millis);
-    return !attached.indexes.isEmpty();
+    return attached.indexes.tickVectorSets() || !attached.indexes.isEmpty();
   }
 
   /** After the replica's work; returns whether it should run again after the indexes' next turn. */

@@ -63,8 +63,8 @@ public final class Keyspace implements AutoCloseable {
   private KeyObserver observer;
   private KeyGuard guard;
 
-/** Null until it is used, so that idle groups stay small. */
-private OrderedRecords records;
+  /** Null until it is used, so that idle groups stay small. */
+  private OrderedRecords records;
 
   private final Effort effort = new Effort();
   final ReusedBuffers buffers = new ReusedBuffers();
@@ -82,6 +82,7 @@ private OrderedRecords records;
   private final Journals journals = new Journals(this);
   private final KeyspaceMemory memory = new KeyspaceMemory(this);
   private final Views views = new Views();
+  private final VectorGraphs vectorGraphs = new VectorGraphs(this);
   private final SnapshotLoader loader = new SnapshotLoader(this);
   private final KeyUse use;
   private final KeyExpiry expiry;
@@ -209,10 +210,17 @@ private OrderedRecords records;
   }
 
   public OrderedRecords records() {
-if (records == null) { records = new OrderedRecords(this); }
-return records; }
+    if (records == null) {
+      records = new OrderedRecords(this);
+    }
+    return records;
+  }
 
-public WholeValues wholeValues() {
+  public VectorGraphs vectorGraphs() {
+    return vectorGraphs;
+  }
+
+  public WholeValues wholeValues() {
     return wholeValues;
   }
 
@@ -302,9 +310,16 @@ public WholeValues wholeValues() {
     assert mayAccess(type, key, offset, length);
     if (databaseMap.renames(key, offset, length) && type.isKey()) {
       byte[] name = databaseMap.storedName(key, offset, length);
-      return writer.put(type, part, name, 0, name.length, value, from, count, due);
+      return noted(type, writer.put(type, part, name, 0, name.length, value, from, count, due));
     }
-    return writer.put(type, part, key, offset, length, value, from, count, due);
+    return noted(type, writer.put(type, part, key, offset, length, value, from, count, due));
+  }
+
+  private long noted(ValueType type, long entry) {
+    if (type == ValueType.VECTOR_SET) {
+      vectorGraphs.arrived(entry);
+    }
+    return entry;
   }
 
   public int valueLength(long entry) {
@@ -498,7 +513,7 @@ public WholeValues wholeValues() {
   /** As {@link #putEntry}, with the name as it is stored at the start of {@code bytes}. */
   void putStored(ValueType type, byte[] bytes, int keyLength, int valueLength, long dueAt) {
     int part = part(type, bytes, 0, keyLength);
-    writer.put(type, part, bytes, 0, keyLength, bytes, keyLength, valueLength, dueAt);
+    noted(type, writer.put(type, part, bytes, 0, keyLength, bytes, keyLength, valueLength, dueAt));
   }
 
   /** A number for a string. It may differ between replicas, see the constructor. */

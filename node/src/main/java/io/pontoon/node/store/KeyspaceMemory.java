@@ -40,7 +40,9 @@ public final class KeyspaceMemory {
         Pages.isPaged(keyspace, entry)
             ? keyspace.writer().pages().bytes(keyspace, entry, samples)
             : 0;
-    return Cell.leastCapacity(keyspace.cell(entry)) + pages;
+    return Cell.leastCapacity(keyspace.cell(entry))
+        + pages
+        + keyspace.vectorGraphs().estimatedBytes(entry);
   }
 
   /**

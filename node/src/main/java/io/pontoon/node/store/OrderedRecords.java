@@ -1,17 +1,18 @@
 package io.pontoon.node.store;
 
-import io.pontoon.node.store.memory.NativeMemory;
+import io.pontoon.node.store.encoding.PackedBuffer;
 import io.pontoon.node.store.encoding.ScoredMembers;
 import io.pontoon.node.store.index.ValueType;
 import io.pontoon.node.store.memory.KeyHash;
-import org.jspecify.annotations.NullMarked;
-import io.pontoon.node.store.encoding.PackedBuffer;
+import io.pontoon.node.store.memory.NativeMemory;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * A value that is a sorted sequence of records, each a number and bytes. The number and the first
  * bytes are a record's key, and no key may be a prefix of another. A small value has its records in
- * its cell, and a large one in a {@link ScoreTree}, which leaves the even pages to the value's type.
+ * its cell, and a large one in a {@link ScoreTree}, which leaves the even pages to the value's
+ * type.
  *
  * <pre>
  * head of {@link Pages} (13), number of records (8), tag (8), records or tree
@@ -64,14 +65,19 @@ public final class OrderedRecords {
   }
 
   /** The record that was found or visited last. It is valid until the next change. */
-  public ScoredMembers current() { return current; }
+  public ScoredMembers current() {
+    return current;
+  }
 
   /** Returns whether a record has this key, and makes it the current one. */
   public boolean find(long value, long number, byte[] key, int keyLength) {
-    boolean any = isPaged(value)
-        ? tree.find(value, (double) number, key, keyLength)
-        : seekInCell(value, number, key, keyLength) < end(value);
-    return any && (long) current.score == number && current.memberLength >= keyLength
+    boolean any =
+        isPaged(value)
+            ? tree.find(value, (double) number, key, keyLength)
+            : seekInCell(value, number, key, keyLength) < end(value);
+    return any
+        && (long) current.score == number
+        && current.memberLength >= keyLength
         && KeyHash.same(key, 0, keyLength, current.memberAt);
   }
 
@@ -112,11 +118,14 @@ public final class OrderedRecords {
     long at = seekInCell(value, number, record, keyLength);
     buffer.addScore((double) number);
     buffer.add(record, 0, length);
-    long changed = resized(splice(value, at, exists ? current.read(at, end(value)) : at), exists ? 0 : 1);
+    long changed =
+        resized(splice(value, at, exists ? current.read(at, end(value)) : at), exists ? 0 : 1);
     return end(changed) - begin(changed) > CELL_BYTES_MAX ? toPages(changed, seed) : changed;
   }
 
-  /** Removes consecutive records. At least one must remain: an empty value's key is deleted instead. */
+  /**
+   * Removes consecutive records. At least one must remain: an empty value's key is deleted instead.
+   */
   public long remove(long value, long rank, long count) {
     if (!isPaged(value)) {
       long from = current.skip(begin(value), end(value), rank);
@@ -130,7 +139,10 @@ public final class OrderedRecords {
     return resized(rest, -count);
   }
 
-  /** Moves the records of a value that has some into pages, unless they are there. Page 0 begins empty. */
+  /**
+   * Moves the records of a value that has some into pages, unless they are there. Page 0 begins
+   * empty.
+   */
   public long toPages(long value, long seed) {
     if (isPaged(value)) {
       return value;
@@ -146,7 +158,9 @@ public final class OrderedRecords {
     return resized(tree.create(paged, records, size(paged)), 0);
   }
 
-  /** Makes the pages below a bound part of a paged value, so that they are copied and freed with it. */
+  /**
+   * Makes the pages below a bound part of a paged value, so that they are copied and freed with it.
+   */
   public long includePages(long value, int bound) {
     if (bound <= NativeMemory.getInt(keyspace.valueAddress(value) + Pages.BOUND)) {
       return value;
@@ -168,7 +182,8 @@ public final class OrderedRecords {
   /** Replaces the bytes between two addresses with the buffer's, and empties the buffer. */
   private long splice(long value, long from, long to) {
     int at = (int) (from - keyspace.valueAddress(value));
-    long spliced = keyspace.writer().splice(value, at, (int) (to - from), buffer.array(), 0, buffer.length());
+    long spliced =
+        keyspace.writer().splice(value, at, (int) (to - from), buffer.array(), 0, buffer.length());
     buffer.clear();
     return spliced;
   }
@@ -177,9 +192,15 @@ public final class OrderedRecords {
     return current.seek(begin(value), end(value), (double) number, key, 0, keyLength);
   }
 
-  private boolean isPaged(long value) { return NativeMemory.getByte(keyspace.valueAddress(value)) == Pages.PAGED; }
+  private boolean isPaged(long value) {
+    return NativeMemory.getByte(keyspace.valueAddress(value)) == Pages.PAGED;
+  }
 
-  private long begin(long value) { return keyspace.valueAddress(value) + HEAD; }
+  private long begin(long value) {
+    return keyspace.valueAddress(value) + HEAD;
+  }
 
-  private long end(long value) { return keyspace.valueAddress(value) + keyspace.valueLength(value); }
+  private long end(long value) {
+    return keyspace.valueAddress(value) + keyspace.valueLength(value);
+  }
 }

@@ -287,6 +287,11 @@ public final class Pages {
     }
   }
 
+  /** Whether the key of these pages is gone, and they wait to be freed. */
+  public boolean isDetached(int slot, long id) {
+    return find(slot, id, DETACHED) != Keyspace.ABSENT;
+  }
+
   /** Marks the pages below {@code bound} to be freed. */
   public void detach(int slot, long id, int bound) {
     name(slot, id, DETACHED);

@@ -41,11 +41,21 @@ class DataTypeContractTest {
       case STRING -> new Sample("string", (s, n) -> s.run("APPEND", "k", "v" + n), "GET k");
       case HASH -> new Sample("hash", (s, n) -> s.run("HSET", "k", "f" + n, "v" + n), "HGETALL k");
       case LIST -> new Sample("list", (s, n) -> s.run("RPUSH", "k", "v" + n), "LRANGE k 0 -1");
-      case ARRAY -> new Sample("array", (s, n) -> s.run("ARSET", "k", "" + n * 7919 % 10007, "v" + n), "ARSCAN k 0 99999");
-case SET -> new Sample("set", (s, n) -> s.run("SADD", "k", "v" + n), "SMEMBERS k");
+      case ARRAY ->
+          new Sample(
+              "array",
+              (s, n) -> s.run("ARSET", "k", "" + n * 7919 % 10007, "v" + n),
+              "ARSCAN k 0 99999");
+      case SET -> new Sample("set", (s, n) -> s.run("SADD", "k", "v" + n), "SMEMBERS k");
       case SORTED_SET ->
           new Sample(
               "zset", (s, n) -> s.run("ZADD", "k", "" + n, "v" + n), "ZRANGE k 0 -1 WITHSCORES");
+      case VECTOR_SET ->
+          new Sample(
+              "vectorset",
+              (s, n) ->
+                  s.run("VADD", "k", "VALUES", "2", "" + n, "99", "v" + n, "SETATTR", "a" + n),
+              "VSIM k VALUES 2 1 1 COUNT 9999 WITHSCORES WITHATTRIBS");
       case STREAM ->
           new Sample(
               "stream", (s, n) -> s.run("XADD", "k", "1-" + n, "f", "v" + n), "XRANGE k - +");

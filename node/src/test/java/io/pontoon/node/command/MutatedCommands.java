@@ -26,6 +26,29 @@ final class MutatedCommands {
       BF.INFO b SIZE
       BF.SCANDUMP b 1
       BF.LOADCHUNK b 9 somebits
+      ARSET r 3 a 1.5
+      ARMSET r 70000 a 2 b
+      ARINSERT r a 7
+      ARRING r 90 a b
+      ARSEEK r 5
+      ARDELRANGE r 2 4 9 7
+      ARGETRANGE r 9 1
+      ARLASTITEMS r 5 REV
+      ARSCAN r 0 99 LIMIT 3
+      ARGREP r - + RE ^(m|[0-9]){1,3}$ GLOB m* AND NOCASE
+      AROP r 0 99 SUM
+      AROP r 0 99 XOR
+      ARINFO r FULL
+      VADD v VALUES 2 1 2 m1 SETATTR {"n":[1,"a"]} EF 9
+      VADD to REDUCE 1 FP32 abcdefgh a BIN M 4
+      VADD v STORED 0123456789 m2
+      VREM v m3
+      VSIM v VALUES 2 1 2 COUNT 3 EPSILON 0.5 FILTER .n**2>1 WITHSCORES
+      VLINKS v m1 WITHSCORES
+      VEMB v m1
+      VRANGE v (m1 [m5 3
+      VRANDMEMBER v -3
+      DUMP v
       PFADD p a b
       PFCOUNT p to
       PFMERGE to p
@@ -135,6 +158,8 @@ final class MutatedCommands {
       for (String line :
           List.of(
               "PFADD p m#",
+              "ARINSERT r #",
+              "VADD v VALUES 2 # 9 m#",
               "BF.ADD b m#",
               "HSET h m# #",
               "RPUSH l m#",

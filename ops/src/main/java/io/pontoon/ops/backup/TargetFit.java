@@ -215,12 +215,16 @@ public final class TargetFit implements Snapshots.Keys {
     }
 
     @Override
-public void array(long cursor) {needs(ClusterVersion.REDIS_8);}
+    public void array(long cursor) {
+      needs(ClusterVersion.REDIS_8);
+    }
 
-@Override
-public void indexed(long index, byte[] value) {bytes += value.length;}
+    @Override
+    public void indexed(long index, byte[] value) {
+      bytes += value.length;
+    }
 
-@Override
+    @Override
     public StreamVisitor stream() {
       return new IgnoredStream() {
         @Override

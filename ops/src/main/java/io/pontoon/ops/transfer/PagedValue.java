@@ -26,8 +26,8 @@ final class PagedValue {
   private static final int PAGE = 500;
   private static final int STRING_PAGE = 4 << 20;
 
-/** The unsigned number behind the highest index of an array. */
-private static final long NO_INDEX = -1;
+  /** The unsigned number behind the highest index of an array. */
+  private static final long NO_INDEX = -1;
 
   private final KeyReader reader;
   private final Key key;
@@ -41,7 +41,7 @@ private static final long NO_INDEX = -1;
     String type = ask("TYPE").utf8();
     switch (type) {
       case "string" -> to.string(string());
-case "array" -> array(to);
+      case "array" -> array(to);
       case "list" -> ranges(List.of(), "LRANGE", 1, part -> to.element(part.getFirst().bytes()));
       case "zset" ->
           ranges(
@@ -67,16 +67,26 @@ case "array" -> array(to);
   }
 
   private void array(ValueVisitor to) {
-Reply cursor = ask("ARNEXT");
-to.array(cursor.isNil() ? NO_INDEX : Long.parseUnsignedLong(cursor.utf8()));
-for (long next = 0, count = PAGE; count == PAGE && next != NO_INDEX; next++) {
-List<Reply> page = ask("ARSCAN", Long.toUnsignedString(next), Long.toUnsignedString(NO_INDEX - 1), "LIMIT", PAGE).parts();
-for (Reply pair : page) {
-next = Long.parseUnsignedLong(pair.parts().getFirst().utf8());
-to.indexed(next, pair.parts().getLast().bytes()); }
-count = page.size(); } }
+    Reply cursor = ask("ARNEXT");
+    to.array(cursor.isNil() ? NO_INDEX : Long.parseUnsignedLong(cursor.utf8()));
+    for (long next = 0, count = PAGE; count == PAGE && next != NO_INDEX; next++) {
+      List<Reply> page =
+          ask(
+                  "ARSCAN",
+                  Long.toUnsignedString(next),
+                  Long.toUnsignedString(NO_INDEX - 1),
+                  "LIMIT",
+                  PAGE)
+              .parts();
+      for (Reply pair : page) {
+        next = Long.parseUnsignedLong(pair.parts().getFirst().utf8());
+        to.indexed(next, pair.parts().getLast().bytes());
+      }
+      count = page.size();
+    }
+  }
 
-private static double score(Reply text) {
+  private static double score(Reply text) {
     return Double.parseDouble(text.utf8().replace("inf", "Infinity"));
   }
 

@@ -50,8 +50,7 @@ final class SourceCommand {
       Set.of("NOMKSTREAM", "KEEPREF", "DELREF", "ACKED");
 
   private static final Pattern OF_UNSUPPORTED_TYPE =
-      Pattern.compile(
-          ".*\\..*|PH[A-Z]+|GCRA[A-Z]*|BITCONVERT|BITROAROP");
+      Pattern.compile(".*\\..*|PH[A-Z]+|GCRA[A-Z]*|BITCONVERT|BITROAROP");
 
   private final String name;
   private final List<byte[]> words;

@@ -129,7 +129,7 @@ class SourceCommandTest {
   @CsvSource({
     "TS.ADD k 1 1, 0, true",
     "VADD k VALUES 1 1 e, 0, false",
-"ARSET k 0 v, 0, false",
+    "ARSET k 0 v, 0, false",
     "SET k v, 16, true",
     "MOVE k 16, 0, true",
     "SWAPDB 0 16, 0, true",

@@ -32,6 +32,11 @@ final class NewerTypes {
 
   private static Map<String, Workload.Body> rows() {
     Map<String, Workload.Body> rows = new TreeMap<>();
+    rows.put("array-reads", ArrayRows::reads);
+    rows.put("array-writes", ArrayRows::writes);
+    rows.put("vsim-bin", run -> VectorSetRows.similar(run, "BIN"));
+    rows.put("vsim-f32", run -> VectorSetRows.similar(run, "NOQUANT"));
+    rows.put("vsim-q8", run -> VectorSetRows.similar(run, "Q8"));
     rows.put("ts-add", TimeSeriesRows::add);
     rows.put("ts-range", TimeSeriesRows::range);
     return rows;

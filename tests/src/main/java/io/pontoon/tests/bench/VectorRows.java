@@ -31,7 +31,7 @@ final class VectorRows {
   private static final int BATCH = 10;
 
   /** A server with the least ef that reaches {@link #RECALL}. */
-  private record Tuned(VectorServer server, int ef, double recall) {
+  record Tuned(VectorServer server, int ef, double recall) {
     @Override
     public String toString() {
       return "%.3f at ef %d".formatted(recall, ef);
@@ -100,20 +100,7 @@ final class VectorRows {
               .add("EF")
               .add(construction);
         });
-    VectorServer.Query query =
-        (ef, blob, begin) ->
-            begin
-                .apply(9)
-                .add("VSIM")
-                .add("set")
-                .add("FP32")
-                .add(blob)
-                .add("WITHSCORES")
-                .add("COUNT")
-                .add("" + Neighbors.K)
-                .add("EF")
-                .add("" + ef);
-    return tune(VectorServer.of(redis.port, neighbors, query), neighbors, 1);
+    return tune(VectorSetRows.server(redis.port, neighbors), neighbors, 1);
   }
 
   private Tuned pgvector(Postgres postgres) throws Exception {
@@ -122,17 +109,22 @@ final class VectorRows {
     return tune(server, neighbors, 1);
   }
 
-  /** Doubles ef until the recall is reached, then bisects. */
   private static Tuned tune(VectorServer server, Neighbors expected, int oneIn) throws Exception {
+    return tune(server, expected, oneIn, RECALL);
+  }
+
+  /** Doubles ef until the recall is reached, then bisects. */
+  static Tuned tune(VectorServer server, Neighbors expected, int oneIn, double recall)
+      throws Exception {
     int tooLow = Neighbors.K - 1;
     Tuned enough = probe(server, expected, oneIn, Neighbors.K);
-    while (enough.recall < RECALL && enough.ef < EF_MAX) {
+    while (enough.recall < recall && enough.ef < EF_MAX) {
       tooLow = enough.ef;
       enough = probe(server, expected, oneIn, Math.min(EF_MAX, 2 * tooLow));
     }
-    while (enough.recall >= RECALL && enough.ef - tooLow > 1) {
+    while (enough.recall >= recall && enough.ef - tooLow > 1) {
       Tuned middle = probe(server, expected, oneIn, (tooLow + enough.ef) / 2);
-      if (middle.recall >= RECALL) {
+      if (middle.recall >= recall) {
         enough = middle;
       } else {
         tooLow = middle.ef;

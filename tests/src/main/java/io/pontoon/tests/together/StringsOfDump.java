@@ -66,12 +66,12 @@ public record StringsOfDump(Map<String, String> strings)
   }
 
   @Override
-public void array(long cursor) {}
+  public void array(long cursor) {}
 
-@Override
-public void indexed(long index, byte[] value) {}
+  @Override
+  public void indexed(long index, byte[] value) {}
 
-@Override
+  @Override
   public StreamVisitor stream() {
     return this;
   }

@@ -237,6 +237,7 @@ class LawsTest {
                           "io.pontoon.node.store..",
                           "io.pontoon.node.command..",
                           "io.pontoon.node.blocked..",
+                          "io.pontoon.node.distance..",
                           "io.pontoon.node.transaction..",
                           "io.pontoon.common.acl..",
                           "io.pontoon.common.codec..",

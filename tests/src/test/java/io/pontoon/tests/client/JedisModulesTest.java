@@ -46,7 +46,7 @@ class JedisModulesTest {
   private static final Path2 LIST = Path2.of("$.list");
   private static final Path2 N = Path2.of("$.n");
 
-  private static JedisPooled connect(Target target, RedisProtocol protocol) {
+  static JedisPooled connect(Target target, RedisProtocol protocol) {
     return new JedisPooled(
         new HostAndPort("127.0.0.1", target.port()),
         DefaultJedisClientConfig.builder()

@@ -33,6 +33,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("integration")
 class NewerConformanceTest {
   private static final int PIPELINE = 20;
+  private static final Pattern FRACTION =
+      Pattern.compile("(?:\\$[0-9]+\r\n|,)(-?[0-9]+\\.[0-9]+(?:e-[0-9]+)?)(?=\r)");
 
   /** An idle time, which is followed by a delivery count. */
   private static final Pattern IDLE = Pattern.compile("\n:([0-9]+)(?=\r\n:[0-9]+\r\n)");
@@ -58,6 +60,37 @@ class NewerConformanceTest {
       for (int i = 0; i < count; i += PIPELINE) {
         pair.compare(
             Stream.generate(commands::next).limit(PIPELINE).flatMap(List::stream).toList());
+      }
+    }
+  }
+
+  @Test
+  void arraysAndVectorSetsAnswerAlike(Target target) {
+    compareArraysAndVectorSets(3, 1, 300, target);
+  }
+
+  @Tag("long")
+  @ParameterizedTest(name = "RESP{0}")
+  @CsvSource({"2", "3"})
+  void arraysAndVectorSetsAnswerAlikeForLong(int protocol, Target target) {
+    compareArraysAndVectorSets(
+        protocol, Long.getLong("conformance.seed", 10) + protocol, 10_000, target);
+  }
+
+  private static void compareArraysAndVectorSets(
+      int protocol, long seed, int count, Target target) {
+    ArrayAndVectorCommands commands = new ArrayAndVectorCommands(seed);
+    try (Pair pair = new Pair("redis-8.8", protocol, target)) {
+      pair.compare("VADD q8 VALUES 6 1 2 3 4 5 6 first; ARMSET a 1 x 9000 y; ARINFO a FULL");
+      for (int round = 1; round <= count / PIPELINE; round++) {
+        pair.compare(Stream.generate(commands::next).limit(PIPELINE).toList());
+        if (round % 10 == 0) {
+          ArrayAndVectorCommands.KEYS.stream()
+              .filter(key -> pair.theirs.client.call("EXISTS", key).number() == 1)
+              .forEach(pair::swapDumps);
+          pair.compare(
+              "VSIM f32 VALUES 6 1 2 3 4 5 6 EF 999 COUNT 999"); // Redis follows our links.
+        }
       }
     }
   }
@@ -195,6 +228,7 @@ class NewerConformanceTest {
       boolean hasIdleTimes = false;
       for (List<String> command : commands) {
         String reply = new String(client.readRaw(), ISO_8859_1);
+        reply = command.getFirst().startsWith("V") ? reprintFractions(reply) : reply;
         hasIdleTimes |= command.contains("XPENDING") || command.contains("XREADGROUP");
         heard.add(hasIdleTimes ? roundIdleTimes(reply) : reply);
         hasIdleTimes &= reply.equals("+QUEUED\r\n");
@@ -211,6 +245,16 @@ class NewerConformanceTest {
       }
       heard.add(events.toString());
       return heard;
+    }
+
+    /** Redis does not always print the shortest digits of a double. */
+    private static String reprintFractions(String reply) {
+      return FRACTION
+          .matcher(reply)
+          .replaceAll(
+              found ->
+                  found.group().substring(0, 1).replace("$", "\\$")
+                      + Double.parseDouble(found.group(1)));
     }
 
     /** A released entry has been idle since 1970. */

@@ -208,11 +208,8 @@ class ImportVerdictTest {
     }
     Processes.Ended refused = launcher.run(arguments(redis.port(), "--until-caught-up", how));
     assertEquals(1, refused.exit());
-    for (String text :
-        List.of(
-            
-            "2 keys of databases above 15",
-            "--skip-unsupported")) {
+    for (String text : List.of("2 keys of databases above 15", "--skip-unsupported")) {
+
       assertTrue(refused.text().contains(text), refused.text());
     }
     assertEquals(0, call(pontoon, "DBSIZE").number());
@@ -224,7 +221,32 @@ class ImportVerdictTest {
         how,
         "--skip-unsupported",
         "--compare");
-assertEquals(List.of("a", "array", "vectors"), call(pontoon, "KEYS", "*").texts().stream().sorted().toList());
+    assertEquals(
+        List.of("a", "array", "vectors"),
+        call(pontoon, "KEYS", "*").texts().stream().sorted().toList());
+  }
+
+  @Tag("long")
+  @ParameterizedTest
+  @ValueSource(strings = {"--connections=1", "--scan"})
+  void largeArraysAndVectorSetsArriveExactly(String how) {
+    redis.close();
+    redis = RedisServer.ofRelease("redis-8.8", "--repl-diskless-sync-delay", "0");
+    String fill =
+        """
+        for i = 1, 1200 do
+          local text, x, y = string.rep('t', 150) .. i, math.sin(i), math.cos(3 * i)
+          redis.call('ARINSERT', 'array', i, i / 8, text)
+          redis.call('VADD', 'q8', 'VALUES', 3, x, y, 1, i, 'SETATTR', text, 'EF', 9)
+          redis.call('VADD', 'f32', 'REDUCE', 2, 'VALUES', 3, x, y, 1, text, 'NOQUANT', 'EF', 9)
+        end
+        redis.call('VADD', 'bin', 'VALUES', 2, 1, -1, 'e', 'BIN', 'M', 5)
+        redis.call('ARSET', 'array', '18446744073709551614', 'last')
+        """;
+    call(redis, "EVAL", fill, "0");
+    assertEnds(0, "4 keys", redis.port(), "--until-caught-up", how, "--compare");
+    assertEquals(1200, call(pontoon, "VCARD", "f32").number());
+    assertEquals(3600, call(pontoon, "ARNEXT", "array").number());
   }
 
   @Tag("long")

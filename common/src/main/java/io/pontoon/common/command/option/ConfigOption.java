@@ -70,8 +70,12 @@ public record ConfigOption(
   public int clusterVersion() {
     return switch (name()) {
       case "default-expiry" -> ClusterVersion.DEFAULT_EXPIRY;
-      case "array-slice-size", "array-sparse-kmax", "array-sparse-kmin", "vset-force-single-threaded-execution" -> ClusterVersion.REDIS_8;
-case "bf-error-rate", "bf-expansion-factor", "bf-initial-size" -> ClusterVersion.REDIS_8;
+      case "array-slice-size",
+          "array-sparse-kmax",
+          "array-sparse-kmin",
+          "vset-force-single-threaded-execution" ->
+          ClusterVersion.REDIS_8;
+      case "bf-error-rate", "bf-expansion-factor", "bf-initial-size" -> ClusterVersion.REDIS_8;
       case "aof-load-corrupt-tail-max-size",
           "cluster-compatibility-sample-ratio",
           "cluster-slot-migration-handoff-max-lag-bytes",

@@ -107,6 +107,6 @@ public final class CommandSampler {
 
   /** Whether the argument says how often another is repeated, as {@code numkeys} does. */
   private static boolean isCount(Argument argument) {
-    return argument.name().matches("num(keys|fields|ids|-vertices)");
+    return argument.name().matches("num(keys|values|fields|ids|-vertices)");
   }
 }

@@ -16,7 +16,18 @@ final class SampleValues {
 
   /** Commands for any type use the keys of these groups. */
   private static final List<String> TYPES =
-      List.of("string", "hash", "list", "array", "set", "sorted-set", "stream", "json", "bf", "suggestion");
+      List.of(
+          "string",
+          "hash",
+          "list",
+          "array",
+          "vector-set",
+          "set",
+          "sorted-set",
+          "stream",
+          "json",
+          "bf",
+          "suggestion");
 
   /** The words for an argument; "GROUP.NAME" comes before "NAME". */
   private static final Map<String, List<String>> WORDS =
@@ -25,7 +36,7 @@ final class SampleValues {
           "milliseconds: 1 50 2000 100000",
           "timeout: 0.01 0.05",
           "cursor: 0",
-"array.index array.start array.end: 0 0 1 2 3 5 9 40 18446744073709551614",
+          "array.index array.start array.end: 0 0 1 2 3 5 9 40 18446744073709551614",
           "db destination-db index1 index2: 0 1 2 15",
           "pattern: * *1* ?*0 nosort #",
           "type: string hash list",
@@ -35,6 +46,14 @@ final class SampleValues {
           "sorted-set.start sorted-set.stop: 0 1 -1 2 - + [a",
           "longitude: 13.36 15.08 13.5",
           "latitude: 38.11 37.5 38",
+          "vector-set.blob: aaa?bbb@ zzz@aaa> 000A999A",
+          "vector-set.dim: 1 2",
+          "vector-set.links: 16 16 4",
+          "vector-set.ef vector-set.effort: 1 50",
+          "vector-set.attributes: {\"n\":1} {\"n\":2,\"s\":\"x\"} broken",
+          "vector-set.expression: .n>1 .n==1||.s=='x' 1",
+          "vector-set.start: - [a (a",
+          "vector-set.end: + [b (c",
           "radius width height: 1 200 1000",
           "stream.id stream.stream-id last-id: 0 1-1 2-1 3-1 >",
           "stream.start: - 0 2-1",

@@ -1,9 +1,9 @@
 package io.pontoon.node.command.array;
 
-import io.pontoon.node.command.collection.Rejection;
-import org.jspecify.annotations.NullMarked;
 import io.pontoon.node.command.Errors;
 import io.pontoon.node.command.Execution;
+import io.pontoon.node.command.collection.Rejection;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * ARINFO. Redis stores an array in slices of 4,096 indexes. Pontoon does not, so the fields about
@@ -60,7 +60,10 @@ final class ArrayInfo {
     field(x, "len", length);
     field(x, "next-insert-index", array.cursor() == SparseArray.END ? 0 : array.cursor());
     field(x, "slices", dense + sparse);
-    field(x, "directory-size", powerOfTwo(hasBlocks ? Math.max(CAPACITY_MIN, blocks) : Math.ceilDiv(length, SLICE)));
+    field(
+        x,
+        "directory-size",
+        powerOfTwo(hasBlocks ? Math.max(CAPACITY_MIN, blocks) : Math.ceilDiv(length, SLICE)));
     field(x, "super-dir-entries", hasBlocks ? blocks : 0);
     field(x, "slice-size", SLICE);
     if (isFull) {
@@ -72,7 +75,9 @@ final class ArrayInfo {
     }
   }
 
-  private static long powerOfTwo(long least) { return Long.highestOneBit(2 * least - 1); }
+  private static long powerOfTwo(long least) {
+    return Long.highestOneBit(2 * least - 1);
+  }
 
   private static void field(Execution x, String name, long value) {
     x.reply.bulk(name);

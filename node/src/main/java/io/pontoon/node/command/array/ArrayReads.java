@@ -1,10 +1,10 @@
 package io.pontoon.node.command.array;
 
-import io.pontoon.node.command.collection.Rejection;
-import org.jspecify.annotations.NullMarked;
-import io.pontoon.node.command.Execution;
-import java.util.function.BooleanSupplier;
 import io.pontoon.node.command.Errors;
+import io.pontoon.node.command.Execution;
+import io.pontoon.node.command.collection.Rejection;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.NullMarked;
 
 /** The commands that return elements by their indexes. */
 @NullMarked
@@ -18,22 +18,34 @@ final class ArrayReads {
 
   static void get(Execution x, boolean asArray) {
     SparseArray array = SparseArray.open(x);
-    if (asArray) { x.reply.array(x.args.count() - 1); }
+    if (asArray) {
+      x.reply.array(x.args.count() - 1);
+    }
     for (int i = 1; i < x.args.count(); i++) {
-      if (array.find(Indexes.parse(x.args, i))) { array.replyValue(x); } else { replyGap(x, 1); }
+      if (array.find(Indexes.parse(x.args, i))) {
+        array.replyValue(x);
+      } else {
+        replyGap(x, 1);
+      }
     }
   }
 
   static void next(Execution x) {
     long next = SparseArray.open(x).cursor();
-    if (next == SparseArray.END) { x.reply.nil(); } else { x.reply.unsigned(next); }
+    if (next == SparseArray.END) {
+      x.reply.nil();
+    } else {
+      x.reply.unsigned(next);
+    }
   }
 
   static void range(Execution x) {
     long from = Indexes.parse(x.args, 1);
     long to = Indexes.parse(x.args, 2);
     SparseArray array = SparseArray.open(x);
-    Rejection.unless(Indexes.isBelow(Indexes.distance(from, to), RANGE_MAX), "ERR range exceeds maximum of " + RANGE_MAX + " items");
+    Rejection.unless(
+        Indexes.isBelow(Indexes.distance(from, to), RANGE_MAX),
+        "ERR range exceeds maximum of " + RANGE_MAX + " items");
     x.reply.array((int) Indexes.distance(from, to) + 1);
     replyRange(x, array, from, to);
   }
@@ -65,7 +77,8 @@ final class ArrayReads {
     }
   }
 
-  private static void replyBefore(Execution x, SparseArray array, long end, long count, boolean descending) {
+  private static void replyBefore(
+      Execution x, SparseArray array, long end, long count, boolean descending) {
     if (count > 0) {
       replyRange(x, array, descending ? end - 1 : end - count, descending ? end - count : end - 1);
     }
@@ -73,13 +86,16 @@ final class ArrayReads {
 
   private static void replyRange(Execution x, SparseArray array, long from, long to) {
     long[] written = {0};
-    array.visit(from, to, () -> {
-      long position = Indexes.distance(from, array.index());
-      replyGap(x, position - written[0]);
-      array.replyValue(x);
-      written[0] = position + 1;
-      return true;
-    });
+    array.visit(
+        from,
+        to,
+        () -> {
+          long position = Indexes.distance(from, array.index());
+          replyGap(x, position - written[0]);
+          array.replyValue(x);
+          written[0] = position + 1;
+          return true;
+        });
     replyGap(x, Indexes.distance(from, to) + 1 - written[0]);
   }
 
@@ -87,7 +103,9 @@ final class ArrayReads {
     if (count > 0) {
       Rejection.unless(x.result.fitsElements(count));
       x.spend(count);
-      for (long i = 0; i < count; i++) { x.reply.nil(); }
+      for (long i = 0; i < count; i++) {
+        x.reply.nil();
+      }
     }
   }
 
@@ -106,22 +124,36 @@ final class ArrayReads {
     return x.parser.number;
   }
 
-  /** Replies with the indexes of the elements that pass a test, or with pairs of index and value. */
-  static void replyMatches(Execution x, SparseArray array, long from, long to, long limit, boolean withValues, BooleanSupplier test) {
+  /**
+   * Replies with the indexes of the elements that pass a test, or with pairs of index and value.
+   */
+  static void replyMatches(
+      Execution x,
+      SparseArray array,
+      long from,
+      long to,
+      long limit,
+      boolean withValues,
+      BooleanSupplier test) {
     int start = x.reply.length();
     int[] count = {0};
-    array.visit(from, to, () -> {
-      if (!test.getAsBoolean()) { return true; }
-      Rejection.unless(x.result.fits(INDEX_BYTES));
-      if (withValues) {
-        x.reply.array(2);
-        x.reply.unsigned(array.index());
-        array.replyValue(x);
-      } else {
-        x.reply.unsigned(array.index());
-      }
-      return ++count[0] < limit;
-    });
+    array.visit(
+        from,
+        to,
+        () -> {
+          if (!test.getAsBoolean()) {
+            return true;
+          }
+          Rejection.unless(x.result.fits(INDEX_BYTES));
+          if (withValues) {
+            x.reply.array(2);
+            x.reply.unsigned(array.index());
+            array.replyValue(x);
+          } else {
+            x.reply.unsigned(array.index());
+          }
+          return ++count[0] < limit;
+        });
     int end = x.reply.length();
     x.reply.array(count[0]);
     x.reply.bringForward(end, start);

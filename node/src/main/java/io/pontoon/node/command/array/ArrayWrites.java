@@ -1,8 +1,8 @@
 package io.pontoon.node.command.array;
 
+import io.pontoon.node.command.Execution;
 import io.pontoon.node.command.collection.Rejection;
 import org.jspecify.annotations.NullMarked;
-import io.pontoon.node.command.Execution;
 
 /** The commands that set, append and delete elements. */
 @NullMarked
@@ -14,7 +14,9 @@ final class ArrayWrites {
     Rejection.unless(hasRoom(first, x.args.count() - 2), "ERR array index overflow");
     SparseArray array = SparseArray.open(x);
     long before = array.count();
-    for (int i = 2; i < x.args.count(); i++) { array.set(x, first + i - 2, i); }
+    for (int i = 2; i < x.args.count(); i++) {
+      array.set(x, first + i - 2, i);
+    }
     x.changes.changed(0);
     x.reply.integer(array.count() - before);
   }
@@ -24,7 +26,9 @@ final class ArrayWrites {
     Indexes.checkAll(x.args, 2);
     SparseArray array = SparseArray.open(x);
     long before = array.count();
-    for (int i = 1; i < x.args.count(); i += 2) { array.set(x, Indexes.parse(x.args, i), i + 1); }
+    for (int i = 1; i < x.args.count(); i += 2) {
+      array.set(x, Indexes.parse(x.args, i), i + 1);
+    }
     x.changes.changed(0);
     x.reply.integer(array.count() - before);
   }
@@ -33,13 +37,17 @@ final class ArrayWrites {
     SparseArray array = SparseArray.open(x);
     long next = array.cursor();
     Rejection.unless(hasRoom(next, x.args.count() - 1), "ERR insert index overflow");
-    for (int i = 1; i < x.args.count(); i++) { array.set(x, next++, i); }
+    for (int i = 1; i < x.args.count(); i++) {
+      array.set(x, next++, i);
+    }
     array.setCursor(next);
     x.changes.changed(0);
     x.reply.unsigned(next - 1);
   }
 
-  private static boolean hasRoom(long first, int count) { return Indexes.isBelow(first, first + count); }
+  private static boolean hasRoom(long first, int count) {
+    return Indexes.isBelow(first, first + count);
+  }
 
   static void seek(Execution x) {
     long next = Indexes.parseCursor(x.args, 1);
@@ -62,7 +70,9 @@ final class ArrayWrites {
       long to = Indexes.parse(x.args, i + width - 1);
       array.remove(x, Indexes.min(from, to), Indexes.max(from, to));
     }
-    if (array.count() < before) { x.changes.changed(0); }
+    if (array.count() < before) {
+      x.changes.changed(0);
+    }
     x.reply.integer(before - array.count());
   }
 }

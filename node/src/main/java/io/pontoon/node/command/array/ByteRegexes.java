@@ -1,13 +1,16 @@
 package io.pontoon.node.command.array;
 
+import com.google.re2j.Pattern;
 import io.pontoon.node.command.collection.Rejection;
-import org.jspecify.annotations.NullMarked;
 import io.pontoon.node.command.collection.StepBudget;
 import io.pontoon.node.store.json.path.Automaton;
-import com.google.re2j.Pattern;
 import io.pontoon.node.store.json.text.Slice;
+import org.jspecify.annotations.NullMarked;
 
-/** Compiles and runs the regular expressions of one command, which share its bounds on heap and time. */
+/**
+ * Compiles and runs the regular expressions of one command, which share its bounds on heap and
+ * time.
+ */
 @NullMarked
 final class ByteRegexes {
   private static final int STEPS_OF_INSTRUCTION = 400;

@@ -1,19 +1,20 @@
 package io.pontoon.node.command.array;
 
-import java.math.MathContext;
-import java.math.BigDecimal;
-import io.pontoon.node.command.Doubles;
-import java.math.RoundingMode;
-import org.jspecify.annotations.NullMarked;
-import io.pontoon.node.command.ExtendedFloat;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import io.pontoon.common.rdb.ArrayDump;
-import io.pontoon.node.command.collection.StepBudget;
-import java.util.Locale;
-import org.jspecify.annotations.Nullable;
+import io.pontoon.node.command.Doubles;
+import io.pontoon.node.command.ExtendedFloat;
 import io.pontoon.node.command.Work;
+import io.pontoon.node.command.collection.StepBudget;
 import io.pontoon.node.store.encoding.Numbers;
+import java.math.BigDecimal;
 import java.math.BigInteger;
+import java.math.MathContext;
+import java.math.RoundingMode;
+import java.util.Locale;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An element as the long double that Redis computes with.
@@ -27,26 +28,37 @@ record ElementNumber(long whole, @Nullable ExtendedFloat extended, double infini
   private static final int DOUBLE_FRACTION_BITS = 52;
   private static final int STEPS_OF_DIGIT = 4;
 
-  static ElementNumber of(long whole) { return new ElementNumber(whole, null, 0); }
+  static ElementNumber of(long whole) {
+    return new ElementNumber(whole, null, 0);
+  }
 
   /** Returns null if the value is no number. */
   static @Nullable ElementNumber parse(byte[] value, int length, StepBudget budget) {
     long whole = Numbers.parse(value, 0, length);
     if (whole != Numbers.NOT_A_NUMBER) {
       return of(whole);
-    } else if (length == 0 || length >= ExtendedFloat.TEXT_BOUND || "+-.0123456789iI".indexOf(value[0]) < 0) {
+    } else if (length == 0
+        || length >= ExtendedFloat.TEXT_BOUND
+        || "+-.0123456789iI".indexOf(value[0]) < 0) {
       return null;
     }
     String text = new String(value, 0, length, ISO_8859_1);
     // An exponent of four digits makes the parser compute with thousands of digits.
     int mark = Math.max(text.lastIndexOf('e'), text.lastIndexOf('E'));
-    boolean mayBeHuge = mark > 0 && length - mark > 4 && Double.isFinite(Doubles.parse(value, mark + 1, length - mark - 1));
-    budget.accept(Work.STEPS_OF_ELEMENT + (long) STEPS_OF_DIGIT * length + (mayBeHuge ? ExtendedFloat.TEXT_BOUND : 0));
+    boolean mayBeHuge =
+        mark > 0
+            && length - mark > 4
+            && Double.isFinite(Doubles.parse(value, mark + 1, length - mark - 1));
+    budget.accept(
+        Work.STEPS_OF_ELEMENT
+            + (long) STEPS_OF_DIGIT * length
+            + (mayBeHuge ? ExtendedFloat.TEXT_BOUND : 0));
     ExtendedFloat number = ExtendedFloat.parse(value, 0, length);
     if (number == null) {
       return null;
     } else if (number.isInfinite()) {
-      return new ElementNumber(0, number, value[0] == '-' ? Double.NEGATIVE_INFINITY : Double.POSITIVE_INFINITY);
+      return new ElementNumber(
+          0, number, value[0] == '-' ? Double.NEGATIVE_INFINITY : Double.POSITIVE_INFINITY);
     }
     return new ElementNumber(0, mark < 0 ? asStored(number, text) : number, 0);
   }
@@ -54,15 +66,20 @@ record ElementNumber(long whole, @Nullable ExtendedFloat extended, double infini
   /** Redis stores a decimal as a double if that has two spare bits and prints as the same text. */
   private static ExtendedFloat asStored(ExtendedFloat number, String text) {
     double rounded = Math.scalb(number.mantissa().doubleValue(), number.exponent());
-    if ((Double.doubleToLongBits(rounded) & 3) != 0 || !ArrayDump.text(rounded).equals(text) || rounded == 0) {
+    if ((Double.doubleToLongBits(rounded) & 3) != 0
+        || !ArrayDump.text(rounded).equals(text)
+        || rounded == 0) {
       return number;
     }
     int exponent = Math.getExponent(rounded) - DOUBLE_FRACTION_BITS;
-    return new ExtendedFloat(BigInteger.valueOf((long) Math.scalb(rounded, -exponent)), exponent, false);
+    return new ExtendedFloat(
+        BigInteger.valueOf((long) Math.scalb(rounded, -exponent)), exponent, false);
   }
 
   /** The steps for one operation with this number. */
-  long steps() { return extended == null ? 0 : Work.STEPS_OF_VISIT + Math.abs(extended.exponent()) / 16L; }
+  long steps() {
+    return extended == null ? 0 : Work.STEPS_OF_VISIT + Math.abs(extended.exponent()) / 16L;
+  }
 
   private ExtendedFloat widened() {
     return extended != null ? extended : new ExtendedFloat(BigInteger.valueOf(whole), 0, false);
@@ -76,7 +93,8 @@ record ElementNumber(long whole, @Nullable ExtendedFloat extended, double infini
     ExtendedFloat total = widened().plus(other.widened());
     double beyond = infinity + other.infinity;
     boolean overflows = total.isInfinite() && beyond == 0;
-    return new ElementNumber(0, total, overflows ? widened().mantissa().signum() * Double.POSITIVE_INFINITY : beyond);
+    return new ElementNumber(
+        0, total, overflows ? widened().mantissa().signum() * Double.POSITIVE_INFINITY : beyond);
   }
 
   boolean isBelow(ElementNumber other) {
@@ -88,7 +106,10 @@ record ElementNumber(long whole, @Nullable ExtendedFloat extended, double infini
     ExtendedFloat left = widened();
     ExtendedFloat right = other.widened();
     int shift = left.exponent() - right.exponent();
-    return left.mantissa().shiftLeft(Math.max(0, shift)).compareTo(right.mantissa().shiftLeft(Math.max(0, -shift))) < 0;
+    return left.mantissa()
+            .shiftLeft(Math.max(0, shift))
+            .compareTo(right.mantissa().shiftLeft(Math.max(0, -shift)))
+        < 0;
   }
 
   /** The number without its fraction; null if that is no signed integer of 64 bits. */
@@ -98,19 +119,28 @@ record ElementNumber(long whole, @Nullable ExtendedFloat extended, double infini
     } else if (isBelow(of(Long.MIN_VALUE)) || of(Long.MAX_VALUE).isBelow(this)) {
       return null;
     }
-    return of(extended.mantissa().signum() * extended.mantissa().abs().shiftLeft(extended.exponent()).longValue());
+    return of(
+        extended.mantissa().signum()
+            * extended.mantissa().abs().shiftLeft(extended.exponent()).longValue());
   }
 
   /** As C's {@code %.17Lg} prints it. */
   String text() {
-    if (infinity != 0) { return Doubles.text(infinity); }
+    if (infinity != 0) {
+      return Doubles.text(infinity);
+    }
     ExtendedFloat number = widened();
     BigDecimal mantissa = new BigDecimal(number.mantissa());
     BigDecimal power = new BigDecimal(BigInteger.ONE.shiftLeft(Math.abs(number.exponent())));
-    BigDecimal rounded = (number.exponent() < 0 ? mantissa.divide(power, PRINTED) : mantissa.multiply(power, PRINTED)).stripTrailingZeros();
+    BigDecimal rounded =
+        (number.exponent() < 0
+                ? mantissa.divide(power, PRINTED)
+                : mantissa.multiply(power, PRINTED))
+            .stripTrailingZeros();
     int exponent = rounded.precision() - rounded.scale() - 1;
     return exponent >= -4 && exponent < PRINTED.getPrecision()
         ? rounded.toPlainString()
-        : rounded.scaleByPowerOfTen(-exponent).toPlainString() + String.format(Locale.ROOT, "e%+03d", exponent);
+        : rounded.scaleByPowerOfTen(-exponent).toPlainString()
+            + String.format(Locale.ROOT, "e%+03d", exponent);
   }
 }

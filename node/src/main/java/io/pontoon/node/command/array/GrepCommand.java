@@ -1,16 +1,16 @@
 package io.pontoon.node.command.array;
 
-import io.pontoon.node.command.Errors;
 import io.pontoon.common.command.Glob;
-import org.jspecify.annotations.NullMarked;
+import io.pontoon.common.resp.Args;
+import io.pontoon.node.command.Errors;
 import io.pontoon.node.command.Execution;
-import io.pontoon.node.command.collection.StepBudget;
-import java.util.ArrayList;
-import io.pontoon.node.store.json.path.Automaton;
 import io.pontoon.node.command.Work;
 import io.pontoon.node.command.collection.Rejection;
+import io.pontoon.node.command.collection.StepBudget;
+import io.pontoon.node.store.json.path.Automaton;
+import java.util.ArrayList;
 import java.util.List;
-import io.pontoon.common.resp.Args;
+import org.jspecify.annotations.NullMarked;
 
 /** ARGREP, which finds the elements of a range that match texts, globs or regular expressions. */
 @NullMarked
@@ -19,7 +19,9 @@ final class GrepCommand {
   private static final int REGEX_BYTES_MAX = 2048;
   private static final List<String> KINDS = List.of("EXACT", "MATCH", "GLOB", "RE");
 
-  private interface ValueTest { boolean matches(byte[] value, int length); }
+  private interface ValueTest {
+    boolean matches(byte[] value, int length);
+  }
 
   private final Execution x;
   private final StepBudget budget;
@@ -45,8 +47,14 @@ final class GrepCommand {
     List<ValueTest> tests = predicates.stream().map(kind -> compile(kind, regexes)).toList();
     SparseArray array = SparseArray.open(x);
     long last = array.length() - 1;
-    ArrayReads.replyMatches(x, array, from == SparseArray.END ? last : from, to == SparseArray.END ? last : to,
-        limit, withValues, () -> matches(tests, array.value(x), array.valueLength()));
+    ArrayReads.replyMatches(
+        x,
+        array,
+        from == SparseArray.END ? last : from,
+        to == SparseArray.END ? last : to,
+        limit,
+        withValues,
+        () -> matches(tests, array.value(x), array.valueLength()));
   }
 
   private long bound(int i) {
@@ -61,8 +69,11 @@ final class GrepCommand {
     for (int i = 3; i < args.count(); i++) {
       boolean hasValue = i + 1 < args.count();
       if (hasValue && isKind(i)) {
-        Rejection.unless(predicates.size() < PREDICATES_MAX, "ERR too many predicates, maximum is " + PREDICATES_MAX);
-        Rejection.unless(!args.is(i, "RE") || args.length(i + 1) <= REGEX_BYTES_MAX,
+        Rejection.unless(
+            predicates.size() < PREDICATES_MAX,
+            "ERR too many predicates, maximum is " + PREDICATES_MAX);
+        Rejection.unless(
+            !args.is(i, "RE") || args.length(i + 1) <= REGEX_BYTES_MAX,
             "ERR regular expression is too long, maximum is " + REGEX_BYTES_MAX + " bytes");
         predicates.add(i++);
       } else if (hasValue && args.is(i, "LIMIT")) {
@@ -79,7 +90,9 @@ final class GrepCommand {
     Rejection.unless(!predicates.isEmpty(), Errors.SYNTAX);
   }
 
-  private boolean isKind(int i) { return KINDS.stream().anyMatch(kind -> x.args.is(i, kind)); }
+  private boolean isKind(int i) {
+    return KINDS.stream().anyMatch(kind -> x.args.is(i, kind));
+  }
 
   private ValueTest compile(int kind, ByteRegexes regexes) {
     if (x.args.is(kind, "RE")) {
@@ -92,13 +105,16 @@ final class GrepCommand {
     } else if (x.args.is(kind, "MATCH")) {
       return (value, length) -> contains(value, length, pattern);
     }
-    return (value, length) -> Glob.matches(pattern, 0, pattern.length, value, 0, length, ignoresCase, budget);
+    return (value, length) ->
+        Glob.matches(pattern, 0, pattern.length, value, 0, length, ignoresCase, budget);
   }
 
   private boolean matches(List<ValueTest> tests, byte[] value, int length) {
     for (ValueTest test : tests) {
       budget.accept(Work.STEPS_OF_VISIT + length / 4L);
-      if (test.matches(value, length) != needsAll) { return !needsAll; }
+      if (test.matches(value, length) != needsAll) {
+        return !needsAll;
+      }
     }
     return needsAll;
   }
@@ -106,11 +122,19 @@ final class GrepCommand {
   private boolean contains(byte[] value, int length, byte[] part) {
     for (int at = 0; at <= length - part.length; at++) {
       int same = 0;
-      while (same < part.length && fold(value[at + same]) == fold(part[same])) { same++; }
-      if (same == part.length) { return true; } else if (same > 1) { budget.accept(same / 2); }
+      while (same < part.length && fold(value[at + same]) == fold(part[same])) {
+        same++;
+      }
+      if (same == part.length) {
+        return true;
+      } else if (same > 1) {
+        budget.accept(same / 2);
+      }
     }
     return false;
   }
 
-  private int fold(byte letter) { return ignoresCase && letter >= 'A' && letter <= 'Z' ? letter + ('a' - 'A') : letter; }
+  private int fold(byte letter) {
+    return ignoresCase && letter >= 'A' && letter <= 'Z' ? letter + ('a' - 'A') : letter;
+  }
 }

@@ -1,11 +1,11 @@
 package io.pontoon.node.command.array;
 
-import java.util.BitSet;
 import io.pontoon.node.command.collection.Rejection;
-import org.jspecify.annotations.NullMarked;
-import java.util.regex.Pattern;
+import java.util.BitSet;
 import java.util.Map;
 import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * Translates a POSIX extended regular expression over bytes into RE2's syntax. It has the escapes
@@ -16,7 +16,8 @@ import java.util.regex.Matcher;
 final class PosixRegex {
   static final int SIZE_MAX = 20_000;
   static final String INVALID = "ERR invalid regular expression: ";
-  static final String TOO_LARGE = "ERR regular expression is too complex; use fewer repetitions or nested groups";
+  static final String TOO_LARGE =
+      "ERR regular expression is too complex; use fewer repetitions or nested groups";
 
   /** RE2/J compiles recursively, and no replica may overflow its stack. */
   private static final int DEPTH_MAX = 50;
@@ -25,14 +26,24 @@ final class PosixRegex {
   private static final int BYTES = 256;
   private static final Pattern BOUNDS = Pattern.compile("(?!})([0-9]{0,9})(?:,([0-9]{0,9}))?}");
   private static final Pattern FLAGS = Pattern.compile("([irU]*)(?:-([inrU]*))?([:)])");
-  private static final Pattern HEX = Pattern.compile("\\{(\\p{XDigit}{0,7})}|(?!\\{)(\\p{XDigit}{0,2})");
+  private static final Pattern HEX =
+      Pattern.compile("\\{(\\p{XDigit}{0,7})}|(?!\\{)(\\p{XDigit}{0,2})");
 
   /** The first and last character of each range of a class. */
-  private static final Map<String, String> CLASSES = Map.ofEntries(
-      Map.entry("alnum", "09AZaz"), Map.entry("alpha", "AZaz"), Map.entry("blank", "\t\t  "),
-      Map.entry("cntrl", "\0\37\177\177"), Map.entry("digit", "09"), Map.entry("graph", "!~"),
-      Map.entry("lower", "az"), Map.entry("print", " ~"), Map.entry("punct", "!/:@[`{~"),
-      Map.entry("space", "\t\r  "), Map.entry("upper", "AZ"), Map.entry("xdigit", "09AFaf"));
+  private static final Map<String, String> CLASSES =
+      Map.ofEntries(
+          Map.entry("alnum", "09AZaz"),
+          Map.entry("alpha", "AZaz"),
+          Map.entry("blank", "\t\t  "),
+          Map.entry("cntrl", "\0\37\177\177"),
+          Map.entry("digit", "09"),
+          Map.entry("graph", "!~"),
+          Map.entry("lower", "az"),
+          Map.entry("print", " ~"),
+          Map.entry("punct", "!/:@[`{~"),
+          Map.entry("space", "\t\r  "),
+          Map.entry("upper", "AZ"),
+          Map.entry("xdigit", "09AFaf"));
 
   /** An expression for RE2, and its size when all repetitions are written out. */
   record Translation(String text, long size) {}
@@ -52,7 +63,8 @@ final class PosixRegex {
   Translation translate() {
     Translation whole = alternatives(0);
     require(highestReference <= groups, "Invalid back reference");
-    Rejection.unless(highestReference < 0, "ERR regular expression backreferences are not supported");
+    Rejection.unless(
+        highestReference < 0, "ERR regular expression backreferences are not supported");
     return whole;
   }
 
@@ -78,7 +90,9 @@ final class PosixRegex {
   }
 
   private Translation repeated(Translation atom, int depth) {
-    if (!isAt("*+?{")) { return atom; }
+    if (!isAt("*+?{")) {
+      return atom;
+    }
     String operator = String.valueOf(pattern.charAt(at++));
     long times = 1;
     if (operator.equals("{")) {
@@ -95,11 +109,14 @@ final class PosixRegex {
     require(take("?") || !isAt("*+"), "Invalid use of repetition operators");
     long size = 1 + atom.size * Math.max(1, times);
     Rejection.unless(size <= SIZE_MAX && depth <= DEPTH_MAX, TOO_LARGE);
-    return repeated(new Translation("(?:" + atom.text + ")" + operator, size), depth + DEPTH_MAX / 4);
+    return repeated(
+        new Translation("(?:" + atom.text + ")" + operator, size), depth + DEPTH_MAX / 4);
   }
 
   private Translation atom(int depth) {
-    if (isAt("*+?{")) { return new Translation("", 1); }
+    if (isAt("*+?{")) {
+      return new Translation("", 1);
+    }
     char first = pattern.charAt(at++);
     return switch (first) {
       case '(' -> group(depth + 1);
@@ -117,7 +134,9 @@ final class PosixRegex {
       Matcher flags = take(FLAGS, "Invalid regexp");
       ignoresCase |= flags.group(1).contains("i");
       ignoresCase &= flags.group(2) == null || !flags.group(2).contains("i");
-      if (flags.group(3).equals(")")) { return new Translation("", 1); }
+      if (flags.group(3).equals(")")) {
+        return new Translation("", 1);
+      }
     } else {
       groups++;
     }
@@ -130,14 +149,17 @@ final class PosixRegex {
   private Translation escape() {
     require(at < pattern.length(), "Trailing backslash");
     char letter = pattern.charAt(at++);
-    if (letter >= '0' && letter <= '9') { highestReference = Math.max(highestReference, letter - '0'); }
+    if (letter >= '0' && letter <= '9') {
+      highestReference = Math.max(highestReference, letter - '0');
+    }
     return switch (letter) {
       case 'b', '<', '>' -> new Translation("\\b", 1);
       case 'B' -> new Translation("\\B", 1);
       case 'd', 'D' -> anyOf(named("digit"), letter == 'D');
       case 's', 'S' -> anyOf(named("space"), letter == 'S');
       case 'w', 'W' -> anyOf(named("alnum") + "__", letter == 'W');
-      case 'a', 'e', 'f', 'n', 'r', 't' -> literal("\7\33\f\n\r\t".charAt("aefnrt".indexOf(letter)));
+      case 'a', 'e', 'f', 'n', 'r', 't' ->
+          literal("\7\33\f\n\r\t".charAt("aefnrt".indexOf(letter)));
       case 'x' -> {
         Matcher hex = take(HEX, "Missing '}'");
         int code = Integer.parseInt("0" + hex.group(hex.group(1) == null ? 2 : 1), 16);
@@ -174,18 +196,24 @@ final class PosixRegex {
     return ranges;
   }
 
-  private Translation literal(char letter) { return anyOf("" + letter + letter, false); }
+  private Translation literal(char letter) {
+    return anyOf("" + letter + letter, false);
+  }
 
   private Translation anyOf(String ranges, boolean negated) {
     BitSet bytes = new BitSet();
-    for (int i = 0; i < ranges.length(); i += 2) { bytes.set(ranges.charAt(i), ranges.charAt(i + 1) + 1); }
+    for (int i = 0; i < ranges.length(); i += 2) {
+      bytes.set(ranges.charAt(i), ranges.charAt(i + 1) + 1);
+    }
     for (char upper = 'A'; ignoresCase && upper <= 'Z'; upper++) {
       if (bytes.get(upper) || bytes.get(Character.toLowerCase(upper))) {
         bytes.set(upper);
         bytes.set(Character.toLowerCase(upper));
       }
     }
-    if (negated) { bytes.flip(0, BYTES); }
+    if (negated) {
+      bytes.flip(0, BYTES);
+    }
     bytes.set(BYTES); // RE2 has no empty class, and no byte has this code.
     StringBuilder text = new StringBuilder("[");
     for (int low = bytes.nextSetBit(0); low >= 0; low = bytes.nextSetBit(bytes.nextClearBit(low))) {
@@ -195,7 +223,9 @@ final class PosixRegex {
     return new Translation(text + "]", 1);
   }
 
-  private boolean isAt(String characters) { return at < pattern.length() && characters.indexOf(pattern.charAt(at)) >= 0; }
+  private boolean isAt(String characters) {
+    return at < pattern.length() && characters.indexOf(pattern.charAt(at)) >= 0;
+  }
 
   private boolean take(String text) {
     boolean found = pattern.startsWith(text, at);
@@ -211,6 +241,8 @@ final class PosixRegex {
   }
 
   private static void require(boolean holds, String error) {
-    if (!holds) { throw new Rejection(INVALID + error); }
+    if (!holds) {
+      throw new Rejection(INVALID + error);
+    }
   }
 }

@@ -1,9 +1,9 @@
 package io.pontoon.node.command.array;
 
-import io.pontoon.node.store.index.ValueType;
-import io.pontoon.node.command.collection.Rejection;
-import org.jspecify.annotations.NullMarked;
 import io.pontoon.node.command.Execution;
+import io.pontoon.node.command.collection.Rejection;
+import io.pontoon.node.store.index.ValueType;
+import org.jspecify.annotations.NullMarked;
 
 /** ARRING, which uses an array as a ring buffer, and renumbers it when the ring's size changes. */
 @NullMarked
@@ -38,14 +38,18 @@ final class RingCommand {
     long last = ring.length() - 1;
     long newest = ring.cursor() == 0 ? last : Long.remainderUnsigned(ring.cursor() - 1, last + 1);
     long newer = runEndingAt(ring, newest, Math.min(most, x.limits.elementsMax()));
-    long older = newer == newest + 1 ? runEndingAt(ring, last, Math.min(most - newer, x.limits.elementsMax())) : 0;
+    long older =
+        newer == newest + 1
+            ? runEndingAt(ring, last, Math.min(most - newer, x.limits.elementsMax()))
+            : 0;
     Rejection.unless(x.mayLookAt(COPY_COST * (newer + older)));
     SparseArray next = SparseArray.draft(x);
     append(x, ring, last, older, next);
     append(x, ring, newest, newer, next);
     next.setCursor(next.count());
     long expireAt = x.keyspace.expiry().expireAt(ring.entry());
-    x.keyspace.give(next.entry(), ValueType.ARRAY, x.args.array(), x.args.offset(0), x.args.length(0));
+    x.keyspace.give(
+        next.entry(), ValueType.ARRAY, x.args.array(), x.args.offset(0), x.args.length(0));
     return new SparseArray(x.keyspace, x.keyspace.expiry().setExpireAt(x.find(0), expireAt));
   }
 
@@ -58,10 +62,13 @@ final class RingCommand {
 
   private static void append(Execution x, SparseArray from, long end, long count, SparseArray to) {
     if (count > 0) {
-      from.visit(end - count + 1, end, () -> {
-        to.set(x, to.count(), from.value(x), 0, from.valueLength());
-        return true;
-      });
+      from.visit(
+          end - count + 1,
+          end,
+          () -> {
+            to.set(x, to.count(), from.value(x), 0, from.valueLength());
+            return true;
+          });
     }
   }
 }

@@ -1,20 +1,21 @@
 package io.pontoon.node.command.array;
 
-import io.pontoon.node.store.memory.NativeMemory;
-import io.pontoon.node.store.encoding.ScoredMembers;
 import static io.pontoon.node.store.Keyspace.ABSENT;
-import io.pontoon.node.store.index.ValueType;
-import io.pontoon.node.command.collection.Rejection;
-import org.jspecify.annotations.NullMarked;
-import io.pontoon.node.store.OrderedRecords;
+
 import io.pontoon.node.command.Execution;
-import java.util.function.BooleanSupplier;
+import io.pontoon.node.command.collection.Rejection;
 import io.pontoon.node.store.Keyspace;
+import io.pontoon.node.store.OrderedRecords;
+import io.pontoon.node.store.encoding.ScoredMembers;
+import io.pontoon.node.store.index.ValueType;
+import io.pontoon.node.store.memory.NativeMemory;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * One stored array, for the duration of a command. Each element is one of {@link OrderedRecords}:
- * the upper bits of its index are the record's number, and the lower bits precede its value. So gaps
- * take no memory and no time. All indexes are unsigned.
+ * the upper bits of its index are the record's number, and the lower bits precede its value. So
+ * gaps take no memory and no time. All indexes are unsigned.
  */
 @NullMarked
 final class SparseArray {
@@ -48,21 +49,33 @@ final class SparseArray {
     return new SparseArray(x.keyspace, x.keyspace.records().draft(x.args.bytes(0), x.seed));
   }
 
-  long entry() { return entry; }
+  long entry() {
+    return entry;
+  }
 
-  long count() { return entry == ABSENT ? 0 : records.size(entry); }
+  long count() {
+    return entry == ABSENT ? 0 : records.size(entry);
+  }
 
   /** The highest index plus one. */
-  long length() { return count() == 0 ? 0 : indexAt(count() - 1) + 1; }
+  long length() {
+    return count() == 0 ? 0 : indexAt(count() - 1) + 1;
+  }
 
   /** The index of the next insertion. */
-  long cursor() { return entry == ABSENT ? 0 : records.tag(entry); }
+  long cursor() {
+    return entry == ABSENT ? 0 : records.tag(entry);
+  }
 
-  void setCursor(long next) { entry = records.setTag(entry, next); }
+  void setCursor(long next) {
+    entry = records.setTag(entry, next);
+  }
 
   /** The number of elements below an index. */
   long rank(long index) {
-    return entry == ABSENT ? 0 : records.rank(entry, index >>> LOW_BITS, key(index, key), KEY_BYTES);
+    return entry == ABSENT
+        ? 0
+        : records.rank(entry, index >>> LOW_BITS, key(index, key), KEY_BYTES);
   }
 
   long indexAt(long rank) {
@@ -75,13 +88,19 @@ final class SparseArray {
     return entry != ABSENT && records.find(entry, index >>> LOW_BITS, key(index, key), KEY_BYTES);
   }
 
-  /** Visits the elements between two indexes, inclusive and in either direction, until the visitor returns false. */
+  /**
+   * Visits the elements between two indexes, inclusive and in either direction, until the visitor
+   * returns false.
+   */
   void visit(long from, long to, BooleanSupplier visitor) {
     boolean descending = Long.compareUnsigned(from, to) > 0;
     long rank = descending ? rank(from + 1) - 1 : rank(from);
     int direction = descending ? -1 : 1;
     if (rank >= 0 && rank < count()) {
-      records.visit(entry, rank, descending,
+      records.visit(
+          entry,
+          rank,
+          descending,
           () -> direction * Long.compareUnsigned(index(), to) <= 0 && visitor.getAsBoolean());
     }
   }
@@ -89,12 +108,18 @@ final class SparseArray {
   /** The index of the current element. */
   long index() {
     long at = current.memberAt;
-    return ((long) current.score << LOW_BITS) | ((long) NativeMemory.getByte(at) << Byte.SIZE) | NativeMemory.getByte(at + 1);
+    return ((long) current.score << LOW_BITS)
+        | ((long) NativeMemory.getByte(at) << Byte.SIZE)
+        | NativeMemory.getByte(at + 1);
   }
 
-  int valueLength() { return current.memberLength - KEY_BYTES; }
+  int valueLength() {
+    return current.memberLength - KEY_BYTES;
+  }
 
-  void readValue(byte[] to, int at) { NativeMemory.copyOut(current.memberAt + KEY_BYTES, to, at, valueLength()); }
+  void readValue(byte[] to, int at) {
+    NativeMemory.copyOut(current.memberAt + KEY_BYTES, to, at, valueLength());
+  }
 
   /** The scratch buffer, with the current value at its beginning. */
   byte[] value(Execution x) {
@@ -111,12 +136,19 @@ final class SparseArray {
     set(x, index, x.args.array(), x.args.offset(argument), x.args.length(argument));
   }
 
-  /** Sets an element, and creates the key in argument 0 if needed. The value may be in the scratch buffer. */
+  /**
+   * Sets an element, and creates the key in argument 0 if needed. The value may be in the scratch
+   * buffer.
+   */
   void set(Execution x, long index, byte[] value, int offset, int length) {
-    if (entry == ABSENT) { entry = records.create(ValueType.ARRAY, x.args.bytes(0)); }
+    if (entry == ABSENT) {
+      entry = records.create(ValueType.ARRAY, x.args.bytes(0));
+    }
     byte[] record = x.scratch.bytes(KEY_BYTES + length);
     System.arraycopy(value, offset, record, KEY_BYTES, length);
-    entry = records.put(entry, index >>> LOW_BITS, key(index, record), KEY_BYTES, KEY_BYTES + length, x.seed);
+    entry =
+        records.put(
+            entry, index >>> LOW_BITS, key(index, record), KEY_BYTES, KEY_BYTES + length, x.seed);
   }
 
   /** Removes the elements from {@code low} to {@code high}, and the key with the last one. */

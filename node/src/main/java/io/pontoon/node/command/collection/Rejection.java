@@ -1,10 +1,10 @@
 package io.pontoon.node.command.collection;
 
-import org.jspecify.annotations.NullMarked;
-import io.pontoon.node.command.Execution;
-import org.jspecify.annotations.Nullable;
 import io.pontoon.common.command.CommandErrors;
 import io.pontoon.node.command.CommandFunction;
+import io.pontoon.node.command.Execution;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** Ends a command that has changed nothing yet with an error reply. */
 @NullMarked
@@ -12,7 +12,9 @@ public final class Rejection extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
   /** {@code error} is null if the error is the reply already. */
-  public Rejection(@Nullable String error) { super(error, null, false, false); }
+  public Rejection(@Nullable String error) {
+    super(error, null, false, false);
+  }
 
   /** Lets a command throw rejections. */
   public static CommandFunction catching(CommandFunction command) {
@@ -20,21 +22,29 @@ public final class Rejection extends RuntimeException {
       try {
         command.run(x);
       } catch (Rejection rejected) {
-        if (rejected.getMessage() != null) { x.result.fail(rejected.getMessage()); }
+        if (rejected.getMessage() != null) {
+          x.result.fail(rejected.getMessage());
+        }
       }
     };
   }
 
   public static void unless(boolean holds, String error) {
-    if (!holds) { throw new Rejection(error); }
+    if (!holds) {
+      throw new Rejection(error);
+    }
   }
 
   /** Takes the result of a check that writes its own error. */
   public static void unless(boolean passed) {
-    if (!passed) { throw new Rejection(null); }
+    if (!passed) {
+      throw new Rejection(null);
+    }
   }
 
   public static void unlessArity(Execution x, boolean isRight) {
-    if (!isRight) { throw new Rejection(CommandErrors.wrongArity(x.spec())); }
+    if (!isRight) {
+      throw new Rejection(CommandErrors.wrongArity(x.spec()));
+    }
   }
 }

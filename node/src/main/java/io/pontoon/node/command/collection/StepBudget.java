@@ -1,9 +1,9 @@
 package io.pontoon.node.command.collection;
 
-import java.util.function.LongConsumer;
-import org.jspecify.annotations.NullMarked;
 import io.pontoon.node.command.Execution;
 import io.pontoon.node.command.Work;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * Counts {@link Work} whose amount is not known beforehand against a command's limit of elements,
@@ -16,7 +16,9 @@ public final class StepBudget implements LongConsumer {
   private final Execution x;
   private long uncounted;
 
-  public StepBudget(Execution x) { this.x = x; }
+  public StepBudget(Execution x) {
+    this.x = x;
+  }
 
   @Override
   public void accept(long steps) {

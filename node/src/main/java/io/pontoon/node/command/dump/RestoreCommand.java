@@ -161,8 +161,10 @@ public final class RestoreCommand {
     } else if (!x.settings().followsRedis8()) {
       in.skipModules(ModuleType.newerThan(ClusterVersion.MODULE_TYPES));
     }
-    if (!x.settings().followsRedis8()) { in.skipArrays(); }
-try {
+    if (!x.settings().followsRedis8()) {
+      in.skipArrays();
+    }
+    try {
       String skipped = ValueReader.readPayload(in, version(), builder);
       if (skipped != null) {
         return "ERR Bad data format: the payload holds " + skipped + ", which Pontoon cannot store";

@@ -1,6 +1,5 @@
 package io.pontoon.node.command.dump;
 
-import io.pontoon.node.command.array.ArrayType;
 import static io.pontoon.node.store.Keyspace.ABSENT;
 import static io.pontoon.node.store.Keyspace.NO_EXPIRY;
 
@@ -12,6 +11,7 @@ import io.pontoon.common.rdb.ValueVisitor;
 import io.pontoon.common.resp.Args;
 import io.pontoon.node.command.Deadlines;
 import io.pontoon.node.command.Execution;
+import io.pontoon.node.command.array.ArrayType;
 import io.pontoon.node.command.key.DataTypes;
 import io.pontoon.node.store.Hashes;
 import io.pontoon.node.store.Lists;
@@ -186,12 +186,18 @@ final class ValueBuilder implements ValueVisitor {
   }
 
   @Override
-public void array(long cursor) {type = ValueType.ARRAY; draft = ArrayType.draft(x, cursor);}
+  public void array(long cursor) {
+    type = ValueType.ARRAY;
+    draft = ArrayType.draft(x, cursor);
+  }
 
-@Override
-public void indexed(long index, byte[] value) {count(value.length); draft = ArrayType.set(x, draft, index, value);}
+  @Override
+  public void indexed(long index, byte[] value) {
+    count(value.length);
+    draft = ArrayType.set(x, draft, index, value);
+  }
 
-@Override
+  @Override
   public StreamVisitor stream() {
     type = ValueType.STREAM;
     stream = new StreamBuilder(x, this::count);

@@ -1,7 +1,7 @@
 package io.pontoon.node.command.key;
 
-import io.pontoon.node.command.array.ArrayType;
 import io.pontoon.common.rdb.ModuleType;
+import io.pontoon.node.command.array.ArrayType;
 import io.pontoon.node.command.bloom.BloomType;
 import io.pontoon.node.command.hash.HashType;
 import io.pontoon.node.command.json.JsonType;
@@ -12,6 +12,7 @@ import io.pontoon.node.command.string.StringType;
 import io.pontoon.node.command.suggestion.SuggestionsType;
 import io.pontoon.node.command.type.DataType;
 import io.pontoon.node.command.type.ModuleDataType;
+import io.pontoon.node.command.vector.VectorSetType;
 import io.pontoon.node.command.zset.SortedSetType;
 import io.pontoon.node.store.Keyspace;
 import io.pontoon.node.store.index.ValueType;
@@ -41,9 +42,10 @@ public final class DataTypes {
       case STRING -> new StringType();
       case HASH -> new HashType();
       case LIST -> new ListType();
-case ARRAY -> new ArrayType();
+      case ARRAY -> new ArrayType();
       case SET -> new SetType();
       case SORTED_SET -> new SortedSetType();
+      case VECTOR_SET -> new VectorSetType();
       case STREAM -> new StreamType();
       case JSON -> new JsonType();
       case BLOOM -> new BloomType();

@@ -1,6 +1,5 @@
 package io.pontoon.node.replica.machine;
 
-import io.pontoon.node.command.array.ArrayType;
 import io.pontoon.common.command.CommandErrors;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
@@ -13,6 +12,7 @@ import io.pontoon.node.command.IndexDefinitions;
 import io.pontoon.node.command.KeyspaceEvents;
 import io.pontoon.node.command.Uploads;
 import io.pontoon.node.command.Work;
+import io.pontoon.node.command.array.ArrayType;
 import io.pontoon.node.command.dump.DumpCommand;
 import io.pontoon.node.command.dump.RestoreCommand;
 import io.pontoon.node.command.hash.FieldExpiryCommands;
@@ -82,7 +82,7 @@ public final class Commands implements CommandRunner {
     HashCommands.bind(binder);
     FieldExpiryCommands.bind(binder);
     ListCommands.bind(binder);
-ArrayType.bind(binder);
+    ArrayType.bind(binder);
     SetCommands.bind(binder);
     SetAlgebra.bind(binder);
     SortedSetCommands.bind(binder);

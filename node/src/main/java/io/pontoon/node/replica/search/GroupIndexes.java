@@ -33,6 +33,7 @@ public final class GroupIndexes implements KeyObserver {
   private final LaneIndexes lane;
   private final GroupCatalog catalog = new GroupCatalog(this);
   private final Backfill backfill;
+  private final SetGraphs vectorSets;
 
   /** The feeds that may have changed keys. Only these cost time in a cycle. */
   private final LinkedHashSet<Feed> active = new LinkedHashSet<>();
@@ -62,6 +63,8 @@ public final class GroupIndexes implements KeyObserver {
     this.group = group;
     this.lane = lane;
     this.backfill = new Backfill(this);
+    vectorSets = new SetGraphs(group.keyspace(), lane);
+    group.keyspace().vectorGraphs().keeper(vectorSets);
     reviewedDatabase = group.keyspace().databases().stored(0);
     catalog.follow(false, false);
     group.definitions().onChange(this::onCatalog);
@@ -258,6 +261,11 @@ public final class GroupIndexes implements KeyObserver {
     catalog.tick(nanos);
   }
 
+  /** At each tick. Returns whether the memory of the graphs of vector sets has changed. */
+  public boolean tickVectorSets() {
+    return vectorSets.tick();
+  }
+
   void count(long more, long moreTransient) {
     bytes += more;
     transientBytes += moreTransient;
@@ -265,7 +273,7 @@ public final class GroupIndexes implements KeyObserver {
 
   /** The group's share of the indexes' memory, as of the lane's last review. */
   public long bytes() {
-    return bytes;
+    return bytes + vectorSets.bytes();
   }
 
   /** The part of {@link #bytes} that a repair or the end of {@code FT.ALTER} will free. */
@@ -301,6 +309,8 @@ public final class GroupIndexes implements KeyObserver {
     group.definitions().onChange(isFresh -> {});
     group.definitions().measureWith(Map::of);
     catalog.close();
+    group.keyspace().vectorGraphs().keeper(null);
+    vectorSets.close();
     lane.closed(this);
   }
 }

@@ -33,6 +33,7 @@ public final class LaneIndexes {
   private final LinkedHashSet<LiveIndex> active = new LinkedHashSet<>();
 
   private final LinkedHashSet<GroupIndexes> busy = new LinkedHashSet<>();
+  private final LinkedHashSet<SetGraphs> busySets = new LinkedHashSet<>();
 
   /** Dropped indexes, whose memory is freed in slices. */
   private final ArrayDeque<SearchIndex> closing = new ArrayDeque<>(0);
@@ -112,6 +113,11 @@ public final class LaneIndexes {
     touch();
   }
 
+  void activate(SetGraphs sets) {
+    busySets.add(sets);
+    touch();
+  }
+
   void touch() {
     isTouched = true;
   }
@@ -150,7 +156,7 @@ public final class LaneIndexes {
     if (!isTouched) {
       return hasWork;
     }
-    hasWork = !closing.isEmpty();
+    hasWork = !closing.isEmpty() || !busySets.isEmpty();
     backlogBytes = 0;
     for (GroupIndexes group : busy) {
       hasWork |= group.hasWork();
@@ -196,13 +202,17 @@ public final class LaneIndexes {
     if (firstKind == 0) {
       rotate(busy);
       rotate(active);
+      rotate(busySets);
     }
     List<GroupIndexes> groups = List.copyOf(busy);
     groups.forEach(GroupIndexes::review);
     for (int i = 0; i < KINDS_OF_WORK && !slice.isOver(); i++) {
       switch ((firstKind + i) % KINDS_OF_WORK) {
         case 0 -> groups.forEach(group -> group.readChanges(slice));
-        case 1 -> groups.forEach(group -> group.backfill().work(slice));
+        case 1 -> {
+          groups.forEach(group -> group.backfill().work(slice));
+          busySets.removeIf(sets -> sets.work(slice));
+        }
         default -> List.copyOf(active).forEach(index -> index.maintain(slice));
       }
     }

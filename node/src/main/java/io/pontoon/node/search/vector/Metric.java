@@ -10,5 +10,7 @@ public enum Metric {
   /** One minus the dot product. */
   IP,
   /** One minus the cosine of the angle. */
-  COSINE
+  COSINE,
+  /** The number of different bits in whole words of eight bytes. Only vector sets use it. */
+  HAMMING
 }

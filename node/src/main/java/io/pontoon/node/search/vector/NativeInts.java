@@ -5,7 +5,7 @@ import org.jspecify.annotations.NullMarked;
 
 /** An array of ints outside the heap. It grows on writes, and unwritten elements read as zero. */
 @NullMarked
-final class NativeInts {
+public final class NativeInts {
   private static final int MAX_GROWTH = 1 << 16;
 
   private long address;
@@ -16,7 +16,7 @@ final class NativeInts {
   }
 
   /** Reads two elements as one number. */
-  long getLong(long index) {
+  public long getLong(long index) {
     return index + 1 < length ? NativeMemory.getLong(address + index * Integer.BYTES) : 0;
   }
 
@@ -25,7 +25,7 @@ final class NativeInts {
     NativeMemory.putInt(address + index * Integer.BYTES, value);
   }
 
-  void setLong(long index, long value) {
+  public void setLong(long index, long value) {
     reserve(index + 2);
     NativeMemory.putLong(address + index * Integer.BYTES, value);
   }
@@ -39,12 +39,12 @@ final class NativeInts {
     }
   }
 
-  long bytes() {
+  public long bytes() {
     return length * Integer.BYTES;
   }
 
   /** Frees the memory. The array stays usable. */
-  void clear() {
+  public void clear() {
     NativeMemory.free(address);
     address = 0;
     length = 0;

@@ -214,9 +214,12 @@ final class Space {
   }
 
   private float integerDistance(long vector) {
-    int sum = sums.bytes(origin, vector, dimension, metric == Metric.L2, type == VectorType.INT8);
+    int sum =
+        metric == Metric.HAMMING
+            ? Sums.differentBits(origin, vector, dimension)
+            : sums.bytes(origin, vector, dimension, metric == Metric.L2, type == VectorType.INT8);
     return switch (metric) {
-      case L2 -> (float) sum;
+      case L2, HAMMING -> (float) sum;
       case IP -> (float) (1 - sum);
       case COSINE -> 1 - (float) sum / (length(origin) * length(vector));
     };

@@ -13,7 +13,8 @@ public enum ValueType {
   JSON(6),
   BLOOM(7),
   SUGGESTIONS(8),
-ARRAY(10),
+  ARRAY(10),
+  VECTOR_SET(11),
 
   /** A part of a large value, which its key's entry names. No key finds it. */
   PAGE(14),

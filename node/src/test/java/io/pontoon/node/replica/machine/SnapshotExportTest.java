@@ -259,12 +259,12 @@ class SnapshotExportTest {
     }
 
     @Override
-public void array(long cursor) {}
+    public void array(long cursor) {}
 
-@Override
-public void indexed(long index, byte[] value) {}
+    @Override
+    public void indexed(long index, byte[] value) {}
 
-@Override
+    @Override
     public StreamVisitor stream() {
       return this;
     }

@@ -23,7 +23,7 @@ class ExactSearchTest {
     Random random = new Random(1);
     for (VectorType type : VectorType.values()) {
       int least = type == VectorType.UINT8 ? 0 : -128;
-      for (Metric metric : Metric.values()) {
+      for (Metric metric : List.of(Metric.L2, Metric.IP, Metric.COSINE)) {
         for (int dimension : new int[] {1, 3, 16, 67, 600}) {
           double[] a = random.ints(dimension, least, least + 256).asDoubleStream().toArray();
           double[] b = random.ints(dimension, least, least + 256).asDoubleStream().toArray();
@@ -57,6 +57,7 @@ class ExactSearchTest {
     return switch (metric) {
       case L2 -> aa + bb - 2 * ab;
       case IP -> 1 - ab;
+      case HAMMING -> throw new IllegalArgumentException("no field has this metric");
       case COSINE -> 1 - ab / Math.sqrt(aa * bb);
     };
   }

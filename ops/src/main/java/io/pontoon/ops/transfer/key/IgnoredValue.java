@@ -28,12 +28,12 @@ public class IgnoredValue implements ValueVisitor {
   public void scored(byte[] member, double score) {}
 
   @Override
-public void array(long cursor) {}
+  public void array(long cursor) {}
 
-@Override
-public void indexed(long index, byte[] value) {}
+  @Override
+  public void indexed(long index, byte[] value) {}
 
-@Override
+  @Override
   public StreamVisitor stream() {
     return IgnoredStream.INSTANCE;
   }

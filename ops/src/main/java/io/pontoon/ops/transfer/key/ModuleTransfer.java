@@ -28,6 +28,7 @@ public class ModuleTransfer {
 
   static ModuleTransfer of(ModuleType type) {
     return switch (type) {
+      case VECTOR_SET -> new VectorSetPieces();
       case JSON -> new DocumentSummary();
       case BLOOM -> new BloomPieces.Transfer();
       case SUGGESTIONS -> new SuggestionPieces();

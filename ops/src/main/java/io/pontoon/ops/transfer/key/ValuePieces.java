@@ -44,7 +44,10 @@ public final class ValuePieces implements ValueVisitor {
     void moreUnawaited(List<byte[]> command);
   }
 
-  /** {@code content}: of a field; {@code number}: a field's deadline, an index, or the bits of a score. */
+  /**
+   * {@code content}: of a field; {@code number}: a field's deadline, an index, or the bits of a
+   * score.
+   */
   @SuppressWarnings("ArrayRecordComponent")
   private record Element(byte[] name, byte[] content, long number) {}
 
@@ -57,7 +60,7 @@ public final class ValuePieces implements ValueVisitor {
   private int form = -1;
   private String type = "";
   private long bytes;
-private long arrayCursor;
+  private long arrayCursor;
   private boolean isBegun;
   private boolean hasNoEvictMark;
   private byte @Nullable [] string;
@@ -117,12 +120,16 @@ private long arrayCursor;
   }
 
   @Override
-public void array(long cursor) {arrayCursor = cursor;}
+  public void array(long cursor) {
+    arrayCursor = cursor;
+  }
 
-@Override
-public void indexed(long index, byte[] value) {add("array", ValueForm.ARRAY, new Element(value, NONE, index));}
+  @Override
+  public void indexed(long index, byte[] value) {
+    add("array", ValueForm.ARRAY, new Element(value, NONE, index));
+  }
 
-@Override
+  @Override
   public StreamVisitor stream() {
     type = "stream";
     stream = new StreamPieces(key, sink, tempDirectory);
@@ -190,15 +197,19 @@ public void indexed(long index, byte[] value) {add("array", ValueForm.ARRAY, new
   }
 
   private byte[] arrayPayload() {
-ValueWriter writer = new ValueWriter((int) bytes + 40);
-ArrayDump.begin(writer, elements.size(), arrayCursor);
-for (Element element : elements) {
-int at = ArrayDump.element(writer, element.number, element.name.length);
-System.arraycopy(element.name, 0, writer.array(), at, element.name.length); }
-return finish(writer); }
+    ValueWriter writer = new ValueWriter((int) bytes + 40);
+    ArrayDump.begin(writer, elements.size(), arrayCursor);
+    for (Element element : elements) {
+      int at = ArrayDump.element(writer, element.number, element.name.length);
+      System.arraycopy(element.name, 0, writer.array(), at, element.name.length);
+    }
+    return finish(writer);
+  }
 
-private byte[] payload() {
-if (form == ValueForm.ARRAY) { return arrayPayload(); }
+  private byte[] payload() {
+    if (form == ValueForm.ARRAY) {
+      return arrayPayload();
+    }
     boolean expires = form == ValueForm.HASH && elements.stream().anyMatch(e -> e.number >= 0);
     ValueWriter writer = new ValueWriter((int) bytes + 40);
     writer.begin(expires ? ValueForm.HASH_EXPIRING : form);
@@ -227,7 +238,7 @@ if (form == ValueForm.ARRAY) { return arrayPayload(); }
         switch (form) {
           case ValueForm.LIST -> "RPUSH";
           case ValueForm.SET -> "SADD";
-case ValueForm.ARRAY -> "ARMSET";
+          case ValueForm.ARRAY -> "ARMSET";
           case ValueForm.HASH -> "HSET";
           default -> "ZADD";
         };
@@ -237,7 +248,9 @@ case ValueForm.ARRAY -> "ARMSET";
         sink.moreUnawaited(
             Words.of("HSETEX", key, "PXAT", e.number, "FIELDS", 1, e.name, e.content));
         continue;
-      } else if (form == ValueForm.ARRAY) { command.add(CommandBytes.utf8(Long.toUnsignedString(e.number))); } else if (form == ValueForm.ZSET_2) {
+      } else if (form == ValueForm.ARRAY) {
+        command.add(CommandBytes.utf8(Long.toUnsignedString(e.number)));
+      } else if (form == ValueForm.ZSET_2) {
         command.add(CommandBytes.utf8(Double.toString(Double.longBitsToDouble(e.number))));
       }
       command.add(e.name);

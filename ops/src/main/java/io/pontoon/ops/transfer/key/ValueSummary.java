@@ -144,12 +144,17 @@ public final class ValueSummary implements ValueVisitor {
   }
 
   @Override
-public void array(long cursor) {type = "array"; content.add(cursor);}
+  public void array(long cursor) {
+    type = "array";
+    content.add(cursor);
+  }
 
-@Override
-public void indexed(long index, byte[] value) {content.add(index, value);}
+  @Override
+  public void indexed(long index, byte[] value) {
+    content.add(index, value);
+  }
 
-@Override
+  @Override
   public StreamVisitor stream() {
     type = "stream";
     stream = new StreamSummary(content);

@@ -98,7 +98,7 @@ final class CallReplay {
       return (across == Across.STREAMS || across == Across.ALL_OR_NONE) && call.keys().size() > 1;
     }
     return switch (call.row().name()) {
-      case "srandmember", "hrandfield", "zrandmember", "randomkey" ->
+      case "srandmember", "hrandfield", "zrandmember", "vrandmember", "randomkey" ->
           Replies.elements(expected).size() == Replies.elements(observed).size()
               && isSample(call, observed);
       case "scan", "hscan", "sscan", "zscan" -> isPage(call, observed);
@@ -139,6 +139,7 @@ final class CallReplay {
     Reply all =
         switch (call.row().group()) {
           case "set" -> store.execute(database, "smembers", key);
+          case "vector-set" -> store.execute(database, "vrange", key, "-", "+");
           case "hash" -> store.execute(database, hasValues ? "hgetall" : "hkeys", key);
           case "sorted-set" ->
               hasValues

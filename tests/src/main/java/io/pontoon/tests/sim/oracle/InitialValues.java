@@ -22,8 +22,11 @@ final class InitialValues {
               Map.entry("hyperloglog", "pfadd KEY a TAG"),
               Map.entry("hash", "hset KEY a 1 b TAG"),
               Map.entry("list", "rpush KEY a TAG"),
-Map.entry("array", "arinsert KEY a 7 TAG;arset KEY 9 1.5"),
+              Map.entry("array", "arinsert KEY a 7 TAG;arset KEY 9 1.5"),
               Map.entry("set", "sadd KEY a 1 TAG"),
+              Map.entry(
+                  "vector-set",
+                  "vadd KEY VALUES 2 1 2 a SETATTR {\"n\":2};vadd KEY VALUES 2 2 -1 TAG"),
               Map.entry("sorted-set", "zadd KEY 1 a 2 b 2 TAG"),
               Map.entry("geo", "geoadd KEY 13.36 38.11 a 15.08 37.5 b 13.5 38 c"),
               Map.entry("bf", "bf.insert KEY CAPACITY 2 ITEMS a TAG"),

@@ -46,8 +46,11 @@ class TenantIsolationTest extends TenantScenario {
               Map.entry("number", "SET number 7"),
               Map.entry("hash", "HSET hash t LONG n 1 tag LONG"),
               Map.entry("list", "RPUSH list a LONG LONG"),
-Map.entry("array", "ARINSERT array 7 LONG LONG"),
+              Map.entry("array", "ARINSERT array 7 LONG LONG"),
               Map.entry("set", "SADD set a LONG"),
+              Map.entry(
+                  "vectors",
+                  "VADD vectors VALUES 2 1 2 a; VADD vectors VALUES 2 2 1 LONG SETATTR LONG"),
               Map.entry("zset", "ZADD zset 0 a 0 LONG"),
               Map.entry("geo", "GEOADD geo 1 1 a 2 2 LONG"),
               Map.entry("counter", "PFADD counter LONG"),

@@ -1,6 +1,5 @@
 package io.pontoon.node.store.json.path;
 
-import java.util.function.LongConsumer;
 import io.pontoon.node.store.json.text.Slice;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
@@ -10,6 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -42,7 +42,7 @@ public final class Automaton {
   private final boolean followsUnicode;
   private final Map<BitSet, State> states = new LinkedHashMap<>();
   private final State start = new State(new BitSet(), new LinkedHashMap<>());
-private final int[] stack;
+  private final int[] stack;
 
   /** The step in which each instruction was last visited, and each class last tested. */
   private final int[] visitedIn;
@@ -51,8 +51,8 @@ private final int[] stack;
   private final boolean[] accepts;
   private int step;
   private int transitions;
-private boolean readsBytes;
-private LongConsumer work = _ -> {};
+  private boolean readsBytes;
+  private LongConsumer work = _ -> {};
 
   Automaton(RegexProgram program) {
     this(program, false);
@@ -72,19 +72,20 @@ private LongConsumer work = _ -> {};
   }
 
   /**
- * An automaton for any number of texts, in which each byte is a character.
- *
- * @param sharers how many automata share the bound on the heap
- * @param work gets the steps for each transition that is computed
- */
-public static Automaton ofBytes(com.google.re2j.Pattern pattern, int sharers, LongConsumer work) {
-Automaton automaton = new Automaton(new RegexProgram(pattern));
-automaton.readsBytes = true;
-automaton.transitions = TRANSITIONS_MAX - TRANSITIONS_MAX / sharers;
-automaton.work = work;
-return automaton; }
+   * An automaton for any number of texts, in which each byte is a character.
+   *
+   * @param sharers how many automata share the bound on the heap
+   * @param work gets the steps for each transition that is computed
+   */
+  public static Automaton ofBytes(com.google.re2j.Pattern pattern, int sharers, LongConsumer work) {
+    Automaton automaton = new Automaton(new RegexProgram(pattern));
+    automaton.readsBytes = true;
+    automaton.transitions = TRANSITIONS_MAX - TRANSITIONS_MAX / sharers;
+    automaton.work = work;
+    return automaton;
+  }
 
-/** Whether a text is valid UTF-8. RE2/J reads other texts in a way of its own. */
+  /** Whether a text is valid UTF-8. RE2/J reads other texts in a way of its own. */
   static boolean canRead(Slice text) {
     CharsetDecoder decoder = StandardCharsets.UTF_8.newDecoder();
     ByteBuffer in = text.asKey();
@@ -103,7 +104,8 @@ return automaton; }
     int before = END;
     for (int at = text.from(); ; ) {
       int rune = at == text.to() ? END : bytes[at++] & 0xff;
-      if (rune >= 0x80 && !readsBytes) { int following = rune >= 0xf0 ? 3 : rune >= 0xe0 ? 2 : 1;
+      if (rune >= 0x80 && !readsBytes) {
+        int following = rune >= 0xf0 ? 3 : rune >= 0xe0 ? 2 : 1;
         for (rune &= 0x3f >> following; following > 0; following--) {
           rune = (rune << 6) | (bytes[at++] & 0x3f);
         }
@@ -120,7 +122,9 @@ return automaton; }
 
   /** RE2/J takes the position behind any character outside ASCII for the beginning of the text. */
   private int conditions(int before, int after) {
-    return (before == END || (before >= 0x80 && !followsUnicode && !readsBytes) ? BEGIN_TEXT | BEGIN_LINE : 0)
+    return (before == END || (before >= 0x80 && !followsUnicode && !readsBytes)
+            ? BEGIN_TEXT | BEGIN_LINE
+            : 0)
         | (before == '\n' ? BEGIN_LINE : 0)
         | (after == END ? END_TEXT | END_LINE : 0)
         | (after == '\n' ? END_LINE : 0)
@@ -142,7 +146,7 @@ return automaton; }
       return known;
     }
     work.accept(program.operations.length);
-BitSet reached = follow(from.instructions, conditions, rune);
+    BitSet reached = follow(from.instructions, conditions, rune);
     if (reached == null) {
       return null;
     } else if (transitions == TRANSITIONS_MAX) {

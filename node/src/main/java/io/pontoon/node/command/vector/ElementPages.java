@@ -1,0 +1,213 @@
+package io.pontoon.node.command.vector;
+
+import static io.pontoon.node.store.Keyspace.ABSENT;
+
+import io.pontoon.node.store.Keyspace;
+import io.pontoon.node.store.Pages;
+import io.pontoon.node.store.VectorGraphs;
+import io.pontoon.node.store.memory.KeyHash;
+import io.pontoon.node.store.memory.NativeMemory;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.Arrays;
+import java.util.function.IntPredicate;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The elements of a vector set by their numbers, which have no gaps. It needs no key, so a graph
+ * can read it too. An instance is valid until another one changes the set.
+ *
+ * <pre>
+ * page 0:      format (16), EF (4), elements (4), those with attributes (4), additions (8), digest (8)
+ * page 2n + 2: stored vector, length of the name (4), name, attributes
+ * </pre>
+ */
+@NullMarked
+public final class ElementPages {
+  /** A smaller set has no graph, and is searched exactly. */
+  public static final int GRAPH_FROM = 1024;
+
+  private static final int HEADER_BYTES = 44;
+
+  private final Keyspace keyspace;
+  private final Pages pages;
+  private final int slot;
+  private final long id;
+  private final SetFormat format;
+  private final int efConstruction;
+  private int size;
+  private int withAttributes;
+  private long additions;
+  private long digest;
+
+  /** Begins a set without elements. */
+  ElementPages(Keyspace keyspace, int slot, long id, SetFormat format, int efConstruction) {
+    this.keyspace = keyspace;
+    this.pages = keyspace.writer().pages();
+    this.slot = slot;
+    this.id = id;
+    this.format = format;
+    this.efConstruction = efConstruction;
+  }
+
+  /** The id of the pages of a key's entry. */
+  public static long idOf(Keyspace keyspace, long entry) {
+    return NativeMemory.getLong(keyspace.valueAddress(entry) + Pages.ID);
+  }
+
+  /** Returns null if the pages are gone. */
+  public static @Nullable ElementPages find(Keyspace keyspace, int slot, long id) {
+    long page = keyspace.writer().pages().find(slot, id, 0);
+    if (page == ABSENT || keyspace.valueLength(page) != HEADER_BYTES) {
+      return null;
+    }
+    ByteBuffer header = ByteBuffer.wrap(copy(keyspace.valueAddress(page), HEADER_BYTES));
+    SetFormat format =
+        new SetFormat(
+            Quantization.ofCode(header.getInt()),
+            header.getInt(),
+            header.getInt(),
+            header.getInt());
+    ElementPages found = new ElementPages(keyspace, slot, id, format, header.getInt());
+    found.size = header.getInt();
+    found.withAttributes = header.getInt();
+    found.additions = header.getLong();
+    found.digest = header.getLong();
+    return found;
+  }
+
+  void save() {
+    byte[] header = new byte[HEADER_BYTES];
+    ByteBuffer.wrap(header)
+        .putInt(format.quantization().code)
+        .putInt(format.dimension())
+        .putInt(format.inputDimension())
+        .putInt(format.m())
+        .putInt(efConstruction)
+        .putInt(size)
+        .putInt(withAttributes)
+        .putLong(additions)
+        .putLong(digest);
+    pages.put(slot, id, 0, header, header.length);
+  }
+
+  public SetFormat format() {
+    return format;
+  }
+
+  public int efConstruction() {
+    return efConstruction;
+  }
+
+  public int size() {
+    return size;
+  }
+
+  int withAttributes() {
+    return withAttributes;
+  }
+
+  long additions() {
+    return additions;
+  }
+
+  void countAddition() {
+    additions++;
+  }
+
+  /** The sum of each vector's {@link #hash}. A graph with the same sum has the same vectors. */
+  public long digest() {
+    return digest;
+  }
+
+  public static long hash(int number, byte[] components) {
+    return KeyHash.of(components, 0, components.length, KeyHash.mix(number + 1L));
+  }
+
+  int pageBound() {
+    return 2 * size + 1;
+  }
+
+  private long page(int number) {
+    return pages.find(slot, id, 2 * number + 2);
+  }
+
+  /** The address of an element's stored vector. */
+  long vector(int number) {
+    return keyspace.valueAddress(page(number));
+  }
+
+  /** An element's quantized components; null if there is no such element. */
+  public byte @Nullable [] components(int number) {
+    long page = page(number);
+    return page == ABSENT || keyspace.valueLength(page) < format.storedBytes()
+        ? null
+        : copy(keyspace.valueAddress(page), format.vectorBytes());
+  }
+
+  byte[] name(int number) {
+    long at = vector(number) + format.storedBytes();
+    return copy(at + Integer.BYTES, NativeMemory.getInt(at));
+  }
+
+  byte[] attributes(int number) {
+    long page = page(number);
+    long value = keyspace.valueAddress(page);
+    int from =
+        format.storedBytes() + Integer.BYTES + NativeMemory.getInt(value + format.storedBytes());
+    return copy(value + from, keyspace.valueLength(page) - from);
+  }
+
+  VectorElement get(int number) {
+    return new VectorElement(
+        name(number), copy(vector(number), format.storedBytes()), attributes(number));
+  }
+
+  /** Replaces an element, or adds one with the next number. */
+  void put(int number, VectorElement element) {
+    if (number < size) {
+      count(number, get(number), -1);
+    }
+    byte[] page = new byte[element.bytes() + Integer.BYTES];
+    ByteBuffer.wrap(page)
+        .order(ByteOrder.LITTLE_ENDIAN)
+        .put(element.stored())
+        .putInt(element.name().length)
+        .put(element.name())
+        .put(element.attributes());
+    pages.put(slot, id, 2 * number + 2, page, page.length);
+    count(number, element, 1);
+  }
+
+  VectorElement removeLast() {
+    VectorElement last = get(size - 1);
+    keyspace.removeEntry(page(size - 1));
+    count(size - 1, last, -1);
+    return last;
+  }
+
+  private void count(int number, VectorElement element, int sign) {
+    size += sign;
+    withAttributes += element.attributes().length > 0 ? sign : 0;
+    digest += sign * hash(number, Arrays.copyOf(element.stored(), format.vectorBytes()));
+    VectorGraphs.Keeper graphs = keyspace.vectorGraphs().keeper();
+    if (graphs != null && size >= GRAPH_FROM) {
+      graphs.changed(slot, id, number);
+    }
+  }
+
+  /** See {@link VectorGraphs.Keeper#nearest}. */
+  int @Nullable [] nearestInGraph(byte[] query, int count, int ef, IntPredicate filter) {
+    VectorGraphs.Keeper graphs = keyspace.vectorGraphs().keeper();
+    return graphs == null
+        ? null
+        : graphs.nearest(slot, id, Arrays.copyOf(query, format.vectorBytes()), count, ef, filter);
+  }
+
+  private static byte[] copy(long address, int length) {
+    byte[] bytes = new byte[length];
+    NativeMemory.copyOut(address, bytes, 0, length);
+    return bytes;
+  }
+}

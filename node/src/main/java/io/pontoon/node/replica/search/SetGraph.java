@@ -1,0 +1,134 @@
+package io.pontoon.node.replica.search;
+
+import io.pontoon.node.command.vector.ElementPages;
+import io.pontoon.node.command.vector.SetFormat;
+import io.pontoon.node.search.vector.Metric;
+import io.pontoon.node.search.vector.NativeInts;
+import io.pontoon.node.search.vector.VectorIndex;
+import io.pontoon.node.search.vector.VectorOptions;
+import io.pontoon.node.search.vector.VectorType;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+import org.roaringbitmap.RoaringBitmap;
+
+/**
+ * The HNSW graph of one vector set, with copies of its vectors. Commands name the numbers that they
+ * change, but a rollback does not. So only equal digests prove that the graph is current; if they
+ * differ, it reads the recent changes again, and at last all vectors.
+ */
+@NullMarked
+final class SetGraph {
+  /** Zeros fill a Q8 vector up to a multiple of this, which the SIMD kernels take whole. */
+  private static final int BLOCK = 64;
+
+  private static final int RECENT_MAX = 4096;
+
+  /** Copying a vector takes about as long as copying so many more bytes. */
+  private static final int VECTOR_OVERHEAD = 256;
+
+  final VectorIndex index;
+  final SetFormat format;
+
+  /** Two ints for the hash of each vector. */
+  private final NativeInts hashes = new NativeInts();
+
+  private final RoaringBitmap recent = new RoaringBitmap();
+  private final RoaringBitmap unread = new RoaringBitmap();
+  private int numberLimit;
+  private long digest;
+
+  /** How often it has read vectors again since it was last current. */
+  private int retries;
+
+  SetGraph(ElementPages elements) {
+    format = elements.format();
+    index =
+        new VectorIndex(
+            switch (format.quantization()) {
+              case NOQUANT ->
+                  options(elements, VectorType.FLOAT32, format.dimension(), Metric.COSINE);
+              case Q8 ->
+                  options(
+                      elements,
+                      VectorType.INT8,
+                      Math.ceilDiv(format.dimension(), BLOCK) * BLOCK,
+                      Metric.COSINE);
+              case BIN -> options(elements, VectorType.UINT8, format.vectorBytes(), Metric.HAMMING);
+            });
+    unread.add(0L, elements.size());
+  }
+
+  private static VectorOptions options(
+      ElementPages elements, VectorType type, int dimension, Metric metric) {
+    return new VectorOptions(
+        type, dimension, metric, true, elements.format().m(), elements.efConstruction(), 1, 0);
+  }
+
+  void changed(int number) {
+    unread.add(number);
+    if (recent.getCardinality() == RECENT_MAX) {
+      recent.clear();
+    }
+    recent.add(number);
+  }
+
+  /**
+   * Copies about so many bytes of changed vectors, and returns whether the graph is current. Lower
+   * numbers come first, so that an element which VREM has moved down keeps its links.
+   */
+  boolean catchUp(ElementPages elements, long bytes) {
+    for (long left = bytes;
+        digest != elements.digest() && left > 0;
+        left -= VECTOR_OVERHEAD + format.vectorBytes()) {
+      if (!unread.isEmpty()) {
+        read(elements, unread.first());
+      } else if (retries++ == 0) {
+        unread.or(recent);
+      } else {
+        unread.add(0L, Math.max(numberLimit, elements.size()));
+      }
+    }
+    if (digest != elements.digest()) {
+      return false;
+    }
+    unread.clear();
+    retries = 0;
+    return true;
+  }
+
+  /**
+   * Whether reading all vectors has not helped, as with the remains of a slot that has moved away.
+   */
+  boolean isLost() {
+    return retries > 3;
+  }
+
+  private void read(ElementPages elements, int number) {
+    unread.remove(number);
+    byte[] components = elements.components(number);
+    long hash = components == null ? 0 : ElementPages.hash(number, components);
+    long old = hashes.getLong(2L * number);
+    if (hash != old) {
+      index.put(number, components == null ? List.of() : List.of(padded(components)));
+      hashes.setLong(2L * number, hash);
+      digest += hash - old;
+      numberLimit = Math.max(numberLimit, number + 1);
+    }
+  }
+
+  byte[] padded(byte[] components) {
+    return Arrays.copyOf(components, index.options().blobBytes());
+  }
+
+  SearchUsage.Figures figures() {
+    return new SearchUsage.Figures(
+        index.bytes() + hashes.bytes(), 0, 0, index.pending() + unread.getLongCardinality());
+  }
+
+  /** Frees all but the index, which the caller frees in steps. */
+  VectorIndex retire() {
+    hashes.clear();
+    return index;
+  }
+}

@@ -1,0 +1,80 @@
+package io.pontoon.tests.bench;
+
+import static io.pontoon.tests.bench.NewerTypes.RANDOM;
+
+import io.pontoon.tests.bench.harness.Cluster;
+import io.pontoon.tests.bench.harness.RedisServer;
+import io.pontoon.tests.bench.harness.Run;
+import java.nio.file.Path;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * The rows of {@link NewerTypes} for arrays: their rate over a durable Redis's, beside that of
+ * lists.
+ */
+@NullMarked
+final class ArrayRows {
+  /** Ratios vary by about a fifth between runs. */
+  private static final double LEAST = 0.8;
+
+  /** The benchmark pads its random numbers with zeros, so they can name keys but no list index. */
+  private static final String OPTIONS = NewerTypes.PIPELINED + " -r 100";
+
+  private static final int KEYS = 100;
+  private static final int ELEMENTS = 2000;
+
+  private ArrayRows() {}
+
+  static void writes(Run run) throws Exception {
+    measure(
+        run,
+        "ARSET a# 1234 element-value",
+        "LSET l# 1234 element-value",
+        "ARINSERT a# element-value",
+        "RPUSH l# element-value");
+  }
+
+  static void reads(Run run) throws Exception {
+    measure(run, "ARGET a# 1234", "LINDEX l# 1234", "ARGETRANGE a# 500 599", "LRANGE l# 500 599");
+  }
+
+  /** Each array command is followed by the list command that it is compared with. */
+  private static void measure(Run run, String... commands) throws Exception {
+    Path program = Path.of(run.text("redis"), "bin", "redis-server");
+    try (RedisServer redis =
+            new RedisServer(run, program, "--appendonly", "yes", "--appendfsync", "always");
+        Cluster cluster = NewerTypes.cluster(run)) {
+      for (int port : List.of(cluster.port, redis.port)) {
+        Search.fill(
+            port,
+            KEYS * ELEMENTS,
+            KEYS,
+            (request, i) -> {
+              String key = "%012d".formatted(i % KEYS);
+              request.add("ARINSERT", "a" + key, "element-value");
+              request.add("RPUSH", "l" + key, "element-value");
+            });
+      }
+      for (int i = 0; i < commands.length; i += 2) {
+        Documents.Rates lists = rates(run, cluster, redis, commands[i + 1]);
+        Documents.Rates arrays = rates(run, cluster, redis, commands[i]);
+        run.report(
+            commands[i] + ", and a durable Redis's",
+            arrays.toString(),
+            "as " + commands[i + 1] + ": " + lists,
+            arrays.ratio() >= LEAST * lists.ratio());
+      }
+    }
+  }
+
+  private static Documents.Rates rates(Run run, Cluster cluster, RedisServer redis, String command)
+      throws Exception {
+    String[] words = command.replace("#", RANDOM).split(" ", -1);
+    return Documents.alternate(
+        4,
+        run.number("rounds"),
+        NewerTypes.side(run, cluster.benchmark(), OPTIONS, words),
+        NewerTypes.side(run, redis.benchmark(), OPTIONS, words));
+  }
+}

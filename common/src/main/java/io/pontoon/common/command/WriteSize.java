@@ -16,7 +16,11 @@ public final class WriteSize {
   private static final int ELEMENT_BYTES = 64;
 
   /** By command group: the bytes of new pages that one argument may need in a sparse value. */
-  private static final Map<String, Integer> SPARSE_BYTES = Map.of("bf", 8 << 10);
+  private static final Map<String, Integer> SPARSE_BYTES =
+      Map.of("bf", 8 << 10, "cf", 1 << 10, "cms", 8 << 10, "topk", 8 << 10);
+
+  /** An empty sketch has its fields and one page. */
+  private static final int SKETCH_BYTES = 1_280;
 
   /** A RESTORE payload can be compressed by this factor and more. */
   private static final int COMPRESSION = 16;
@@ -47,6 +51,17 @@ public final class WriteSize {
           case "setbit" -> number(args.text(1)) / Byte.SIZE;
           case "bitfield" -> lastBit(args) / Byte.SIZE;
           case "bf.reserve" -> filterBytes(number(args.text(1)), number(args.text(2)));
+          case "tdigest.create" -> SKETCH_BYTES;
+          case "cf.reserve" -> number(args.text(1));
+          case "cf.insert", "cf.insertnx" -> option(args, "CAPACITY", 0);
+          case "cms.initbydim" -> Integer.BYTES * number(args.text(1)) * number(args.text(2));
+          case "cms.initbyprob" ->
+              Integer.BYTES
+                  * 2
+                  / number(args.text(1))
+                  * Math.ceil(Math.log(number(args.text(2))) / Math.log(0.5));
+          case "topk.reserve" ->
+              args.count() < 4 ? 0 : Long.BYTES * number(args.text(2)) * number(args.text(3));
           case "bf.insert" ->
               filterBytes(option(args, "ERROR", DEFAULT_ERROR_RATE), option(args, "CAPACITY", 0));
           default -> 0;

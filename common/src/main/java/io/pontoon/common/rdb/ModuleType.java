@@ -11,6 +11,10 @@ public enum ModuleType {
   JSON("ReJSON-RL", "ReJSON", "json", 3, 4),
   BLOOM("MBbloom--", "bf", "bf", BloomLayout.ENCODING, BloomLayout.ENCODING),
   VECTOR_SET("vectorset", "vectorset", "vector-set", 0, 0),
+  CUCKOO("MBbloomCF", "bf", "cf", CuckooHeader.ENCODING, CuckooHeader.ENCODING),
+  COUNT_MIN("CMSk-TYPE", "bf", "cms", 0, 0),
+  TOP_K("TopK-TYPE", "bf", "topk", 0, 0),
+  T_DIGEST("TDIS-TYPE", "bf", "tdigest", 0, 0),
   SUGGESTIONS("trietype0", "search", "suggestion", 0, 2);
 
   private static final String LETTERS =

@@ -33,6 +33,7 @@ public final class GroupSettings {
   private ClusterSettings newest = ClusterSettings.DEFAULTS;
   private ClusterSettings current = newest;
   private long defaultExpiryMillis;
+  private long cuckooLayersMax = current.number("cf-max-expansions");
   private Optional<StreamProducers.State> streamLimits = Optional.empty();
   private RedisVersion redisVersion = RedisVersion.of(current);
   private int entryVersion = ClusterVersion.CURRENT;
@@ -51,6 +52,11 @@ public final class GroupSettings {
   /** What the command at hand goes by. The same object until they are others. */
   public ClusterSettings current() {
     return current;
+  }
+
+  /** A cuckoo filter with so many sub-filters takes no more items. */
+  public long cuckooLayersMax() {
+    return cuckooLayersMax;
   }
 
   /** When a string expires that is set at {@code now} without an expiry of its own. */
@@ -175,6 +181,7 @@ public final class GroupSettings {
       current = settings;
       keyspace.configure(settings);
       redisVersion = RedisVersion.of(settings);
+      cuckooLayersMax = settings.number("cf-max-expansions");
       defaultExpiryMillis = settings.number("default-expiry") * 1000;
       streamLimits =
           settings

@@ -37,11 +37,11 @@ class BloomCommandsTest {
     store.close();
   }
 
-  private static String binary(String hex) {
+  static String binary(String hex) {
     return new String(HexFormat.of().parseHex(hex.replace(" ", "")), ISO_8859_1);
   }
 
-  private static String withFooter(String value) {
+  static String withFooter(String value) {
     byte[] bytes = (value + binary("0c00")).getBytes(ISO_8859_1);
     long checksum = Long.reverseBytes(Crc64.update(0, bytes, 0, bytes.length));
     return value + binary("0c00" + HexFormat.of().toHexDigits(checksum));
@@ -51,7 +51,7 @@ class BloomCommandsTest {
     return store.run(line.split(" ", -1));
   }
 
-  private static String raw(Store at, String... words) {
+  static String raw(Store at, String... words) {
     byte[][] bytes = new byte[words.length][];
     for (int i = 0; i < words.length; i++) {
       bytes[i] = words[i].getBytes(ISO_8859_1);
@@ -320,7 +320,7 @@ class BloomCommandsTest {
     assertTrue(accepted > 0);
   }
 
-  private static String damaged(String bytes, SplittableRandom random) {
+  static String damaged(String bytes, SplittableRandom random) {
     char[] changed = bytes.toCharArray();
     int[] values = {0, 1, 0x3f, 0x7f, 0x80, 0x81, 0xff, random.nextInt(256)};
     for (int changes = 1 + random.nextInt(3); changes > 0; changes--) {

@@ -64,6 +64,7 @@ class DataTypeContractTest {
               "ReJSON-RL",
               (s, n) -> s.run("JSON.MERGE", "k", "$", "{\"f" + n + "\":[" + n + "]}"),
               "JSON.GET k");
+      case SKETCH -> throw new IllegalArgumentException("each kind of sketch has its own sample");
       case BLOOM ->
           new Sample(
               "MBbloom--",
@@ -78,10 +79,37 @@ class DataTypeContractTest {
     };
   }
 
+  private static Sample sketch(String name, String create, String add, String read) {
+    return new Sample(
+        name,
+        (s, n) -> {
+          if (n == 0) {
+            s.run(create.split(" ", -1));
+          }
+          s.run(add.replace("#", "" + n).split(" ", -1));
+        },
+        read);
+  }
+
+  private static Stream<Sample> samples(ValueType type) {
+    return type != ValueType.SKETCH
+        ? Stream.of(sample(type))
+        : Stream.of(
+            sketch("MBbloomCF", "CF.RESERVE k 64 EXPANSION 2", "CF.ADD k v#", "DUMP k"),
+            sketch("CMSk-TYPE", "CMS.INITBYDIM k 900 3", "CMS.INCRBY k v# 2", "DUMP k"),
+            sketch("TopK-TYPE", "TOPK.RESERVE k 90 200 2 1", "TOPK.INCRBY k v# #", "DUMP k"),
+            sketch("TDIS-TYPE", "TDIGEST.CREATE k", "TDIGEST.ADD k #.5", "DUMP k"));
+  }
+
   static Stream<Object[]> cases() {
     return Arrays.stream(ValueType.values())
         .filter(ValueType::isKey)
-        .flatMap(type -> Stream.of(new Object[] {type, 3}, new Object[] {type, PAGED_ELEMENTS}));
+        .flatMap(
+            type ->
+                samples(type)
+                    .flatMap(
+                        sample ->
+                            Stream.of(3, PAGED_ELEMENTS).map(n -> new Object[] {type, n, sample})));
   }
 
   @Parameter(0)
@@ -90,14 +118,15 @@ class DataTypeContractTest {
   @Parameter(1)
   int elements;
 
+  @Parameter(2)
+  Sample sample;
+
   private final Store store = new Store();
   private final Store other = new Store();
-  private Sample sample;
   private List<String> content;
 
   @BeforeEach
   void fill() {
-    sample = sample(type);
     for (int n = 0; n < elements; n++) {
       sample.add.accept(store, n);
     }

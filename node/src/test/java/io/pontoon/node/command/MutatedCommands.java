@@ -49,6 +49,19 @@ final class MutatedCommands {
       VRANGE v (m1 [m5 3
       VRANDMEMBER v -3
       DUMP v
+      CF.RESERVE to 50 BUCKETSIZE 3 MAXITERATIONS 9 EXPANSION 2
+      CF.INSERT cf CAPACITY 10 ITEMS a b
+      CF.SCANDUMP cf 1
+      CF.LOADCHUNK cf 9 somebits
+      CMS.INITBYPROB to 0.1 0.1
+      CMS.INCRBY cms a 2
+      CMS.MERGE cms 2 cms cms WEIGHTS 2 -1
+      TOPK.RESERVE to 3 8 2 0.9
+      TOPK.INCRBY top a 5 b 9
+      TDIGEST.ADD td 1 2.5
+      TDIGEST.MERGE to 2 td td COMPRESSION 5
+      TDIGEST.RANK td 2
+      TDIGEST.BYREVRANK td 2
       PFADD p a b
       PFCOUNT p to
       PFMERGE to p
@@ -171,6 +184,8 @@ final class MutatedCommands {
         lines.add(line.replace("#", Integer.toString(i)));
       }
     }
+    lines.addAll(
+        List.of("CF.ADD cf a", "CMS.INITBYDIM cms 9 2", "TOPK.RESERVE top 2", "TDIGEST.CREATE td"));
     lines.add("XGROUP CREATE x group 0");
     lines.add("XREADGROUP GROUP group a COUNT " + elements / 2 + " STREAMS x >");
     return lines.stream().map(line -> line.split(" ")).toList();

@@ -84,8 +84,8 @@ final class RandomTraffic {
   private byte[] data(CommandSpec row) {
     if (row.name().equals("restore")) {
       offer("serialized-value", "dump " + anyKey(), -1);
-    } else if (row.name().equals("bf.loadchunk")) {
-      offer("data", "bf.scandump " + sampler.key("bf") + " 0", 1);
+    } else if (row.name().endsWith(".loadchunk")) {
+      offer("data", row.group() + ".scandump " + sampler.key(row.group()) + " 0", 1);
     }
     List<String> words = sampler.next(row);
     byte[] command = of(row, words.subList(1, words.size()).toArray());

@@ -47,7 +47,8 @@ public final class Comparison {
 
   static final String ONLY_HERE = "keys that only Pontoon has";
   static final String CHANGING = "keys that kept changing at the source";
-  static final String BOOKKEEPING = "streams with other deliveries, consumers or counters";
+  static final String BOOKKEEPING =
+      "streams with other deliveries, consumers or counters, or sketches with other estimates";
 
   /** A key as one side has it; {@code expireAt}: ms since 1970, or -1. */
   record Seen(ValueSummary value, long expireAt) {

@@ -9,7 +9,8 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * Copies the streams again whose bookkeeping Redis has not replicated, such as the delivery counts
- * on which dead-letter rules depend. No write may be replayed any more, or it could apply twice.
+ * on which dead-letter rules depend, and likewise top-k sketches and t-digests. No write may be
+ * replayed any more, or it could apply twice.
  */
 @NullMarked
 final class StreamRepair {

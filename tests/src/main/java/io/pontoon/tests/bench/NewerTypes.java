@@ -37,6 +37,7 @@ final class NewerTypes {
     rows.put("vsim-bin", run -> VectorSetRows.similar(run, "BIN"));
     rows.put("vsim-f32", run -> VectorSetRows.similar(run, "NOQUANT"));
     rows.put("vsim-q8", run -> VectorSetRows.similar(run, "Q8"));
+    rows.put("sketches", SketchRows::updates);
     rows.put("ts-add", TimeSeriesRows::add);
     rows.put("ts-range", TimeSeriesRows::range);
     return rows;

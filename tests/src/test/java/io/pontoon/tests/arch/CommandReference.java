@@ -54,7 +54,7 @@ final class CommandReference {
   }
 
   private static String title(String group) {
-    if (group.equals("json") || group.equals("bf")) {
+    if (group.matches("json|bf|cf|cms|topk|tdigest")) {
       return group.toUpperCase(Locale.ROOT);
     }
     return group.substring(0, 1).toUpperCase(Locale.ROOT) + group.substring(1).replace('-', ' ');

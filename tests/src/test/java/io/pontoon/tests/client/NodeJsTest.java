@@ -34,7 +34,8 @@ class NodeJsTest {
 
   @BeforeAll
   static void install() throws IOException {
-    for (String file : List.of("package.json", "node-redis.mjs", "modules.mjs", "ioredis.mjs")) {
+    for (String file :
+        List.of("package.json", "node-redis.mjs", "modules.mjs", "sketches.mjs", "ioredis.mjs")) {
       Files.copy(SOURCES.resolve(file), dir.resolve(file));
     }
     run(
@@ -52,6 +53,8 @@ class NodeJsTest {
     "node-redis.mjs, 3",
     "modules.mjs, 2",
     "modules.mjs, 3",
+    "sketches.mjs, 2",
+    "sketches.mjs, 3",
     "ioredis.mjs, 2"
   })
   void eachType(String script, String protocol, Target target) {

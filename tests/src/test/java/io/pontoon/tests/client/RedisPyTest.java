@@ -16,24 +16,24 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** redis-py with JSON and Bloom filters. {@code -Dpython=PATH} selects the interpreter. */
+/** redis-py with the types of Redis 8. {@code -Dpython=PATH} selects the interpreter. */
 @ForEachGroupCount
 @ExtendWith(TargetExtension.class)
 @ResourceLock(TargetExtension.LOCK)
 @Tag("integration")
 @Tag("long")
 class RedisPyTest {
-  @ParameterizedTest(name = "RESP{0}")
-  @ValueSource(strings = {"2", "3"})
-  void everyCommand(String protocol, Target target) {
+  @ParameterizedTest(name = "{0}, RESP{1}")
+  @CsvSource({"modules.py, 2", "modules.py, 3", "sketches.py, 2", "sketches.py, 3"})
+  void everyCommand(String script, String protocol, Target target) {
     String python =
         Optional.ofNullable(System.getProperty("python"))
             .orElseGet(() -> Places.provided("redis-py", "python3").toString());
     String isRecent = "import redis; assert redis.VERSION >= (5, 2)";
     assumeTrue(run(python, "-c", isRecent).exit() == 0, "needs redis-py 5.2 or newer");
-    Processes.Ended ended = run(python, "src/test/python/modules.py", "" + target.port(), protocol);
+    Processes.Ended ended = run(python, "src/test/python/" + script, "" + target.port(), protocol);
     assertEquals(0, ended.exit(), ended.text());
   }
 

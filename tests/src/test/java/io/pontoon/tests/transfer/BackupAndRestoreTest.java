@@ -1,5 +1,6 @@
 package io.pontoon.tests.transfer;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -111,6 +112,32 @@ final class BackupAndRestoreTest {
       assertEquals(ENTRIES, client.ask("FT.SEARCH", "people", "jon").parts().getFirst().number());
       assertEquals(
           "*[:1, $one]", client.ask("FT.SEARCH", "keyspace:t:own", "*", "NOCONTENT").toString());
+    }
+  }
+
+  @Test
+  @Tag("long")
+  void sketchesAreRestored(TestCluster cluster) throws IOException {
+    Path file = directory.resolve("backup.rdb");
+    try (RespConnection client = cluster.connect()) {
+      List.of(
+              "CF.ADD small a",
+              "CF.INSERT large CAPACITY 2000000 ITEMS a b c d",
+              "CMS.INITBYDIM c 900 2",
+              "CMS.INCRBY c a 3",
+              "TOPK.RESERVE t 3",
+              "TOPK.ADD t a b a",
+              "TDIGEST.CREATE d",
+              "TDIGEST.ADD d 1 2")
+          .forEach(line -> client.ask(line.split(" ")));
+      List<String> keys = List.of("small", "large", "c", "t", "d");
+      Object[] before = keys.stream().map(key -> client.ask("DUMP", key).bytes()).toArray();
+      new BackupFile(at(cluster.port()), file).save();
+      client.ask("FLUSHALL");
+      Processes.Ended restored = restore(cluster, file);
+      assertEquals(0, restored.exit(), restored.text());
+      assertArrayEquals(
+          before, keys.stream().map(key -> client.ask("DUMP", key).bytes()).toArray());
     }
   }
 

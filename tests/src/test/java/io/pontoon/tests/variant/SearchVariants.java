@@ -64,7 +64,7 @@ if (old == Keyspace.ABSENT || to.valueLength(old) != bytes.length) {
               .under("none", 3),
           Variant.of(
                   "the bits of a filter are not undone",
-                  COMMAND + "bloom/BloomPages.java",
+                  COMMAND + "type/SparsePages.java",
                   "pages.writable(entries[place])",
                   "entries[place]",
                   40,
@@ -80,7 +80,7 @@ if (old == Keyspace.ABSENT || to.valueLength(old) != bytes.length) {
               .under("none", 2),
           Variant.of(
                   "replicas give a filter's pages different IDs",
-                  COMMAND + "bloom/BloomFilter.java",
+                  COMMAND + "type/SparsePages.java",
                   "pages.freeId(slot, x.seed)",
                   "pages.freeId(slot, System.identityHashCode(x))",
                   10,

@@ -73,7 +73,12 @@ public record ConfigOption(
       case "array-slice-size",
           "array-sparse-kmax",
           "array-sparse-kmin",
-          "vset-force-single-threaded-execution" ->
+          "vset-force-single-threaded-execution",
+          "cf-bucket-size",
+          "cf-expansion-factor",
+          "cf-initial-size",
+          "cf-max-expansions",
+          "cf-max-iterations" ->
           ClusterVersion.REDIS_8;
       case "bf-error-rate", "bf-expansion-factor", "bf-initial-size" -> ClusterVersion.REDIS_8;
       case "aof-load-corrupt-tail-max-size",

@@ -27,6 +27,10 @@ final class SampleValues {
           "stream",
           "json",
           "bf",
+          "cf",
+          "cms",
+          "topk",
+          "tdigest",
           "suggestion");
 
   /** The words for an argument; "GROUP.NAME" comes before "NAME". */
@@ -68,6 +72,13 @@ final class SampleValues {
           "encoding: u8 i5 i64",
           "error_rate error: 0.01 0.3",
           "capacity: 2 50",
+          "cf.capacity: 4 8 3000",
+          "bucketsize maxiterations depth topk cms.weight: 1 2 3",
+          "cms.width topk.width: 2 300",
+          "cms.increment topk.increment: 0 1 2 50",
+          "probability quantile low_cut_quantile: 0.1 0.5",
+          "high_cut_quantile decay: 0.9 1",
+          "tdigest.compression: 1 100",
           "iterator: 0 1 1",
           "path: $ . $.a $.n $.s $.b .a .n .s .b $..n $.a[*] $.a[?(@>1)] $.o $.x.y $[?(@.*!=2)]",
           "json.value: 1 2.5 \"x\" true null [1,2] [0.1234567,1e5] {\"n\":1} "

@@ -5,6 +5,7 @@ import io.pontoon.common.resp.Args;
 import io.pontoon.node.command.Execution;
 import io.pontoon.node.command.Work;
 import io.pontoon.node.command.string.MurmurHash;
+import io.pontoon.node.command.type.SparsePages;
 import io.pontoon.node.store.Keyspace;
 import io.pontoon.node.store.Pages;
 import io.pontoon.node.store.index.ValueType;
@@ -18,7 +19,7 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class BloomFilter {
-  static final int PAGE_BYTES = BloomPages.PAGE_BYTES;
+  static final int PAGE_BYTES = SparsePages.PAGE_BYTES;
 
   private static final long HASH_SEED = 0xc6a4a7935bd1e995L;
 
@@ -41,7 +42,7 @@ final class BloomFilter {
   }
 
   private final Keyspace keyspace;
-  private final BloomPages pages;
+  private final SparsePages pages;
   private final long id;
   private final long entry;
   private BloomLayout layout;
@@ -54,7 +55,7 @@ final class BloomFilter {
     this.keyspace = keyspace;
     this.entry = entry;
     id = NativeMemory.getLong(keyspace.valueAddress(entry) + Pages.ID);
-    pages = new BloomPages(keyspace, keyspace.writer().slotOf(entry), id);
+    pages = new SparsePages(keyspace, keyspace.writer().slotOf(entry), id);
     byte[] header = new byte[keyspace.valueLength(entry) - Pages.HEAD];
     keyspace.readValue(entry, Pages.HEAD, header, 0, header.length);
     layout = new BloomLayout(header);
@@ -62,12 +63,7 @@ final class BloomFilter {
 
   /** Stores a filter without any bit set under the key in argument 0, which has no live value. */
   static BloomFilter create(Execution x, BloomLayout layout) {
-    Args args = x.args;
-    x.keyspace.remove(args.array(), args.offset(0), args.length(0));
-    int slot = x.keyspace.rules().slot(args.array(), args.offset(0), args.length(0));
-    Pages pages = x.keyspace.writer().pages();
-    long id = pages.freeId(slot, x.seed);
-    pages.put(slot, id, 0, BloomPages.ZEROS, (int) Math.min(PAGE_BYTES, layout.bytes(0)));
+    long id = SparsePages.reserve(x, (int) Math.min(PAGE_BYTES, layout.bytes(0)));
     putCell(x, id, layout, Keyspace.NO_EXPIRY);
     return new BloomFilter(x.keyspace, x.find(0));
   }
@@ -202,7 +198,8 @@ final class BloomFilter {
       int at = (int) (bit >>> 3);
       int old = readByte(firstPage, at);
       if ((old & mask(bit)) == 0) {
-        long page = pages.writableAddress(firstPage + at / PAGE_BYTES, pageLength(bytes, at));
+        long page =
+            pages.writableAddress(firstPage + at / PAGE_BYTES, SparsePages.pageLength(bytes, at));
         NativeMemory.putByte(page + at % PAGE_BYTES, old | mask(bit));
         isNew = true;
       }
@@ -216,34 +213,16 @@ final class BloomFilter {
 
   private int readByte(int firstPage, int at) {
     long page = pages.address(firstPage + at / PAGE_BYTES);
-    return page == BloomPages.NONE ? 0 : NativeMemory.getByte(page + at % PAGE_BYTES);
-  }
-
-  /** The length of the page that holds byte {@code at} of a layer of so many bytes. */
-  private static int pageLength(long bytes, int at) {
-    return (int) Math.min(PAGE_BYTES, bytes - (at - at % PAGE_BYTES));
+    return page == SparsePages.NONE ? 0 : NativeMemory.getByte(page + at % PAGE_BYTES);
   }
 
   /** Overwrites {@code count} bytes of a layer, from its byte {@code start} on. */
   void write(int layer, int start, byte[] from, int offset, int count) {
-    int firstPage = firstPage(layout, layer);
-    for (int done = 0; done < count; ) {
-      int at = start + done;
-      int part = Math.min(count - done, PAGE_BYTES - at % PAGE_BYTES);
-      int length = pageLength(layout.bytes(layer), at);
-      pages.write(firstPage + at / PAGE_BYTES, length, at % PAGE_BYTES, from, offset + done, part);
-      done += part;
-    }
+    pages.write(firstPage(layout, layer), layout.bytes(layer), start, from, offset, count);
   }
 
   /** Copies {@code count} bytes of a layer, from its byte {@code start} on. */
   void read(int layer, int start, byte[] to, int offset, int count) {
-    int firstPage = firstPage(layout, layer);
-    for (int done = 0; done < count; ) {
-      int at = start + done;
-      int part = Math.min(count - done, PAGE_BYTES - at % PAGE_BYTES);
-      pages.read(firstPage + at / PAGE_BYTES, at % PAGE_BYTES, to, offset + done, part);
-      done += part;
-    }
+    pages.read(firstPage(layout, layer), start, to, offset, count);
   }
 }

@@ -7,6 +7,7 @@ import io.pontoon.node.command.hash.HashType;
 import io.pontoon.node.command.json.JsonType;
 import io.pontoon.node.command.list.ListType;
 import io.pontoon.node.command.set.SetType;
+import io.pontoon.node.command.sketch.SketchType;
 import io.pontoon.node.command.stream.StreamType;
 import io.pontoon.node.command.string.StringType;
 import io.pontoon.node.command.suggestion.SuggestionsType;
@@ -20,6 +21,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /** The {@link DataType} of each {@link ValueType} that a key can hold. */
@@ -29,7 +31,7 @@ public final class DataTypes {
 
   static {
     for (ValueType type : ValueType.values()) {
-      if (type.isKey()) {
+      if (type.isKey() && type != ValueType.SKETCH) {
         ALL.put(type, create(type));
       }
     }
@@ -48,6 +50,7 @@ public final class DataTypes {
       case VECTOR_SET -> new VectorSetType();
       case STREAM -> new StreamType();
       case JSON -> new JsonType();
+      case SKETCH -> throw new IllegalArgumentException("each kind of sketch has its own type");
       case BLOOM -> new BloomType();
       case SUGGESTIONS -> new SuggestionsType();
       case PAGE, LAZY_FREE -> throw new IllegalArgumentException("no key holds a " + type);
@@ -56,7 +59,10 @@ public final class DataTypes {
 
   /** The type of the value of a key's entry. */
   public static DataType of(Keyspace keyspace, long entry) {
-    return Objects.requireNonNull(ALL.get(keyspace.type(entry)));
+    ValueType type = keyspace.type(entry);
+    return type == ValueType.SKETCH
+        ? SketchType.of(keyspace, entry)
+        : Objects.requireNonNull(ALL.get(type));
   }
 
   public static ModuleDataType of(ModuleType module) {
@@ -64,7 +70,7 @@ public final class DataTypes {
   }
 
   public static List<ModuleDataType> modules() {
-    return ALL.values().stream()
+    return Stream.concat(ALL.values().stream(), SketchType.ALL.stream())
         .filter(ModuleDataType.class::isInstance)
         .map(ModuleDataType.class::cast)
         .toList();

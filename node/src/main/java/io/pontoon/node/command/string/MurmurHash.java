@@ -2,10 +2,11 @@ package io.pontoon.node.command.string;
 
 import org.jspecify.annotations.NullMarked;
 
-/** MurmurHash64A, which the stored formats of Redis's HyperLogLogs and Bloom filters depend on. */
+/** MurmurHash64A and MurmurHash2, which Redis's HyperLogLogs, filters and sketches depend on. */
 @NullMarked
 public final class MurmurHash {
   private static final long FACTOR = 0xc6a4a7935bd1e995L;
+  private static final int FACTOR_32 = (int) FACTOR;
 
   private MurmurHash() {}
 
@@ -23,6 +24,20 @@ public final class MurmurHash {
     hash ^= hash >>> 47;
     hash *= FACTOR;
     return hash ^ (hash >>> 47);
+  }
+
+  public static int of32(byte[] from, int offset, int count, int seed) {
+    int hash = seed ^ count;
+    int whole = count & ~3;
+    for (int at = 0; at < whole; at += 4) {
+      int word = (int) word(from, offset + at, 4) * FACTOR_32;
+      hash = (hash * FACTOR_32) ^ ((word ^ (word >>> 24)) * FACTOR_32);
+    }
+    if (whole < count) {
+      hash = (hash ^ (int) word(from, offset + whole, count - whole)) * FACTOR_32;
+    }
+    hash = (hash ^ (hash >>> 13)) * FACTOR_32;
+    return hash ^ (hash >>> 15);
   }
 
   private static long word(byte[] from, int offset, int count) {

@@ -16,6 +16,8 @@ public enum ValueType {
   ARRAY(10),
   VECTOR_SET(11),
 
+  /** A cuckoo filter, a count-min or top-k sketch, or a t-digest; the value says which. */
+  SKETCH(12),
   /** A part of a large value, which its key's entry names. No key finds it. */
   PAGE(14),
 

@@ -30,6 +30,10 @@ public class ModuleTransfer {
     return switch (type) {
       case VECTOR_SET -> new VectorSetPieces();
       case JSON -> new DocumentSummary();
+      case CUCKOO -> new CuckooTransfer();
+      case COUNT_MIN -> new ModuleTransfer(type);
+      case TOP_K -> new TopKTransfer();
+      case T_DIGEST -> new TDigestTransfer();
       case BLOOM -> new BloomPieces.Transfer();
       case SUGGESTIONS -> new SuggestionPieces();
     };
@@ -57,6 +61,12 @@ public class ModuleTransfer {
       }
     }
   }
+
+  /**
+   * Continues after {@link #summarize} with the state that replaying the source's writes does not
+   * reproduce. A live import copies a key again if only that differs.
+   */
+  void summarizeUnreplicated(ModuleInput fields, Digest state) {}
 
   /**
    * Reads a value that is too large for DUMP with other commands, and adds to the digest what

@@ -26,6 +26,7 @@ public final class ValueSummary implements ValueVisitor {
 
   private String type = "none";
   private final Digest content = new Digest();
+  private final Digest unreplicated = new Digest();
   private final ElementTimes fieldDeadlines = new ElementTimes();
 
   /** Null for other types. */
@@ -80,10 +81,14 @@ public final class ValueSummary implements ValueVisitor {
 
   public boolean isAlike(ValueSummary other) {
     return hasSameContent(other)
+        && unreplicated.isSameAs(other.unreplicated)
         && (stream == null || stream.hasSameBookkeeping(other.stream, !isPaged && !other.isPaged));
   }
 
-  /** Whether they are alike apart from the bookkeeping of a stream; see {@link StreamSummary}. */
+  /**
+   * Whether they are alike apart from what Redis does not replicate, such as a stream's
+   * bookkeeping.
+   */
   public boolean hasSameContent(ValueSummary other) {
     return type.equals(other.type)
         && content.isSameAs(other.content)
@@ -164,7 +169,9 @@ public final class ValueSummary implements ValueVisitor {
   @Override
   public void module(ModuleType module, ModuleInput fields) {
     type = module.typeName();
-    ModuleTransfer.of(module).summarize(fields, content);
+    ModuleTransfer transfer = ModuleTransfer.of(module);
+    transfer.summarize(fields, content);
+    transfer.summarizeUnreplicated(fields, unreplicated);
   }
 
   /** Summarizes a module's value that is too large for DUMP. */

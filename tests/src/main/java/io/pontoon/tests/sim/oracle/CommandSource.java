@@ -195,10 +195,11 @@ final class CommandSource {
 
   /**
    * Which of two short lifetimes is longer depends on the clock. A stored order of equal texts
-   * depends on the order within a set.
+   * depends on the order within a set. The default decay of a top-k sketch is random.
    */
   private boolean isPredictable(List<String> words) {
     return !(hasShortLifetime && (words.contains("GT") || words.contains("LT")))
+        && !(words.getFirst().equals("topk.reserve") && words.size() == 3)
         && !words.containsAll(List.of("BY", "ALPHA", "STORE"));
   }
 
@@ -225,7 +226,8 @@ final class CommandSource {
       case "timeout" -> random.pick(List.of("0.005", "0.05", "0.2"));
       case "db", "destination-db", "index1", "index2" -> random.pick(keys.databases()).toString();
       case "serialized-value" -> initial.dump(random);
-      case "data" -> initial.filterChunk();
+      case "data" -> initial.filterChunk(row.group());
+      case "decay" -> random.pick(List.of("1", "1e-12")); // These leave nothing to chance.
       case "pattern" -> sortRows.contains(row) ? sortPattern() : null;
       case "member", "member1", "member2" -> member();
       case "element" -> random.chance(sorts ? 0.7 : 0.3) ? member() : null;

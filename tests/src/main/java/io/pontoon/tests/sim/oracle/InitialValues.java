@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The values with which a round begins, so that its few commands find data. Keys of a type that is
@@ -29,6 +30,12 @@ final class InitialValues {
                   "vadd KEY VALUES 2 1 2 a SETATTR {\"n\":2};vadd KEY VALUES 2 2 -1 TAG"),
               Map.entry("sorted-set", "zadd KEY 1 a 2 b 2 TAG"),
               Map.entry("geo", "geoadd KEY 13.36 38.11 a 15.08 37.5 b 13.5 38 c"),
+              Map.entry("cf", "cf.insert KEY CAPACITY 4 ITEMS a a b TAG"),
+              Map.entry("cms", "cms.initbydim KEY 300 2;cms.incrby KEY a 1 TAG 2"),
+              Map.entry("topk", "topk.reserve KEY 2 2 2 1;topk.add KEY a TAG"),
+              Map.entry(
+                  "tdigest",
+                  "tdigest.create KEY COMPRESSION 1;tdigest.add KEY 1 2 3 4 5 6 7 8 9 10 11 12"),
               Map.entry("bf", "bf.insert KEY CAPACITY 2 ITEMS a TAG"),
               Map.entry(
                   "json",
@@ -39,7 +46,7 @@ final class InitialValues {
                       + "xreadgroup GROUP g a COUNT 1 STREAMS KEY >")));
 
   private final List<String> dumps = new ArrayList<>();
-  private final String filterChunk;
+  private final Map<String, String> filterChunks = new TreeMap<>();
 
   InitialValues() {
     try (ReferenceStore store = new ReferenceStore()) {
@@ -47,7 +54,10 @@ final class InitialValues {
         of(type, 0, type, "c").forEach(store::run);
         dumps.add(store.execute(0, "dump", type).text());
       }
-      filterChunk = store.execute(0, "bf.scandump", "bf", "0").elements().getLast().text();
+      for (String type : List.of("bf", "cf")) {
+        filterChunks.put(
+            type, store.execute(0, type + ".scandump", type, "0").elements().getLast().text());
+      }
     }
   }
 
@@ -64,8 +74,8 @@ final class InitialValues {
     return random.pick(dumps);
   }
 
-  /** The first chunk of a Bloom filter, for {@code BF.LOADCHUNK}. */
-  String filterChunk() {
-    return filterChunk;
+  /** The first chunk of a filter of this type, for {@code LOADCHUNK}. */
+  @Nullable String filterChunk(String type) {
+    return filterChunks.get(type);
   }
 }

@@ -1,5 +1,6 @@
 package io.pontoon.tests.sim.oracle;
 
+import io.pontoon.common.rdb.ValueForm;
 import io.pontoon.tests.sim.base.Reply;
 import io.pontoon.tests.sim.base.SimRandom;
 import io.pontoon.tests.sim.oracle.CallReplay.Context;
@@ -14,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 final class Replay {
   /** The commands that read and delete one key of the round in one database. */
-  private record Key(Call dump, Call lifetime, Call delete, boolean isEvicted) {}
+  private record Key(Call dump, Call digestInfo, Call lifetime, Call delete, boolean isEvicted) {}
 
   /**
    * The data at one point of a serial order.
@@ -37,6 +38,7 @@ final class Replay {
         keys.add(
             new Key(
                 Call.of(database, "dump", key),
+                Call.of(database, "tdigest.info", key),
                 Call.of(database, "pttl", key),
                 Call.of(database, "del", key),
                 isEvicted.test(key)));
@@ -65,6 +67,10 @@ final class Replay {
         // A dump ends with its CRC64.
         for (int i = dump.length() - Long.BYTES; i < dump.length(); i++) {
           hash = SimRandom.mix(hash + dump.charAt(i));
+        }
+        if (dump.charAt(0) == ValueForm.MODULE_2) {
+          // The dump of a t-digest does not show which observations are still unmerged.
+          hash = SimRandom.mix(hash + store.execute(key.digestInfo).toString().hashCode());
         }
         if (key.isEvicted || Lifetimes.isShort(lifetime)) {
           removals.add(key.delete);

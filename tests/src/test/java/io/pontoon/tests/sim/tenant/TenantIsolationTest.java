@@ -56,6 +56,10 @@ class TenantIsolationTest extends TenantScenario {
               Map.entry("counter", "PFADD counter LONG"),
               Map.entry("json", "JSON.SET json $ {\"s\":\"LONG\",\"n\":2,\"b\":true,\"a\":[1,2]}"),
               Map.entry("suggestions", "FT.SUGADD suggestions a 1 PAYLOAD LONG"),
+              Map.entry("cuckoo", "CF.RESERVE cuckoo 100000; CF.ADD cuckoo a"),
+              Map.entry("counts", "CMS.INITBYDIM counts 2000 3; CMS.INCRBY counts a 7"),
+              Map.entry("top", "TOPK.RESERVE top 3; TOPK.ADD top LONG"),
+              Map.entry("times", "TDIGEST.CREATE times; TDIGEST.ADD times 1 7"),
               Map.entry("filter", "BF.RESERVE filter 0.01 100000; BF.ADD filter a"),
               Map.entry(
                   "stream",

@@ -89,6 +89,11 @@ class TenantLimitsTest extends TenantScenario {
             "SETBIT k 160000000 1",
             "BITFIELD k SET u8 #20000000 1",
             "BF.RESERVE k 0.000001 100000000",
+            "CF.RESERVE k 100000000",
+            "CF.INSERT k CAPACITY 100000000 ITEMS a",
+            "CMS.INITBYDIM k 1000000 5",
+            "CMS.INITBYPROB k 0.000001 0.1",
+            "TOPK.RESERVE k 1 1000000 3 0.9",
             "BF.INSERT k CAPACITY 100000000 ITEMS a",
             "RAFT RAFT_REPLICATE SETRANGE k 20000000 x")) {
       assertStarts("-OOM", ann.call(command));

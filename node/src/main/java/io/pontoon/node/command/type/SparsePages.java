@@ -1,7 +1,9 @@
-package io.pontoon.node.command.bloom;
+package io.pontoon.node.command.type;
 
 import static io.pontoon.node.store.Keyspace.ABSENT;
 
+import io.pontoon.common.resp.Args;
+import io.pontoon.node.command.Execution;
 import io.pontoon.node.store.Keyspace;
 import io.pontoon.node.store.Pages;
 import io.pontoon.node.store.memory.NativeMemory;
@@ -10,18 +12,18 @@ import java.util.Objects;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The addresses of one filter's pages, for the duration of a command. It remembers the last page,
- * since all probes of a small layer hit the same one. For a command with many probes it remembers
- * all pages, so that a probe costs a memory access and no look-up in the index.
+ * The addresses of the pages of one filter or sketch, for the duration of a command. It remembers
+ * the last page, since all probes of a small layer hit the same one. For a command with many probes
+ * it remembers all pages, so that a probe costs a memory access and no look-up in the index.
  */
 @NullMarked
-final class BloomPages {
-  static final int PAGE_BYTES = 1024;
+public final class SparsePages {
+  public static final int PAGE_BYTES = 1024;
 
   /** The address of a page that does not exist, because none of its bits is set. */
-  static final long NONE = 0;
+  public static final long NONE = 0;
 
-  static final byte[] ZEROS = new byte[PAGE_BYTES];
+  private static final byte[] ZEROS = new byte[PAGE_BYTES];
 
   // The lowest bits of a state; the address is above them.
   private static final int KNOWN = 1;
@@ -45,11 +47,24 @@ final class BloomPages {
   @SuppressWarnings("UnusedVariable")
   private int prefetched;
 
-  BloomPages(Keyspace keyspace, int slot, long id) {
+  public SparsePages(Keyspace keyspace, int slot, long id) {
     this.keyspace = keyspace;
     this.pages = keyspace.writer().pages();
     this.slot = slot;
     this.id = id;
+  }
+
+  /**
+   * Removes the key in argument 0, creates page 0 of its next value, and returns that value's id.
+   */
+  public static long reserve(Execution x, int firstPageBytes) {
+    Args args = x.args;
+    x.keyspace.remove(args.array(), args.offset(0), args.length(0));
+    int slot = x.keyspace.rules().slot(args.array(), args.offset(0), args.length(0));
+    Pages pages = x.keyspace.writer().pages();
+    long id = pages.freeId(slot, x.seed);
+    pages.put(slot, id, 0, ZEROS, firstPageBytes);
+    return id;
   }
 
   /**
@@ -58,7 +73,7 @@ final class BloomPages {
    * @param countsEveryVisit whether a remembered page counts as touched again, as entries before
    *     cluster version 9 require
    */
-  void rememberAll(int count, boolean countsEveryVisit) {
+  public void rememberAll(int count, boolean countsEveryVisit) {
     states = new long[count];
     entries = new long[count];
     remembersAll = true;
@@ -66,7 +81,7 @@ final class BloomPages {
     this.countsEveryVisit = countsEveryVisit;
   }
 
-  boolean remembersAll() {
+  public boolean remembersAll() {
     return remembersAll;
   }
 
@@ -74,7 +89,7 @@ final class BloomPages {
    * Loads a byte into the processor's cache if its page is remembered. A run of such loads
    * overlaps, whereas each probe waits for the one before.
    */
-  void prefetch(int page, int at) {
+  public void prefetch(int page, int at) {
     long address = page < states.length ? states[page] >>> FLAG_BITS : NONE;
     if (address != NONE) {
       prefetched += NativeMemory.getByte(address + at);
@@ -82,13 +97,13 @@ final class BloomPages {
   }
 
   /** Where a page's bytes are, or {@link #NONE}. */
-  long address(int page) {
+  public long address(int page) {
     int place = place(page);
     return states[place] >>> FLAG_BITS;
   }
 
   /** As {@link #address}, for changing the page; a missing one gets so many zero bytes. */
-  long writableAddress(int page, int length) {
+  public long writableAddress(int page, int length) {
     int place = place(page);
     if ((states[place] & WRITABLE) == 0) {
       if (entries[place] == ABSENT) {
@@ -106,7 +121,7 @@ final class BloomPages {
       return place;
     }
     lastPage = page;
-    if (place >= states.length) { // The filter has grown.
+    if (place >= states.length) { // The value has grown.
       states = Arrays.copyOf(states, 2 * place);
       entries = Arrays.copyOf(entries, 2 * place);
     }
@@ -123,8 +138,49 @@ final class BloomPages {
     states[place] = ((entry == ABSENT ? NONE : keyspace.valueAddress(entry)) << FLAG_BITS) | flags;
   }
 
-  /** Copies bytes of one page. */
-  void read(int page, int at, byte[] to, int offset, int count) {
+  /** Frees a page, which then reads as zeros. */
+  public void remove(int page) {
+    int place = place(page);
+    if (entries[place] != ABSENT) {
+      keyspace.removeEntry(entries[place]);
+      remember(place, ABSENT, KNOWN);
+    }
+  }
+
+  /** The length of the page that holds byte {@code at} of a region of so many bytes. */
+  public static int pageLength(long bytes, int at) {
+    return (int) Math.min(PAGE_BYTES, bytes - (at - at % PAGE_BYTES));
+  }
+
+  /**
+   * Copies bytes of the region that begins with {@code firstPage}, from its byte {@code start} on.
+   */
+  public void read(int firstPage, int start, byte[] to, int offset, int count) {
+    for (int done = 0; done < count; ) {
+      int at = start + done;
+      int part = Math.min(count - done, PAGE_BYTES - at % PAGE_BYTES);
+      readPage(firstPage + at / PAGE_BYTES, at % PAGE_BYTES, to, offset + done, part);
+      done += part;
+    }
+  }
+
+  /** Overwrites bytes of a region of so many {@code bytes}, from its byte {@code start} on. */
+  public void write(int firstPage, long bytes, int start, byte[] from, int offset, int count) {
+    for (int done = 0; done < count; ) {
+      int at = start + done;
+      int part = Math.min(count - done, PAGE_BYTES - at % PAGE_BYTES);
+      writePage(
+          firstPage + at / PAGE_BYTES,
+          pageLength(bytes, at),
+          at % PAGE_BYTES,
+          from,
+          offset + done,
+          part);
+      done += part;
+    }
+  }
+
+  private void readPage(int page, int at, byte[] to, int offset, int count) {
     long address = address(page);
     if (address == NONE) {
       System.arraycopy(ZEROS, 0, to, offset, count);
@@ -134,7 +190,7 @@ final class BloomPages {
   }
 
   /** Overwrites bytes of a page of this length. Zeros create no page. */
-  void write(int page, int length, int at, byte[] from, int offset, int count) {
+  private void writePage(int page, int length, int at, byte[] from, int offset, int count) {
     Objects.checkFromIndexSize(at, count, length);
     if (address(page) != NONE || !Arrays.equals(from, offset, offset + count, ZEROS, 0, count)) {
       NativeMemory.copyIn(from, offset, writableAddress(page, length) + at, count);

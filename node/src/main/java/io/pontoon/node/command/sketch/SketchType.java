@@ -1,0 +1,80 @@
+package io.pontoon.node.command.sketch;
+
+import io.pontoon.common.rdb.CuckooHeader;
+import io.pontoon.common.rdb.ModuleInput;
+import io.pontoon.common.rdb.ModuleOutput;
+import io.pontoon.common.rdb.ModuleType;
+import io.pontoon.node.command.Binder;
+import io.pontoon.node.command.Execution;
+import io.pontoon.node.command.type.DumpOutput;
+import io.pontoon.node.command.type.ModuleDataType;
+import io.pontoon.node.store.Keyspace;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+
+/** One kind of sketch, for the commands that accept any type. */
+@NullMarked
+public final class SketchType implements ModuleDataType {
+  public static final List<SketchType> ALL =
+      Stream.of(SketchKind.values()).map(SketchType::new).toList();
+
+  private final SketchKind kind;
+
+  private SketchType(SketchKind kind) {
+    this.kind = kind;
+  }
+
+  public static SketchType of(Keyspace keyspace, long entry) {
+    return ALL.get(SketchKind.of(keyspace, entry).code);
+  }
+
+  @Override
+  public ModuleType module() {
+    return kind.module;
+  }
+
+  @Override
+  public void bind(Binder binder) {
+    switch (kind) {
+      case CUCKOO -> CuckooCommands.bind(binder);
+      case COUNT_MIN -> CountMinCommands.bind(binder);
+      case TOP_K -> TopKCommands.bind(binder);
+      case T_DIGEST -> TDigestCommands.bind(binder);
+    }
+  }
+
+  @Override
+  public boolean dump(long entry, DumpOutput to) {
+    SketchValue value = new SketchValue(to.keyspace(), entry);
+    ModuleOutput out =
+        new ModuleOutput(
+            to.writer(), kind.module, kind == SketchKind.CUCKOO ? CuckooHeader.ENCODING : 0);
+    boolean isWhole =
+        switch (kind) {
+          case CUCKOO -> new CuckooFilter(value).dump(out, to);
+          case COUNT_MIN -> new CountMin(value).dump(out, to);
+          case TOP_K -> new TopK(value).dump(out, to);
+          case T_DIGEST -> new StoredDigest(value).load().dump(out, to);
+        };
+    out.end();
+    return isWhole;
+  }
+
+  @Override
+  public Runnable restore(Execution x, ModuleInput in) {
+    try {
+      return switch (kind) {
+        case CUCKOO -> CuckooFilter.restore(x, in);
+        case COUNT_MIN -> CountMin.restore(x, in);
+        case TOP_K -> TopK.restore(x, in);
+        case T_DIGEST -> {
+          TDigest digest = TDigest.read(in, x.keyspace.effort());
+          yield () -> StoredDigest.create(x, digest);
+        }
+      };
+    } catch (Checks.Refusal refusal) {
+      throw new TooLargeException(refusal.reply);
+    }
+  }
+}

@@ -1,0 +1,166 @@
+package io.pontoon.node.command.sketch;
+
+import static io.pontoon.node.command.sketch.SketchKind.T_DIGEST;
+
+import io.pontoon.node.command.Binder;
+import io.pontoon.node.command.Execution;
+import org.jspecify.annotations.NullMarked;
+
+/** The TDIGEST commands. A read compresses only its own copy, because it runs on one replica. */
+@NullMarked
+final class TDigestCommands {
+  private static final String ERR = "ERR T-Digest: ";
+  private static final int DEFAULT_COMPRESSION = 100;
+
+  /** The steps for parsing one number, and for sorting it in or searching it. */
+  private static final int STEPS_OF_NUMBER = 100;
+
+  private TDigestCommands() {}
+
+  static void bind(Binder binder) {
+    Checks.bind(binder, "tdigest.create", TDigestCommands::create);
+    Checks.bind(binder, "tdigest.add", TDigestCommands::add);
+    Checks.bind(binder, "tdigest.reset", TDigestCommands::reset);
+    Checks.bind(binder, "tdigest.merge", TDigestCommands::merge);
+    Checks.bind(binder, "tdigest.min", x -> x.result.number(open(x, 0).min()));
+    Checks.bind(binder, "tdigest.max", x -> x.result.number(open(x, 0).max()));
+    Checks.bind(binder, "tdigest.quantile", TDigestCommands::quantile);
+    Checks.bind(binder, "tdigest.cdf", TDigestCommands::cdf);
+    Checks.bind(binder, "tdigest.rank", x -> rank(x, false));
+    Checks.bind(binder, "tdigest.revrank", x -> rank(x, true));
+    Checks.bind(binder, "tdigest.byrank", x -> byRank(x, false));
+    Checks.bind(binder, "tdigest.byrevrank", x -> byRank(x, true));
+    Checks.bind(binder, "tdigest.trimmed_mean", TDigestCommands::trimmedMean);
+    Checks.bind(binder, "tdigest.info", x -> open(x, 0).describe(x));
+  }
+
+  private static StoredDigest open(Execution x, int i) {
+    return new StoredDigest(T_DIGEST.open(x, i));
+  }
+
+  private static void create(Execution x) {
+    Checks.arity(x, x.args.count() == 1 || x.args.count() == 3);
+    Checks.require(T_DIGEST.find(x, 0) == null, ERR + "key already exists");
+    StoredDigest.create(
+        x, new TDigest(x.args.count() == 1 ? DEFAULT_COMPRESSION : compression(x, 1), 0));
+    SketchReplies.changed(x);
+  }
+
+  /** Reads {@code COMPRESSION n} from argument {@code i} on. */
+  private static long compression(Execution x, int i) {
+    Checks.require(x.args.is(i, "COMPRESSION"), ERR + "wrong keyword");
+    Checks.arity(x, i + 1 < x.args.count());
+    long compression = Checks.integer(x, i + 1, ERR + "error parsing compression parameter");
+    Checks.require(compression > 0, ERR + "compression parameter needs to be a positive integer");
+    return compression;
+  }
+
+  private static void add(Execution x) {
+    StoredDigest digest = open(x, 0);
+    Checks.affordable(x, (x.args.count() - 1.0) * STEPS_OF_NUMBER, 0);
+    double[] observations = new double[x.args.count() - 1];
+    for (int i = 0; i < observations.length; i++) {
+      observations[i] = Checks.decimal(x, i + 1, ERR + "error parsing val parameter");
+      Checks.require(
+          Double.isFinite(observations[i]), ERR + "val parameter needs to be a finite number");
+    }
+    digest.add(x, observations);
+    SketchReplies.changed(x);
+  }
+
+  private static void reset(Execution x) {
+    StoredDigest digest = open(x, 0);
+    digest.store(new TDigest(digest.compression(), 0));
+    SketchReplies.changed(x);
+  }
+
+  /** As in Redis, the result replaces the destination, which loses its TTL. */
+  private static void merge(Execution x) {
+    boolean keepsOwn = T_DIGEST.find(x, 0) != null;
+    long keys = Checks.integer(x, 1, ERR + "error parsing numkeys");
+    Checks.require(keys > 0, ERR + "numkeys needs to be a positive integer");
+    Checks.arity(x, keys <= x.args.count() - 2);
+    int end = 2 + (int) keys;
+    long compression = 0;
+    for (int i = end; i < x.args.count(); i++) {
+      if (x.args.is(i, "OVERRIDE")) {
+        keepsOwn = false;
+      } else {
+        compression = compression(x, i++);
+      }
+    }
+    long highest = 0;
+    for (int i = 2; i < end; i++) {
+      highest = Math.max(highest, open(x, i).compression());
+    }
+    TDigest result =
+        new TDigest(
+            compression > 0 ? compression : keepsOwn ? open(x, 0).compression() : highest, 0);
+    if (keepsOwn) {
+      result.addAll(open(x, 0).load(x));
+    }
+    for (int i = 2; i < end; i++) {
+      Checks.affordable(x, (result.centroids.size + 1.0) * TDigest.STEPS_OF_CENTROID, 0);
+      result.addAll(open(x, i).load(x));
+    }
+    StoredDigest.create(x, result);
+    SketchReplies.changed(x);
+  }
+
+  /** Begins a reply with one estimate for each argument. A wrong argument replaces all of it. */
+  private static Distribution beginEstimates(Execution x) {
+    TDigest digest = open(x, 0).load(x);
+    int count = x.args.count() - 1;
+    Checks.affordable(x, (double) count * STEPS_OF_NUMBER, (long) count * Checks.NUMBER_BYTES);
+    x.reply.array(count);
+    return new Distribution(digest);
+  }
+
+  private static void quantile(Execution x) {
+    Distribution distribution = beginEstimates(x);
+    for (int i = 1; i < x.args.count(); i++) {
+      double fraction = Checks.decimal(x, i, ERR + "error parsing quantile");
+      Checks.require(isFraction(fraction), ERR + "quantile should be in [0,1]");
+      x.result.number(distribution.quantile(fraction));
+    }
+  }
+
+  private static boolean isFraction(double number) {
+    return number >= 0 && number <= 1;
+  }
+
+  private static void cdf(Execution x) {
+    Distribution distribution = beginEstimates(x);
+    for (int i = 1; i < x.args.count(); i++) {
+      x.result.number(distribution.cdf(Checks.decimal(x, i, ERR + "error parsing cdf")));
+    }
+  }
+
+  private static void rank(Execution x, boolean isReverse) {
+    Distribution distribution = beginEstimates(x);
+    for (int i = 1; i < x.args.count(); i++) {
+      x.reply.integer(
+          distribution.rank(Checks.decimal(x, i, ERR + "error parsing value"), isReverse));
+    }
+  }
+
+  private static void byRank(Execution x, boolean isReverse) {
+    Distribution distribution = beginEstimates(x);
+    for (int i = 1; i < x.args.count(); i++) {
+      long rank = Checks.integer(x, i, ERR + "error parsing rank");
+      Checks.require(rank >= 0, ERR + "rank needs to be non negative");
+      x.result.number(distribution.byRank((double) rank, isReverse));
+    }
+  }
+
+  private static void trimmedMean(Execution x) {
+    StoredDigest digest = open(x, 0);
+    double low = Checks.decimal(x, 1, ERR + "error parsing low_cut_percentile");
+    double high = Checks.decimal(x, 2, ERR + "error parsing high_cut_percentile");
+    Checks.require(
+        isFraction(low) && isFraction(high),
+        ERR + "low_cut_percentile and high_cut_percentile should be in [0,1]");
+    Checks.require(low < high, ERR + "low_cut_percentile should be lower than high_cut_percentile");
+    x.result.number(new Distribution(digest.load(x)).trimmedMean(low, high));
+  }
+}

@@ -1,0 +1,235 @@
+package io.pontoon.node.command.sketch;
+
+import io.pontoon.common.rdb.ModuleInput;
+import io.pontoon.common.rdb.ModuleOutput;
+import io.pontoon.common.resp.Args;
+import io.pontoon.node.command.Execution;
+import io.pontoon.node.command.Work;
+import io.pontoon.node.command.string.MurmurHash;
+import io.pontoon.node.command.type.DumpOutput;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.stream.LongStream;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A HeavyKeeper sketch (Gong et al., 2018). The body holds rows of buckets, each with a fingerprint
+ * and a count, and then the {@link TopHeap}. An item that meets another's bucket lowers its count
+ * with the probability decay^count, and takes the bucket at 0.
+ */
+@NullMarked
+final class TopK {
+  /** Every look-up scans the heap, and a list sorts it. */
+  static final int K_MAX = 1_000_000;
+
+  // The fields before these belong to TopHeap.
+  private static final int K = 4;
+  private static final int WIDTH = 5;
+  private static final int DEPTH = 6;
+  private static final int DECAY = 7;
+
+  private static final int BUCKET_BYTES = 8;
+  private static final int COUNT = 4;
+  private static final int FINGERPRINT_SEED = 1919;
+
+  /** A lower probability counts as 0, which bounds the decrements of one bucket. */
+  private static final double CHANCE_MIN = 0x1p-31;
+
+  // A dumped heap entry has a fingerprint, a length, a stale pointer, a count and padding.
+  private static final int DUMPED_ENTRY = 24;
+  private static final int DUMPED_COUNT = 16;
+
+  /** What a dumped item takes beside its bytes. */
+  private static final int DUMPED_ITEM = 8;
+
+  final SketchValue value;
+  final int k;
+  final int width;
+  final int depth;
+  final double decay;
+  final TopHeap heap;
+
+  TopK(SketchValue value) {
+    this.value = value;
+    k = (int) value.field(K);
+    width = (int) value.field(WIDTH);
+    depth = (int) value.field(DEPTH);
+    decay = value.doubleField(DECAY);
+    heap = new TopHeap(value, width * depth * BUCKET_BYTES, k);
+  }
+
+  /** A sketch must fit one RESTORE, because no command loads it in pieces. */
+  static void checkSize(Execution x, long k, long width, long depth, long itemBytes) {
+    final String error = "ERR Insufficient memory to create topk data structure";
+    Checks.require(k <= K_MAX, error + ": k may be at most " + K_MAX);
+    Checks.size(bytes(k, width, depth, itemBytes), x.limits.unpackedMax(), error);
+  }
+
+  static double bytes(long k, long width, long depth, long itemBytes) {
+    return (double) width * (double) depth * BUCKET_BYTES
+        + (double) (k * (DUMPED_ENTRY + DUMPED_ITEM) + itemBytes);
+  }
+
+  static SketchValue create(Execution x, long k, long width, long depth, double decay) {
+    long bytes = width * depth * BUCKET_BYTES + k * TopHeap.ENTRY_BYTES;
+    return SketchValue.create(
+        x,
+        SketchKind.TOP_K,
+        bytes,
+        x.seed,
+        0,
+        0,
+        0,
+        k,
+        width,
+        depth,
+        Double.doubleToLongBits(decay));
+  }
+
+  static Runnable restore(Execution x, ModuleInput in) {
+    long k = in.readUnsigned();
+    long width = in.readUnsigned();
+    long depth = in.readUnsigned();
+    double decay = in.readDouble();
+    Checks.intact(k > 0 && width > 0 && depth > 0 && decay > 0 && decay <= 1);
+    checkSize(x, k, width, depth, 0);
+    byte[] buckets = in.readString();
+    ByteBuffer entries = ByteBuffer.wrap(in.readString()).order(ByteOrder.LITTLE_ENDIAN);
+    Checks.intact(
+        buckets.length == width * depth * BUCKET_BYTES && entries.capacity() == k * DUMPED_ENTRY);
+    x.spend(Work.of(0, k));
+    List<byte[]> items = new ArrayList<>();
+    for (long itemBytes = 0; items.size() < k; ) {
+      items.add(in.readString());
+      Checks.intact(items.getLast().length > 0); // It ends with a zero byte.
+      itemBytes += items.getLast().length - 1;
+      checkSize(x, k, width, depth, itemBytes);
+    }
+    return () -> {
+      TopK sketch = new TopK(create(x, k, width, depth, decay));
+      sketch.value.write(0, buckets, 0, buckets.length);
+      for (int i = 0; i < items.size(); i++) {
+        int count = entries.getInt(i * DUMPED_ENTRY + DUMPED_COUNT);
+        if (count != 0 || entries.getLong(i * DUMPED_ENTRY) != 0) {
+          sketch.heap.put(i, count, items.get(i), 0, items.get(i).length - 1);
+        }
+      }
+      sketch.value.save();
+    };
+  }
+
+  boolean dump(ModuleOutput out, DumpOutput to) {
+    LongStream.of(k, width, depth).forEach(out::writeUnsigned);
+    out.writeDouble(decay);
+    if (!to.fits((int) bytes(k, width, depth, heap.itemBytes()))
+        || !value.dump(0, width * depth * BUCKET_BYTES, out, to)) {
+      return false;
+    }
+    value.effort().spend(Work.of(0, k));
+    value.expect(k);
+    out.beginString((long) k * DUMPED_ENTRY);
+    ByteBuffer entry = ByteBuffer.allocate(DUMPED_ENTRY).order(ByteOrder.LITTLE_ENDIAN);
+    for (int i = 0; i < k; i++) {
+      byte[] item = heap.item(i);
+      entry
+          .clear()
+          .putInt(heap.isVacant(i) ? 0 : MurmurHash.of32(item, 0, item.length, FINGERPRINT_SEED));
+      entry.putInt(item.length).putInt(DUMPED_COUNT, (int) heap.count(i));
+      to.drain().run();
+      out.append(entry.array(), 0, DUMPED_ENTRY);
+    }
+    for (int i = 0; i < k; i++) {
+      byte[] item = heap.item(i);
+      to.drain().run();
+      out.beginString(item.length + 1L);
+      out.append(item, 0, item.length);
+      out.append(new byte[1], 0, 1);
+    }
+    return true;
+  }
+
+  private static int fingerprint(Args args, int item) {
+    return MurmurHash.of32(args.array(), args.offset(item), args.length(item), FINGERPRINT_SEED);
+  }
+
+  /** The most decrements that an increment causes in one bucket. */
+  double decrementsMax(long increment) {
+    return Math.min((double) increment, -Math.getExponent(CHANCE_MIN) / (1 - decay));
+  }
+
+  /** Counts argument {@code item}, and returns the item that it expels from the heap, if any. */
+  byte @Nullable [] add(Args args, int item, long increment, SplittableRandom random) {
+    int fingerprint = fingerprint(args, item);
+    long estimate = 0;
+    for (int row = 0; row < depth; row++) {
+      int at = CountMin.cell(args, item, row, width) * BUCKET_BYTES;
+      long count = value.getUnsigned(at + COUNT);
+      boolean isOwn = count == 0 || value.getInt(at) == fingerprint;
+      long own =
+          isOwn
+              ? Math.min(CountMin.COUNTER_MAX, count + increment)
+              : wearDown(at, count, increment, random);
+      if (isOwn || own > 0) {
+        value.putInt(at, fingerprint);
+        value.putInt(at + COUNT, (int) own);
+        estimate = Math.max(estimate, own);
+      }
+    }
+    return heap.offer(args, item, estimate);
+  }
+
+  /**
+   * Tries {@code increment} times to lower another item's count. The failures before each success
+   * are drawn at once, from their geometric distribution.
+   *
+   * @return the tries that were left when the count reached 0, with the last one; otherwise 0
+   */
+  private long wearDown(int bucket, long initial, long increment, SplittableRandom random) {
+    long count = initial;
+    for (long tries = increment; tries > 0; tries--) {
+      double chance = chance(count);
+      double drawn = random.nextDouble();
+      if (chance < CHANCE_MIN || (drawn >= chance && tries == 1)) {
+        break;
+      }
+      tries -= drawn < chance ? 0 : (long) (StrictMath.log1p(-drawn) / StrictMath.log1p(-chance));
+      if (tries > 0 && --count == 0) {
+        return tries;
+      }
+    }
+    if (count != initial) {
+      value.putInt(bucket + COUNT, (int) count);
+    }
+    return 0;
+  }
+
+  /** Computes decay^count by squaring, which gives the same result on every machine. */
+  private double chance(long count) {
+    double chance = 1;
+    double square = decay;
+    for (long bits = count; bits > 0; bits >>= 1, square *= square) {
+      if (square < CHANCE_MIN) {
+        return 0;
+      }
+      chance *= (bits & 1) == 0 ? 1 : square;
+    }
+    return chance;
+  }
+
+  /** As in Redis, a listed item whose buckets have fallen below the heap's least count has 0. */
+  long estimate(Args args, int item) {
+    int fingerprint = fingerprint(args, item);
+    long estimate = 0;
+    for (int row = 0; row < depth; row++) {
+      int at = CountMin.cell(args, item, row, width) * BUCKET_BYTES;
+      if (value.getInt(at) == fingerprint) {
+        estimate = Math.max(estimate, value.getUnsigned(at + COUNT));
+      }
+    }
+    return estimate < heap.count(0) && heap.indexOf(args, item) >= 0 ? 0 : estimate;
+  }
+}

@@ -77,6 +77,8 @@ public final class CompoundCommand {
   private final CommandSpec outcomeOfPart;
   private final CommandSpec upload;
   private final CommandSpec searchDefine;
+  private final CommandSpec searchPatch;
+  private final CommandSpec searchPatchCopy;
 
   public CompoundCommand(CommandTable table) {
     this.table = table;
@@ -115,6 +117,8 @@ public final class CompoundCommand {
     this.outcomeOfPart = table.internal("outcome_of_part");
     this.upload = table.internal("upload");
     this.searchDefine = table.internal("search_define");
+    this.searchPatch = table.internal("search_patch");
+    this.searchPatchCopy = table.internal("search_patch_copy");
   }
 
   /** The row for a group's part of a transaction over several. */
@@ -213,7 +217,10 @@ public final class CompoundCommand {
   /** Whether a command of this row may hold one that clients do not know. */
   private boolean mayHold(CommandSpec spec, CommandSpec internal) {
     return spec == prepare
-            && (carriesValues(internal) || internal == gather || internal == remember)
+            && (carriesValues(internal)
+                || internal == gather
+                || internal == remember
+                || internal == searchPatch)
         || spec == once && internal == transaction
         || spec == snapshotRead && internal == gather
         || spec == block && (internal == await || internal == awaitGroup);
@@ -431,7 +438,10 @@ public final class CompoundCommand {
       requireSound(sound, spec);
       return;
     }
-    if (spec.has(Trait.SEARCH) || spec == searchDefine) { // checked where they are decoded
+    if (spec.has(Trait.SEARCH)
+        || spec == searchDefine
+        || spec == searchPatch
+        || spec == searchPatchCopy) { // checked where they are decoded
       requireSound(sound, spec);
       return;
     }

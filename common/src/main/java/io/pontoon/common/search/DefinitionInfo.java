@@ -15,8 +15,6 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public final class DefinitionInfo {
-  /** With more text fields, Redis implies MAXTEXTFIELDS. */
-  private static final int NARROW_FIELDS_MAX = 32;
 
   private DefinitionInfo() {}
 
@@ -62,14 +60,9 @@ public final class DefinitionInfo {
 
   private static boolean isListed(Option option, IndexDefinition definition) {
     return switch (option) {
-      case SKIPINITIALSCAN -> false;
+      case SKIPINITIALSCAN, _STRICT_ARRAYS -> false;
       case NOHL -> definition.has(option) || definition.has(Option.NOOFFSETS);
-      case MAXTEXTFIELDS ->
-          definition.has(option)
-              || definition.fields().stream()
-                      .filter(field -> field.type() == FieldType.TEXT)
-                      .count()
-                  > NARROW_FIELDS_MAX;
+      case MAXTEXTFIELDS -> definition.isWide();
       default -> definition.has(option);
     };
   }

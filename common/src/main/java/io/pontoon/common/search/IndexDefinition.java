@@ -1,6 +1,7 @@
 package io.pontoon.common.search;
 
 import io.pontoon.common.resp.DoubleText;
+import io.pontoon.common.search.expression.Condition;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumSet;
@@ -18,6 +19,8 @@ public final class IndexDefinition {
 
   private static final int WORD_MAX = 4096;
   private static final int LIST_MAX = 1024;
+  private static final int NARROW_TEXT_FIELDS_MAX = 32;
+  private static final int STRICT_TEXT_FIELDS_MAX = 128;
   private static final int STEMMED_MIN = SearchSetting.MINSTEMLEN.number(Map.of());
   private static final int SOUNDED_MIN = SearchSetting.MIN_PHONETIC_TERM_LEN.number(Map.of());
   private static final Set<String> DEFAULT_STOP_WORDS =
@@ -33,7 +36,9 @@ public final class IndexDefinition {
     NOOFFSETS,
     NOHL,
     MAXTEXTFIELDS,
-    SKIPINITIALSCAN
+    SKIPINITIALSCAN,
+    /** As in Redis, a JSON field with several values may have no boolean or array among them. */
+    _STRICT_ARRAYS
   }
 
   private final String name;
@@ -54,43 +59,85 @@ public final class IndexDefinition {
   private @Nullable String payloadField;
   private @Nullable Set<String> stopWords;
 
-  private IndexDefinition(Words words) {
+  private IndexDefinition(Words words, boolean isStrict) {
     name = bounded(words.next("FT.CREATE"), "An index's name");
     while (!words.accept("SCHEMA")) {
       if (!words.hasNext()) {
         throw new SearchException("No schema found");
       }
-      if (!readKeyOption(words) && !readIndexOption(words)) {
+      if (!readKeyOption(words, isStrict) && !readIndexOption(words)) {
         throw new SearchException(
             "Unknown argument `" + SearchException.excerpt(words.next()) + "`");
       }
     }
-
-    fieldsByName = SchemaParser.parse(words, json, List.of());
+    SearchException.refuse(
+        !(score >= 0 && score <= 1), "Invalid score: it must be between 0 and 1");
+    fieldsByName = SchemaParser.parse(words, json, List.of(), isStrict);
     fields = List.copyOf(fieldsByName.values());
+    if (isStrict && json) {
+      options.add(Option._STRICT_ARRAYS);
+    }
   }
 
   /** Parses the arguments of FT.CREATE, which begin with the index's name. */
   public static IndexDefinition parse(List<String> words) {
-    return new IndexDefinition(new Words(words));
+    return new IndexDefinition(new Words(words), false);
   }
 
   /**
    * The same for a new index. It keeps the settings that decide what is stored, so that replicas
    * which build it at different times agree.
+   *
+   * @param isStrict whether it refuses what Redis does, although release 0.5.0 has tolerated it.
+   *     Canonical {@link #words} are exempt, so that every backup can be restored as it was
    */
-  public static IndexDefinition parse(List<String> words, Map<String, String> settings) {
+  public static IndexDefinition parse(
+      List<String> words, Map<String, String> settings, boolean isStrict) {
     List<String> all = new ArrayList<>(words);
     for (SearchSetting setting :
         List.of(SearchSetting.MINSTEMLEN, SearchSetting.MIN_PHONETIC_TERM_LEN)) {
       all.addAll(1, List.of("_" + setting.name(), setting.value(settings)));
     }
-    return parse(all);
+    if (!isStrict || isCanonical(words)) {
+      return parse(all);
+    }
+    IndexDefinition definition = new IndexDefinition(new Words(all), true);
+    SearchException.refuse(
+        definition.has(Option.NOFIELDS) && definition.has(Option.MAXTEXTFIELDS),
+        "MAXTEXTFIELDS cannot be used with NOFIELDS");
+    definition.limitTextFields();
+    return definition;
+  }
+
+  private static boolean isCanonical(List<String> words) {
+    try {
+      return parse(words).words().equals(words);
+    } catch (SearchException malformed) {
+      return false;
+    }
+  }
+
+  private long textFields() {
+    return fields.stream()
+        .filter(field -> field.type() == FieldType.TEXT && !field.has(Field.Flag.NOINDEX))
+        .count();
+  }
+
+  private void limitTextFields() {
+    SearchException.refuse(
+        textFields() > STRICT_TEXT_FIELDS_MAX,
+        "Schema is limited to " + STRICT_TEXT_FIELDS_MAX + " TEXT fields");
+  }
+
+  /** Whether it has MAXTEXTFIELDS, which many text fields imply. */
+  boolean isWide() {
+    return has(Option.MAXTEXTFIELDS) || textFields() > NARROW_TEXT_FIELDS_MAX;
   }
 
   /** Whether members of cluster version 8 can read it. */
   public boolean fitsVersion8() {
     return idleSeconds == 0
+        && !has(Option._STRICT_ARRAYS)
         && language.hasStemmer()
         && fields.stream()
             .allMatch(
@@ -103,7 +150,7 @@ public final class IndexDefinition {
   }
 
   /** Applies the arguments of FT.ALTER that follow the index's name. */
-  public IndexDefinition alter(List<String> arguments) {
+  public IndexDefinition alter(List<String> arguments, boolean isStrict) {
     Words words = new Words(arguments);
     words.accept("SKIPINITIALSCAN");
     if (!words.accept("SCHEMA")) {
@@ -115,7 +162,15 @@ public final class IndexDefinition {
     if (!words.hasNext()) {
       throw new SearchException("No fields provided");
     }
-    return parse(words(name, prefixes, SchemaParser.parse(words, json, fields).values()));
+    IndexDefinition altered =
+        parse(words(name, prefixes, SchemaParser.parse(words, json, fields, isStrict).values()));
+    if (isStrict && altered.textFields() > textFields()) {
+      altered.limitTextFields();
+      SearchException.refuse(
+          altered.isWide() && !isWide() && !has(Option.NOFIELDS),
+          "Cannot add more fields. Declare index with wide fields (MAXTEXTFIELDS)");
+    }
+    return altered;
   }
 
   /** The same index under another name and over other prefixes. */
@@ -282,7 +337,7 @@ public final class IndexDefinition {
     return word;
   }
 
-  private boolean readKeyOption(Words words) {
+  private boolean readKeyOption(Words words, boolean isStrict) {
     if (words.accept("ON")) {
       json = words.accept("JSON");
       if (!json && !words.accept("HASH")) {
@@ -293,15 +348,15 @@ public final class IndexDefinition {
       prefixes = given.isEmpty() ? List.of("") : given;
     } else if (words.accept("FILTER")) {
       filter = value(words, "FILTER");
+      if (isStrict) {
+        Condition.parse(filter);
+      }
     } else if (words.accept("LANGUAGE")) {
       language = Language.parse(words.next("LANGUAGE"), "Invalid language");
     } else if (words.accept("LANGUAGE_FIELD")) {
       languageField = value(words, "LANGUAGE_FIELD");
     } else if (words.accept("SCORE")) {
       score = ByteStrings.number(words.next("SCORE"));
-      if (!(score >= 0 && score <= 1)) {
-        throw new SearchException("Invalid score: it must be between 0 and 1");
-      }
 
     } else if (words.accept("SCORE_FIELD")) {
       scoreField = value(words, "SCORE_FIELD");

@@ -20,18 +20,21 @@ final class SchemaParser {
 
   private final Words words;
   private final boolean json;
+  private final boolean isStrict;
   private final Set<Flag> flags = EnumSet.noneOf(Flag.class);
   private double weight = 1;
   private String separator = "";
   private String phonetic = "";
 
-  private SchemaParser(Words words, boolean json) {
+  private SchemaParser(Words words, boolean json, boolean isStrict) {
+    this.isStrict = isStrict;
     this.words = words;
     this.json = json;
   }
 
   /** Returns the existing fields and those in the remaining words, by name. */
-  static Map<String, Field> parse(Words words, boolean json, List<Field> existing) {
+  static Map<String, Field> parse(
+      Words words, boolean json, List<Field> existing, boolean isStrict) {
     if (!words.hasNext()) {
       throw new SearchException("Fields arguments are missing");
     }
@@ -41,7 +44,7 @@ final class SchemaParser {
       if (fields.size() == IndexDefinition.FIELDS_MAX) {
         throw new SearchException("Schema is limited to " + fields.size() + " fields");
       }
-      Field field = new SchemaParser(words, json).field(fields.size());
+      Field field = new SchemaParser(words, json, isStrict).field(fields.size());
       if (fields.put(field.name(), field) != null) {
         throw new SearchException("Duplicate field in schema - " + field.name());
       }
@@ -115,9 +118,15 @@ final class SchemaParser {
       flag(Flag.UNF);
       return true;
     }
-    return flag(Flag.NOINDEX)
-        || (type == FieldType.TEXT && textOption())
-        || (type == FieldType.TAG && tagOption());
+    if (flag(Flag.NOINDEX)) {
+      return true;
+    }
+    boolean isFound =
+        (type == FieldType.TEXT && textOption()) || (type == FieldType.TAG && tagOption());
+    SearchException.refuse(
+        isStrict && isFound && (flags.contains(Flag.SORTABLE) || flags.contains(Flag.NOINDEX)),
+        "Invalid field type: SORTABLE and NOINDEX must be the last options of a field");
+    return isFound;
   }
 
   private boolean textOption() {

@@ -15,6 +15,12 @@ public final class SearchException extends RuntimeException {
     this.reply = reply;
   }
 
+  public static void refuse(boolean isWrong, String error) {
+    if (isWrong) {
+      throw new SearchException(error);
+    }
+  }
+
   /** The error of a result that does not fit into {@code maxBytes}. */
   public static SearchException tooLarge(long maxBytes) {
     return new SearchException(

@@ -14,6 +14,7 @@ final class VectorParser {
   private static final List<String> COMPRESSIONS =
       List.of("LVQ8", "LVQ4", "LVQ4x4", "LVQ4x8", "LeanVec4x8", "LeanVec8x8");
   private static final int BLOCK_SIZE = 1024;
+  private static final int LINKS_MAX = 1 << 20;
 
   private final Words words;
   private final String algorithm;
@@ -88,7 +89,7 @@ final class VectorParser {
     switch (takes(name) ? name : "") {
       case "TYPE" -> {
         type = oneOf(words, TYPES, option);
-        refuse(
+        SearchException.refuse(
             isVamana && !type.matches("FLOAT(16|32)"),
             "Not supported data type is given. Expected: FLOAT16, FLOAT32");
       }
@@ -105,8 +106,8 @@ final class VectorParser {
       case "DISTANCE_METRIC" -> metric = oneOf(words, METRICS, option);
       // Storage grows on demand, so these hints are only validated.
       case "INITIAL_CAP", "BLOCK_SIZE" -> words.nextLong(option, 0, Long.MAX_VALUE);
-      case "M" -> m = positive(option);
-      case "GRAPH_MAX_DEGREE" -> degree = positive(option);
+      case "M" -> m = links(option);
+      case "GRAPH_MAX_DEGREE" -> degree = links(option);
       case "EF_CONSTRUCTION", "CONSTRUCTION_WINDOW_SIZE" -> efConstruction = positive(option);
       case "EF_RUNTIME", "SEARCH_WINDOW_SIZE" ->
           efRuntime = Math.min(positive(option), VectorOptions.EF_MAX);
@@ -120,7 +121,7 @@ final class VectorParser {
       case "REDUCE" -> reducedDimension = positive(option);
       case "TRAINING_THRESHOLD" -> {
         trainingThreshold = positive(option);
-        refuse(
+        SearchException.refuse(
             trainingThreshold < BLOCK_SIZE,
             "Invalid TRAINING_THRESHOLD: cannot be lower than DEFAULT_BLOCK_SIZE (1024)");
       }
@@ -131,10 +132,10 @@ final class VectorParser {
   private VectorOptions.Vamana vamana() {
     boolean compresses = !compression.isEmpty();
     boolean reduces = compression.startsWith("LeanVec");
-    refuse(
+    SearchException.refuse(
         !compresses && trainingThreshold > 0,
         "TRAINING_THRESHOLD is irrelevant when compression was not requested");
-    refuse(
+    SearchException.refuse(
         !reduces && reducedDimension > 0,
         "REDUCE is irrelevant when compression is not of type LeanVec");
     return new VectorOptions.Vamana(
@@ -144,14 +145,16 @@ final class VectorParser {
         reduces && reducedDimension == 0 ? dimension / 2 : reducedDimension);
   }
 
-  private int positive(String option) {
-    return (int) Math.min(words.nextLong(option, 1, Long.MAX_VALUE), Integer.MAX_VALUE);
+  private int links(String option) {
+    int links = positive(option);
+    if (links > LINKS_MAX) {
+      throw Words.bad(option, "Vector index element size is limited to " + LINKS_MAX + " links");
+    }
+    return links;
   }
 
-  private static void refuse(boolean isWrong, String error) {
-    if (isWrong) {
-      throw new SearchException(error);
-    }
+  private int positive(String option) {
+    return (int) Math.min(words.nextLong(option, 1, Long.MAX_VALUE), Integer.MAX_VALUE);
   }
 
   private static String oneOf(Words words, List<String> choices, String option) {

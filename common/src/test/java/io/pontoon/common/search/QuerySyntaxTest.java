@@ -83,7 +83,7 @@ class QuerySyntaxTest {
   @Test
   void definitionsAreCheckedAndKeepTheirMeaning() {
     IndexDefinition altered =
-        INDEX.alter(List.of("SCHEMA", "ADD", "x", "AS", "y", "TAG", "SORTABLE"));
+        INDEX.alter(List.of("SCHEMA", "ADD", "x", "AS", "y", "TAG", "SORTABLE"), true);
     assertEquals(altered, IndexDefinition.parse(altered.words()));
     assertEquals("x", altered.field("y").identifier());
     assertRefused("Duplicate field in schema - t", "i SCHEMA t TEXT t TAG");
@@ -99,7 +99,7 @@ class QuerySyntaxTest {
   void fieldsMayBeNamedLikeOptionsAndTypes() {
     IndexDefinition index =
         define("i SCHEMA name TEXT SORTABLE weight NUMERIC SORTABLE text TEXT")
-            .alter(List.of("SCHEMA", "ADD", "nostem", "TAG"));
+            .alter(List.of("SCHEMA", "ADD", "nostem", "TAG"), true);
     assertEquals(
         List.of("name", "weight", "text", "nostem"),
         IndexDefinition.parse(index.words()).fields().stream().map(Field::name).toList());

@@ -2,6 +2,9 @@ package io.pontoon.node.command;
 
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.SearchKey;
+import io.pontoon.common.search.catalog.CatalogPatch;
+import io.pontoon.node.store.Keyspace;
+import io.pontoon.node.store.index.ValueType;
 import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
@@ -43,6 +46,38 @@ public final class IndexDefinitions {
           x.reply.ok();
         });
     binder.bind(table.internal("search_step"), x -> x.reply.ok());
+    binder.bind(table.internal("search_patch"), IndexDefinitions::patchKey);
+    binder.bind(table.internal("search_patch_copy"), x -> x.settings().indexes().patchCopy(x));
+  }
+
+  private static void patchKey(Execution x) {
+    long entry = x.find(0, ValueType.STRING);
+    if (entry == Execution.WRONG_TYPE) {
+      return;
+    }
+    byte[] old = new byte[entry == Keyspace.ABSENT ? 0 : x.keyspace.valueLength(entry)];
+    if (entry != Keyspace.ABSENT) {
+      x.keyspace.readValue(entry, 0, old, 0, old.length);
+    }
+    x.spend(Work.of(old.length, 0));
+    byte[] next = CatalogPatch.apply(x.args.bytes(1), old);
+    if (next == null) {
+      x.reply.error("TRYAGAIN the search catalog has changed meanwhile; not executed");
+    } else {
+      x.changes.put(0, next, 0, next.length, Keyspace.NO_EXPIRY);
+      x.reply.ok();
+    }
+  }
+
+  private void patchCopy(Execution x) {
+    byte[] patch = x.args.bytes(0);
+    x.spend(Work.of(catalog.length, 0));
+    byte[] next = CatalogPatch.apply(patch, catalog);
+    if (next != null) {
+      offer(next, x.args.count() > 1);
+    }
+    x.reply.integer(
+        next != null || SearchKey.revision(catalog) > SearchKey.revision(patch) ? 1 : 0);
   }
 
   public void onChange(Listener changed) {

@@ -18,6 +18,7 @@ import io.pontoon.common.command.wire.WriteNumber;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.ring.Database;
 import io.pontoon.common.script.Script;
+import io.pontoon.common.search.catalog.CatalogPatch;
 import io.pontoon.common.search.catalog.SearchCatalog;
 import io.pontoon.node.command.Replies;
 import io.pontoon.node.replica.batch.EncodedCommands;
@@ -137,6 +138,8 @@ final class RandomTraffic {
       case "upload" -> upload(row);
       case "run_upload" -> of(row, longs(recent(uploads)), longs(group.epoch));
       case "drop_upload" -> of(row, longs(recent(uploads)));
+      case "search_patch" -> of(row, anyKey(), emptyCatalog());
+      case "search_patch_copy" -> of(row, (Object) emptyCatalog());
       case "search_define" -> of(row, (Object) SearchCatalog.EMPTY.encode());
       case "trial" -> PartCommand.holding(row, NOTHING, List.of(), planned());
       default -> ofValuesAndMessages(row);
@@ -315,5 +318,9 @@ final class RandomTraffic {
       words.add(each instanceof byte[] raw ? raw : bytes(each.toString()));
     }
     return PartCommand.encode(row, words.toArray(byte[][]::new));
+  }
+
+  private static byte[] emptyCatalog() {
+    return CatalogPatch.between(SearchCatalog.EMPTY.encoded(), SearchCatalog.EMPTY.encoded());
   }
 }

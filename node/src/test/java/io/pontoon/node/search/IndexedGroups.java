@@ -35,6 +35,7 @@ final class IndexedGroups implements AutoCloseable {
   long slice = Budget.SLICE;
   int maxBytes = 16 << 20;
   boolean resp3;
+  boolean isStrict;
   boolean expectsOneGroup;
 
   /** Whether the last search would be repeated, because rows changed. */
@@ -150,7 +151,7 @@ final class IndexedGroups implements AutoCloseable {
 
   List<?> search(List<String> words) {
     SearchRequest request =
-        SearchRequest.parse(QuerySettings.addTo(words, settings), definition, 1);
+        SearchRequest.parse(QuerySettings.addTo(words, settings, isStrict), definition, 1);
     SearchRequest sent = SearchRequest.parse(request.words(), definition, 4);
     SearchRounds rounds = new SearchRounds(request, expectsOneGroup, maxBytes);
     for (byte[] round = rounds.next(); round != null; round = rounds.next()) {

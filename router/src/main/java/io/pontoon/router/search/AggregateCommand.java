@@ -80,7 +80,7 @@ final class AggregateCommand {
               call,
               aggregation::step,
               rows -> {
-                rows.warn(warnings);
+                rows.warn(call.withTimeoutWarning(warnings));
                 reply(rows, memory, then);
               });
         });

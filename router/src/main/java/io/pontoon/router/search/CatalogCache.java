@@ -18,12 +18,15 @@ import io.pontoon.router.transaction.TransactionLoop;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One loop's copy of the search catalog. It may be out of date: each command confirms it, a query
@@ -35,9 +38,11 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class CatalogCache {
   private static final long RESEND_NANOS = 1_000_000_000;
+  private static final long SOON_NANOS = 250_000_000;
 
   private final TransactionLoop loop;
   private final CommandSpec define;
+  private final CommandSpec patchCopy;
   private final CommandSpec get;
   private final Map<Long, IndexDefinition> parsed = new TreeMap<>();
 
@@ -55,6 +60,7 @@ final class CatalogCache {
   CatalogCache(CommandTable table, TransactionLoop loop) {
     this.loop = loop;
     this.get = table.find("get");
+    this.patchCopy = table.internal("search_patch_copy");
     this.define = table.internal("search_define");
   }
 
@@ -81,24 +87,71 @@ final class CatalogCache {
   /**
    * Takes a catalog that this loop has committed; {@code then} runs when the groups have it.
    *
+   * @param patch from the catalog before; null if the groups need it whole
    * @param creates whether it adds an index, and the client's reply waits for {@code then}
    */
-  void publish(SearchCatalog committed, boolean creates, Runnable then) {
+  void publish(SearchCatalog committed, byte @Nullable [] patch, boolean creates, Runnable then) {
     if (committed.revision() > current.revision()) {
       adopt(committed);
     }
     int[] groups = loop.clusterClient().table().groups();
-    Args copy = Args.of(List.of(committed.encode()));
     Runnable sent = new Countdown(groups.length + 1, then);
     for (int group : groups) {
       if (loop.clusterClient().leader(group) == 0) {
-        send(group, copy, () -> {});
+        update(group, committed, patch, false, () -> {});
         sent.run();
       } else {
-        send(group, creates ? Args.of(List.of(copy.bytes(0), new byte[0])) : copy, sent);
+        update(group, committed, patch, creates, sent);
       }
     }
     sent.run();
+  }
+
+  private void update(
+      int group, SearchCatalog committed, byte @Nullable [] patch, boolean creates, Runnable then) {
+    byte[] content = patch == null ? committed.encode() : patch;
+    Args args = Args.of(creates ? List.of(content, new byte[0]) : List.of(content));
+    // A query that overtakes the change must not cause a second, whole copy.
+    sentAt.put(group, loop.now());
+    if (patch == null) {
+      send(group, args, then);
+      return;
+    }
+    send(
+        group,
+        patchCopy,
+        args,
+        reply -> {
+          if (ReplyScan.isError(reply, 0)) {
+            missed.add(group);
+            then.run();
+          } else if (ReplyScan.number(reply, 0) == 0) {
+            update(group, committed, null, creates, then);
+          } else {
+            then.run();
+          }
+        });
+  }
+
+  /** Reads the catalog for a command that must also answer during an outage, and then gets none. */
+  void readSoon(Consumer<Optional<SearchCatalog>> then) {
+    AtomicBoolean isAnswered = new AtomicBoolean();
+    Consumer<Optional<SearchCatalog>> once =
+        catalog -> {
+          if (!isAnswered.getAndSet(true)) {
+            then.accept(catalog);
+          }
+        };
+    loop.later(SOON_NANOS, () -> once.accept(Optional.empty()));
+    send(
+        loop.clusterClient().table().groupOf(SearchKey.name()),
+        get,
+        SearchCall.keyAnd(),
+        reply ->
+            once.accept(
+                ReplyScan.isError(reply, 0)
+                    ? Optional.empty()
+                    : Optional.of(SearchCatalog.decode(SearchCall.bulk(reply)))));
   }
 
   /** A group's copy may be older than this one. */

@@ -1,9 +1,11 @@
 package io.pontoon.router.search;
 
 import io.pontoon.common.command.CommandErrors;
+import io.pontoon.common.command.SearchKey;
 import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.common.search.SearchException;
+import io.pontoon.common.search.catalog.CatalogPatch;
 import io.pontoon.common.search.catalog.IndexEntry;
 import io.pontoon.common.search.catalog.QueryStep;
 import io.pontoon.common.search.catalog.SearchCatalog;
@@ -28,6 +30,12 @@ final class CatalogChange implements Procedure {
   /** What the latest run has written. */
   private @Nullable SearchCatalog written;
 
+  /** How that differs from the catalog before; null below cluster version 9. */
+  private byte @Nullable [] patch;
+
+  /** A repeated run does not trust the loop's copy, which may be why the first has failed. */
+  private boolean hasRun;
+
   private boolean creates;
 
   private CatalogChange(
@@ -51,7 +59,8 @@ final class CatalogChange implements Procedure {
           if (isPart || procedure.written == null || ReplyScan.isError(reply, 0)) {
             then.accept(reply);
           } else {
-            context.catalog.publish(procedure.written, procedure.creates, () -> then.accept(reply));
+            context.catalog.publish(
+                procedure.written, procedure.patch, procedure.creates, () -> then.accept(reply));
           }
         });
   }
@@ -82,17 +91,37 @@ final class CatalogChange implements Procedure {
   @Override
   public void run(Planner planner, Consumer<byte[]> result) {
     written = null;
+    if (hasRun || publishesAtCommit) {
+      read(planner, result);
+      return;
+    }
+    hasRun = true;
+    planner.call(
+        context.table.find("getrange"),
+        0,
+        SearchCall.revisionRange(),
+        true,
+        reply -> {
+          SearchCatalog cached = context.catalog.current();
+          if (SearchKey.revision(SearchCall.bulk(reply)) == cached.revision()) {
+            write(planner, cached, result);
+          } else {
+            read(planner, result);
+          }
+        });
+  }
+
+  private void read(Planner planner, Consumer<byte[]> result) {
     planner.call(
         context.table.find("get"),
         0,
         SearchCall.keyAnd(),
         true,
-        reply -> write(planner, SearchCall.bulk(reply), result));
+        reply -> write(planner, SearchCatalog.decode(SearchCall.bulk(reply)), result));
   }
 
-  private void write(Planner planner, byte[] old, Consumer<byte[]> result) {
+  private void write(Planner planner, SearchCatalog before, Consumer<byte[]> result) {
     RespWriter out = new RespWriter(64);
-    SearchCatalog before = SearchCatalog.decode(old);
     SearchCatalog changed = before;
     try {
       changed = checked(change.apply(before));
@@ -105,23 +134,35 @@ final class CatalogChange implements Procedure {
       return;
     }
     SearchCatalog next = changed.next(context.unixMillis());
-    byte[] value = next.encode();
-    boolean grows = value.length > old.length;
+    SearchCatalog.Encoded old = before.encoded();
+    SearchCatalog.Encoded value = next.encoded();
+    if (value.bytes().length > SearchCatalog.BYTES_MAX) {
+      result.accept(Failure.of(tooLarge(next)).reply());
+      return;
+    }
+    boolean grows = value.bytes().length > old.bytes().length;
     if (grows && planner.isOverMemory()) {
       result.accept(Failure.of(CommandErrors.OUT_OF_MEMORY).reply());
       return;
     }
     written = next;
+    patch = context.hasFeatures() ? CatalogPatch.between(old, value) : null;
     creates = next.indexes().size() > before.indexes().size();
     if (publishesAtCommit) {
       long transaction = planner.transaction();
       context.defining.add(transaction);
       planner.afterAbort(() -> context.defining.remove(transaction));
       planner.afterCommit(() -> context.defining.remove(transaction));
-      planner.afterCommit(() -> context.catalog.publish(next, false, () -> {}));
+      planner.afterCommit(() -> context.catalog.publish(next, patch, false, () -> {}));
     }
     int flags = grows ? 0 : CommandCodec.ALLOW_OOM;
-    planner.call(context.table.find("set"), flags, SearchCall.keyAnd(value), false, result);
+    if (patch == null) {
+      planner.call(
+          context.table.find("set"), flags, SearchCall.keyAnd(value.bytes()), false, result);
+    } else {
+      planner.call(
+          context.table.internal("search_patch"), flags, SearchCall.keyAnd(patch), false, result);
+    }
   }
 
   private static SearchCatalog checked(SearchCatalog catalog) {
@@ -137,12 +178,12 @@ final class CatalogChange implements Procedure {
               + SearchCatalog.DICTIONARIES_MAX
               + " dictionaries; empty one first");
     }
-    if (catalog.encode().length > SearchCatalog.BYTES_MAX) {
-      throw new SearchException(
-          "ERR the definitions and aliases of all indexes would exceed 4 MiB"
-              + (catalog.lists().isEmpty() ? "" : ", with synonyms and dictionaries")
-              + "; drop some first");
-    }
     return catalog;
+  }
+
+  private static String tooLarge(SearchCatalog catalog) {
+    return "ERR the definitions and aliases of all indexes would exceed 4 MiB"
+        + (catalog.lists().isEmpty() ? "" : ", with synonyms and dictionaries")
+        + "; drop some first";
   }
 }

@@ -53,16 +53,20 @@ public final class ConfigCommand {
 
   /** The handler that gives these options as CONFIG GET does. */
   public static SearchCommand configGet(List<SearchSetting> settings) {
-    return call -> {
-      RespWriter out = call.writer();
-      out.map(settings.size());
-      for (SearchSetting setting : settings) {
-        String value = call.setting(setting, call.catalog());
-        out.bulk(setting.configName());
-        out.bulk(CONFIG_WORDS.getOrDefault(value, value));
-      }
-      call.reply(out);
-    };
+    return call ->
+        call.reply(values(call.context(), settings, call.catalog(), call.caller().resp3()));
+  }
+
+  static RespWriter values(
+      SearchContext context, List<SearchSetting> settings, SearchCatalog catalog, boolean resp3) {
+    RespWriter out = new RespWriter(256).protocol(resp3);
+    out.map(settings.size());
+    for (SearchSetting setting : settings) {
+      String value = context.setting(setting, catalog);
+      out.bulk(setting.configName());
+      out.bulk(CONFIG_WORDS.getOrDefault(value, value));
+    }
+    return out;
   }
 
   /** CONFIG SET with options of search only. */
@@ -129,7 +133,7 @@ public final class ConfigCommand {
             }
             List.of("Description", setting.description(), "Value").forEach(out::simple);
           }
-          out.bulk(call.setting(setting, call.catalog()));
+          out.bulk(call.context().setting(setting, call.catalog()));
         });
     call.reply(out);
   }
@@ -140,7 +144,7 @@ public final class ConfigCommand {
           SearchCatalog catalog = before;
           for (Map.Entry<SearchSetting, String> each : values.entrySet()) {
             SearchSetting setting = each.getKey();
-            if (!call.setting(setting, before).equals(each.getValue())) {
+            if (!call.context().setting(setting, before).equals(each.getValue())) {
               if (setting != SearchSetting.DEFAULT_DIALECT && setting != SearchSetting.TIMEOUT) {
                 call.context().requireFeatures(setting.name());
               }

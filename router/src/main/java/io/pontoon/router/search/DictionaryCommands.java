@@ -71,7 +71,7 @@ final class DictionaryCommands {
     SortedWords words = find(call, call.catalog(), call.words().getFirst()).words();
     Iterator<String> rest = words.after("").iterator();
     RespWriter out = call.writer();
-    out.set((int) words.packed().chars().filter(c -> c == 0).count());
+    out.set(words.count(""));
     call.inSlices(
         () -> {
           for (int left = SLICE_WORDS; left > 0 && rest.hasNext(); left--) {

@@ -1,6 +1,7 @@
 package io.pontoon.router.search;
 
 import io.pontoon.common.resp.RespWriter;
+import io.pontoon.common.search.SearchException;
 import io.pontoon.common.search.aggregate.AggregateRequest;
 import io.pontoon.common.search.aggregate.HybridFusion;
 import io.pontoon.common.search.aggregate.HybridFusion.Ranking;
@@ -11,7 +12,10 @@ import io.pontoon.common.search.catalog.QueryKind;
 import io.pontoon.common.search.row.MemoryAccount;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 
@@ -25,8 +29,13 @@ final class HybridCommand {
   private final long began;
   private final List<String> warnings = new ArrayList<>();
 
-  private HybridCommand(SearchCall call) {
-    List<String> words = call.words();
+  private final Map<String, PreparedQuery> subqueries = new TreeMap<>();
+  private Consumer<RespWriter> replying;
+
+  /** {@code words}: the index's name and the arguments behind it. */
+  HybridCommand(SearchCall call, List<String> words) {
+    call.generatesQueries();
+    this.replying = call::reply;
     this.call = call;
     this.began = call.now();
     this.index = call.index(words.getFirst());
@@ -37,7 +46,14 @@ final class HybridCommand {
   }
 
   static void run(SearchCall call) {
-    new HybridCommand(call).start();
+    new HybridCommand(call, call.words()).start();
+  }
+
+  /** Runs it, and passes on its subqueries by their keywords, and its reply. */
+  void profile(BiConsumer<Map<String, PreparedQuery>, RespWriter> then) {
+    SearchException.refuse(request.cursor() != null, ProfileCommand.NO_CURSOR);
+    replying = out -> then.accept(subqueries, out);
+    start();
   }
 
   private void start() {
@@ -54,13 +70,15 @@ final class HybridCommand {
         AggregateRequest.parse(words, index.definition(), call.defaultDialect());
     parsed.query().checkFormat(call.caller().resp3());
     call.timeout(parsed.query().timeoutMillis());
-    new PreparedQuery(call, index, QueryKind.AGGREGATE, words, parsed.query())
-        .gather(
-            (parts, its) -> {
-              warnings.addAll(0, its.stream().map(each -> each + " (" + clause + ")").toList());
-              parts.forEach(part -> memory.add(part.length));
-              then.accept(new Ranking(parsed, List.copyOf(parts)));
-            });
+    PreparedQuery query =
+        new PreparedQuery(call, index, QueryKind.AGGREGATE, words, parsed.query());
+    subqueries.put(clause, query);
+    query.gather(
+        (parts, its) -> {
+          warnings.addAll(0, its.stream().map(each -> each + " (" + clause + ")").toList());
+          parts.forEach(part -> memory.add(part.length));
+          then.accept(new Ranking(parsed, List.copyOf(parts)));
+        });
   }
 
   private void finish(Ranking text, Ranking vector) {
@@ -80,7 +98,7 @@ final class HybridCommand {
   private void reply(ResultRows rows) {
     HybridReply reply = new HybridReply(rows, warnings, call.writer(), memory);
     AggregateCommand.<RespWriter>inSlices(
-        call, budget -> reply.step(budget, call.now() - began), call::reply);
+        call, budget -> reply.step(budget, call.now() - began), replying);
   }
 
   private void replyWithCursors(ResultRows text, ResultRows vector) {

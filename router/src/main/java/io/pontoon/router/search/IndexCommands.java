@@ -14,7 +14,9 @@ import org.jspecify.annotations.NullMarked;
 /** The commands that create, change, name and drop indexes. */
 @NullMarked
 final class IndexCommands {
-  private static final String EXISTS = "Index already exists";
+  static final String EXISTS = "Index already exists";
+  static final String ALIAS_EXISTS = "Alias already exists";
+  static final String NO_ALIAS = "Alias does not exist";
 
   /** For so long after its creation an index that has never been complete may answer partially. */
   private static final long NEW_MILLIS = 15 * 60_000;
@@ -35,7 +37,8 @@ final class IndexCommands {
       call.checkAccess(IndexDefinition.parse(words), false);
     }
     refuseTaken(call, call.catalog(), words.getFirst());
-    IndexDefinition definition = IndexDefinition.parse(words, call.catalog().settings());
+    IndexDefinition definition =
+        IndexDefinition.parse(words, call.catalog().settings(), call.isStrict());
     // The expiry of a TEMPORARY index deletes its keys.
     call.checkAccess(definition, definition.idleSeconds() > 0);
     IndexEntry entry = entry(call, definition, List.of(), call.context().unixMillis() + NEW_MILLIS);
@@ -81,7 +84,8 @@ final class IndexCommands {
   private static KnownIndex altered(SearchCall call, SearchCatalog catalog) {
     List<String> words = call.words();
     KnownIndex old = call.index(catalog, words.getFirst(), SearchCall.UNKNOWN_INDEX);
-    IndexDefinition definition = old.definition().alter(words.subList(1, words.size()));
+    IndexDefinition definition =
+        old.definition().alter(words.subList(1, words.size()), call.isStrict());
     return new KnownIndex(
         entry(call, definition, old.entry().aliases(), old.entry().partialUntil()), definition);
   }
@@ -153,7 +157,7 @@ final class IndexCommands {
         catalog -> {
           SearchCatalog next = withoutAlias(call, catalog);
           if (next.equals(catalog)) {
-            throw new SearchException("Alias does not exist");
+            throw new SearchException(NO_ALIAS);
           }
           return next;
         });
@@ -168,7 +172,7 @@ final class IndexCommands {
       throw new SearchException(missing);
     }
     if (catalog.aliased(call.keyspace(), alias) != null) {
-      throw new SearchException("Alias already exists");
+      throw new SearchException(ALIAS_EXISTS);
     }
     if (catalog.named(call.keyspace(), alias) != null) {
       throw new SearchException("Alias conflicts with an existing index name");

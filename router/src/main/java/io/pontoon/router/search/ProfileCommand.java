@@ -7,10 +7,13 @@ import io.pontoon.common.search.SearchSetting;
 import io.pontoon.common.search.Words;
 import io.pontoon.common.search.result.ClauseProfile;
 import io.pontoon.common.search.result.Survey;
+import io.pontoon.router.cluster.reply.ReplyScan;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -19,6 +22,8 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class ProfileCommand {
+  static final String NO_CURSOR = "FT.PROFILE does not support cursor";
+
   private final SearchCall call;
   private final long began;
 
@@ -32,8 +37,9 @@ final class ProfileCommand {
     Words words = new Words(all);
     List<String> arguments = new ArrayList<>(List.of(words.next()));
     boolean searches = words.accept("SEARCH");
-    if (!searches && !words.accept("AGGREGATE")) {
-      throw new SearchException("No `SEARCH` or `AGGREGATE` provided");
+    boolean isHybrid = !searches && words.accept("HYBRID");
+    if (!searches && !isHybrid && !words.accept("AGGREGATE")) {
+      throw new SearchException("No `SEARCH` or `AGGREGATE` provided, nor `HYBRID`");
     }
     words.accept("LIMITED"); // The terms of a pattern are always only counted.
     if (!words.accept("QUERY") || !words.hasNext()) {
@@ -42,39 +48,50 @@ final class ProfileCommand {
     arguments.addAll(all.subList(words.position(), all.size()));
     ProfileCommand profile = new ProfileCommand(call);
     if (searches) {
-      QueryCommands.search(call, arguments, profile::count);
-      return;
+      QueryCommands.search(call, arguments, profile::reply);
+    } else if (isHybrid) {
+      new HybridCommand(call, arguments).profile(profile::replyToHybrid);
+    } else {
+      AggregateCommand aggregation = new AggregateCommand(call, arguments);
+      SearchException.refuse(aggregation.hasCursor(), NO_CURSOR);
+      aggregation.start(result -> profile.reply(aggregation.query(), result));
     }
-    AggregateCommand aggregation = new AggregateCommand(call, arguments);
-    if (aggregation.hasCursor()) {
-      throw new SearchException("FT.PROFILE does not support cursor");
-    }
-    aggregation.start(result -> profile.count(aggregation.query(), result));
   }
 
-  private void count(PreparedQuery query, RespWriter result) {
-    Map<String, Object> shard = new LinkedHashMap<>();
-    if (SearchSetting._PRINT_PROFILE_CLOCK.value(call.catalog().settings()).equals("true")) {
-      shard.put("Total profile time", (call.now() - began) / 1e6);
-    }
+  private Map<String, Object> elapsed() {
+    boolean showsTime =
+        SearchSetting._PRINT_PROFILE_CLOCK.value(call.catalog().settings()).equals("true");
+    return showsTime ? Map.of("Total profile time", (call.now() - began) / 1e6) : Map.of();
+  }
+
+  /**
+   * Passes on the profile of a query that has run, which begins with the entries of {@code head}.
+   */
+  private void count(
+      PreparedQuery query, Map<String, Object> head, Consumer<Map<String, Object>> then) {
+    Map<String, Object> shard = new LinkedHashMap<>(head);
+    List<String> late = call.withTimeoutWarning(List.of());
     call.timeout(0); // TIMEOUT limits the query, and not the counting behind it.
     query.withStatistics(
         statistics -> {
-          List<String> warnings = statistics.warnings(query.query());
+          List<String> warnings = new ArrayList<>(late);
+          warnings.addAll(statistics.warnings(query.query()));
           shard.put("Warning", warnings.isEmpty() ? List.of("None") : warnings);
           query.survey(
               Survey.COUNTS,
               statistics,
-              answers ->
-                  reply(result, shard, new ClauseProfile(query.query(), statistics, answers)));
+              answers -> {
+                ClauseProfile clauses = new ClauseProfile(query.query(), statistics, answers);
+                shard.put("Iterators profile", clauses.describe());
+                shard.put(
+                    "Result processors profile",
+                    List.of(pairs("Type", "Index", "Results processed", clauses.matches())));
+                then.accept(shard);
+              });
         });
   }
 
-  private void reply(RespWriter result, Map<String, Object> shard, ClauseProfile clauses) {
-    shard.put("Iterators profile", clauses.describe());
-    shard.put(
-        "Result processors profile",
-        List.of(pairs("Type", "Index", "Results processed", clauses.matches())));
+  private void reply(PreparedQuery query, RespWriter result) {
     RespWriter out = call.writer();
     if (out.resp3()) {
       out.map(2);
@@ -83,10 +100,36 @@ final class ProfileCommand {
       out.array(2);
     }
     out.raw(result.array(), 0, result.length());
+    count(query, elapsed(), shard -> finish(out, shard, Map.of()));
+  }
+
+  /** Here the profile is one more entry of the reply itself. */
+  private void replyToHybrid(Map<String, PreparedQuery> queries, RespWriter result) {
+    RespWriter out = call.writer();
+    int size = (int) ReplyScan.number(result.array(), 0) + 1;
+    if (out.resp3()) {
+      out.map(size);
+    } else {
+      out.array(size);
+    }
+    int first = ReplyScan.afterLine(result.array(), 0);
+    out.raw(result.array(), first, result.length() - first);
+    Map<String, Object> elapsed = elapsed();
+    count(
+        Objects.requireNonNull(queries.get("SEARCH")),
+        Map.of(),
+        text ->
+            count(
+                Objects.requireNonNull(queries.get("VSIM")),
+                Map.of(),
+                vector -> finish(out, pairs("SEARCH", text, "VSIM", vector), elapsed)));
+  }
+
+  private void finish(RespWriter out, Map<String, Object> shard, Map<String, Object> coordinator) {
     if (out.resp3()) {
       out.simple("Profile");
     }
-    NestedReply.write(pairs("Shards", List.of(shard), "Coordinator", Map.of()), out);
+    NestedReply.write(pairs("Shards", List.of(shard), "Coordinator", coordinator), out);
     call.reply(out);
   }
 

@@ -86,6 +86,7 @@ final class QueryCommands {
         nextRound();
       } else {
         RespWriter out = call.writer();
+        rounds.warn(call::withTimeoutWarning);
         call.inSlices(() -> rounds.reply(out), () -> then.accept(out));
       }
     }

@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -66,6 +67,8 @@ public final class SearchCall {
   private boolean isConfirmed;
 
   private long timeoutNanos;
+  private long warnAfterNanos;
+  private boolean hasGeneratedQueries;
 
   /** A group that was unavailable for a while, and so is to blame for a timeout; 0 for none. */
   private int lateGroup;
@@ -192,10 +195,21 @@ public final class SearchCall {
     return port.transaction() != QueryStep.NO_TRANSACTION;
   }
 
-  /** An option's value. Under Redis 7.4 a query fails at its timeout by default, as in 0.5.0. */
-  String setting(SearchSetting option, SearchCatalog in) {
-    boolean returns = option == SearchSetting.ON_TIMEOUT && context.announcesRedis8();
-    return in.settings().getOrDefault(option.name(), returns ? "return" : option.initial());
+  /** See {@link QuerySettings#isStrict}. */
+  boolean isStrict() {
+    return !hasGeneratedQueries && context.announcesRedis8();
+  }
+
+  /** The command has checked its own arguments, and derives queries that need the lenient rules. */
+  void generatesQueries() {
+    hasGeneratedQueries = true;
+  }
+
+  /** Adds Redis's warning if the query has outlasted its TIMEOUT; its result is still complete. */
+  List<String> withTimeoutWarning(List<String> warnings) {
+    return warnAfterNanos > 0 && now() - began > warnAfterNanos
+        ? Stream.concat(Stream.of("Timeout limit was reached"), warnings.stream()).toList()
+        : warnings;
   }
 
   public int defaultDialect() {
@@ -206,8 +220,9 @@ public final class SearchCall {
   public void timeout(long millis) {
     long chosen = millis > 0 ? millis : SearchSetting.TIMEOUT.number(catalog.settings());
     timeoutNanos = Math.min(chosen, TIMEOUT_MILLIS_MAX) * 1_000_000;
-    if (hasTimeout() && !setting(SearchSetting.ON_TIMEOUT, catalog).equals("fail")) {
+    if (hasTimeout() && !context.setting(SearchSetting.ON_TIMEOUT, catalog).equals("fail")) {
       // The client wants rows and no error. A result is never partial, so the query goes on.
+      warnAfterNanos = timeoutNanos;
       timeoutNanos = Math.max(timeoutNanos, context.loop.clusterClient().deadline());
     }
   }
@@ -334,10 +349,9 @@ public final class SearchCall {
       guarded(then);
       return;
     }
-    Args header = keyAnd(bytes("0"), bytes(Integer.toString(Long.BYTES - 1)));
     execute(
         "getrange",
-        header,
+        revisionRange(),
         reply -> {
           isConfirmed = SearchKey.revision(bulk(reply)) == catalog.revision();
           if (isConfirmed) {
@@ -529,6 +543,11 @@ public final class SearchCall {
 
   SearchPort port() {
     return port;
+  }
+
+  /** The arguments of the GETRANGE that reads the catalog's revision. */
+  static Args revisionRange() {
+    return keyAnd(bytes("0"), bytes(Integer.toString(Long.BYTES - 1)));
   }
 
   static Args keyAnd(byte[]... more) {

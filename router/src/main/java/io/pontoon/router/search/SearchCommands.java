@@ -2,6 +2,10 @@ package io.pontoon.router.search;
 
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.resp.Args;
+import io.pontoon.common.search.ByteStrings;
+import io.pontoon.common.search.SearchSetting;
+import io.pontoon.common.search.catalog.SearchCatalog;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -13,6 +17,9 @@ public final class SearchCommands {
   private final SearchContext context;
   private final Map<Integer, SearchCommand> handlers = new TreeMap<>();
 
+  /** The start of the error that an idempotent command replaces by OK, by the command's ID. */
+  private final Map<Integer, String> harmless = new TreeMap<>();
+
   public SearchCommands(SearchContext context) {
     this.context = context;
     bind("ft.create", IndexCommands::create);
@@ -22,6 +29,12 @@ public final class SearchCommands {
     bind("ft.aliasadd", IndexCommands::addAlias);
     bind("ft.aliasupdate", IndexCommands::updateAlias);
     bind("ft.aliasdel", IndexCommands::deleteAlias);
+    bindIdempotent("ft._createifnx", IndexCommands::create, IndexCommands.EXISTS);
+    bindIdempotent("ft._alterifnx", IndexCommands::alter, "Duplicate field in schema");
+    bindIdempotent("ft._dropindexifx", IndexCommands::dropIndex, SearchCall.UNKNOWN_INDEX);
+    bindIdempotent("ft._dropifx", IndexCommands::drop, SearchCall.UNKNOWN_INDEX);
+    bindIdempotent("ft._aliasaddifnx", IndexCommands::addAlias, IndexCommands.ALIAS_EXISTS);
+    bindIdempotent("ft._aliasdelifx", IndexCommands::deleteAlias, IndexCommands.NO_ALIAS);
     bind("ft._list", IndexCommands::list);
     bind("ft.info", InfoCommand::run);
     bind("ft.search", QueryCommands::search);
@@ -41,6 +54,11 @@ public final class SearchCommands {
     bind("ft.config", ConfigCommand::run);
   }
 
+  private void bindIdempotent(String name, SearchCommand handler, String error) {
+    bind(name, handler);
+    harmless.put(context.table.find(name).id(), "-" + error);
+  }
+
   private void bind(String name, SearchCommand handler) {
     handlers.put(context.table.find(name).id(), handler);
   }
@@ -53,7 +71,18 @@ public final class SearchCommands {
     SearchCommand handler =
         handlers.getOrDefault(
             spec.id(), call -> call.fail("ERR " + spec.title() + " is not supported"));
-    run(port, caller, spec, args, handler, done);
+    String error = harmless.get(spec.id());
+    run(
+        port,
+        caller,
+        spec,
+        args,
+        handler,
+        reply ->
+            done.accept(
+                error != null && ByteStrings.of(reply).startsWith(error)
+                    ? ByteStrings.bytes("+OK\r\n")
+                    : reply));
   }
 
   /** The same with a handler for a command of another kind. */
@@ -65,6 +94,19 @@ public final class SearchCommands {
       SearchCommand handler,
       Consumer<byte[]> done) {
     new SearchCall(context, port, caller, spec, args, handler, done).start();
+  }
+
+  /** Passes on the options of search as CONFIG GET gives them; none if they cannot be read soon. */
+  public void options(List<SearchSetting> wanted, boolean resp3, Consumer<byte[]> then) {
+    context.catalog.readSoon(
+        catalog ->
+            then.accept(
+                ConfigCommand.values(
+                        context,
+                        catalog.isEmpty() ? List.of() : wanted,
+                        catalog.orElse(SearchCatalog.EMPTY),
+                        resp3)
+                    .toBytes()));
   }
 
   /** Every 100 ms. */

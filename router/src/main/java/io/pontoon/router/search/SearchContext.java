@@ -5,6 +5,8 @@ import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.RedisVersion;
 import io.pontoon.common.env.Randomness;
 import io.pontoon.common.search.SearchException;
+import io.pontoon.common.search.SearchSetting;
+import io.pontoon.common.search.catalog.SearchCatalog;
 import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.router.cluster.group.RouteTable;
 import io.pontoon.router.transaction.TransactionLoop;
@@ -77,6 +79,12 @@ public final class SearchContext {
 
   boolean announcesRedis8() {
     return RedisVersion.of(loop.clusterClient().table().map().settings()) == RedisVersion.V8_8;
+  }
+
+  /** An option's value. Under Redis 7.4 a query fails at its timeout by default, as in 0.5.0. */
+  String setting(SearchSetting option, SearchCatalog in) {
+    boolean returns = option == SearchSetting.ON_TIMEOUT && announcesRedis8();
+    return in.settings().getOrDefault(option.name(), returns ? "return" : option.initial());
   }
 
   void requireFeatures(String what) {

@@ -83,7 +83,7 @@ final class SynonymCommands {
       SearchCall call, KnownIndex index, List<String> given, Function<List<String>, Query> parsed) {
     List<String> words =
         call.context().hasFeatures()
-            ? QuerySettings.addTo(given, call.catalog().settings())
+            ? QuerySettings.addTo(given, call.catalog().settings(), call.isStrict())
             : given;
     SortedWords stored = call.catalog().synonyms(index.entry()).words();
     if (stored.isEmpty()) {

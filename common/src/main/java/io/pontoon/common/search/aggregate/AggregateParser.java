@@ -26,6 +26,7 @@ final class AggregateParser {
   private static final int SORT_KEYS_MAX = 8;
   private static final int OFFSET_MAX = 1_000_000;
   private static final int CURSOR_COUNT = 1000;
+  private static final long STRICT_COUNT_MAX = 1L << 31;
 
   /** As in Redis, SORTBY without MAX or LIMIT keeps this many rows. */
   private static final int SORTED_ROWS = 10;
@@ -45,6 +46,7 @@ final class AggregateParser {
   private @Nullable Arrangement arrangement;
   private AggregateRequest.@Nullable CursorOptions cursor;
   private boolean addsScores;
+  private boolean asksForCount;
   private boolean hasContent = true;
   private boolean hasSortKeys;
   private boolean readsTerms;
@@ -66,6 +68,11 @@ final class AggregateParser {
         checkSize();
       }
     }
+    options
+        .settings()
+        .refuseIfStrict(
+            asksForCount && cursor != null,
+            "FT.AGGREGATE does not support using WITHCOUNT and WITHCURSOR together");
     Query query = options.parse(text, definition, addsScores || readsTerms);
     Planner planner = new Planner(definition, query, addsScores);
     steps.forEach(step -> step.accept(planner));
@@ -102,7 +109,8 @@ final class AggregateParser {
       case "NOCONTENT" -> hasContent = false;
       case "WITHSORTKEYS" -> hasSortKeys = true;
       case "ADDSCORES" -> addsScores = true;
-      case "WITHCOUNT", "WITHOUTCOUNT" -> {} // The count is always exact.
+      case "WITHCOUNT" -> asksForCount = true;
+      case "WITHOUTCOUNT" -> asksForCount = false; // The count is always exact.
       case "RETURN", "SUMMARIZE", "HIGHLIGHT", "WITHSCORES" ->
           throw new SearchException(
               keyword.toUpperCase(Locale.ROOT) + " is not supported on FT.AGGREGATE");
@@ -232,6 +240,9 @@ final class AggregateParser {
     if (most < Integer.MAX_VALUE && count > most) {
       throw new SearchException("LIMIT exceeds maximum of " + most);
     }
+    options
+        .settings()
+        .refuseIfStrict(count > STRICT_COUNT_MAX, "LIMIT exceeds maximum of " + STRICT_COUNT_MAX);
     if (offset > OFFSET_MAX) {
       throw new SearchException("OFFSET exceeds maximum of " + OFFSET_MAX);
     }

@@ -19,6 +19,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
@@ -47,6 +49,7 @@ final class Planner {
   /** The columns with lower-cased values, which a later LOAD replaces. */
   private final BitSet normalized = new BitSet();
 
+  private final Set<String> loadedPaths = new TreeSet<>();
   private Map<String, Integer> columns = new LinkedHashMap<>();
   private long work = STEP_WORK;
   private int width;
@@ -77,6 +80,7 @@ final class Planner {
 
   void load(String path, String name) {
     checkDocuments();
+    loadedPaths.add(path);
     Integer present = columns.get(name);
     if (present == null || normalized.get(present)) {
       columns.put(
@@ -165,10 +169,26 @@ final class Planner {
         text,
         name -> {
           if (!name.equals(ExpressionParser.MATCHED_TERMS)) {
-            return column(name, "Property `%s` not loaded nor in pipeline");
+            return operand(name);
           }
           return grouped ? width++ : read(addLoad(Planner::matchedTerms));
         });
+  }
+
+  /** The column that an expression reads. Redis does not load a field for that by itself. */
+  private int operand(String name) {
+    String unknown = "Property `%s` not loaded nor in pipeline";
+    Field field = definition.field(name);
+    boolean needsLoad =
+        field != null
+            && !field.has(Field.Flag.SORTABLE)
+            && !columns.containsKey(name)
+            && allFieldsColumn < 0
+            && !loadedPaths.contains(field.identifier());
+    if (needsLoad && query.settings().isStrict()) {
+      throw new SearchException(unknown.formatted(name));
+    }
+    return column(name, unknown);
   }
 
   /** The column of a property. A field of the schema is loaded when a step first names it. */

@@ -5,7 +5,9 @@ import io.pontoon.common.codec.ByteWriter;
 import io.pontoon.common.command.SearchKey;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -62,7 +64,18 @@ public record SearchCatalog(
         SearchKey.revision(value), settings, List.copyOf(indexes), List.copyOf(lists));
   }
 
+  /** Where an index or list is in the encoded value, and where the words of a list begin. */
+  record Span(int start, int words, int end) {}
+
+  /** The value, with the spans in their order and under keys that outlast changes. */
+  @SuppressWarnings("ArrayRecordComponent") // These records are never compared.
+  public record Encoded(byte[] bytes, Map<Object, Span> spans) {}
+
   public byte[] encode() {
+    return encoded().bytes();
+  }
+
+  public Encoded encoded() {
     ByteWriter to = new ByteWriter(1024);
     to.extend(SearchKey.HEADER);
     settings.forEach(
@@ -71,9 +84,20 @@ public record SearchCatalog(
           to.putText(value);
         });
     ByteBuffer.wrap(to.array()).putLong(revision).putInt(to.length() - SearchKey.HEADER);
-    indexes.forEach(index -> index.write(to));
-    lists.forEach(list -> list.write(to));
-    return to.toBytes();
+    Map<Object, Span> spans = new LinkedHashMap<>();
+    for (IndexEntry index : indexes) {
+      int start = to.length();
+      index.write(to);
+      spans.put(index.id(), new Span(start, to.length(), to.length()));
+    }
+    for (WordList list : lists) {
+      int start = to.length();
+      list.write(to);
+      spans.put(
+          list.withWords(SortedWords.EMPTY),
+          new Span(start, to.length() - list.words().packed().length(), to.length()));
+    }
+    return new Encoded(to.toBytes(), spans);
   }
 
   /** The index with this name, or else with this alias. */

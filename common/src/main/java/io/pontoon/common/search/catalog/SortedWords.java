@@ -39,6 +39,16 @@ public record SortedWords(String packed) {
         .map(at -> packed.substring(at + prefix.length(), packed.indexOf(END, at)));
   }
 
+  /** The number of words with a prefix. */
+  public int count(String prefix) {
+    int count = 0;
+    int end = seek(prefix + Character.MAX_VALUE);
+    for (int at = seek(prefix); at < end; at = packed.indexOf(END, at) + 1) {
+      count++;
+    }
+    return count;
+  }
+
   /** The same set, in which these words are present or absent. */
   public SortedWords with(SortedSet<String> words, boolean present) {
     StringBuilder changed = new StringBuilder(packed.length());

@@ -21,6 +21,7 @@ public record Synonyms(SortedWords words) {
   private static final char SEPARATOR = 0xff;
 
   private static final int WORD_MAX = 4096;
+  private static final int GROUPS_OF_TERM_MAX = 4096;
 
   public record Member(String term, String group) {}
 
@@ -33,7 +34,12 @@ public record Synonyms(SortedWords words) {
     SortedSet<String> added = new TreeSet<>();
     for (String given : terms) {
       String term = ByteStrings.lowerCase(checked(given));
-      added.add(BY_TERM + term + SEPARATOR + group);
+      String groups = BY_TERM + term + SEPARATOR;
+      SearchException.refuse(
+          added.add(groups + group)
+              && !words.contains(groups + group)
+              && words.count(groups) >= GROUPS_OF_TERM_MAX,
+          "Maximum group IDs per term limit reached");
       added.add(BY_GROUP + group + SEPARATOR + term);
     }
     return new Synonyms(words.with(added, true));

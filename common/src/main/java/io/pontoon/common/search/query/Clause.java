@@ -92,6 +92,13 @@ public final class Clause {
         });
   }
 
+  /** Lets terms count in all fields, unless the clause names none that exists. */
+  void unrestrict() {
+    if (fields != null && !fields.isEmpty()) {
+      fields = null;
+    }
+  }
+
   /** Whether this clause or one below it asks for a ranking: it is optional or has a weight. */
   boolean boosts() {
     return weight != 1

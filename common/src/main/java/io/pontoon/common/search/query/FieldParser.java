@@ -71,14 +71,22 @@ final class FieldParser {
         return shape(name, relation);
       }
     }
+    boolean hasLowerParameter = lexer.peek().kind() == Kind.PARAMETER;
     Bound first = bound();
     // Redis takes a single number only from dialect 2, but LangChain4j deletes with it in dialect
     // 1.
     if (!first.open && lexer.accept("]")) {
       return range(name, first, first);
     }
+    boolean hasUpperParameter = lexer.peek().kind() == Kind.PARAMETER;
     Bound second = bound();
     if (lexer.accept("]")) {
+      if (operands.isStrict) {
+        SearchException.refuse(
+            hasLowerParameter && first.value == INFINITY, "Bad lower range: inf");
+        SearchException.refuse(
+            hasUpperParameter && second.value == -INFINITY, "Bad upper range: -inf");
+      }
       return range(name, first, second);
     }
     if (first.open || second.open) {
@@ -179,7 +187,8 @@ final class FieldParser {
   private VectorClause vector(Token name, boolean nearest, DoubleSupplier limit) {
     Field field = Objects.requireNonNull(operands.field(name, FieldType.VECTOR));
     Token blob = lexer.expect(Kind.PARAMETER);
-    return new VectorClause(field, blob.text(), operands.value(blob), nearest, limit.getAsDouble());
+    return new VectorClause(
+        field, blob.text(), operands.value(blob), nearest, limit.getAsDouble(), operands.isStrict);
   }
 
   private @Nullable Clause tag(@Nullable Field field) {
@@ -196,6 +205,12 @@ final class FieldParser {
     }
     if (words.isEmpty()) {
       throw lexer.unexpected();
+    }
+    if (operands.isStrict
+        && lexer.dialect() == 1
+        && words.size() > 1
+        && operands.isStopWord(first)) {
+      throw Lexer.error("Syntax error: escape the space behind a stop word", words.get(1));
     }
     return operands.tag(field, words);
   }
@@ -231,9 +246,14 @@ final class FieldParser {
     return sign * ByteStrings.number(lexer.expect(Kind.NUMBER).text());
   }
 
-  private static double parameterNumber(Token parameter, String value) {
+  /** Whether the text has digits, but has become zero or infinite. */
+  private static boolean isOutOfRange(double number, String text) {
+    return (number == 0 || Double.isInfinite(number)) && text.matches("[-+0.]*+[1-9].*");
+  }
+
+  private double parameterNumber(Token parameter, String value) {
     double number = ByteStrings.number(value);
-    if (Double.isNaN(number)) {
+    if (Double.isNaN(number) || (operands.isStrict && isOutOfRange(number, value))) {
       throw new SearchException(
           "Invalid numeric value (%s) for parameter `%s`"
               .formatted(

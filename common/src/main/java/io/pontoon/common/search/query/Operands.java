@@ -36,6 +36,13 @@ final class Operands {
   private final boolean keepsStopWords;
   private final List<Operator.Pattern> patterns = new ArrayList<>();
   final Language language;
+
+  /** See {@link QuerySettings#isStrict}. */
+  final boolean isStrict;
+
+  /** As in Redis, one tag field with INDEXEMPTY allows empty tags in the rest of the query. */
+  private boolean allowsEmptyTags;
+
   private int leaves;
   private int words;
   private int vectorRanges;
@@ -46,7 +53,9 @@ final class Operands {
       IndexDefinition definition,
       Map<String, String> params,
       boolean keepsStopWords,
-      Language language) {
+      Language language,
+      boolean isStrict) {
+    this.isStrict = isStrict;
     this.language = language;
     this.lexer = lexer;
     this.definition = definition;
@@ -120,7 +129,8 @@ final class Operands {
       return null;
     }
     String escaped = String.join(" ", written);
-    if (escaped.isEmpty() && !field.has(Field.Flag.INDEXEMPTY)) {
+    allowsEmptyTags |= field.has(Field.Flag.INDEXEMPTY);
+    if (escaped.isEmpty() && !allowsEmptyTags) {
       throw emptyNotIndexed();
     }
     Clause tag = leaf(new Operator.Term(field, normalize(field, escaped), Origin.QUOTED));

@@ -112,6 +112,7 @@ public final class QueryOptions {
     query.root().visit(QueryOptions::checkBlob);
     if (query.knn() != null) {
       query.knn().checkBlob();
+      query.knn().checkPolicy(query.root().operator != Logic.ALL);
     }
     return query;
   }
@@ -120,7 +121,8 @@ public final class QueryOptions {
   Query parseWithoutBlobs(String text, IndexDefinition definition, boolean wantsScores) {
     Lexer lexer = new Lexer(text, dialect);
     Language stemming = language == null ? definition.language() : language;
-    Operands operands = new Operands(lexer, definition, params, keepsStopWords, stemming);
+    Operands operands =
+        new Operands(lexer, definition, params, keepsStopWords, stemming, settings.isStrict());
     QueryParser parser = new QueryParser(lexer, operands);
     Clause root = parser.parse();
     if (!inFields.isEmpty()) {
@@ -128,6 +130,12 @@ public final class QueryOptions {
     }
     root.visit(this::applyProximity);
     root.visit(operands::checkEmptyText);
+    if (settings.isStrict()) {
+      root.visit(clause -> StrictClauses.check(clause, definition));
+      if (definition.has(IndexDefinition.Option.NOFIELDS)) {
+        root.visit(Clause::unrestrict);
+      }
+    }
     if (!scoresTags) {
       root.visit(UnscoredTags::apply);
     }

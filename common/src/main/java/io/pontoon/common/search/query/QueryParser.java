@@ -38,6 +38,7 @@ final class QueryParser {
   private final FieldParser fields;
   private final boolean legacy;
   private int depth;
+  private int outerOperands;
   private boolean inTextField;
   private @Nullable VectorClause knn;
 
@@ -55,6 +56,10 @@ final class QueryParser {
     }
     Clause root = lexer.accept("*") ? new Clause(Logic.ALL) : expression();
     if (!legacy && lexer.accept("=>")) {
+      if (operands.isStrict && outerOperands > 1) {
+        throw new SearchException(
+            lexer.unexpected().reply() + "; put the filter of KNN in parentheses");
+      }
       root = root == null ? new Clause(Logic.ALL) : root;
       knn = nearest(root);
     }
@@ -167,6 +172,7 @@ final class QueryParser {
       }
     }
     depth--;
+    outerOperands += depth == 0 ? 1 : 0;
     if (clause != null) {
       clause.offset = offset;
     }

@@ -1,5 +1,6 @@
 package io.pontoon.common.search.query;
 
+import io.pontoon.common.search.SearchException;
 import io.pontoon.common.search.SearchSetting;
 import io.pontoon.common.search.Words;
 import java.util.ArrayList;
@@ -20,6 +21,8 @@ public final class QuerySettings {
   /** Stands among the settings for the score that BM25STD.NORM divides by. */
   private static final String TOP_SCORE = "TOP_SCORE";
 
+  private static final String STRICT = "STRICT";
+
   private static final List<SearchSetting> PASSED =
       List.of(
           SearchSetting.MINPREFIX,
@@ -32,13 +35,18 @@ public final class QuerySettings {
 
   private final Map<String, String> values = new TreeMap<>();
   private int wordCount;
+  private boolean isStrict;
   private double topScore;
 
   /**
    * Inserts the option behind a query's text, where no incomplete option can take it as a value.
    */
-  public static List<String> addTo(List<String> words, Map<String, String> settings) {
+  public static List<String> addTo(
+      List<String> words, Map<String, String> settings, boolean isStrict) {
     List<String> all = new ArrayList<>(List.of(words.getFirst(), OPTION, ""));
+    if (isStrict) {
+      all.add(STRICT);
+    }
     for (SearchSetting setting : PASSED) {
       if (settings.containsKey(setting.name())) {
         all.addAll(List.of(setting.name(), setting.value(settings)));
@@ -61,6 +69,7 @@ public final class QuerySettings {
     Words pairs = new Words(words.counted(OPTION));
     wordCount = 2 + pairs.remaining();
     topScore = pairs.accept(TOP_SCORE) ? pairs.nextDouble(OPTION) : 0;
+    isStrict = pairs.accept(STRICT);
     for (SearchSetting setting : PASSED) {
       if (pairs.accept(setting.name())) {
         set(setting, pairs.next(OPTION));
@@ -75,6 +84,15 @@ public final class QuerySettings {
   /** Whether the query has the option, and so follows the rules of Redis 8. */
   public boolean arePresent() {
     return wordCount > 0;
+  }
+
+  /** Whether the cluster announces Redis 8, and so refuses what release 0.5.0 has tolerated. */
+  public boolean isStrict() {
+    return isStrict;
+  }
+
+  public void refuseIfStrict(boolean isWrong, String error) {
+    SearchException.refuse(isStrict && isWrong, error);
   }
 
   /** The words of the option, which a position in an error does not count. */

@@ -7,6 +7,7 @@ import io.pontoon.common.search.SearchException;
 import io.pontoon.common.search.SearchSetting;
 import io.pontoon.common.search.Words;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -22,6 +23,7 @@ public final class SearchRequest {
   public static final int ROWS_MAX = 1_000_000;
 
   private static final int RETURNED_MAX = 4096;
+  private static final String KEY = "__key";
 
   /** The options without a value. */
   public enum Flag {
@@ -51,6 +53,8 @@ public final class SearchRequest {
   private int count = 10;
   private @Nullable String sortBy;
   private boolean descending;
+  private boolean loadsKey;
+  private boolean sortsByKey;
   private Excerpts.@Nullable Highlight highlight;
   private Excerpts.@Nullable Summary summary;
   private final Order order;
@@ -123,7 +127,7 @@ public final class SearchRequest {
 
   /** Whether rows with equal values come by descending key, as under SORTBY with DESC. */
   public boolean reversesTies() {
-    return descending && sortBy != null && query.settings().arePresent();
+    return descending && (sortBy != null || sortsByKey) && query.settings().arePresent();
   }
 
   /** The field or distance that SORTBY names. */
@@ -170,6 +174,9 @@ public final class SearchRequest {
   }
 
   private Order chooseOrder(Query parsed, boolean namesScorer) {
+    if (sortsByKey) {
+      return Order.KEY;
+    }
     if (sortBy != null) {
       return parsed.definition().field(sortBy) == null ? Order.DISTANCE : Order.FIELD;
     }
@@ -208,6 +215,8 @@ public final class SearchRequest {
         throw new SearchException(
             (first > max ? "OFFSET" : "LIMIT") + " exceeds maximum of " + max);
       }
+      settings.refuseIfStrict(
+          first > 0 && most == 0, "The `offset` of the LIMIT must be 0 when `num` is 0");
       offset = (int) first;
       count = (int) most;
     } else if (cursor.accept("SORTBY")) {
@@ -220,7 +229,12 @@ public final class SearchRequest {
         throw new SearchException("SORTBY MAX is not supported by FT.SEARCH");
       }
     } else if (cursor.accept("RETURN")) {
-      readReturn(new Words(cursor.counted("RETURN")));
+      readReturn(new Words(cursor.counted("RETURN")), settings);
+    } else if (settings.arePresent() && cursor.accept("LOAD")) {
+      // A row has its whole document anyway, so LOAD only makes the key known to SORTBY.
+      loadsKey |=
+          !cursor.accept("*")
+              && !Collections.disjoint(cursor.counted("LOAD"), List.of(KEY, "@" + KEY));
     } else if (cursor.accept("HIGHLIGHT")) {
       highlight = Excerpts.Highlight.parse(cursor);
     } else if (cursor.accept("SUMMARIZE")) {
@@ -233,7 +247,7 @@ public final class SearchRequest {
     return true;
   }
 
-  private void readReturn(Words list) {
+  private void readReturn(Words list, QuerySettings settings) {
     if (!list.hasNext()) {
       flags.add(Flag.NOCONTENT);
     }
@@ -242,6 +256,9 @@ public final class SearchRequest {
       if (list.remaining() == 1 && list.accept("AS")) {
         throw new SearchException("RETURN path AS name - must be accompanied with NAME");
       }
+      settings.refuseIfStrict(
+          list.peek(0).equalsIgnoreCase("AS") && list.peek(1).equalsIgnoreCase("AS"),
+          "Alias for RETURN cannot be `AS`");
       returned.putIfAbsent(list.accept("AS") ? list.next("RETURN") : source, source);
       if (returned.size() > RETURNED_MAX) {
         throw Words.bad("RETURN", "at most " + RETURNED_MAX + " fields are allowed");
@@ -253,7 +270,10 @@ public final class SearchRequest {
     IndexDefinition definition = parsed.definition();
     if (sortBy != null && definition.field(sortBy) == null) {
       sortBy = sortBy.startsWith("@") ? sortBy.substring(1) : sortBy;
-      if (definition.field(sortBy) == null && !parsed.distanceNames().contains(sortBy)) {
+      sortsByKey = loadsKey && sortBy.equals(KEY);
+      if (sortsByKey) {
+        sortBy = null;
+      } else if (definition.field(sortBy) == null && !parsed.distanceNames().contains(sortBy)) {
         throw new SearchException(
             "Property `" + SearchException.excerpt(sortBy) + "` not loaded nor in schema");
       }
@@ -266,6 +286,11 @@ public final class SearchRequest {
       throw new SearchException(
           "Cannot use highlight/summarize because NOOFFSETS or NOHL was specified at index level");
     }
+    parsed
+        .settings()
+        .refuseIfStrict(
+            (highlight != null || summary != null) && definition.json(),
+            "HIGHLIGHT/SUMMARIZE is not supported with JSON indexes");
     List<String> excerpted = new ArrayList<>(highlight == null ? List.of() : highlight.fields());
     excerpted.addAll(summary == null ? List.of() : summary.fields());
     for (String name : excerpted) {

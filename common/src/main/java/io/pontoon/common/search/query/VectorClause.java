@@ -5,17 +5,25 @@ import io.pontoon.common.search.Field;
 import io.pontoon.common.search.SearchException;
 import io.pontoon.common.search.VectorOptions;
 import java.util.Locale;
+import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /** The parameters of a KNN or VECTOR_RANGE clause. */
 @NullMarked
 public final class VectorClause {
+  private static final String ERROR = "Error parsing vector similarity parameters: ";
+  private static final String NOT_HYBRID =
+      "hybrid query attributes were sent for a non-hybrid query";
+
   private final Field field;
   private final String parameter;
   private final String blob;
   private final boolean nearest;
   private final double limit;
+  private final boolean isStrict;
+  private final Set<String> given = new TreeSet<>();
   private @Nullable String distanceName;
   private int efRuntime;
   private double epsilon;
@@ -27,7 +35,9 @@ public final class VectorClause {
   /**
    * @param limit k if {@code nearest}, otherwise the radius
    */
-  VectorClause(Field field, String parameter, String blob, boolean nearest, double limit) {
+  VectorClause(
+      Field field, String parameter, String blob, boolean nearest, double limit, boolean isStrict) {
+    this.isStrict = isStrict;
     this.field = field;
     this.parameter = parameter;
     this.blob = blob;
@@ -91,6 +101,21 @@ public final class VectorClause {
     }
   }
 
+  /** Checks the parameters of a KNN clause against each other and against its filter. */
+  void checkPolicy(boolean hasFilter) {
+    boolean hasBatches = given.contains("BATCH_SIZE");
+    refuseIfStrict(!hasFilter && (hasBatches || given.contains("HYBRID_POLICY")), NOT_HYBRID);
+    refuseIfStrict(exact && hasBatches, "'batch size' is irrelevant for 'ADHOC_BF' policy");
+    refuseIfStrict(
+        exact && given.contains("EF_RUNTIME"), "'EF_RUNTIME' is irrelevant for 'ADHOC_BF' policy");
+  }
+
+  private void refuseIfStrict(boolean isWrong, String cause) {
+    if (isStrict && isWrong) {
+      throw new SearchException(ERROR + cause);
+    }
+  }
+
   /** Applies a parameter inside the brackets, or an attribute behind them. */
   void set(String name, String value) {
     double number = ByteStrings.number(value);
@@ -122,12 +147,16 @@ public final class VectorClause {
       case "USE_SEARCH_HISTORY" ->
           check(name, field.vector().vamana() != null, value.matches("(?i)ON|OFF|AUTO"));
       case "EPSILON" -> {
+        refuseIfStrict(nearest && hnsw, "range query attributes were sent for a non-range query");
         check(name, !nearest && hnsw, number > 0);
         epsilon = number;
       }
       case "HYBRID_POLICY" -> {
         exact = value.equalsIgnoreCase("ADHOC_BF");
-        check(name, nearest, exact || value.equalsIgnoreCase("BATCHES"));
+        boolean isKnown = exact || value.equalsIgnoreCase("BATCHES");
+        refuseIfStrict(!nearest, NOT_HYBRID);
+        refuseIfStrict(!isKnown, "invalid hybrid policy was given");
+        check(name, nearest, isKnown);
       }
       // Every group returns its k nearest in one pass, so these two are only validated.
       case "BATCH_SIZE" -> check(name, nearest, count);
@@ -138,9 +167,11 @@ public final class VectorClause {
   }
 
   private void check(String name, boolean applies, boolean valid) {
+    refuseIfStrict(!applies, "Invalid option");
+    refuseIfStrict(!given.add(name.toUpperCase(Locale.ROOT)), "Parameter was specified twice");
     if (!applies || !valid) {
       throw new SearchException(
-          "Error parsing vector similarity parameters: "
+          ERROR
               + (applies ? "Invalid value was given for " : "Invalid option ")
               + SearchException.excerpt(name)
               + (nearest ? " in a KNN query on " : " in a range query on ")

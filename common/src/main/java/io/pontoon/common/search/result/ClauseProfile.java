@@ -10,6 +10,8 @@ import io.pontoon.common.search.text.WordForms;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.NullMarked;
 
 /** The "Iterators profile" of FT.PROFILE: how many documents each clause matches by itself. */
@@ -48,10 +50,11 @@ public final class ClauseProfile {
   }
 
   private Map<String, Object> describe(Clause clause) {
+    Set<String> seen = new TreeSet<>();
     List<Clause> children =
         clause.children().stream()
             .filter(counts::containsKey)
-            .filter(child -> !isUnusedForm(child))
+            .filter(child -> !isUnusedForm(child) && !isRepeatedForm(child, seen))
             .toList();
     String type = type(clause.operator());
     if (children.size() == 1 && type.equals("UNION")) {
@@ -86,6 +89,13 @@ public final class ClauseProfile {
 
   private long count(Clause clause) {
     return counts.getOrDefault(clause, 0L);
+  }
+
+  /** A word is among its own synonyms. */
+  private static boolean isRepeatedForm(Clause clause, Set<String> seen) {
+    return clause.operator() instanceof Operator.Term term
+        && !seen.add(term.text())
+        && term.origin() == Operator.Origin.EXPANSION;
   }
 
   private boolean isUnusedForm(Clause clause) {

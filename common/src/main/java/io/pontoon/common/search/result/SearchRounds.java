@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.TreeSet;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -45,6 +46,7 @@ public final class SearchRounds {
   /** The rows whose contents have been requested and have not arrived, by key. */
   private final Map<String, Row> unloaded = new LinkedHashMap<>();
 
+  private UnaryOperator<List<String>> warnings = UnaryOperator.identity();
   private boolean oneGroup;
   private @Nullable Kind kind;
   private @Nullable TextStatistics statistics;
@@ -77,6 +79,11 @@ public final class SearchRounds {
   /** Has the groups load all rows as they rank them, so that none can change between two rounds. */
   public void loadAtOnce() {
     loadsAtOnce = true;
+  }
+
+  /** Sets what completes the warnings of the reply. */
+  public void warn(UnaryOperator<List<String>> completing) {
+    warnings = completing;
   }
 
   /** Ends the current round and returns the next; null when the reply is ready. */
@@ -162,7 +169,9 @@ public final class SearchRounds {
       left -= row.bytes();
     }
     if (rows.isEmpty()) {
-      reply.end(matches(), statistics == null ? List.of() : statistics.warnings(request.query()));
+      reply.end(
+          matches(),
+          warnings.apply(statistics == null ? List.of() : statistics.warnings(request.query())));
     }
     return rows.isEmpty();
   }

@@ -1,6 +1,7 @@
 package io.pontoon.node.search.document;
 
 import io.pontoon.common.search.ByteStrings;
+import io.pontoon.common.search.IndexDefinition;
 import io.pontoon.common.search.SearchException;
 import io.pontoon.node.store.Keyspace;
 import io.pontoon.node.store.index.Effort;
@@ -33,7 +34,7 @@ public final class DocumentReader {
   /** What a string costs on the heap besides its bytes. */
   private static final int VALUE_OVERHEAD = 48;
 
-  private final boolean json;
+  private final IndexDefinition definition;
   private final Supplier<SearchException> tooLarge;
   private final JsonBudget budget = new JsonBudget(this::charge, Long.MAX_VALUE);
   private final Map<String, JsonPath> paths = new LinkedHashMap<>();
@@ -42,13 +43,14 @@ public final class DocumentReader {
   private long work;
   private long bytesLeft;
 
-  public DocumentReader(boolean json, Supplier<SearchException> tooLarge) {
-    this.json = json;
+  public DocumentReader(IndexDefinition definition, Supplier<SearchException> tooLarge) {
+    this.definition = definition;
     this.tooLarge = tooLarge;
   }
 
   /** Opens an entry; returns null if it is absent or of the other type. */
   public @Nullable StoredDocument open(Keyspace keyspace, long entry, long now, long maxBytes) {
+    boolean json = definition.json();
     if (entry == Keyspace.ABSENT
         || keyspace.type(entry) != (json ? ValueType.JSON : ValueType.HASH)) {
       return null;
@@ -131,5 +133,9 @@ public final class DocumentReader {
               + STEPS_MAX
               + " values of a document; use narrower ones");
     }
+  }
+
+  boolean hasStrictArrays() {
+    return definition.has(IndexDefinition.Option._STRICT_ARRAYS);
   }
 }

@@ -38,10 +38,14 @@ final class StoredJson implements StoredDocument {
   @Override
   public @Nullable List<Object> values(Field field) {
     List<Object> values = new ArrayList<>();
+    boolean[] allowsOthers = {true};
     int matches =
         forEach(
             field.identifier(),
             node -> {
+              allowsOthers[0] &=
+                  node.kind() != JsonKind.BOOLEAN
+                      && (node.kind() != JsonKind.ARRAY || field.type() == FieldType.VECTOR);
               if (node.kind() == JsonKind.ARRAY
                   && field.type() != FieldType.VECTOR
                   && field.type() != FieldType.GEOSHAPE) {
@@ -50,6 +54,9 @@ final class StoredJson implements StoredDocument {
                 add(field, node, false, values);
               }
             });
+    if (matches > 1 && !allowsOthers[0] && reader.hasStrictArrays()) {
+      throw new SearchException(wrongElement(field.type()));
+    }
     return matches == 0 ? null : values;
   }
 
@@ -102,7 +109,9 @@ final class StoredJson implements StoredDocument {
     } else if (type == FieldType.NUMERIC && kind.isNumeric()) {
       reader.reserve(0);
       values.add(JsonNumbers.toDouble(node.text()));
-    } else if (type == FieldType.TAG && kind == JsonKind.BOOLEAN) {
+    } else if (type == FieldType.TAG
+        && kind == JsonKind.BOOLEAN
+        && !(inArray && reader.hasStrictArrays())) {
       reader.reserve(0);
       values.add(Boolean.toString(isTrue(node)));
     } else if (type != FieldType.VECTOR && type != FieldType.NUMERIC && kind == JsonKind.STRING) {

@@ -67,7 +67,7 @@ public final class IndexContents implements AutoCloseable {
   public IndexContents(IndexDefinition definition) {
     this.definition = definition;
     filter = definition.filter() == null ? null : Condition.parse(definition.filter());
-    reader = new DocumentReader(definition.json(), ParsedDocument::tooLarge);
+    reader = new DocumentReader(definition, ParsedDocument::tooLarge);
     if (definition.json()) {
       definition.fields().forEach(this::checkPath);
       Stream.of(definition.languageField(), definition.scoreField(), definition.payloadField())

@@ -22,7 +22,9 @@ import java.util.BitSet;
 import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +43,9 @@ final class MatcherTree {
 
   /** Each does a piece of work, and returns true after its last. */
   private final Deque<BooleanSupplier> preparations = new ArrayDeque<>();
+
+  /** The inner intersections with a vector range, by the name of its distance. */
+  private final Map<String, Matcher> aroundRanges = new TreeMap<>();
 
   private final Matcher root;
   private int size;
@@ -90,7 +95,7 @@ final class MatcherTree {
     return switch (clause.operator()) {
       case Logic.ALL -> new BitsMatcher(evaluation, weight, contents.documents().live());
       case Logic.NOTHING -> nothing();
-      case Logic.AND, Logic.PHRASE -> new AndMatcher(evaluation, clause, children);
+      case Logic.AND, Logic.PHRASE -> intersection(clause, children, depth);
       case Logic.OR -> new OrMatcher(evaluation, weight, children, depth, false);
       case Logic.NOT -> new NotMatcher(evaluation, children.getFirst(), depth);
       case Logic.OPTIONAL -> new OptionalMatcher(evaluation, weight, children.getFirst());
@@ -125,6 +130,24 @@ final class MatcherTree {
       case Operator.Keys keys -> keys(keys.keys().iterator());
       case Operator.VectorRange range -> vectorRange(range.vector(), weight);
     };
+  }
+
+  private Matcher intersection(Clause clause, List<Matcher> children, int depth) {
+    Matcher matcher = new AndMatcher(evaluation, clause, children);
+    for (Clause child : clause.children()) {
+      if (depth > 0
+          && child.operator() instanceof Operator.VectorRange range
+          && range.vector().yieldsDistance()) {
+        aroundRanges.put(range.vector().distanceName(), matcher);
+      }
+    }
+    return matcher;
+  }
+
+  /** A vector range yields no distance for a document that fails the intersection around it. */
+  boolean yields(VectorClause range, int document) {
+    Matcher around = aroundRanges.get(range.distanceName());
+    return around == null || around.evaluate(document);
   }
 
   /** A range's estimate takes two searches of a tree, so it is computed in the slices too. */

@@ -193,7 +193,9 @@ public final class Matches {
   /** A match's distance with this position in the query's distance names, or NaN. */
   public double distance(int document, int position) {
     VectorClause clause = query.distances().get(position);
-    if (!vectors(contents, clause).contains(document)) {
+    if (!vectors(contents, clause).contains(document)
+        || (query.settings().isStrict()
+            && !Objects.requireNonNull(tree).yields(clause, document))) {
       return Double.NaN;
     }
     budget.spend(10 + clause.field().vector().blobBytes() / 128);

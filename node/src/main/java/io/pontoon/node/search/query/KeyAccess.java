@@ -41,8 +41,7 @@ final class KeyAccess {
     lastPart = scope.parts().getFirst();
 
     reader =
-        new DocumentReader(
-            query.definition().json(), () -> SearchException.tooLarge(scope.maxBytes()));
+        new DocumentReader(query.definition(), () -> SearchException.tooLarge(scope.maxBytes()));
   }
 
   boolean isHeld(byte[] key) {

@@ -147,16 +147,22 @@ final class Passages {
   /** Moves towards {@code limit} over a word that may be cut, and the separators next to it. */
   private int skipWord(int from, int limit, int direction) {
     int at = from;
-    while ((limit - at) * direction > 0 && Tokenizer.isWordByte(text.charAt(at))) {
+    while ((limit - at) * direction > 0 && !mayCutAt(at)) {
       at += direction;
     }
     if (at == limit && direction * (limit - from) > 0 && Tokenizer.isWordByte(text.charAt(at))) {
       return from; // Chinese words follow each other without separators.
     }
-    while ((limit - at) * direction > 0 && !Tokenizer.isWordByte(text.charAt(at))) {
+    while ((limit - at) * direction > 0 && mayCutAt(at)) {
       at += direction;
     }
     return at;
+  }
+
+  /** Redis ends a passage at punctuation or a blank, but not at a line break. */
+  private boolean mayCutAt(int at) {
+    char c = text.charAt(at);
+    return !Tokenizer.isWordByte(c) && c != '\n' && c != '\r';
   }
 
   /** The summary of a text without matches. */

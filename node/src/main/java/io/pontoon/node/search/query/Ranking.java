@@ -88,7 +88,9 @@ final class Ranking {
       return 0;
     }
     if (request.order() == Order.KEY) {
-      return table.keysUpTo(rows.document(0), first, candidates);
+      return request.descending()
+          ? candidates
+          : table.keysUpTo(rows.document(0), first, candidates);
     }
     NumberIndex numbers = values.numbers;
     if (numbers == null || Double.isNaN(rows.number(0))) {

@@ -35,7 +35,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 
@@ -97,7 +96,7 @@ public final class SearchHandlers {
               && IntStream.range(0, args.count() / 2)
                   .anyMatch(i -> isSearchOption(args.text(2 * i + 1)));
       if (isOurs && hasCatalog()) {
-        runConfig(request, ConfigCommand::configSet, reply -> reply);
+        runConfig(request, ConfigCommand::configSet);
       } else {
         others.run(request);
       }
@@ -116,8 +115,21 @@ public final class SearchHandlers {
       List<SearchSetting> ours = ConfigCommand.matching(request.args());
       if (ours.isEmpty() || !hasCatalog()) {
         request.answer(rest);
+      } else if (ReplyScan.number(rest, 0) == 0) {
+        runConfig(request, ConfigCommand.configGet(ours));
       } else {
-        runConfig(request, ConfigCommand.configGet(ours), reply -> joined(rest, reply));
+        Request own = request.keep();
+        own.client()
+            .alone(
+                own.reply(),
+                sink ->
+                    commands.options(
+                        ours,
+                        out.resp3(),
+                        part -> {
+                          byte[] reply = joined(rest, part);
+                          sink.onReply(reply, 0, reply.length);
+                        }));
       }
     };
   }
@@ -132,9 +144,7 @@ public final class SearchHandlers {
   }
 
   private static byte[] joined(byte[] rest, byte[] ours) {
-    if (ReplyScan.isError(ours, 0)) {
-      return ReplyScan.number(rest, 0) == 0 ? ours : rest;
-    }
+
     RespWriter out = new RespWriter(rest.length + ours.length).protocol(rest[0] == '%');
     out.map((int) (ReplyScan.number(rest, 0) + ReplyScan.number(ours, 0)) / (out.resp3() ? 1 : 2));
     for (byte[] map : List.of(rest, ours)) {
@@ -144,7 +154,7 @@ public final class SearchHandlers {
     return out.toBytes();
   }
 
-  private void runConfig(Request request, SearchCommand handler, UnaryOperator<byte[]> finish) {
+  private void runConfig(Request request, SearchCommand handler) {
     Request own = request.keep();
     own.client()
         .alone(
@@ -156,10 +166,7 @@ public final class SearchHandlers {
                     own.spec(),
                     own.args(),
                     handler,
-                    part -> {
-                      byte[] reply = finish.apply(part);
-                      sink.onReply(reply, 0, reply.length);
-                    }));
+                    reply -> sink.onReply(reply, 0, reply.length)));
   }
 
   /** Runs a command of a MULTI block or a script. A failure of the cluster ends all of that. */

@@ -445,6 +445,10 @@ public final class CompoundCommand {
       requireSound(sound, spec);
       return;
     }
+    if (spec.name().equals("keyspace") || spec.name().equals("key_sizes")) { // a flag, or a cursor
+      requireSound(sound, spec);
+      return;
+    }
     if (spec == upload) {
       requireSound(UploadHeader.isValid(args), spec);
       return;

@@ -13,7 +13,8 @@ import org.jspecify.annotations.NullMarked;
  * @param lagMax the most entries that a follower which replies lacks
  * @param lags one for each node whose followers lack entries
  * @param counted the signature of the groups whose keys were counted under a lease
- * @param keys for each database, the number of those keys and how many of them expire
+ * @param keys for each database, the number of those keys and how many of them expire; then for
+ *     each, the number of hashes with expiring fields
  */
 @NullMarked
 public record GroupTotals(

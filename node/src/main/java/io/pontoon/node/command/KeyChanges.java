@@ -184,11 +184,7 @@ public final class KeyChanges {
       return 0;
     }
     EventFields names = new EventFields(length);
-    Consumer<byte[]> removed =
-        (eventClasses() & EventClass.FIELD_CHANNELS) == 0
-            ? _ -> {}
-            : name -> names.add(name, 0, name.length);
-    int fields = sweepFields(key, offset, length, fieldsMax, removed);
+    int fields = sweepFields(key, offset, length, fieldsMax, names);
     if (fields > 0) {
       transactions.recentExpiries().add(key, offset, length, x.now - 1);
       x.counts().fieldsExpired(fields);
@@ -237,7 +233,11 @@ public final class KeyChanges {
    * Removes fields of a hash whose time is over, about so many; returns how many. The key goes with
    * its last field.
    */
-  private int sweepFields(byte[] key, int offset, int length, int most, Consumer<byte[]> removed) {
+  int sweepFields(byte[] key, int offset, int length, int most, EventFields names) {
+    Consumer<byte[]> removed =
+        (eventClasses() & EventClass.FIELD_CHANNELS) == 0
+            ? _ -> {}
+            : name -> names.add(name, 0, name.length);
     long entry = most > 0 ? keyspace.find(key, offset, length, Long.MIN_VALUE) : Keyspace.ABSENT;
     return entry == Keyspace.ABSENT
         ? 0

@@ -41,6 +41,9 @@ public final class KeyspaceEvents {
     }
   }
 
+  /** The most expired fields that a write removes first. The sweep takes the others. */
+  private static final int EXPIRED_FIELDS_MAX = 128;
+
   private record Named(String event, int argument) {}
 
   private final Execution x;
@@ -121,6 +124,21 @@ public final class KeyspaceEvents {
     }
   }
 
+  /** The same for the fields of a hash. */
+  private void expireFields(Key key) {
+    if (!x.spec().group().equals("hash") || !x.settings().followsRedis8()) {
+      return;
+    }
+    EventFields names = new EventFields(key.name.length);
+    if (x.changes.sweepFields(key.name, 0, key.name.length, EXPIRED_FIELDS_MAX, names) > 0) {
+      x.changes.changed(key.name);
+      x.changes.event(EventClass.HASH, names.behind("hexpired"), key.name, key.place);
+      if (x.keyspace.find(key.name, 0, key.name.length, Long.MIN_VALUE) == Keyspace.ABSENT) {
+        x.changes.event(EventClass.GENERIC, "del", key.name, key.place);
+      }
+    }
+  }
+
   private void before() {
     KeyCursor cursor = new KeyCursor();
     for (cursor.reset(x.spec(), x.args); cursor.next(); ) {
@@ -128,6 +146,7 @@ public final class KeyspaceEvents {
         Key key = key(cursor.index());
         key.place = x.events.nextPlace(cursor.slot(x.keyspace.rules()));
         expire(x, key.name, key.place);
+        expireFields(key);
         key.type = type(key);
         key.existed = key.type != null;
       }

@@ -4,12 +4,16 @@ import io.pontoon.common.ring.Database;
 import io.pontoon.node.store.index.Cell;
 import io.pontoon.node.store.index.DatabaseMap;
 import io.pontoon.node.store.index.DatabaseSizes;
+import io.pontoon.node.store.index.ExpiryScan;
 import io.pontoon.node.store.memory.NativeMemory;
+import java.util.Arrays;
 import org.jspecify.annotations.NullMarked;
 
 /** The numbered databases of a keyspace: their sizes, and the names of their keys after swaps. */
 @NullMarked
 public final class Databases {
+  private static final int SAMPLE = 512;
+
   private final Keyspace keyspace;
 
   Databases(Keyspace keyspace) {
@@ -43,6 +47,29 @@ public final class Databases {
       expiring -= sizes().expiring(other);
     }
     return expiring;
+  }
+
+  /**
+   * The number of hashes with expiring fields in each database. If many keys expire, it is
+   * estimated from a sample of them, so that writes need no counter.
+   */
+  public long[] withExpiringFields() {
+    long[] hashes = new long[Database.COUNT];
+    int sampled =
+        new ExpiryScan(keyspace.index())
+            .expired(
+                Long.MAX_VALUE - 1,
+                SAMPLE,
+                entry -> {
+                  if (keyspace.expiry().hasFieldsThatExpire(entry) && of(entry) < Database.COUNT) {
+                    hashes[of(entry)]++;
+                  }
+                });
+    Arrays.setAll(
+        hashes,
+        i ->
+            Math.min(expiring(i), hashes[i] * keyspace.expiry().expiring() / Math.max(1, sampled)));
+    return hashes;
   }
 
   /** Exchanges the keys of two databases in constant time. */

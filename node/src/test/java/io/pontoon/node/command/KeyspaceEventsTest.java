@@ -40,6 +40,15 @@ class KeyspaceEventsTest {
   }
 
   @Test
+  void aFieldExpiresOnceThoughItIsWrittenBeforeTheSweep() {
+    run("HSETEX k PX 5 FIELDS 1 f 1", "HSET k g 1");
+    store.now += 10;
+    run("HINCRBY k f 1");
+    store.sweep("k");
+    assertEquals("new hset hexpire hset hexpired hincrby", names());
+  }
+
+  @Test
   void deletingADocumentHasOnlyItsOwnEvent() {
     run("JSON.SET k $ [1]", "JSON.DEL k", "JSON.SET k $ [1]", "JSON.DEL k $[0]");
     assertEquals("new json.set json.del new json.set json.del", names());

@@ -171,6 +171,7 @@ final class RandomTraffic {
       case "count_channels", "list_channels" -> of(row, "", 0);
       case "count_subscribers", "count_receivers" -> of(row, "", 0, "news");
       case "script_source" -> of(row, Script.sha1(bytes("return 1")));
+      case "key_sizes" -> of(row, 0);
       case "private_sizes" -> of(row, "tenant");
       case "await" -> block(of(row, "list", anyKey(), 1));
       case "await_group" ->

@@ -42,7 +42,7 @@ public record ClusterStatus(ClusterMap map, List<Answer> nodes, boolean hasTotal
             .filter(group -> group.id() != GroupInfo.META)
             .mapToLong(group -> GroupTotals.signatureOf(group.id()))
             .sum();
-    long[] keys = new long[2 * Database.COUNT];
+    long[] keys = new long[3 * Database.COUNT];
     for (GroupTotals node : totals()) {
       missing -= node.counted();
       for (int i = 0; i < Math.min(keys.length, node.keys().size()); i++) {

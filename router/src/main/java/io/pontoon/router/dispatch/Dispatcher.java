@@ -113,7 +113,8 @@ public final class Dispatcher implements CommandDispatcher {
     new PubSubCommands(table, loop.bus(), routing.pipelines()).register(handlers);
     new TrackingCommands(loop.bus()).register(handlers);
     routing.register();
-    new RouterCommands(facts, loop, routing, fanOut).register(handlers, routing.search());
+    new RouterCommands(facts, loop, routing, fanOut)
+        .register(handlers, routing.search(), routing.scripts());
     handlers.checkComplete();
 
     cluster.rerouter(new Resubmitter(table, cluster, fanOut, coordinator));

@@ -88,6 +88,10 @@ final class GroupRouting implements Routing {
     return pipelines;
   }
 
+  ScriptCommands scripts() {
+    return scripts;
+  }
+
   SearchHandlers search() {
     return search;
   }

@@ -20,6 +20,7 @@ import io.pontoon.router.cluster.reply.ReplyScan;
 import io.pontoon.router.cluster.reply.ReplySink;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.List;
 import java.util.function.Consumer;
 
 /**
@@ -332,20 +333,24 @@ public final class FanOut {
 
   /**
    * Passes to {@code then} of each numbered database how many keys all groups have, and how many of
-   * them expire: two numbers for each. Null when a group did not reply.
+   * them expire: two numbers for each. From cluster version 9 on, the numbers of hashes with
+   * expiring fields follow. Null when a group did not reply.
    */
   public void keyspace(Submitter submitter, Consumer<long[]> then) {
     part.reset(new byte[0]);
     boolean known =
         submitter.clusterClient().table().map().effectiveVersion() >= keyspace.clusterVersion();
+    boolean countsHashes =
+        submitter.clusterClient().table().map().effectiveVersion() >= ClusterVersion.REDIS_8;
     every(
         known ? keyspace : dbsize,
-        part,
+        countsHashes ? Args.of(List.of(new byte[0])) : part,
         submitter,
         new ReplySink() {
           @Override
           public void onReply(byte[] from, int offset, int length) {
-            then.accept(sums(Arrays.copyOfRange(from, offset, offset + length)));
+            then.accept(
+                sums(Arrays.copyOfRange(from, offset, offset + length), countsHashes ? 3 : 2));
           }
 
           @Override
@@ -356,8 +361,8 @@ public final class FanOut {
   }
 
   /** The numbers of all groups, one group's after the other's, added up; or one number. */
-  private static long[] sums(byte[] reply) {
-    long[] sums = new long[2 * Database.COUNT];
+  private static long[] sums(byte[] reply, int ofDatabase) {
+    long[] sums = new long[ofDatabase * Database.COUNT];
     if (reply[0] == ':') {
       sums[0] = ReplyScan.number(reply, 0);
       return sums;

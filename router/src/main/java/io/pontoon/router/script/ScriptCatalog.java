@@ -30,6 +30,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
@@ -330,6 +332,20 @@ public final class ScriptCatalog {
   /** How many scripts this loop has compiled. Any thread. */
   public long cachedScripts() {
     return cache.size();
+  }
+
+  /** Passes on the fields of INFO about functions; none if the libraries cannot be read. */
+  public void describeFunctions(Consumer<Map<String, Object>> then) {
+    libraries(
+        current ->
+            then.accept(
+                new TreeMap<>(
+                    Map.of(
+                        "number_of_functions",
+                        current.all().stream().mapToInt(each -> each.functions().size()).sum(),
+                        "number_of_libraries",
+                        current.all().size()))),
+        _ -> then.accept(Map.of()));
   }
 
   /** SCRIPT FLUSH. */

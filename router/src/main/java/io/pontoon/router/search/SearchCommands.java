@@ -109,6 +109,15 @@ public final class SearchCommands {
                     .toBytes()));
   }
 
+  public void describeIndexes(Consumer<Map<String, Object>> then) {
+    context.catalog.readSoon(
+        catalog ->
+            then.accept(
+                catalog.isEmpty()
+                    ? Map.of()
+                    : Map.of("search_number_of_indexes", catalog.get().indexes().size())));
+  }
+
   /** Every 100 ms. */
   public void onTimer() {
     context.onTimer();

@@ -29,6 +29,12 @@ enum KnownDifferences {
                   .equals(
                       ours.substring(ours.indexOf('\n'))
                           .replaceAll("\\$\\d+\r\n(idmp|pids|iids)-[a-z]+\r\n:\\d+\r\n", ""))),
+  BIT_RANGES(
+      "Redis 8 refuses a malformed range before it looks at the key",
+      List.of("BITCOUNT", "BITPOS"),
+      (redis, ours) ->
+          redis.matches("(:0|:-1|-WRONGTYPE.*)\r\n")
+              && ours.matches("-ERR (syntax error|value is not an integer.*)\r\n")),
   KEY_ORDER(
       "keys come group by group, so their order is ours; the same keys must come",
       List.of("KEYS"),

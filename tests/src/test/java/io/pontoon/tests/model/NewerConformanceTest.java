@@ -115,6 +115,19 @@ class NewerConformanceTest {
   }
 
   @Test
+  void rangesOfBitsAreCheckedBeforeTheKey(Target target) {
+    try (Pair pair = new Pair("redis-8.8", 2, target)) {
+      pair.compare("SET text oar; LPUSH list oar");
+      for (String range :
+          List.of("1", "x", "1 x", "1 2", "-1 -2 x", "1 x x", "1 9 BIT", "1 2 BIT x")) {
+        for (String key : List.of("text", "list", "none")) {
+          pair.compare("BITCOUNT %1$s %2$s; BITPOS %1$s 1 %2$s".formatted(key, range));
+        }
+      }
+    }
+  }
+
+  @Test
   void scriptsHaveTheAdditionsOfRedis8(Target target) {
     try (Pair pair = new Pair("redis-8.8", 3, target)) {
       pair.compare("XADD s 1 f v; XGROUP CREATE s g 0; XGROUP CREATE t g 0 MKSTREAM");

@@ -64,6 +64,22 @@ final class Redis8FeaturesTest extends Scenario {
   }
 
   @Test
+  void infoDescribesKeysFunctionsAndIndexes() {
+    start(5);
+    call(
+        "SET %s ab; SET %s abc; SETRANGE long 5000 x; SADD s a; HSETEX h EX 900 FIELDS 1 f v; EXPIRE s 900"
+            .formatted(key(1), key(2)));
+    call(
+        "FT.CREATE i SCHEMA t TAG; FUNCTION LOAD #!lua\tname=l\n"
+            + "redis.register_function('f',function()end)");
+    checkHas("INFO keysizes", "db0_distrib_strings_sizes:2=2,4K=1\r\n");
+    checkHas("INFO keysizes", "sets_items:1=1\r\ndb0_distrib_hashes_items:1=1\r\n");
+    checkHas("INFO keyspace", ",subexpiry=1\r\n");
+    checkHas("INFO", "number_of_functions:1\r\nnumber_of_libraries:1");
+    checkHas("INFO search", "search_number_of_indexes:1");
+  }
+
+  @Test
   void streamsTakeTheLimitsOfTheCluster() {
     start(2);
     check("XGROUP CREATE s g 0 MKSTREAM; CONFIG SET stream-idmp-maxsize 1", "+OK");

@@ -22,6 +22,7 @@ import io.pontoon.node.store.PrivateKeyspaceSizes;
 import io.pontoon.node.store.index.EntryVisitor;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -45,6 +46,7 @@ public final class DatabaseCommands {
     binder.bind("flushdb", DatabaseCommands::flushDatabase);
     binder.bind("swapdb", DatabaseCommands::swap);
     binder.bind(table.internal("keyspace"), DatabaseCommands::sizes);
+    binder.bind(table.internal("key_sizes"), KeySizes::count);
     binder.bind(table.internal("private_sizes"), DatabaseCommands::privateSizes);
   }
 
@@ -165,11 +167,13 @@ public final class DatabaseCommands {
 
   /** For INFO: of each database how many keys it has, and how many of them expire. */
   private static void sizes(Execution x) {
-    x.reply.array(2 * Database.COUNT);
+    long[] hashes = x.args.count() > 0 ? x.keyspace.databases().withExpiringFields() : new long[0];
+    x.reply.array(2 * Database.COUNT + hashes.length);
     for (int database = 0; database < Database.COUNT; database++) {
       x.reply.integer(x.keyspace.databases().size(database));
       x.reply.integer(x.keyspace.databases().expiring(database));
     }
+    Arrays.stream(hashes).forEach(x.reply::integer);
   }
 
   /**

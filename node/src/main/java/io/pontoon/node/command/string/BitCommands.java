@@ -5,6 +5,7 @@ import static io.pontoon.node.store.Keyspace.ABSENT;
 import static io.pontoon.node.store.Keyspace.NO_EXPIRY;
 import static io.pontoon.node.store.index.ValueType.STRING;
 
+import io.pontoon.common.command.RedisVersion;
 import io.pontoon.common.resp.Args;
 import io.pontoon.node.command.Binder;
 import io.pontoon.node.command.Errors;
@@ -117,15 +118,38 @@ public final class BitCommands {
     x.reply.integer(one[0] >> (7 - (offset & 7)) & 1);
   }
 
+  /** Redis 8 checks a range before it looks at the key. Returns false if the error is the reply. */
+  private static boolean checksRange(Execution x, int start, boolean needsEnd) {
+    int given = x.args.count() - start;
+    if (given == 0 || x.settings().redisVersion() != RedisVersion.V8_8) {
+      return true;
+    }
+    if (given > 3 || (given == 1 && needsEnd)) {
+      x.reply.error(Errors.SYNTAX);
+      return false;
+    }
+    if (!x.parser.integer(start) || (needsEnd && !x.parser.integer(start + 1))) {
+      return false;
+    }
+    if (given == 3 && !x.args.is(start + 2, "BIT") && !x.args.is(start + 2, "BYTE")) {
+      x.reply.error(Errors.SYNTAX);
+      return false;
+    }
+    return given == 1 || x.parser.integer(start + 1);
+  }
+
   /** BITCOUNT key [start end [BYTE | BIT]]. */
   private static void count(Execution x) {
     Args args = x.args;
+    if (!checksRange(x, 1, true)) {
+      return;
+    }
     long entry = x.use(0, STRING);
     if (entry == WRONG_TYPE) {
       return;
     }
     if (entry == ABSENT) {
-      x.reply.integer(0); // before the other arguments are looked at, as in Redis
+      x.reply.integer(0); // before the other arguments are looked at, as in Redis 7.0
       return;
     }
     BitRange range = new BitRange(x, entry);
@@ -142,7 +166,7 @@ public final class BitCommands {
         return;
       }
       if (start < 0 && x.parser.number < 0 && start > x.parser.number) {
-        x.reply.integer(0); // before the unit is looked at, as in Redis
+        x.reply.integer(0); // before the unit is looked at, as in Redis 7.0
         return;
       }
       if (!range.readUnit(3)) {
@@ -164,6 +188,9 @@ public final class BitCommands {
       return;
     }
     boolean wanted = x.parser.number == 1;
+    if (!checksRange(x, 2, false)) {
+      return;
+    }
     long entry = x.use(0, STRING);
     if (entry == WRONG_TYPE) {
       return;

@@ -21,7 +21,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class TotalsCollector {
   private final long slotsEpoch;
-  private final long[] keys = new long[2 * Database.COUNT];
+  private final long[] keys = new long[3 * Database.COUNT];
   private final Map<Integer, GroupTotals.Lag> lags = new TreeMap<>();
   private long counted;
   private long lagMax;
@@ -53,7 +53,9 @@ final class TotalsCollector {
         Keyspace keyspace = replica.countableKeys(slotsEpoch);
         if (keyspace != null) {
           counted += GroupTotals.signatureOf(replica.group());
+          long[] hashes = keyspace.databases().withExpiringFields();
           for (int database = 0; database < Database.COUNT; database++) {
+            keys[2 * Database.COUNT + database] += hashes[database];
             keys[2 * database] += keyspace.databases().size(database);
             keys[2 * database + 1] += keyspace.databases().expiring(database);
           }

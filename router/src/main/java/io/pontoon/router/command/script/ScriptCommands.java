@@ -42,6 +42,7 @@ import io.pontoon.router.transaction.plan.Sequence;
 import io.pontoon.router.transaction.transfer.ElementPlan;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -88,6 +89,10 @@ public final class ScriptCommands {
     this.scriptRouting = new ScriptRouting(table);
     this.execRouting = new ExecRouting(table, scriptRouting);
     loop.counters().cachedScripts(catalog::cachedScripts);
+  }
+
+  public void describeFunctions(Consumer<Map<String, Object>> then) {
+    catalog.describeFunctions(then);
   }
 
   public void register(Handlers handlers) {

@@ -33,6 +33,7 @@ import io.pontoon.router.transaction.plan.PlannedTransaction;
 import io.pontoon.router.transaction.plan.Planner;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -132,6 +133,15 @@ public final class SearchHandlers {
                         }));
       }
     };
+  }
+
+  /** Passes on the fields of INFO about the catalog; none if it cannot be read soon. */
+  public void describeIndexes(Consumer<Map<String, Object>> then) {
+    if (hasCatalog()) {
+      commands.describeIndexes(then);
+    } else {
+      then.accept(Map.of());
+    }
   }
 
   private static boolean isSearchOption(String name) {

@@ -7,7 +7,6 @@ import io.pontoon.common.resp.RespWriter;
 import io.pontoon.router.auth.Account;
 import io.pontoon.router.cluster.ClusterStatus;
 import io.pontoon.router.cluster.reply.ReplySink;
-import io.pontoon.router.command.cluster.MigrationReply;
 import io.pontoon.router.read.Consistency;
 import io.pontoon.router.request.ClientCensus;
 import io.pontoon.router.request.ClientContext;
@@ -42,8 +41,10 @@ final class AdminCommands {
 
   private final InfoReply info;
   private final FanOut fanOut;
+  private final FetchedInfo fetching;
 
-  AdminCommands(RouterFacts facts, FanOut fanOut, IndexUses indexUses) {
+  AdminCommands(RouterFacts facts, FanOut fanOut, IndexUses indexUses, FetchedInfo fetching) {
+    this.fetching = fetching;
     this.fanOut = fanOut;
     this.facts = facts;
 
@@ -244,14 +245,16 @@ final class AdminCommands {
 
   private boolean report(
       Set<String> sections, ClientContext client, RespWriter to, ReplySink sink) {
-    if (!sections.contains("migration") || client.clusterClient().table() == null) {
+    List<String> remote = FetchedInfo.among(sections, client);
+    if (remote.isEmpty()) {
       return report(sections, Map.of(), client, to, sink);
     }
     RespWriter own = new RespWriter(512).protocol(client.state().resp3);
-    MigrationReply.request(
-        client.clusterClient(),
-        migration -> {
-          if (report(sections, migration.summary(), client, own, sink)) {
+    fetching.fetch(
+        remote,
+        client,
+        fetched -> {
+          if (report(sections, fetched, client, own, sink)) {
             sink.onReply(own.array(), 0, own.length());
           }
         });
@@ -260,7 +263,7 @@ final class AdminCommands {
 
   private boolean report(
       Set<String> sections,
-      Map<String, Object> migration,
+      Map<String, Map<String, Object>> fetched,
       ClientContext client,
       RespWriter to,
       ReplySink sink) {
@@ -273,22 +276,22 @@ final class AdminCommands {
       reportTotals(
           sections,
           client,
-          (keys, cluster) -> answer(info.text(sections, keys, cluster, migration), resp3, sink));
+          (keys, cluster) -> answer(info.text(sections, keys, cluster, fetched), resp3, sink));
       return false;
     }
     if (!sections.contains("keyspace")) {
       if (!status) {
-        to.verbatim("txt", info.text(sections, null, null, migration));
+        to.verbatim("txt", info.text(sections, null, null, fetched));
         return true;
       }
       client
           .clusterClient()
           .admin()
-          .askStatus(cluster -> answer(info.text(sections, null, cluster, migration), resp3, sink));
+          .askStatus(cluster -> answer(info.text(sections, null, cluster, fetched), resp3, sink));
       return false;
     }
     if (!status) {
-      keyspace(client, keys -> answer(info.text(sections, keys, null, migration), resp3, sink));
+      keyspace(client, keys -> answer(info.text(sections, keys, null, fetched), resp3, sink));
       return false;
     }
     Both both = new Both();
@@ -296,7 +299,7 @@ final class AdminCommands {
         client,
         keys -> {
           both.keys = keys;
-          both.came(() -> answer(info.text(sections, keys, both.cluster, migration), resp3, sink));
+          both.came(() -> answer(info.text(sections, keys, both.cluster, fetched), resp3, sink));
         });
     client
         .clusterClient()
@@ -305,7 +308,7 @@ final class AdminCommands {
             cluster -> {
               both.cluster = cluster;
               both.came(
-                  () -> answer(info.text(sections, both.keys, cluster, migration), resp3, sink));
+                  () -> answer(info.text(sections, both.keys, cluster, fetched), resp3, sink));
             });
     return false;
   }

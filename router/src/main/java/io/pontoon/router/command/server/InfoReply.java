@@ -1,8 +1,10 @@
 package io.pontoon.router.command.server;
 
+import io.pontoon.common.command.RedisVersion;
 import io.pontoon.common.command.option.ClusterSettings;
 import io.pontoon.common.config.choice.EvictionPolicy;
 import io.pontoon.common.membership.Member;
+import io.pontoon.common.ring.Database;
 import io.pontoon.router.cluster.ClusterStatus;
 import io.pontoon.router.read.ReadMeters;
 import io.pontoon.router.search.IndexUses;
@@ -22,6 +24,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
 
 /** The text of INFO, in Redis's field names, about this router and its cluster. */
 final class InfoReply {
@@ -103,15 +106,20 @@ final class InfoReply {
   /**
    * @param keys as {@link ClientContext#keyspace} passes them; null when not known or not needed
    * @param cluster null when not needed
-   * @param migration the fields of that section
+   * @param fetched the fields that {@link FetchedInfo} has read, by section
    */
   String text(
-      Set<String> sections, long[] keys, ClusterStatus cluster, Map<String, Object> migration) {
+      Set<String> sections,
+      long[] keys,
+      ClusterStatus cluster,
+      Map<String, Map<String, Object>> fetched) {
+    Function<String, Map<String, Object>> fields = name -> fetched.getOrDefault(name, Map.of());
     ClusterInfo info = cluster == null ? null : new ClusterInfo(cluster);
     StringBuilder text = new StringBuilder(2048);
     section(text, sections, "server", this::server);
     section(text, sections, "clients", this::clients);
     section(text, sections, "memory", to -> memory(to, new MemoryReport(cluster, facts)));
+    lines(text, fields.apply("memory"));
     section(text, sections, "persistence", this::persistence);
     section(text, sections, "stats", to -> stats(to, cluster));
     section(
@@ -128,26 +136,18 @@ final class InfoReply {
     section(text, sections, "modules", to -> Modules.describe(facts.redisVersion(), to));
     section(
         text, sections, "search", to -> indexUses.describe((name, value) -> line(to, name, value)));
+    lines(text, fields.apply("search"));
     section(text, sections, "commandstats", this::commandStats);
     section(text, sections, "errorstats", this::errorStats);
     section(text, sections, "latencystats", this::latencyStats);
     section(text, sections, "cluster", this::cluster);
-    section(
-        text,
-        sections,
-        "keyspace",
-        to -> {
-          for (int i = 0; keys != null && i < keys.length; i += 2) {
-            if (keys[i] > 0) {
-              line(to, "db" + i / 2, "keys=" + keys[i] + ",expires=" + keys[i + 1] + ",avg_ttl=0");
-            }
-          }
-        });
+    section(text, sections, "keyspace", to -> keyspace(to, keys));
+    section(text, sections, "keysizes", to -> lines(to, fields.apply("keysizes")));
     section(text, sections, "raft", to -> info.raft(to));
     section(text, sections, "reads", to -> ReadMeters.describe(facts.metrics(), to));
     section(text, sections, "node", to -> lines(to, new StatsReply(facts).node(cluster)));
     section(text, sections, "storage", to -> lines(to, new StatsReply(facts).storage(cluster)));
-    section(text, sections, "migration", to -> lines(to, migration));
+    section(text, sections, "migration", to -> lines(to, fields.apply("migration")));
     boolean showsArchive = sections.containsAll(DEFAULT) && ArchiveView.isEnabled(cluster);
     section(
         text,
@@ -157,6 +157,24 @@ final class InfoReply {
     return text.toString();
   }
 
+  private void keyspace(StringBuilder to, long[] keys) {
+    for (int i = 0; keys != null && i < Database.COUNT; i++) {
+      if (keys[2 * i] > 0) {
+        int hashes = 2 * Database.COUNT + i;
+        boolean showsHashes = hashes < keys.length && facts.redisVersion() == RedisVersion.V8_8;
+        line(
+            to,
+            "db" + i,
+            "keys="
+                + keys[2 * i]
+                + ",expires="
+                + keys[2 * i + 1]
+                + ",avg_ttl=0"
+                + (showsHashes ? ",subexpiry=" + keys[hashes] : ""));
+      }
+    }
+  }
+
   private static void lines(StringBuilder to, Map<String, Object> fields) {
     fields.forEach((name, value) -> line(to, name, value == null ? "none" : value));
   }
@@ -164,7 +182,7 @@ final class InfoReply {
   /** Whether they show what commands have done, so that those pipelined before must have ended. */
   static boolean countsCommands(Set<String> sections) {
     return sections.stream()
-        .anyMatch(name -> name.matches(".*stats|memory|keyspace|reads|storage"));
+        .anyMatch(name -> name.matches(".*stats|memory|keyspace|keysizes|reads|storage"));
   }
 
   private interface Section {

@@ -7,6 +7,7 @@ import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.router.command.cluster.ClusterCommands;
 import io.pontoon.router.command.cluster.RaftCommands;
+import io.pontoon.router.command.script.ScriptCommands;
 import io.pontoon.router.command.search.SearchHandlers;
 import io.pontoon.router.request.ClientContext;
 import io.pontoon.router.request.Handler;
@@ -46,7 +47,7 @@ public final class RouterCommands {
   }
 
   /** Call it after the other handlers: it takes the containers and cluster rows that are left. */
-  public void register(Handlers handlers, SearchHandlers search) {
+  public void register(Handlers handlers, SearchHandlers search, ScriptCommands scripts) {
     LocalCommands local = new LocalCommands(handlers);
     ConfigParameters config = new ConfigParameters(facts);
     CommandReplies commandReplies = new CommandReplies(facts.table());
@@ -61,7 +62,12 @@ public final class RouterCommands {
         "ratelimit", request -> loop.admission().report(request.client(), request.reply()));
     handlers.bind("config|get", search.configGet(config::get));
     handlers.bind("config|set", search.configSet(local.handler(config::set)));
-    new AdminCommands(facts, fanOut, loop.clients().indexUses()).register(local);
+    new AdminCommands(
+            facts,
+            fanOut,
+            loop.clients().indexUses(),
+            new FetchedInfo(facts.table(), search, scripts))
+        .register(local);
     local.bind("stats", new StatsReply(facts).command(loop.admission()));
     new RaftCommands(facts, loop, routing).register(handlers, local);
     new AclCommands(facts).register(local);

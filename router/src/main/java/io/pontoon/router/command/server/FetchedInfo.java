@@ -1,0 +1,61 @@
+package io.pontoon.router.command.server;
+
+import io.pontoon.common.command.CommandTable;
+import io.pontoon.router.command.cluster.MigrationReply;
+import io.pontoon.router.command.script.ScriptCommands;
+import io.pontoon.router.command.search.SearchHandlers;
+import io.pontoon.router.request.ClientContext;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Reads the fields of INFO that neither the router nor the nodes' status has. One for each loop.
+ */
+@NullMarked
+record FetchedInfo(CommandTable table, SearchHandlers search, ScriptCommands scripts) {
+  /** INFO must answer during an outage too, and then leaves out the counts of functions. */
+  private static final long PATIENCE_NANOS = 250_000_000;
+
+  /**
+   * Those of the sections that have such fields. A private keyspace learns nothing of others' data.
+   */
+  static List<String> among(Set<String> sections, ClientContext client) {
+    List<String> all =
+        client.state().keyspace() == null
+            ? List.of("migration", "memory", "search", "keysizes")
+            : List.of("migration");
+    return client.clusterClient().table() == null
+        ? List.of()
+        : all.stream().filter(sections::contains).toList();
+  }
+
+  /** Passes on the fields of each of these sections. */
+  void fetch(
+      List<String> sections,
+      ClientContext client,
+      Consumer<Map<String, Map<String, Object>>> then) {
+    Map<String, Map<String, Object>> all = new TreeMap<>();
+    for (String section : sections) {
+      Consumer<Map<String, Object>> take =
+          fields -> {
+            if (all.putIfAbsent(section, fields) == null && all.size() == sections.size()) {
+              then.accept(all);
+            }
+          };
+      switch (section) {
+        case "migration" ->
+            MigrationReply.request(client.clusterClient(), reply -> take.accept(reply.summary()));
+        case "search" -> search.describeIndexes(take);
+        case "keysizes" -> new KeySizesReport(table.internal("key_sizes"), client, take).start();
+        default -> {
+          client.loop().later(PATIENCE_NANOS, () -> take.accept(Map.of()));
+          scripts.describeFunctions(take);
+        }
+      }
+    }
+  }
+}

@@ -1,7 +1,6 @@
 package io.pontoon.common.search;
 
 import io.pontoon.common.resp.DoubleText;
-import io.pontoon.common.search.expression.Condition;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumSet;
@@ -9,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -59,13 +59,13 @@ public final class IndexDefinition {
   private @Nullable String payloadField;
   private @Nullable Set<String> stopWords;
 
-  private IndexDefinition(Words words, boolean isStrict) {
+  private IndexDefinition(Words words, boolean isStrict, Consumer<String> filterCheck) {
     name = bounded(words.next("FT.CREATE"), "An index's name");
     while (!words.accept("SCHEMA")) {
       if (!words.hasNext()) {
         throw new SearchException("No schema found");
       }
-      if (!readKeyOption(words, isStrict) && !readIndexOption(words)) {
+      if (!readKeyOption(words, filterCheck) && !readIndexOption(words)) {
         throw new SearchException(
             "Unknown argument `" + SearchException.excerpt(words.next()) + "`");
       }
@@ -81,7 +81,7 @@ public final class IndexDefinition {
 
   /** Parses the arguments of FT.CREATE, which begin with the index's name. */
   public static IndexDefinition parse(List<String> words) {
-    return new IndexDefinition(new Words(words), false);
+    return new IndexDefinition(new Words(words), false, _ -> {});
   }
 
   /**
@@ -90,9 +90,13 @@ public final class IndexDefinition {
    *
    * @param isStrict whether it refuses what Redis does, although release 0.5.0 has tolerated it.
    *     Canonical {@link #words} are exempt, so that every backup can be restored as it was
+   * @param filterCheck throws for a malformed FILTER
    */
   public static IndexDefinition parse(
-      List<String> words, Map<String, String> settings, boolean isStrict) {
+      List<String> words,
+      Map<String, String> settings,
+      boolean isStrict,
+      Consumer<String> filterCheck) {
     List<String> all = new ArrayList<>(words);
     for (SearchSetting setting :
         List.of(SearchSetting.MINSTEMLEN, SearchSetting.MIN_PHONETIC_TERM_LEN)) {
@@ -101,7 +105,7 @@ public final class IndexDefinition {
     if (!isStrict || isCanonical(words)) {
       return parse(all);
     }
-    IndexDefinition definition = new IndexDefinition(new Words(all), true);
+    IndexDefinition definition = new IndexDefinition(new Words(all), true, filterCheck);
     SearchException.refuse(
         definition.has(Option.NOFIELDS) && definition.has(Option.MAXTEXTFIELDS),
         "MAXTEXTFIELDS cannot be used with NOFIELDS");
@@ -337,7 +341,7 @@ public final class IndexDefinition {
     return word;
   }
 
-  private boolean readKeyOption(Words words, boolean isStrict) {
+  private boolean readKeyOption(Words words, Consumer<String> filterCheck) {
     if (words.accept("ON")) {
       json = words.accept("JSON");
       if (!json && !words.accept("HASH")) {
@@ -348,9 +352,7 @@ public final class IndexDefinition {
       prefixes = given.isEmpty() ? List.of("") : given;
     } else if (words.accept("FILTER")) {
       filter = value(words, "FILTER");
-      if (isStrict) {
-        Condition.parse(filter);
-      }
+      filterCheck.accept(filter);
     } else if (words.accept("LANGUAGE")) {
       language = Language.parse(words.next("LANGUAGE"), "Invalid language");
     } else if (words.accept("LANGUAGE_FIELD")) {

@@ -2,7 +2,7 @@ package io.pontoon.node.command;
 
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.SearchKey;
-import io.pontoon.common.search.catalog.CatalogPatch;
+import io.pontoon.common.command.wire.SearchPatch;
 import io.pontoon.node.store.Keyspace;
 import io.pontoon.node.store.index.ValueType;
 import java.util.Map;
@@ -60,7 +60,7 @@ public final class IndexDefinitions {
       x.keyspace.readValue(entry, 0, old, 0, old.length);
     }
     x.spend(Work.of(old.length, 0));
-    byte[] next = CatalogPatch.apply(x.args.bytes(1), old);
+    byte[] next = SearchPatch.apply(x.args.bytes(1), old);
     if (next == null) {
       x.reply.error("TRYAGAIN the search catalog has changed meanwhile; not executed");
     } else {
@@ -72,7 +72,7 @@ public final class IndexDefinitions {
   private void patchCopy(Execution x) {
     byte[] patch = x.args.bytes(0);
     x.spend(Work.of(catalog.length, 0));
-    byte[] next = CatalogPatch.apply(patch, catalog);
+    byte[] next = SearchPatch.apply(patch, catalog);
     if (next != null) {
       offer(next, x.args.count() > 1);
     }

@@ -6,6 +6,7 @@ import io.pontoon.common.search.SearchException;
 import io.pontoon.common.search.catalog.IndexEntry;
 import io.pontoon.common.search.catalog.QueryKind;
 import io.pontoon.common.search.catalog.SearchCatalog;
+import io.pontoon.common.search.expression.Condition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -38,7 +39,7 @@ final class IndexCommands {
     }
     refuseTaken(call, call.catalog(), words.getFirst());
     IndexDefinition definition =
-        IndexDefinition.parse(words, call.catalog().settings(), call.isStrict());
+        IndexDefinition.parse(words, call.catalog().settings(), call.isStrict(), Condition::parse);
     // The expiry of a TEMPORARY index deletes its keys.
     call.checkAccess(definition, definition.idleSeconds() > 0);
     IndexEntry entry = entry(call, definition, List.of(), call.context().unixMillis() + NEW_MILLIS);

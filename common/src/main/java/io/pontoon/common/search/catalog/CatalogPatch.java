@@ -1,18 +1,12 @@
 package io.pontoon.common.search.catalog;
 
-import io.pontoon.common.codec.ByteReader;
 import io.pontoon.common.codec.ByteWriter;
 import io.pontoon.common.command.SearchKey;
+import io.pontoon.common.command.wire.SearchPatch;
 import java.util.Arrays;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.NullMarked;
-import org.jspecify.annotations.Nullable;
 
-/**
- * The difference between two encoded catalogs, so that logs and links carry only what has changed.
- * It consists of the new revision, the CRC32C of the result, and pieces. A piece has the offset and
- * length of bytes to copy from the old value, then bytes to insert.
- */
+/** Computes the {@link SearchPatch} between two catalogs. */
 @NullMarked
 public final class CatalogPatch {
   private final byte[] old;
@@ -35,7 +29,7 @@ public final class CatalogPatch {
   public static byte[] between(SearchCatalog.Encoded before, SearchCatalog.Encoded after) {
     CatalogPatch patch = new CatalogPatch(before.bytes(), after.bytes());
     patch.out.putLong(SearchKey.revision(after.bytes()));
-    patch.out.putVarint(checksum(after.bytes()));
+    patch.out.putVarint(SearchPatch.checksum(after.bytes()));
 
     after
         .spans()
@@ -48,41 +42,6 @@ public final class CatalogPatch {
             });
     patch.copy(-1, after.bytes().length, 0);
     return patch.out.toBytes();
-  }
-
-  /** The new value; null if the patch is damaged, or was made for another value. */
-  public static byte @Nullable [] apply(byte[] patch, byte[] old) {
-    ByteWriter result = new ByteWriter(old.length + patch.length);
-    try {
-      ByteReader in = new ByteReader(patch, 0, patch.length);
-      in.skip(Long.BYTES);
-      long checksum = in.nextVarint();
-      while (in.hasMore()) {
-        append(old, in.nextVarint(), in.nextVarint(), result);
-        int inserted = in.nextLength();
-        append(patch, in.skip(inserted), inserted, result);
-      }
-      byte[] value = result.toBytes();
-      return checksum(value) == checksum ? value : null;
-    } catch (IllegalArgumentException damaged) {
-      return null;
-    }
-  }
-
-  private static void append(byte[] source, long from, long length, ByteWriter to) {
-    if (from < 0
-        || length < 0
-        || length > Math.min(source.length - from, SearchCatalog.BYTES_MAX - to.length())) {
-      throw new IllegalArgumentException("a piece is out of bounds");
-    }
-    int at = to.extend((int) length);
-    System.arraycopy(source, (int) from, to.array(), at, (int) length);
-  }
-
-  private static long checksum(byte[] value) {
-    CRC32C crc = new CRC32C();
-    crc.update(value);
-    return crc.getValue();
   }
 
   /**

@@ -144,6 +144,9 @@ public final class QueryOptions {
       root.children.addAll(filters);
     }
 
+    if (settings.isStrict() && text.contains("\\+")) {
+      root.subtree().forEach(WordExpansion::addWrittenStem);
+    }
     if (!verbatim && operands.hasText()) {
       new WordExpansion(definition, stemming, synonyms, expander).expand(root, null);
     }

@@ -109,6 +109,19 @@ final class WordExpansion {
     }
   }
 
+  /** A word with an escaped plus sign also stands for the stem that FT.EXPLAIN prints that way. */
+  static void addWrittenStem(Clause clause) {
+    if (clause.operator instanceof Term term
+        && term.tagField() == null
+        && term.text().matches("\\+\\D+")) {
+      Clause word = new Clause(term);
+      word.fields = clause.fields;
+      clause.operator = Logic.OR;
+      clause.children =
+          List.of(word, variant(WordForms.STEM_MARK + term.text().substring(1), clause.fields));
+    }
+  }
+
   /** Chinese has no spaces, so a word of a query also matches if all words in it do. */
   private void addParts(String text, @Nullable BitSet fields, List<Clause> variants) {
     List<String> parts = new ArrayList<>();

@@ -14,6 +14,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 
 /** The router's side of FT.SPELLCHECK: merges the groups' candidates and the dictionaries. */
@@ -30,16 +31,19 @@ public final class Corrections {
 
   private final List<SpellCheck.Term> terms;
   private final long maxBytes;
+  private final boolean givesCounts;
   private final Deque<ByteReader> answers = new ArrayDeque<>();
   private final Deque<Dictionary> dictionaries = new ArrayDeque<>();
   private final List<Map<String, Candidate>> candidates = new ArrayList<>();
   private final BitSet correct = new BitSet();
+  private final BitSet indexed = new BitSet();
   private long documents;
   private long bytes;
 
   public Corrections(SpellCheck check, long maxBytes) {
     this.terms = check.terms();
     this.maxBytes = maxBytes;
+    this.givesCounts = check.givesCounts();
     terms.forEach(_ -> candidates.add(new TreeMap<>()));
   }
 
@@ -60,6 +64,7 @@ public final class Corrections {
           Candidate next = Candidate.read(answers.getFirst());
           if (next.word().equals(terms.get(next.term()).text())) {
             correct.set(next.term());
+            indexed.set(next.term());
           }
           add(next);
         } else {
@@ -98,20 +103,21 @@ public final class Corrections {
   }
 
   public void reply(RespWriter out) {
-    int misspelled = terms.size() - correct.cardinality();
-    if (out.resp3()) {
-      out.map(1);
-      out.simple("results");
-      out.map(misspelled);
-    } else {
-      out.array(misspelled);
-    }
-    for (int i = correct.nextClearBit(0); i < terms.size(); i = correct.nextClearBit(i + 1)) {
+    int[] listed =
+        IntStream.range(0, terms.size())
+            .filter(i -> !correct.get(i) || (givesCounts && indexed.get(i)))
+            .toArray();
+    beginReply(listed.length, out);
+    for (int i : listed) {
       if (!out.resp3()) {
         out.array(3);
         out.simple("TERM");
       }
       out.bulk(terms.get(i).text());
+      if (indexed.get(i)) {
+        out.simple("term exists in index");
+        continue;
+      }
       List<Candidate> found =
           candidates.get(i).values().stream()
               .filter(Candidate::isInFields)
@@ -122,8 +128,27 @@ public final class Corrections {
     }
   }
 
+  private void beginReply(int listed, RespWriter out) {
+    int extra = givesCounts ? 1 : 0;
+    if (out.resp3()) {
+      out.map(1 + extra);
+      if (givesCounts) {
+        out.simple("total_docs");
+        out.integer(documents);
+      }
+      out.simple("results");
+      out.map(listed);
+    } else {
+      out.array(listed + extra);
+      if (givesCounts) {
+        out.integer(documents);
+      }
+    }
+  }
+
   private void write(Candidate candidate, RespWriter out) {
-    String score = DoubleText.of((double) candidate.documents() / Math.max(1, documents));
+    String score =
+        DoubleText.of((double) candidate.documents() / (givesCounts ? 1 : Math.max(1, documents)));
     if (out.resp3()) {
       out.map(1);
       out.bulk(candidate.word());

@@ -20,9 +20,11 @@ import org.jspecify.annotations.Nullable;
  * @param terms the query's words, in order
  * @param included the names of dictionaries with further suggestions
  * @param excluded the names of dictionaries whose words count as correct
+ * @param givesCounts whether scores are numbers of documents, and correct words are listed too
  */
 @NullMarked
-public record SpellCheck(List<Term> terms, List<String> included, List<String> excluded) {
+public record SpellCheck(
+    List<Term> terms, List<String> included, List<String> excluded, boolean givesCounts) {
   private static final int DISTANCE_MAX = 4;
   private static final int TERMS_MAX = 256;
   private static final int DICTIONARIES_MAX = 64;
@@ -60,9 +62,12 @@ public record SpellCheck(List<Term> terms, List<String> included, List<String> e
     List<String> included = new ArrayList<>();
     List<String> excluded = new ArrayList<>();
     int distance = 1;
+    boolean givesCounts = false;
     while (words.hasNext()) {
       if (words.accept("DISTANCE")) {
         distance = distance(words);
+      } else if (words.accept("FULLSCOREINFO")) {
+        givesCounts = true;
       } else if (words.accept("TERMS")) {
         if (words.remaining() < 2) {
           throw new SearchException("TERM arg is given but no TERM params comes after");
@@ -89,7 +94,7 @@ public record SpellCheck(List<Term> terms, List<String> included, List<String> e
           "FT.SPELLCHECK takes at most %d words and %d dictionaries"
               .formatted(TERMS_MAX, DICTIONARIES_MAX));
     }
-    return new SpellCheck(terms, included, excluded);
+    return new SpellCheck(terms, included, excluded, givesCounts);
   }
 
   private static int distance(Words words) {

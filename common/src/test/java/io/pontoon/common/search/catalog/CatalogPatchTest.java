@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.pontoon.common.command.wire.SearchPatch;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
@@ -39,7 +40,7 @@ final class CatalogPatchTest {
     for (int i = 0; i < 2000; i++) {
       SearchCatalog next = changed(catalog).next(0);
       byte[] patch = CatalogPatch.between(catalog.encoded(), next.encoded());
-      value = CatalogPatch.apply(patch, value);
+      value = SearchPatch.apply(patch, value);
       assertArrayEquals(next.encode(), value);
       assertTrue(patch.length < 150, patch.length + " bytes for " + value.length);
       catalog = next;
@@ -53,10 +54,10 @@ final class CatalogPatchTest {
     SearchCatalog oar = SearchCatalog.EMPTY.with(list.withWords(new SortedWords("oar\0")));
     SearchCatalog oak = SearchCatalog.EMPTY.with(list.withWords(new SortedWords("oak\0")));
     byte[] patch = CatalogPatch.between(oar.encoded(), oar.next(0).encoded());
-    assertNull(CatalogPatch.apply(patch, oak.encode()));
-    assertNull(CatalogPatch.apply(patch, new byte[0]));
+    assertNull(SearchPatch.apply(patch, oak.encode()));
+    assertNull(SearchPatch.apply(patch, new byte[0]));
     for (int i = 0; i < patch.length; i++) {
-      assertNull(CatalogPatch.apply(Arrays.copyOf(patch, i), oar.encode()));
+      assertNull(SearchPatch.apply(Arrays.copyOf(patch, i), oar.encode()));
     }
   }
 }

@@ -38,6 +38,10 @@ final class WordListsTest extends SearchScenario {
     check("FT.CREATE idx SCHEMA title TEXT body TEXT", "+OK");
     check("HSET " + one + " title raft body rafts; HSET " + two + " body raft,craft", ":1");
     check("FT.SPELLCHECK idx craft", "[]");
+    check(
+        "FT.SPELLCHECK idx craft,rift FULLSCOREINFO",
+        "[:2, [+TERM, $craft, +term exists in index], [+TERM, $rift, [[$2, $raft]]]]");
+    check("FT.SEARCH idx @body:\\+raft VERBATIM NOCONTENT", "[:1, $" + one + "]");
     check("FT.SPELLCHECK idx Graft", "[[+TERM, $graft, [[$1, $raft], [$0.5, $craft]]]]");
     check("FT.SPELLCHECK idx @title:graft", "[[+TERM, $graft, [[$1, $raft]]]]");
     check("FT.SPELLCHECK idx rfts", "[[+TERM, $rfts, [[$0.5, $rafts]]]]");

@@ -81,7 +81,8 @@ class AggregateCommandsTest {
     assertEquals(score, Double.parseDouble(best.get(1).text()), 1e-9);
     assertEquals(List.of("rare"), best.get(3).texts());
     assertEquals(DOCUMENTS + 1, ask("FT.AGGREGATE items * LOAD *").parts().size());
-    assertTrue(printed("FT.AGGREGATE items * APPLY @kind+1").startsWith("Could not convert"));
+    assertTrue(
+        printed("FT.AGGREGATE items * LOAD 1 @kind APPLY @kind+1").startsWith("Could not convert"));
     assertEquals("No such index other", printed("FT.AGGREGATE other *"));
   }
 

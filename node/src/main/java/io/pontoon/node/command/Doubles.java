@@ -29,8 +29,33 @@ public final class Doubles {
       if (whole != Numbers.NOT_A_NUMBER) {
         return whole;
       }
+      double plain = parsePlain(from, offset, offset + length);
+      if (!Double.isNaN(plain)) {
+        return plain;
+      }
     }
     return parseWithin(text(from, offset, length));
+  }
+
+  /**
+   * Reads a short text such as {@code -12.5}; NaN for any other form. Its digits and its power of
+   * ten are exact doubles, so their quotient is correctly rounded.
+   */
+  private static double parsePlain(byte[] from, int start, int end) {
+    boolean isNegative = start < end && from[start] == '-';
+    long digits = 0;
+    long divisor = 0;
+    for (int at = isNegative ? start + 1 : start; at < end; at++) {
+      if (from[at] >= '0' && from[at] <= '9') {
+        digits = 10 * digits + from[at] - '0';
+        divisor *= 10;
+      } else if (from[at] == '.' && divisor == 0) {
+        divisor = 1;
+      } else {
+        return Double.NaN;
+      }
+    }
+    return divisor < 10 ? Double.NaN : (double) digits / (double) (isNegative ? -divisor : divisor);
   }
 
   private static double parseWithin(String text) {

@@ -9,6 +9,8 @@ import io.pontoon.node.store.index.ValueType;
 import io.pontoon.node.store.memory.CellArena;
 import io.pontoon.node.store.memory.KeyHash;
 import io.pontoon.node.store.memory.NativeMemory;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.TreeSet;
@@ -44,6 +46,9 @@ public final class Pages {
   /** In place of a page's number: the entry of type {@link ValueType#LAZY_FREE}. */
   private static final int DETACHED = -1;
 
+  private static final VarHandle WORDS =
+      MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
+
   private record Value(int slot, long id) implements Comparable<Value> {
     @Override
     public int compareTo(Value other) {
@@ -77,15 +82,11 @@ public final class Pages {
   }
 
   private void name(int slot, long id, int page) {
-    name[0] = (byte) (slot >>> 8);
-    name[1] = (byte) slot;
-    putLong(name, 2, id);
+    // The hash reads a whole word next, which would stall behind eight stores of single bytes.
+    WORDS.set(name, 0, (long) slot << 48 | id >>> 16);
+    name[8] = (byte) (id >>> 8);
+    name[9] = (byte) id;
     putInt(name, 10, page);
-  }
-
-  private static void putLong(byte[] to, int at, long value) {
-    putInt(to, at, (int) (value >>> 32));
-    putInt(to, at + 4, (int) value);
   }
 
   private static void putInt(byte[] to, int at, int value) {

@@ -1,5 +1,8 @@
 package io.pontoon.node.command.string;
 
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
 import org.jspecify.annotations.NullMarked;
 
 /** MurmurHash64A and MurmurHash2, which Redis's HyperLogLogs, filters and sketches depend on. */
@@ -7,6 +10,8 @@ import org.jspecify.annotations.NullMarked;
 public final class MurmurHash {
   private static final long FACTOR = 0xc6a4a7935bd1e995L;
   private static final int FACTOR_32 = (int) FACTOR;
+  private static final VarHandle INTS =
+      MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
 
   private MurmurHash() {}
 
@@ -30,7 +35,7 @@ public final class MurmurHash {
     int hash = seed ^ count;
     int whole = count & ~3;
     for (int at = 0; at < whole; at += 4) {
-      int word = (int) word(from, offset + at, 4) * FACTOR_32;
+      int word = (int) INTS.get(from, offset + at) * FACTOR_32;
       hash = (hash * FACTOR_32) ^ ((word ^ (word >>> 24)) * FACTOR_32);
     }
     if (whole < count) {

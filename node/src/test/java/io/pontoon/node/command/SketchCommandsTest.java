@@ -114,7 +114,9 @@ class SketchCommandsTest {
     assertRefused(TOO_MUCH, "CMS.MERGE c 60" + " c".repeat(60));
     run("TOPK.RESERVE t 2 1 10 0.999999");
     assertRefused(TOO_MUCH, "TOPK.INCRBY t a 100000");
-    assertRefused("-TopK: increment must", "TOPK.INCRBY t a 1 b 100001");
+    assertRefused("*1 -TopK: increment must", "TOPK.INCRBY t b 100001 a 1");
+    assertTrue(run("TOPK.INCRBY t a 3 b x").startsWith("*2 $-1 -TopK: increment must"));
+    assertEquals("*2 :3 :0", run("TOPK.COUNT t a b"));
     assertRefused("-TopK: the items are too long", "TOPK.ADD t " + "x".repeat(1 << 20));
     run("TDIGEST.CREATE d");
     run("TDIGEST.ADD d 1 2");

@@ -7,6 +7,7 @@ import io.pontoon.node.command.Binder;
 import io.pontoon.node.command.Execution;
 import io.pontoon.node.command.Work;
 import io.pontoon.node.store.Keyspace;
+import io.pontoon.node.store.encoding.Numbers;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.NullMarked;
 
@@ -46,7 +47,10 @@ final class TopKCommands {
     return Checks.integer(x, i, 1, 0xffff_ffffL, "TopK: invalid " + name);
   }
 
-  /** With a stride of 2, each item is followed by its increment. */
+  /**
+   * With a stride of 2, each item is followed by its increment. As in Redis, a wrong increment ends
+   * the array with an error, and earlier items stay.
+   */
   private static void add(Execution x, int stride) {
     Args args = x.args;
     Checks.arity(x, (args.count() - 1) % stride == 0);
@@ -54,44 +58,47 @@ final class TopKCommands {
     double decrements = 0;
     long bytes = sketch.heap.itemBytes();
     long longest = sketch.heap.lengthMax();
-    for (int i = 1; i < args.count(); i += stride) {
-      decrements += sketch.decrementsMax(increment(x, i, stride));
-      bytes += args.length(i);
-      longest = Math.max(longest, args.length(i));
+    int end = 1;
+    for (; end < args.count() && increment(args, end, stride) >= 0; end += stride) {
+      decrements += sketch.decrementsMax(increment(args, end, stride));
+      bytes += args.length(end);
+      longest = Math.max(longest, args.length(end));
     }
     Checks.size(
         TopK.bytes(sketch.k, sketch.width, sketch.depth, Math.min(bytes, sketch.k * longest)),
         x.limits.unpackedMax(),
         "TopK: the items are too long for this sketch");
-    beginItems(
-        x, sketch, stride, decrements, Math.min(bytes, (args.count() - 1) / stride * longest));
+    prepare(x, sketch, stride, decrements, Math.min(bytes, (args.count() - 1) / stride * longest));
+    x.reply.array((end - 1) / stride + (end < args.count() ? 1 : 0));
     SplittableRandom random = new SplittableRandom(x.seed);
-    for (int i = 1; i < args.count(); i += stride) {
-      byte[] expelled = sketch.add(args, i, increment(x, i, stride), random);
+    for (int i = 1; i < end; i += stride) {
+      byte[] expelled = sketch.add(args, i, increment(args, i, stride), random);
       if (expelled == null) {
         x.reply.nil();
       } else {
         x.reply.bulk(expelled);
       }
     }
-    sketch.value.save();
-    x.changes.changed(0);
+    if (end < args.count()) {
+      x.reply.error(
+          "TopK: increment must be an integer greater or equal to 0 and smaller or equal to"
+              + " 100,000");
+    }
+    if (end > 1) {
+      sketch.value.save();
+      x.changes.changed(0);
+    }
   }
 
-  private static long increment(Execution x, int item, int stride) {
-    return stride == 1
-        ? 1
-        : Checks.integer(
-            x,
-            item + 1,
-            0,
-            INCREMENT_MAX,
-            "TopK: increment must be an integer greater or equal to 0 and smaller or equal to"
-                + " 100,000");
+  /** Returns -1 for a wrong increment. */
+  private static long increment(Args args, int item, int stride) {
+    long number =
+        stride == 1 ? 1 : Numbers.parse(args.array(), args.offset(item + 1), args.length(item + 1));
+    return number >= 0 && number <= INCREMENT_MAX ? number : -1;
   }
 
-  /** Begins the reply. Each item may visit every row, and scan the whole heap. */
-  private static void beginItems(
+  /** Checks the worst case, in which each item may visit every row, and scan the whole heap. */
+  private static void prepare(
       Execution x, TopK sketch, int stride, double decrements, long expelledBytes) {
     int items = (x.args.count() - 1) / stride;
     double ofRow = Checks.stepsOfProbes(x.args, stride) + decrements * Work.STEPS_OF_VISIT;
@@ -100,12 +107,12 @@ final class TopKCommands {
         sketch.depth * ofRow + (double) items * sketch.k,
         expelledBytes + (long) items * Checks.NUMBER_BYTES);
     sketch.value.expect((long) items * sketch.depth);
-    x.reply.array(items);
   }
 
   private static void query(Execution x, boolean counts) {
     TopK sketch = new TopK(TOP_K.open(x, 0));
-    beginItems(x, sketch, 1, 0, 0);
+    prepare(x, sketch, 1, 0, 0);
+    x.reply.array(x.args.count() - 1);
     for (int i = 1; i < x.args.count(); i++) {
       if (counts) {
         x.reply.integer(sketch.estimate(x.args, i));

@@ -45,7 +45,7 @@ same(len(json.debug("HELP")) > 0, True)
 same(json.pipeline().set("a", "$.m", 4).get("b", "$.n").execute(), [True, [2]])
 same(json.delete("doc", "$..n"), 2)
 same(json.forget("doc"), 1)
-same({module["name"] for module in client.info("modules")["modules"]}, {"ReJSON", "bf", "search", "vectorset"})
+same({module["name"] for module in client.info("modules")["modules"]}, {"ReJSON", "bf", "search", "timeseries", "vectorset"})
 
 same(bool(bf.reserve("filter", 0.001, 1000, expansion=4)), True)
 same(bf.add("filter", "a"), 1)

@@ -135,6 +135,11 @@ public final class Permissions {
     return keyspace.isEmpty() || stored.startsWith(keyPrefix);
   }
 
+  /** Whether any selector lets the user read a key, named as the user knows it. */
+  public boolean readsKey(String key) {
+    return unrestricted || selectors.stream().anyMatch(selector -> selector.readsKey(key));
+  }
+
   /** Whether PUBSUB may show this channel. As in Redis, users of the common keyspace see all. */
   public boolean seesChannel(String name) {
     if (keyspace.isEmpty()) {

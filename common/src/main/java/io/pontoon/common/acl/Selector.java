@@ -212,6 +212,11 @@ public final class Selector {
                             && Glob.matches(own.text, prefix)));
   }
 
+  boolean readsKey(String key) {
+    return allKeys
+        || keys.stream().anyMatch(own -> (own.access & READ) != 0 && Glob.matches(own.text, key));
+  }
+
   /** Whether it allows the command to read any key at all. */
   boolean readsAllKeys(CommandSpec spec, Args args) {
     return commands.allows(spec, args)

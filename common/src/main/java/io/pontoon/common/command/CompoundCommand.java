@@ -221,6 +221,7 @@ public final class CompoundCommand {
                 || internal == gather
                 || internal == remember
                 || internal == searchPatch)
+        || spec == prepare && internal.has(Trait.PLANNED)
         || spec == once && internal == transaction
         || spec == snapshotRead && internal == gather
         || spec == block && (internal == await || internal == awaitGroup);
@@ -439,6 +440,7 @@ public final class CompoundCommand {
       return;
     }
     if (spec.has(Trait.SEARCH)
+        || spec.has(Trait.PLANNED)
         || spec == searchDefine
         || spec == searchPatch
         || spec == searchPatchCopy) { // checked where they are decoded

@@ -50,6 +50,12 @@ public enum Trait {
   BY_SHA1,
   /** Touches no other keys than those that it names; see {@link KeyReach}. */
   NAMED_KEYS,
+  /**
+   * A group may refuse it because a compaction rule leads to other keys; see {@code LinkedCall}.
+   */
+  FOLLOWS_LINKS,
+  /** An internal row that a router may plan. It checks its own arguments, and waits for locks. */
+  PLANNED,
   /** Also writes its key in another database. */
   TO_OTHER_DATABASE,
   /** Its argument is a pattern of keys, and its reply an array of keys. */
@@ -72,7 +78,9 @@ public enum Trait {
   GROWS,
   /** Stores data that it derives from existing values, so its arguments do not show its size. */
   COPIES,
-  /** Uses search indexes. In MULTI or a script the router plans it in its place. */
+  /**
+   * Uses search indexes or that of labels. In MULTI or a script the router plans it in its place.
+   */
   SEARCH;
 
   // Nothing is ordered by it: it only selects a bit.

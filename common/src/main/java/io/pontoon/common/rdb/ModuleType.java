@@ -9,6 +9,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public enum ModuleType {
   JSON("ReJSON-RL", "ReJSON", "json", 3, 4),
+  TIME_SERIES("TSDB-TYPE", "timeseries", "timeseries", 0, 9),
   BLOOM("MBbloom--", "bf", "bf", BloomLayout.ENCODING, BloomLayout.ENCODING),
   VECTOR_SET("vectorset", "vectorset", "vector-set", 0, 0),
   CUCKOO("MBbloomCF", "bf", "cf", CuckooHeader.ENCODING, CuckooHeader.ENCODING),

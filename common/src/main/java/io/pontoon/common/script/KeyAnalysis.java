@@ -246,6 +246,7 @@ final class KeyAnalysis {
   private boolean hasDeclaredKeys(CommandSpec command, List<Expression> words) {
     if (command.hasSubcommands()
         || command.hasShardChannels()
+        || command.has(Trait.FOLLOWS_LINKS)
         || command.has(CommandSpec.Flag.MOVABLEKEYS)
         || command.name().equals("copy") // Its option DB changes the destination's name.
         || (command.hasKeys() && !command.has(Trait.NAMED_KEYS))) {

@@ -115,6 +115,15 @@ public final class KeyspaceEvents {
     x.reply.ok();
   }
 
+  /** Emits so many events of a module type for the key that an internal command has written. */
+  public static void ofInternalWrite(Execution x, String event, int count) {
+    if (x.changes.eventClasses() != 0) {
+      byte[] key = x.args.bytes(0);
+      int place = x.events.nextPlace(x.keyspace.rules().slot(key));
+      IntStream.range(0, count).forEach(_ -> x.changes.event(EventClass.MODULE, event, key, place));
+    }
+  }
+
   /** Removes a key whose time is up before it is overwritten: no sweep would tell of it later. */
   public static void expire(Execution x, byte[] key, int place) {
     if (x.changes.eventClasses() != 0 && KeyChanges.sweep(x.keyspace, key, 0, key.length, x.now)) {

@@ -1,5 +1,6 @@
 package io.pontoon.node.command;
 
+import io.pontoon.common.command.CommandErrors;
 import io.pontoon.common.protocol.LongReply;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
@@ -163,6 +164,11 @@ public final class ReplyBuilder {
   /** Whether the command was not executed because its reply exceeds the {@link #limit}. */
   public boolean isRefusedForRoom() {
     return isRefusedForRoom;
+  }
+
+  /** Whether the command was not executed because it needs linked time series. */
+  public boolean isRefusedForLinks() {
+    return CommandErrors.followsLinks(reply.array(), replyStart, reply.length() - replyStart);
   }
 
   /** The room for the reply that {@link #limit} has left. */

@@ -24,6 +24,7 @@ public final class ScriptState {
   private boolean inReservedRun;
 
   private boolean calledByScript;
+  private boolean isPlanned;
 
   /** See {@link #overruns}. Those that only read count apart, since not all replicas run them. */
   private int readOverruns;
@@ -38,6 +39,7 @@ public final class ScriptState {
     overMemory = false;
     inReservedRun = false;
     calledByScript = false;
+    isPlanned = false;
     reachesAllKeys = false;
   }
 
@@ -132,6 +134,15 @@ public final class ScriptState {
     } else {
       writeOverruns++;
     }
+  }
+
+  /** After {@link Execution#begin}: a router has planned the command, and reads its reply. */
+  public void markPlanned() {
+    isPlanned = true;
+  }
+
+  public boolean isPlanned() {
+    return isPlanned;
   }
 
   public boolean isCalledByScript() {

@@ -61,6 +61,7 @@ public final class Reservations {
    * @param mayExpire by slot: whether one of its keys may expire before a reservation ends
    * @param isPending by access: whether an unapplied command writes the key, perhaps with a
    *     deadline
+   * @param hasRules by access: whether a compaction rule may make the group refuse its command
    */
   public record Keys(
       KeyHashes locked,
@@ -68,7 +69,8 @@ public final class Reservations {
       KeyHashes linking,
       IntPredicate isAvailable,
       IntPredicate mayExpire,
-      IntPredicate isPending) {}
+      IntPredicate isPending,
+      IntPredicate hasRules) {}
 
   /**
    * Replaces the session's open reservation. Keys that another session has reserved, that are
@@ -89,6 +91,10 @@ public final class Reservations {
       }
       boolean isLinked = keys.isLinked().test(access) || keys.linking().conflicts(access);
       int link = Footprint.LINKED | (access & KeyHashes.WRITE);
+      if (keys.hasRules().test(access)) {
+        refused.accept(access);
+        continue;
+      }
       if (!isFree(access, keys)
           || (isLinked && !isFree(link, keys))
           || !keys.isAvailable().test(slot)) {

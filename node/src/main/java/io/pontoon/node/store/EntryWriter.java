@@ -62,6 +62,9 @@ public final class EntryWriter {
   /** Null unless the simulator has asked for it. */
   private RunningDigest runningDigest;
 
+  /** Null until the first time series. */
+  private SeriesIndex series;
+
   private final Pages pages;
   private final DatabaseSizes databases = new DatabaseSizes();
   private final Traffic traffic;
@@ -128,6 +131,23 @@ public final class EntryWriter {
     return pages;
   }
 
+  /** The index of labels; null if there has never been a time series. */
+  public SeriesIndex series() {
+    return series;
+  }
+
+  /** Frees what lies outside the arena. */
+  void close() {
+    if (series != null) {
+      series.close();
+      series = null;
+    }
+  }
+
+  private boolean isSeries(long entry) {
+    return series != null && Cell.type(arena.address(entry)) == ValueType.TIME_SERIES.code;
+  }
+
   Traffic traffic() {
     return traffic;
   }
@@ -178,6 +198,9 @@ public final class EntryWriter {
     } else {
       traffic.grow(valueLength - Cell.valueLength(arena.address(before)));
       used = use.again(Cell.access(arena.address(before)));
+      if (isSeries(before) && type != ValueType.TIME_SERIES) {
+        series.remove(arena.address(before));
+      }
       leaving(before, slot, hash);
       databases.expires(arena.address(before), expireAt != Keyspace.NO_EXPIRY);
       index.changeExpiry(slot, hash, Cell.expireAt(arena.address(before)), expireAt);
@@ -208,6 +231,9 @@ public final class EntryWriter {
     }
     if (type == ValueType.LAZY_FREE) {
       pages.added(key, keyOffset);
+    } else if (type == ValueType.TIME_SERIES) {
+      series = series == null ? new SeriesIndex(hash) : series;
+      series.written(cell, 0, valueLength);
     }
     made(entry, slot, hash);
     place(entry, slot, hash);
@@ -290,6 +316,9 @@ public final class EntryWriter {
   long writeValue(long entry, int from, byte[] bytes, int offset, int count) {
     long own = writable(entry, from, count);
     NativeMemory.copyIn(bytes, offset, Cell.valueAt(arena.address(own)) + from, count);
+    if (isSeries(own)) {
+      series.written(arena.address(own), from, count);
+    }
     return own;
   }
 
@@ -363,6 +392,8 @@ public final class EntryWriter {
     if (Cell.type(cell) == ValueType.LAZY_FREE.code) {
       NativeMemory.copyOut(Cell.keyAt(cell), keyScratch, 0, Pages.NAME);
       pages.removed(keyScratch, 0);
+    } else if (isSeries(entry)) {
+      series.remove(cell);
     }
     if (observer != null && placedSlot < Slots.COUNT) {
       int length = copyKey(cell);

@@ -624,6 +624,7 @@ public final class Keyspace implements AutoCloseable {
       arena.clear();
     }
     hidden.clear();
+    writer.close();
     databaseMap = DatabaseMap.IDENTITY;
     beginEmpty();
     expiry.cleared();
@@ -680,6 +681,7 @@ public final class Keyspace implements AutoCloseable {
   @Override
   public void close() {
     journals.close();
+    writer.close();
     views.close();
     arena.close();
   }

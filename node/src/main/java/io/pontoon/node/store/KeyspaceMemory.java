@@ -25,7 +25,10 @@ public final class KeyspaceMemory {
    * the index's arrays on the heap. At once.
    */
   public long usedBytes() {
-    return keyspace.arena().usedBytes() + keyspace.index().heapBytes();
+    SeriesIndex labels = keyspace.writer().series();
+    return keyspace.arena().usedBytes()
+        + keyspace.index().heapBytes()
+        + (labels == null ? 0 : labels.bytes());
   }
 
   /**

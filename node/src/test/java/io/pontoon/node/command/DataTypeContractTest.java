@@ -59,6 +59,11 @@ class DataTypeContractTest {
       case STREAM ->
           new Sample(
               "stream", (s, n) -> s.run("XADD", "k", "1-" + n, "f", "v" + n), "XRANGE k - +");
+      case TIME_SERIES ->
+          new Sample(
+              "TSDB-TYPE",
+              (s, n) -> s.run("TS.ADD", "k", "" + n, n + ".5", "LABELS", "a", "b"),
+              "TS.RANGE k - +");
       case JSON ->
           new Sample(
               "ReJSON-RL",

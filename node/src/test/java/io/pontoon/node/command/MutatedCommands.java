@@ -49,6 +49,13 @@ final class MutatedCommands {
       VRANGE v (m1 [m5 3
       VRANDMEMBER v -3
       DUMP v
+      TS.ADD ts 3 1.5 ON_DUPLICATE SUM
+      TS.MADD ts 2 1 ts 900 2
+      TS.INCRBY ts 2 TIMESTAMP 1000
+      TS.ALTER ts RETENTION 500 CHUNK_SIZE 48 IGNORE 1 1 LABELS a b
+      TS.DEL ts 2 4
+      TS.RANGE ts 0 90 COUNT 5 ALIGN 1 AGGREGATION twa,avg 3 BUCKETTIMESTAMP + EMPTY
+      TS.REVRANGE ts 1 + FILTER_BY_TS 1 2 FILTER_BY_VALUE 0 9 AGGREGATION last 2
       CF.RESERVE to 50 BUCKETSIZE 3 MAXITERATIONS 9 EXPANSION 2
       CF.INSERT cf CAPACITY 10 ITEMS a b
       CF.SCANDUMP cf 1
@@ -171,6 +178,7 @@ final class MutatedCommands {
       for (String line :
           List.of(
               "PFADD p m#",
+              "TS.ADD ts # #",
               "ARINSERT r #",
               "VADD v VALUES 2 # 9 m#",
               "BF.ADD b m#",

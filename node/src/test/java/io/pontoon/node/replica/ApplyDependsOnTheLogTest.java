@@ -11,6 +11,7 @@ import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.option.ClusterSettings;
 import io.pontoon.common.config.NodeConfig;
 import io.pontoon.common.ring.Slots;
+import io.pontoon.common.series.LinkedCall;
 import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.node.command.SizeLimits;
 import io.pontoon.node.migration.SlotChange;
@@ -80,6 +81,10 @@ class ApplyDependsOnTheLogTest {
   void everyRowLeavesBothReplicasEqual() {
     ROWS.forEach(row -> withoutSuccess.add(row.name()));
     withoutSuccess.remove(NEVER_ALONE);
+    // Groups always refuse these, and routers then send internal rows.
+    ROWS.stream()
+        .filter(LinkedCall::changesRules)
+        .forEach(row -> withoutSuccess.remove(row.name()));
     begin();
     sendAny(STEPS);
     // Commands that need a rare state get more tries, between others that can bring it about.

@@ -20,6 +20,10 @@ import io.pontoon.common.ring.Database;
 import io.pontoon.common.script.Script;
 import io.pontoon.common.search.catalog.CatalogPatch;
 import io.pontoon.common.search.catalog.SearchCatalog;
+import io.pontoon.common.series.Links;
+import io.pontoon.common.series.QueryPhase;
+import io.pontoon.common.series.Rule;
+import io.pontoon.common.series.SeriesArguments;
 import io.pontoon.node.command.Replies;
 import io.pontoon.node.replica.batch.EncodedCommands;
 import io.pontoon.node.transaction.Transactions;
@@ -142,7 +146,32 @@ final class RandomTraffic {
       case "search_patch_copy" -> of(row, (Object) emptyCatalog());
       case "search_define" -> of(row, (Object) SearchCatalog.EMPTY.encode());
       case "trial" -> PartCommand.holding(row, NOTHING, List.of(), planned());
-      default -> ofValuesAndMessages(row);
+      default -> row.name().startsWith("series_") ? ofSeries(row) : ofValuesAndMessages(row);
+    };
+  }
+
+  private byte[] ofSeries(CommandSpec row) {
+    String key = sampler.key("timeseries");
+    Links links = new Links();
+    if (random.nextBoolean()) {
+      links.source = "source";
+    } else {
+      Args rule =
+          Args.of(
+              List.of(bytes(key), bytes("to"), bytes("AGGREGATION"), bytes("twa"), bytes("10")));
+      links.rules.add(Rule.parse(new SeriesArguments(TABLE.find("ts.createrule"), rule, 2), "to"));
+    }
+    return switch (row.name()) {
+      case "series_links" -> of(row, key);
+      case "series_relink" -> of(row, key, links.encode(), "");
+      case "series_read" -> of(row, key, "LATEST", "ts.get", links.encode());
+      case "series_query" ->
+          of(row, "FILTER", "a=(a,b,c)", "ts.mget", "", pick(List.of(QueryPhase.values())), "");
+      default -> {
+        group.write(of(TABLE.internal("series_relink"), key, links.encode(), ""));
+        ByteBuffer change = ByteBuffer.allocate(17).put((byte) random.nextInt(3));
+        yield of(row, key, "source", change.putLong(random.nextInt(50)).putDouble(1).array());
+      }
     };
   }
 

@@ -127,7 +127,7 @@ class SourceCommandTest {
 
   @ParameterizedTest
   @CsvSource({
-    "TS.ADD k 1 1, 0, true",
+    "GRAPH.DELETE k, 0, true",
     "VADD k VALUES 1 1 e, 0, false",
     "ARSET k 0 v, 0, false",
     "SET k v, 16, true",

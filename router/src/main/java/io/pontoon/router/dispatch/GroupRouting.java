@@ -9,6 +9,7 @@ import io.pontoon.common.command.SortSyntax;
 import io.pontoon.common.command.Trait;
 import io.pontoon.common.env.Randomness;
 import io.pontoon.common.resp.Args;
+import io.pontoon.common.series.LinkedCall;
 import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.router.cluster.Submitter;
 import io.pontoon.router.cluster.group.RouteTable;
@@ -139,6 +140,11 @@ final class GroupRouting implements Routing {
     }
     if (spec.has(CommandSpec.Flag.READONLY)) {
       request.reply().level = request.session().consistency().level();
+    }
+    if (LinkedCall.mayFollowLinks(spec, request.args())
+        && loop.clusterClient().table().map().effectiveVersion() >= ClusterVersion.REDIS_8) {
+      pipelines.add(new LinkedStep(this, scripts, request));
+      return;
     }
     switch (order(request)) {
       case QUEUED -> pipelines.add(new KeyStep(this, request));
@@ -392,6 +398,7 @@ final class GroupRouting implements Routing {
   @Override
   public boolean reachesFurther(CommandSpec spec, Args args) {
     return ScriptCatalog.isInvocation(spec)
+        || LinkedCall.isSeriesCommand(spec, args)
         || (spec.across() == Across.PATTERNS && servesAllKeys() && SortSyntax.leavesSlot(args));
   }
 

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A command or a MULTI block that names all its keys and never blocks, as a step of a pipeline. */
 @NullMarked
-final class KeyStep extends Step {
+class KeyStep extends Step {
   private final GroupRouting routing;
 
   /** The table by which {@link #target} was found. */

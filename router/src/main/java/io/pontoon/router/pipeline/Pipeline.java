@@ -225,7 +225,7 @@ final class Pipeline implements CommandQueue {
   }
 
   /** Removes those of the first {@code count} steps that are done. */
-  private void remove(int count) {
+  void remove(int count) {
     int kept = 0;
     for (int i = 0; i < count; i++) {
       Step step = steps.get(i);

@@ -9,6 +9,9 @@ import io.pontoon.router.cluster.reply.Failure;
 import io.pontoon.router.cluster.reply.ReplySink;
 import io.pontoon.router.request.ClientTracking;
 import io.pontoon.router.request.Request;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -174,6 +177,33 @@ public abstract class Step implements ReplySink {
   protected final void requeue() {
     done = false;
     pipeline().addFirst(this);
+  }
+
+  /** Whether a reservation has failed for it, and other steps wait behind it. */
+  protected final boolean lacksReservation() {
+    return !pipeline().mayReserve && pipeline().steps.size() > 1;
+  }
+
+  /**
+   * In {@link #runAlone}: its request and those of the next steps that pass a test, as many as a
+   * run may have. The caller answers all of them.
+   */
+  protected final List<Request> withFollowing(Predicate<Request> test) {
+    List<Request> all = new ArrayList<>(List.of(request));
+    long size = bytes();
+    for (Step next : pipeline().steps) {
+      size += next.bytes();
+      if (all.size() == RunPlan.STEPS_MAX
+          || size > RunPlan.BYTES_MAX
+          || !test.test(next.request)
+          || all.getLast().reply().hasUnqueuedBefore(next.request.reply())) {
+        break;
+      }
+      next.done = true;
+      all.add(next.request);
+    }
+    pipeline().remove(all.size() - 1);
+    return all;
   }
 
   /** Sends it as the only step of a run: a read need not go through the log then. */

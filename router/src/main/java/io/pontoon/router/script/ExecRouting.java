@@ -15,6 +15,7 @@ import io.pontoon.common.command.wire.UploadHeader;
 import io.pontoon.common.message.ChannelKind;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.script.Invocation;
+import io.pontoon.common.series.LinkedCall;
 import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.router.cluster.group.RouteTable;
 import java.nio.ByteBuffer;
@@ -93,6 +94,7 @@ public final class ExecRouting {
       Args args = CompoundCommand.held(exec, i);
       if (!spec.hasKeys()
           || !spec.hasWholeKeys(args.count())
+          || LinkedCall.changesRules(spec)
           || SortSyntax.hasPatterns(spec, args)) {
         return null;
       }

@@ -227,7 +227,7 @@ final class ClientTransaction extends QueuedTransaction<ClientTransaction> {
   }
 
   @Override
-  void inDoubt(Function<Boolean, Failure> errors) {
+  protected void inDoubt(Function<Boolean, Failure> errors) {
     for (Command each : commands) {
       each.sink().onError(errors.apply(context.compound.isTransaction(each.spec())));
     }

@@ -46,7 +46,7 @@ public abstract class QueuedTransaction<T> implements TransactionQueue.Member<T>
    *
    * @param errors gives the error of each of its commands in turn, by whether that is a MULTI block
    */
-  void inDoubt(Function<Boolean, Failure> errors) {
+  protected void inDoubt(Function<Boolean, Failure> errors) {
     sink.onError(errors.apply(false));
   }
 }

@@ -49,6 +49,7 @@ class ApplyLawsTest {
               "io.pontoon.common.lua..",
               "io.pontoon.common.script..",
               "io.pontoon.common.rdb..",
+              "io.pontoon.common.series..",
               "io.pontoon.common.ring..",
               "io.pontoon.common.topology..")
           .or(belongToAnyOf(MetaStateMachine.class));

@@ -54,6 +54,7 @@ class LawsTest {
     "io.pontoon.common.search.query..",
     "io.pontoon.common.search.result..",
     "io.pontoon.common.search.text..",
+    "io.pontoon.common.series..",
     "io.pontoon.common.acl..",
     "io.pontoon.common.codec..",
     "io.pontoon.common.lua..",
@@ -246,6 +247,8 @@ class LawsTest {
                           "io.pontoon.node.message..",
                           "io.pontoon.common.rdb..",
                           "io.pontoon.common.resp..",
+                          "io.pontoon.common.series..",
+                          "io.pontoon.node.search.table..",
                           "io.pontoon.common.script..",
                           "io.pontoon.common.ring..")));
 

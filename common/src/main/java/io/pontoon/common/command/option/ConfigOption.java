@@ -98,6 +98,8 @@ public record ConfigOption(
           "stream-idmp-duration",
           "stream-idmp-maxsize" ->
           ClusterVersion.REDIS_8;
+      case "ts-chunk-size-bytes", "ts-duplicate-policy", "ts-encoding", "ts-retention-policy" ->
+          ClusterVersion.REDIS_8;
       case "expiry-paused-until" -> ClusterVersion.EXPIRY_PAUSE;
       case "seed-compat" -> ClusterVersion.POSITIONAL_EXPIRY;
       case "auto-shards", "leader-zone" -> ClusterVersion.LOAD_REPORTS;

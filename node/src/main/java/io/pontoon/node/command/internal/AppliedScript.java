@@ -378,6 +378,9 @@ final class AppliedScript {
       each.script.reachAllKeys();
     }
     commands.run(each);
+    if (each.result.isRefusedForLinks()) {
+      return ScriptRefusal.NOT_LOCAL;
+    }
     long before = x.lookedAt();
     elements += x.endCall(each) - before;
     mayGrow |= spec.isWrite(); // as in Redis, a script that has written goes on to its end

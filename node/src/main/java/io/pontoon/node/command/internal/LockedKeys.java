@@ -5,6 +5,7 @@ import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.CompoundCommand;
 import io.pontoon.common.command.KeyCursor;
 import io.pontoon.common.command.KeyReach;
+import io.pontoon.common.command.Trait;
 import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.command.wire.LockWait;
 import io.pontoon.common.command.wire.PartHeader;
@@ -281,7 +282,7 @@ public final class LockedKeys {
     return switch (spec.name()) {
       case "unwatch", "await", "await_group", "fetch", "fetch_small", "read_piece" -> true;
       case "stage", "stage_moved", "with_staged", "assign" -> true;
-      default -> !spec.hasKeys() || spec.has(CommandSpec.Flag.PUBSUB);
+      default -> !spec.hasKeys() && !spec.has(Trait.PLANNED) || spec.has(CommandSpec.Flag.PUBSUB);
     };
   }
 

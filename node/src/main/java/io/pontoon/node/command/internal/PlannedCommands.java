@@ -249,6 +249,7 @@ public final class PlannedCommands {
         conditions.time(x.now, x.unixAhead()),
         conditions.seed(index));
     each.unixAhead(conditions.unixAhead(x.unixAhead()));
+    each.script.markPlanned();
     boolean resp3 = x.reply.resp3();
     x.reply.protocol((flags & CommandCodec.RESP3) != 0);
     commands.run(each);

@@ -1,5 +1,6 @@
 package io.pontoon.node.command.internal;
 
+import io.pontoon.common.command.CommandErrors;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.CompoundCommand;
@@ -200,7 +201,8 @@ public final class PreparedTransactions {
   private void grant(Execution x, PartHeader header, Id id, Part held) {
     boolean isTried = !header.has(PartHeader.ALL_KEYS) || header.has(PartHeader.HOLDS);
     String error = isTried ? tried(x, id) : DatabaseCommands.refusal(x, compound);
-    if (error != null && (!isTried || header.has(PartHeader.NO_ERRORS))) {
+    if (error != null && (!isTried || header.has(PartHeader.NO_ERRORS))
+        || CommandErrors.FOLLOWS_LINKS.equals(error)) {
       x.result.fail(error);
       return;
     }

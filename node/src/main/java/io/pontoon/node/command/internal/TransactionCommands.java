@@ -1,5 +1,6 @@
 package io.pontoon.node.command.internal;
 
+import io.pontoon.common.command.CommandErrors;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.CompoundCommand;
 import io.pontoon.common.command.wire.CommandCodec;
@@ -103,7 +104,9 @@ public final class TransactionCommands {
       x.endWithin(each);
       // An error that another replica may not have must not decide the vote of a part.
       boolean isReplicated = each.result.isAlike() || !x.hasConstantCharges();
-      if (error == null && isReplicated && x.reply.array()[begin] == '-') {
+      if (each.result.isRefusedForLinks()) {
+        error = CommandErrors.FOLLOWS_LINKS;
+      } else if (error == null && isReplicated && x.reply.array()[begin] == '-') {
         int length = x.reply.length() - begin - 3;
         error = new String(x.reply.array(), begin + 1, length, StandardCharsets.ISO_8859_1);
       }

@@ -6,6 +6,7 @@ import io.pontoon.node.command.bloom.BloomType;
 import io.pontoon.node.command.hash.HashType;
 import io.pontoon.node.command.json.JsonType;
 import io.pontoon.node.command.list.ListType;
+import io.pontoon.node.command.series.SeriesType;
 import io.pontoon.node.command.set.SetType;
 import io.pontoon.node.command.sketch.SketchType;
 import io.pontoon.node.command.stream.StreamType;
@@ -49,6 +50,7 @@ public final class DataTypes {
       case SORTED_SET -> new SortedSetType();
       case VECTOR_SET -> new VectorSetType();
       case STREAM -> new StreamType();
+      case TIME_SERIES -> new SeriesType();
       case JSON -> new JsonType();
       case SKETCH -> throw new IllegalArgumentException("each kind of sketch has its own type");
       case BLOOM -> new BloomType();

@@ -2,11 +2,13 @@ package io.pontoon.node.command.key;
 
 import static io.pontoon.node.store.Keyspace.ABSENT;
 
+import io.pontoon.common.command.CommandErrors;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.ring.Database;
 import io.pontoon.node.command.Binder;
 import io.pontoon.node.command.Errors;
 import io.pontoon.node.command.Execution;
+import io.pontoon.node.command.type.DataType;
 import java.util.Arrays;
 
 /**
@@ -34,6 +36,10 @@ public final class NameCommands {
     boolean same = x.parser.sameArgument(0, 1);
     if (onlyToNew && (same || x.find(1) != ABSENT)) {
       x.reply.integer(0);
+      return;
+    }
+    if (!same && DataTypes.of(x.keyspace, entry).isLinked(x, entry)) {
+      x.reply.error(CommandErrors.FOLLOWS_LINKS);
       return;
     }
     if (!same) {
@@ -78,12 +84,17 @@ public final class NameCommands {
     }
     x.announcePass(x.keyspace.memory().roughBytes(entry));
     x.changes.replacing(to);
+    DataType type = DataTypes.of(x.keyspace, entry);
+    boolean isLinked = type.isLinked(x, entry);
     if (x.parser.isStandIn(0)) {
       x.keyspace.copies().rename(entry, to, 0, to.length, x.seed); // it is a copy already
     } else {
       x.keyspace
           .copies()
           .copy(entry, to, 0, to.length, x.keyspace.expiry().expireAt(entry), x.seed);
+    }
+    if (isLinked) {
+      type.unlink(x, x.keyspace.find(to, 0, to.length, Long.MIN_VALUE));
     }
     x.changes.changed(to);
     x.reply.integer(1);

@@ -18,4 +18,12 @@ public interface DataType {
 
   /** Writes a value in Redis's dump format. Returns false if it does not fit. */
   boolean dump(long entry, DumpOutput to);
+
+  /** Whether other keys name this one, so that only a router can rename it. */
+  default boolean isLinked(Execution x, long entry) {
+    return false;
+  }
+
+  /** Removes the links from a copy of a value that {@link #isLinked}. */
+  default void unlink(Execution x, long entry) {}
 }

@@ -12,13 +12,19 @@ import org.jspecify.annotations.NullMarked;
  * @param limit tells whether so many more bytes may be written
  * @param drain may take the bytes written so far from the writer, so that a large value needs
  *     little heap
+ * @param isBackup whether all keys are dumped together, so that a value may name others
  */
 @NullMarked
 public record DumpOutput(
-    Keyspace keyspace, ValueWriter writer, long unixAhead, IntPredicate limit, Runnable drain) {
+    Keyspace keyspace,
+    ValueWriter writer,
+    long unixAhead,
+    IntPredicate limit,
+    Runnable drain,
+    boolean isBackup) {
   /** An output whose writer keeps the whole value. */
   public DumpOutput(Keyspace keyspace, ValueWriter writer, long unixAhead, IntPredicate limit) {
-    this(keyspace, writer, unixAhead, limit, () -> {});
+    this(keyspace, writer, unixAhead, limit, () -> {}, false);
   }
 
   /**

@@ -186,7 +186,7 @@ final class BatchExecutor {
     this.compound = new CompoundCommand(table);
     this.lockedKeys = new LockedKeys(table);
     this.large = new LargeCommand(table, state.uploads);
-    this.runs = new RunState(table, transactions, blocked);
+    this.runs = new RunState(table, transactions, blocked, keyspace);
     this.events = new EventBuffer(state.mailboxes, slots.table()::movesEpoch);
     this.notices = new NoticeSender(events);
     this.lateReplies = new LateReplies(blocked);
@@ -441,6 +441,7 @@ final class BatchExecutor {
       execute(spec, at - began, now, seed + i * 0x9e3779b97f4a7c15L, overMemory);
       // The reply to a read may differ between replicas, so it must not decide what follows.
       stopped = spec.isWrite() && ScriptRefusal.of(reply.array(), 0, reply.length()) != null;
+      stopped |= spec.isWrite() && CommandErrors.followsLinks(reply.array(), 0, reply.length());
       afterCommand(now, seed + i);
     }
     endLarge();

@@ -108,7 +108,7 @@ public final class KeyExport {
           }
         };
     DataTypes.of(keyspace, entry)
-        .dump(entry, new DumpOutput(keyspace, value, unixAhead, more -> true, drain));
+        .dump(entry, new DumpOutput(keyspace, value, unixAhead, more -> true, drain, true));
     handOn(length);
   }
 

@@ -12,6 +12,8 @@ import io.pontoon.node.replica.batch.EncodedCommands;
 import io.pontoon.node.run.Footprint;
 import io.pontoon.node.run.RecentChanges;
 import io.pontoon.node.run.Reservations;
+import io.pontoon.node.store.Keyspace;
+import io.pontoon.node.store.SeriesIndex;
 import io.pontoon.node.transaction.LockTable;
 import io.pontoon.node.transaction.Transactions;
 import java.util.function.IntPredicate;
@@ -31,6 +33,7 @@ public final class RunState {
   private final RecentChanges changes;
   private final BlockedCommands blocked;
   private final LinkedKeys linked;
+  private final Keyspace keyspace;
   private final Reservations reservations = new Reservations();
   private final Footprint footprint;
   private final UnappliedWrites unapplied;
@@ -43,7 +46,9 @@ public final class RunState {
   /** The keys of unapplied commands that may block on several. */
   private KeyHashes linking = new KeyHashes(0);
 
-  RunState(CommandTable table, Transactions transactions, BlockedCommands blocked) {
+  RunState(
+      CommandTable table, Transactions transactions, BlockedCommands blocked, Keyspace keyspace) {
+    this.keyspace = keyspace;
     this.blocked = blocked;
     this.linked = blocked.linked();
     this.table = table;
@@ -184,7 +189,13 @@ public final class RunState {
             linking,
             isAvailable,
             mayExpire,
-            access -> unapplied.writes(access, applied));
+            access -> unapplied.writes(access, applied),
+            this::hasRules);
+  }
+
+  private boolean hasRules(int access) {
+    SeriesIndex series = keyspace.writer().series();
+    return series != null && series.hasLinks(access);
   }
 
   private boolean any(EncodedCommands commands, Predicate<Footprint> test) {

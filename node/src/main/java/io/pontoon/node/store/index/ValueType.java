@@ -13,6 +13,7 @@ public enum ValueType {
   JSON(6),
   BLOOM(7),
   SUGGESTIONS(8),
+  TIME_SERIES(9),
   ARRAY(10),
   VECTOR_SET(11),
 

@@ -28,6 +28,7 @@ public class ModuleTransfer {
 
   static ModuleTransfer of(ModuleType type) {
     return switch (type) {
+      case TIME_SERIES -> new SeriesTransfer();
       case VECTOR_SET -> new VectorSetPieces();
       case JSON -> new DocumentSummary();
       case CUCKOO -> new CuckooTransfer();

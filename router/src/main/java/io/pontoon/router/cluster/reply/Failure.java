@@ -1,5 +1,6 @@
 package io.pontoon.router.cluster.reply;
 
+import io.pontoon.common.command.CommandErrors;
 import io.pontoon.common.command.GatheredCommand;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
@@ -26,10 +27,11 @@ public record Failure(Kind kind, String text) {
     for (Kind kind : Kind.values()) {
       BY_CODE.put(kind.name(), kind);
     }
-    List.of(Kind.SLOTS_MOVED, Kind.TOO_LARGE).forEach(kind -> BY_CODE.remove(kind.name()));
+    List.of(Kind.SLOTS_MOVED, Kind.TOO_LARGE, Kind.FOLLOWS_LINKS)
+        .forEach(kind -> BY_CODE.remove(kind.name()));
   }
 
-  /** All but the last three are named as their error code. */
+  /** All but the last four are named as their error code. */
   public enum Kind {
     /** A group or the router is overloaded, or keys are locked for too long. */
     BUSY,
@@ -52,6 +54,8 @@ public record Failure(Kind kind, String text) {
     SLOTS_MOVED,
     /** Values cannot travel between groups in one message. Its code is ERR. */
     TOO_LARGE,
+    /** The command must be planned, because it needs linked time series. Its code is ERR. */
+    FOLLOWS_LINKS,
     /** Any other error code. */
     OTHER
   }
@@ -60,6 +64,9 @@ public record Failure(Kind kind, String text) {
   public static Failure of(String text) {
     if (text.equals(GatheredCommand.TOO_LARGE) || text.equals(GatheredCommand.FIELDS_EXPIRE)) {
       return new Failure(Kind.TOO_LARGE, text); // nodes have no code of its own for this
+    }
+    if (text.equals(CommandErrors.FOLLOWS_LINKS)) {
+      return new Failure(Kind.FOLLOWS_LINKS, text);
     }
     int space = text.indexOf(' ');
     return new Failure(
@@ -113,7 +120,7 @@ public record Failure(Kind kind, String text) {
     return switch (kind) {
       case INDETERMINATE, NOSESSION -> this;
       case ERR -> execAborted(detail());
-      case TOO_LARGE -> new Failure(kind, execAborted(detail()).text());
+      case TOO_LARGE, FOLLOWS_LINKS -> new Failure(kind, execAborted(detail()).text());
       default -> execAborted(text);
     };
   }

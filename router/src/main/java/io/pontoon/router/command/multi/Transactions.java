@@ -379,6 +379,11 @@ public final class Transactions {
             || ofAllKeys
             || transaction.hasScripts()
             || transaction.leavesSlots() && routing.servesAllKeys();
+    if (transaction.followsLinks()) {
+      // A group can undo a transaction with scripts, or a prepared part, but no plain one.
+      scripted |= !several && !routing.isAcross(queued.spec(), args);
+      several = true;
+    }
     transaction.close();
     transaction.unwatch();
     if (numbered && ofAllKeys) {

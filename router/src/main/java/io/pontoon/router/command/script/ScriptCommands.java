@@ -13,6 +13,7 @@ import io.pontoon.common.env.Randomness;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.common.script.Invocation;
+import io.pontoon.common.series.LinkedCall;
 import io.pontoon.router.cluster.reply.Failure;
 import io.pontoon.router.cluster.reply.ReplySink;
 import io.pontoon.router.command.search.SearchHandlers;
@@ -37,6 +38,7 @@ import io.pontoon.router.transaction.RetryDriver;
 import io.pontoon.router.transaction.TransactionCoordinator;
 import io.pontoon.router.transaction.plan.PlannedBatch;
 import io.pontoon.router.transaction.plan.PlannedTransaction;
+import io.pontoon.router.transaction.plan.Prefetch;
 import io.pontoon.router.transaction.plan.Procedure;
 import io.pontoon.router.transaction.plan.Sequence;
 import io.pontoon.router.transaction.transfer.ElementPlan;
@@ -45,6 +47,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 
 /**
  * EVAL, FCALL, SCRIPT and FUNCTION, and transactions that hold scripts: keeps each in its place
@@ -53,6 +56,9 @@ import java.util.function.Supplier;
 public final class ScriptCommands {
   /** A MULTI of more commands fetches whole values instead of taking a round trip for each. */
   private static final int PLANNED_COMMANDS_MAX = 256;
+
+  /** After a batch of samples without rules, none is planned on suspicion for so long. */
+  private static final long SUSPICION_PAUSE_NANOS = 1_000_000_000;
 
   private final CommandTable table;
   private final RouterLoop loop;
@@ -66,6 +72,11 @@ public final class ScriptCommands {
   private final ExecRouting execRouting;
   private final SearchHandlers search;
   private final boolean isNodePort;
+
+  /** Whether the last batch of samples had compaction rules, and when it began. */
+  private boolean hasMetRules = true;
+
+  private long samplesPlannedAt;
 
   public ScriptCommands(
       CommandTable table,
@@ -195,7 +206,7 @@ public final class ScriptCommands {
   public boolean mustPlan(CommandSpec spec, Args args) {
     if (spec == compound.once()) {
       NumberedWrite write = NumberedWrite.read(compound, args);
-      return mustPlan(write.spec(), write.args());
+      return followsLinks(write.spec(), write.args()) || mustPlan(write.spec(), write.args());
     }
     if (!compound.isTransaction(spec)) {
       return ScriptCatalog.isInvocation(spec);
@@ -207,7 +218,49 @@ public final class ScriptCommands {
       }
     }
     return (args.count() - first <= PLANNED_COMMANDS_MAX && takesElements(args))
-        || scansAfterFetch(args);
+        || scansAfterFetch(args)
+        || (followsLinks(spec, args) && !isOnlySplit(args));
+  }
+
+  /** Whether a command, or one in a transaction, may need linked time series. */
+  private boolean followsLinks(CommandSpec spec, Args args) {
+    if (!compound.isTransaction(spec)) {
+      return LinkedCall.isSeriesCommand(spec, args);
+    }
+    for (int i = compound.firstCommand(args); i < args.count(); i++) {
+      CommandSpec held = compound.command(args, i);
+      if (held.has(Trait.FOLLOWS_LINKS) && followsLinks(held, CompoundCommand.held(args, i))) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Whether the groups try all commands of a transaction themselves, and so can still refuse. */
+  private boolean isOnlySplit(Args exec) {
+    return IntStream.range(compound.firstCommand(exec), exec.count())
+        .mapToObj(i -> compound.command(exec, i))
+        .allMatch(
+            each ->
+                each.hasKeys() && (each.across() == Across.NONE || each.across() == Across.SPLIT));
+  }
+
+  /** Whether samples whose keys were not reserved probably have compaction rules. */
+  public boolean expectsRules() {
+    return hasMetRules || loop.now() - samplesPlannedAt > SUSPICION_PAUSE_NANOS;
+  }
+
+  /**
+   * Plans consecutive writes of samples as one transaction; the client has nothing else in flight.
+   */
+  public void planSamples(List<Request> requests) {
+    samplesPlannedAt = loop.now();
+    SampleBatch batch = new SampleBatch(requests, met -> hasMetRules = met);
+    Request first = requests.getFirst();
+    PlannedTransaction transaction =
+        new PlannedTransaction(first.session(), first.spec(), first.args(), batch, batch);
+    transaction.standFor(requests.stream().<ReplySink>map(Request::reply).toList());
+    planned.run(transaction);
   }
 
   /**
@@ -237,10 +290,11 @@ public final class ScriptCommands {
 
   /**
    * The sink for a transaction that need not be planned. If the values that it fetches are too
-   * large and a plan would take only their elements, it is planned after all.
+   * large and a plan would take only their elements, it is planned after all. So it is if it needs
+   * linked time series.
    */
   public ReplySink orPlan(Request own, ReplySink sink) {
-    if (!compound.isTransaction(own.spec()) || !takesElements(own.args())) {
+    if (!compound.isTransaction(own.spec())) {
       return sink;
     }
     return new ReplySink() {
@@ -251,7 +305,8 @@ public final class ScriptCommands {
 
       @Override
       public void onError(Failure failure) {
-        if (failure.is(Failure.Kind.TOO_LARGE)) {
+        if (failure.is(Failure.Kind.FOLLOWS_LINKS)
+            || (failure.is(Failure.Kind.TOO_LARGE) && takesElements(own.args()))) {
           plan(own, result(own, sink));
         } else {
           sink.onError(failure);
@@ -295,10 +350,28 @@ public final class ScriptCommands {
           planned.run(transaction);
         };
     if (isExec) {
-      steps(args, result, run);
+      steps(
+          args,
+          result,
+          all -> run.accept(followsLinks(spec, args) ? prefetched(args, result, all) : all));
     } else {
       step(spec, session.database(), args, result, run);
     }
+  }
+
+  /** Tries the commands of a transaction ahead, which saves a round trip for each sample. */
+  private Procedure prefetched(Args exec, ScriptResult result, Procedure commands) {
+    return (planner, reply) -> {
+      Prefetch prefetch = planner.prefetch();
+      for (int i = compound.firstCommand(exec); i < exec.count() && !prefetch.isFull(); i++) {
+        CommandSpec spec = compound.command(exec, i);
+        if (spec.route() != CommandSpec.Route.ROUTER) {
+          prefetch.add(
+              spec, result.resp3() ? CommandCodec.RESP3 : 0, CompoundCommand.held(exec, i), true);
+        }
+      }
+      prefetch.send(() -> commands.run(planner, reply));
+    };
   }
 
   private void steps(Args exec, ScriptResult result, Consumer<Procedure> then) {

@@ -13,6 +13,7 @@ import io.pontoon.router.cluster.group.RouteTable;
 import io.pontoon.router.cluster.reply.Failure;
 import io.pontoon.router.cluster.reply.ReplyScan;
 import io.pontoon.router.cluster.reply.ReplySink;
+import io.pontoon.router.command.series.LabelCommands;
 import io.pontoon.router.request.ClientContext;
 import io.pontoon.router.request.ClientSession;
 import io.pontoon.router.request.Handler;
@@ -39,7 +40,10 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 
-/** Runs FT commands for clients, and for their transactions and scripts. One for each loop. */
+/**
+ * Runs FT commands and label queries for clients, and for their transactions and scripts. One for
+ * each loop.
+ */
 @NullMarked
 public final class SearchHandlers {
   private final RouterLoop loop;
@@ -47,6 +51,7 @@ public final class SearchHandlers {
   private final CommandSpec get;
   private final RetryDriver<PlannedTransaction> planned;
   private final SearchCommands commands;
+  private final LabelCommands labels;
 
   public SearchHandlers(
       CommandTable table,
@@ -58,6 +63,7 @@ public final class SearchHandlers {
     this.routing = routing;
     this.get = table.find("get");
     this.planned = PlannedBatch.driver(coordinator);
+    this.labels = new LabelCommands(table, loop, routing, planned);
     this.commands =
         new SearchCommands(
             new SearchContext(
@@ -80,6 +86,10 @@ public final class SearchHandlers {
   private void run(Request own) {
     ReplySink sink = own.holdUntilReply();
     ClientSession session = own.session();
+    if (LabelCommands.takes(own.spec())) {
+      labels.run(own, caller(own.client(), session.database(), session.resp3()), sink);
+      return;
+    }
     commands.run(
         new ClientPort(own, routing, get, planned),
         caller(own.client(), session.database(), session.resp3()),
@@ -182,6 +192,10 @@ public final class SearchHandlers {
   /** Runs a command of a MULTI block or a script. A failure of the cluster ends all of that. */
   public void plan(
       Planner planner, Caller caller, CommandSpec spec, Args args, Consumer<byte[]> then) {
+    if (LabelCommands.takes(spec)) {
+      labels.plan(planner, caller, spec, args, then);
+      return;
+    }
     commands.run(
         new PlannedPort(planner, loop),
         caller,

@@ -517,6 +517,6 @@ final class PlannedAttempt extends Attempt<PlannedTransaction> {
 
   @Override
   protected byte[] recipe(PlannedTransaction member, int place, boolean isExec) {
-    return ReplyRecipe.known(member.reply);
+    return ReplyRecipe.known(member.replyAt(place));
   }
 }

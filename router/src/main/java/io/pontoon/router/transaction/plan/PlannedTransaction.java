@@ -5,15 +5,19 @@ import io.pontoon.common.command.KeyCursor;
 import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.resp.Args;
 import io.pontoon.router.cluster.Submitter;
+import io.pontoon.router.cluster.reply.Failure;
+import io.pontoon.router.cluster.reply.ReplyScan;
 import io.pontoon.router.cluster.reply.ReplySink;
 import io.pontoon.router.transaction.NumberedWrite;
 import io.pontoon.router.transaction.QueuedTransaction;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 
 /** One client's {@link Procedure}, through all its attempts. Owned by one loop. */
 public final class PlannedTransaction extends QueuedTransaction<PlannedTransaction> {
@@ -35,6 +39,9 @@ public final class PlannedTransaction extends QueuedTransaction<PlannedTransacti
 
   private final Map<ByteBuffer, Boolean> keys = new LinkedHashMap<>();
   private int bytes;
+
+  /** See {@link #standFor}; empty for a single command. */
+  private List<ReplySink> commands = List.of();
 
   /** The keys with which it has {@linkplain #learn queued again}; they are locked first. */
   Set<ByteBuffer> contended = Set.of();
@@ -80,6 +87,31 @@ public final class PlannedTransaction extends QueuedTransaction<PlannedTransacti
     numbered = write;
   }
 
+  /**
+   * Its reply is an array of those to several commands, each of which has an outcome of its own.
+   */
+  public void standFor(List<ReplySink> sinks) {
+    commands = sinks;
+  }
+
+  /** The reply to the command at this place of its batch. */
+  byte[] replyAt(int place) {
+    if (commands.isEmpty()) {
+      return reply;
+    }
+    int at = ReplyScan.afterLine(reply, 0);
+    for (int i = 0; i < place; i++) {
+      at = ReplyScan.after(reply, at);
+    }
+    return Arrays.copyOfRange(reply, at, ReplyScan.after(reply, at));
+  }
+
+  @Override
+  protected void inDoubt(Function<Boolean, Failure> errors) {
+    (commands.isEmpty() ? List.of(sink) : commands)
+        .forEach(each -> each.onError(errors.apply(false)));
+  }
+
   @Override
   public Map<ByteBuffer, Boolean> keys() {
     return keys;
@@ -92,7 +124,10 @@ public final class PlannedTransaction extends QueuedTransaction<PlannedTransacti
 
   @Override
   public boolean mayJoin(PlannedTransaction first) {
-    return isUnconditional() && first.isUnconditional();
+    return isUnconditional()
+        && first.isUnconditional()
+        && commands.isEmpty()
+        && first.commands.isEmpty();
   }
 
   private boolean isUnconditional() {

@@ -10,6 +10,7 @@ import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.command.wire.Conditions;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
+import io.pontoon.common.series.LinkedCall;
 import io.pontoon.router.cluster.group.RouteTable;
 import io.pontoon.router.cluster.reply.Failure;
 import io.pontoon.router.cluster.reply.ReplyScan;
@@ -59,6 +60,7 @@ public final class Planner {
   private final SplittableRandom seeds;
   private final Map<Integer, byte[]> lastReplies = new HashMap<>();
   private long trials;
+  private boolean hasMetRules;
 
   Planner(TransactionContext context, PlannedAttempt attempt, Plan plan, RouteTable routes) {
     this.context = context;
@@ -87,13 +89,41 @@ public final class Planner {
    */
   public void call(
       CommandSpec spec, int flags, Args args, boolean isReplyUsed, Consumer<byte[]> then) {
+    if (LinkedCall.mayFollowLinks(spec, args)) {
+      new LinkedCall(callsWith(flags), spec, args, then).run(isReplyUsed);
+    } else {
+      callAsNamed(spec, flags, args, isReplyUsed, then);
+    }
+  }
+
+  private LinkedCall.Calls callsWith(int flags) {
+    return new LinkedCall.Calls() {
+      @Override
+      public void call(CommandSpec spec, Args args, boolean isReplyUsed, Consumer<byte[]> then) {
+        callAsNamed(spec, flags, args, isReplyUsed, then);
+      }
+
+      @Override
+      public void metRules() {
+        hasMetRules = true;
+      }
+    };
+  }
+
+  /** Whether a call has written a time series that has compaction rules. */
+  public boolean hasMetRules() {
+    return hasMetRules;
+  }
+
+  private void callAsNamed(
+      CommandSpec spec, int flags, Args args, boolean isReplyUsed, Consumer<byte[]> then) {
     if (spec.isOfAllKeys() && !spec.isWrite()) {
       plan.beforeTrialOfAllKeys();
     }
     if (spec.isOfAllKeys() && !attempt.locksAll()) {
       attempt.lockAll();
     } else if (attempt.isChunkDue()) {
-      attempt.sendChunk(() -> call(spec, flags, args, isReplyUsed, then));
+      attempt.sendChunk(() -> callAsNamed(spec, flags, args, isReplyUsed, then));
     } else if (inOneGroup(spec, flags, args) instanceof Call call) {
       callInOneGroup(call, isReplyUsed, then);
     } else if (spec.isOfAllKeys()) {

@@ -2,6 +2,7 @@ package io.pontoon.router.transaction.plan;
 
 import io.pontoon.common.command.Across;
 import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.command.Trait;
 import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.command.wire.Conditions;
 import io.pontoon.common.resp.Args;
@@ -50,7 +51,7 @@ public final class Prefetch {
    */
   public byte @Nullable [] add(CommandSpec spec, int flags, Args args, boolean isReplyUsed) {
     Call call = planner.inOneGroup(spec, flags, args);
-    boolean isTried = isReplyUsed || !attempt.mayAssume(spec);
+    boolean isTried = isReplyUsed || spec.has(Trait.FOLLOWS_LINKS) || !attempt.mayAssume(spec);
     return call != null ? add(call, isTried) : addInParts(spec, flags, args, isTried);
   }
 

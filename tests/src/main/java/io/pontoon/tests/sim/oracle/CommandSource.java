@@ -63,6 +63,7 @@ final class CommandSource {
   private Scope scope = Scope.KEYS;
   private boolean sorts;
   private boolean expires;
+  private boolean hasRules;
   private boolean hasShortLifetime;
   private int clusterVersion = ClusterVersion.CURRENT;
   private int rounds;
@@ -115,6 +116,7 @@ final class CommandSource {
       kinds.add(random.chance(0.15) ? "list" : random.pick(TYPES));
       kinds.add(random.chance(0.5) ? kinds.getFirst() : random.pick(TYPES));
     }
+    hasRules = kinds.contains("timeseries") && random.chance(0.8);
     List<String> free = new ArrayList<>(RoundKeys.TAGS);
     List<String> tags = new ArrayList<>();
     List<String> types = new ArrayList<>();
@@ -135,6 +137,18 @@ final class CommandSource {
         String tag = random.pick(keys.tags());
         calls.addAll(InitialValues.of(keys.types().get(i), keys.home(), keys.names().get(i), tag));
       }
+    }
+    List<String> series = keys.namesOf("timeseries");
+    if (hasRules && series.size() > 1) {
+      calls.add(
+          Call.of(
+              keys.home(),
+              "ts.createrule",
+              series.getFirst(),
+              series.getLast(),
+              "AGGREGATION",
+              "sum",
+              "10"));
     }
     return calls;
   }
@@ -165,6 +179,7 @@ final class CommandSource {
       }
       if (row.accepts(words.size() - 1)
           && isPredictable(words)
+          && !takesSampleTimeFromClock(row, words)
           && (clusterVersion >= ClusterVersion.REDIS_8 || isAsInVersion8(words))
           && (!sorts || !sortRows.contains(row) || hasPattern(words))) {
         return Call.of(database, words);
@@ -186,7 +201,14 @@ final class CommandSource {
             random.chance(0.2)
                 ? untypedRows
                 : rowsOfType.getOrDefault(random.pick(keys.types()), untypedRows));
-    return row.clusterVersion() <= clusterVersion ? row : nextRow();
+    // A transaction may refuse to rename a series with rules, so a round has only one of the two.
+    boolean isLeftOut = row.name().startsWith(hasRules ? "rename" : "ts.createrule");
+    return row.clusterVersion() <= clusterVersion && !isLeftOut ? row : nextRow();
+  }
+
+  private static boolean takesSampleTimeFromClock(CommandSpec row, List<String> words) {
+    return row.group().equals("timeseries")
+        && (words.contains("*") || (row.name().endsWith("crby") && !words.contains("TIMESTAMP")));
   }
 
   private static boolean hasPattern(List<String> words) {

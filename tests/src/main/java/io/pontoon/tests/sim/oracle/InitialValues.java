@@ -29,6 +29,9 @@ final class InitialValues {
                   "vector-set",
                   "vadd KEY VALUES 2 1 2 a SETATTR {\"n\":2};vadd KEY VALUES 2 2 -1 TAG"),
               Map.entry("sorted-set", "zadd KEY 1 a 2 b 2 TAG"),
+              Map.entry(
+                  "timeseries",
+                  "ts.add KEY 5 1.5 DUPLICATE_POLICY SUM LABELS a TAG;ts.add KEY 12 2"),
               Map.entry("geo", "geoadd KEY 13.36 38.11 a 15.08 37.5 b 13.5 38 c"),
               Map.entry("cf", "cf.insert KEY CAPACITY 4 ITEMS a a b TAG"),
               Map.entry("cms", "cms.initbydim KEY 300 2;cms.incrby KEY a 1 TAG 2"),

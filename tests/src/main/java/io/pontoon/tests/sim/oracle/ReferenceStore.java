@@ -2,11 +2,13 @@ package io.pontoon.tests.sim.oracle;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.RedisVersion;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.common.ring.Database;
+import io.pontoon.common.series.LinkedCall;
 import io.pontoon.node.blocked.BlockedCommands;
 import io.pontoon.node.command.Execution;
 import io.pontoon.node.command.Limits;
@@ -19,6 +21,7 @@ import io.pontoon.tests.sim.base.ReplyReader;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +29,7 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 final class ReferenceStore implements AutoCloseable {
   private static final Commands COMMANDS = new Commands(CommandTable.standard());
+  private static final CommandSpec SERIES_LINKS = CommandTable.standard().internal("series_links");
 
   private final Keyspace keyspace = new Keyspace();
   private final RespWriter reply = new RespWriter(256);
@@ -76,22 +80,53 @@ final class ReferenceStore implements AutoCloseable {
     run(call, null);
   }
 
+  /** The compaction rules that concern the key of this call; a dump omits them. */
+  int hashOfLinks(Call ofKey) {
+    begin(SERIES_LINKS, ofKey.args(), ofKey.database());
+    COMMANDS.run(execution);
+    return Arrays.hashCode(reply.toBytes());
+  }
+
   private void run(Call call, @Nullable String wokenBy) {
-    reply.truncate(0);
-    Args args = execution.args();
-    args.reset(call.args().array());
-    for (int i = 0; i < call.args().count(); i++) {
-      args.add(call.args().offset(i), call.args().length(i));
+    if (LinkedCall.isSeriesCommand(call.row(), call.args())) {
+      runLinked(call);
+      return;
     }
-    execution.database(call.database());
-    execution.beginBatch();
-    execution.begin(call.row(), Lifetimes.NOW, 1);
-    execution.script.reachAllKeys();
+    begin(call.row(), call.args(), call.database());
     if (wokenBy != null) {
       byte[] name = Database.named(call.database(), wokenBy.getBytes(ISO_8859_1));
       execution.blocking.wokenBy(ByteBuffer.wrap(name));
     }
     COMMANDS.run(execution);
+  }
+
+  private void runLinked(Call call) {
+    LinkedCall.Calls calls =
+        (row, args, _, then) -> {
+          begin(row, args, call.database());
+          execution.script.markPlanned();
+          COMMANDS.run(execution);
+          then.accept(reply.toBytes());
+        };
+    Consumer<byte[]> done =
+        whole -> {
+          reply.truncate(0);
+          reply.raw(whole);
+        };
+    new LinkedCall(calls, call.row(), call.args(), done).run(true);
+  }
+
+  private void begin(CommandSpec row, Args given, int database) {
+    reply.truncate(0);
+    Args args = execution.args();
+    args.reset(given.array());
+    for (int i = 0; i < given.count(); i++) {
+      args.add(given.offset(i), given.length(i));
+    }
+    execution.database(database);
+    execution.beginBatch();
+    execution.begin(row, Lifetimes.NOW, 1);
+    execution.script.reachAllKeys();
   }
 
   /** Begins a watch of these keys, given as nodes name them. */

@@ -68,6 +68,7 @@ final class Replay {
         for (int i = dump.length() - Long.BYTES; i < dump.length(); i++) {
           hash = SimRandom.mix(hash + dump.charAt(i));
         }
+        hash = SimRandom.mix(hash + store.hashOfLinks(key.dump));
         if (dump.charAt(0) == ValueForm.MODULE_2) {
           // The dump of a t-digest does not show which observations are still unmerged.
           hash = SimRandom.mix(hash + store.execute(key.digestInfo).toString().hashCode());

@@ -69,6 +69,11 @@ final class Replies {
       return sorted(reply, row.name().equals("hgetall") ? 2 : 1);
     }
     return switch (row.name()) {
+      case "ts.info" ->
+          array(
+              tuples(reply, 2).stream()
+                  .filter(field -> !"memoryUsage".equals(field.elements().getFirst().text()))
+                  .toList());
       case "ttl", "httl" -> lifetimes(reply, 1_000, 0);
       case "pttl", "hpttl" -> lifetimes(reply, 1, 0);
       case "expiretime", "hexpiretime" -> lifetimes(reply, 1_000, Lifetimes.NOW);

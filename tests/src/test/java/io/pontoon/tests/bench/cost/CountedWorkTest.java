@@ -7,6 +7,7 @@ import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.CompoundCommand;
 import io.pontoon.common.command.Trait;
+import io.pontoon.common.series.LinkedCall;
 import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.tests.bench.cost.CountingStore.Cost;
 import java.util.ArrayList;
@@ -37,8 +38,15 @@ final class CountedWorkTest {
       List.of(
           new Reason(
               "the router answers it, or sends an internal row instead",
-              row -> row.route() == CommandSpec.Route.ROUTER || !row.subcommands().isEmpty()),
+              row ->
+                  row.route() == CommandSpec.Route.ROUTER
+                      || !row.subcommands().isEmpty()
+                      || LinkedCall.changesRules(row)),
           new Reason("it holds other commands, which count themselves", COMPOUND::is),
+          internal(
+              "it reads and writes samples with the counted code of TS commands; a cluster runs its"
+                  + " cases",
+              "series_links series_relink series_compact series_read series_query"),
           internal(
               "it executes or ends other commands, which count themselves",
               "commit abort resolve release run_upload compute evaluate with_staged"),

@@ -43,6 +43,7 @@ class TenantIsolationTest extends TenantScenario {
       new TreeMap<>(
           Map.ofEntries(
               Map.entry("text", "SET text LONG"),
+              Map.entry("series", "TS.ADD series 1 1 LABELS a b name LONG"),
               Map.entry("number", "SET number 7"),
               Map.entry("hash", "HSET hash t LONG n 1 tag LONG"),
               Map.entry("list", "RPUSH list a LONG LONG"),

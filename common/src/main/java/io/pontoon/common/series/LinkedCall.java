@@ -1,0 +1,373 @@
+package io.pontoon.common.series;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import io.pontoon.common.command.Across;
+import io.pontoon.common.command.CommandErrors;
+import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.command.CommandTable;
+import io.pontoon.common.command.Trait;
+import io.pontoon.common.resp.Args;
+import io.pontoon.common.resp.RespWriter;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Executes a command that follows {@link Links}, as calls that each touch only the keys they name.
+ * A router makes these calls within one planned transaction, wherever the series are.
+ *
+ * <p>The first call is the command itself. A planned write returns, in place of each reply that
+ * concerns other series, an array of that reply and of pairs of a destination and its changes. Any
+ * other command is refused with {@link CommandErrors#FOLLOWS_LINKS} if it needs another series.
+ */
+@NullMarked
+public final class LinkedCall {
+  private static final byte[] OK = bytes("+OK\r\n");
+
+  /** Executes the calls, all of which belong to one transaction. */
+  public interface Calls {
+    /**
+     * Makes one call.
+     *
+     * @param isReplyUsed if not, any reply that is no error will do
+     * @param then takes the reply, at once or later
+     */
+    void call(CommandSpec spec, Args args, boolean isReplyUsed, Consumer<byte[]> then);
+
+    /** Notes that a write has found a series with rules. */
+    default void metRules() {}
+  }
+
+  private final Calls calls;
+  private final CommandSpec spec;
+  private final Args args;
+  private final Consumer<byte[]> done;
+
+  /** The command is one that {@link #mayFollowLinks}; {@code done} takes its reply. */
+  public LinkedCall(Calls calls, CommandSpec spec, Args args, Consumer<byte[]> done) {
+    this.calls = calls;
+    this.spec = spec;
+    this.args = args.copy();
+    this.done = done;
+  }
+
+  /** Whether a group may refuse the command because it needs linked series. */
+  public static boolean mayFollowLinks(CommandSpec spec, Args args) {
+    return isSeriesCommand(spec, args)
+        || spec.across() == Across.RENAME
+        || spec.across() == Across.RENAME_IF_NEW;
+  }
+
+  /** The same without RENAME, for whose sake no transaction or session takes another path. */
+  public static boolean isSeriesCommand(CommandSpec spec, Args args) {
+    return spec.has(Trait.FOLLOWS_LINKS)
+        && (spec.isWrite()
+            || isInfo(spec)
+            || new SeriesArguments(spec, args, 1).find("LATEST") >= 0);
+  }
+
+  /** Whether the command creates or deletes a rule, which no group does by itself. */
+  public static boolean changesRules(CommandSpec spec) {
+    return spec.has(Trait.FOLLOWS_LINKS) && spec.across() == Across.VALUES;
+  }
+
+  private static boolean isInfo(CommandSpec spec) {
+    return spec.name().equals("ts.info");
+  }
+
+  public void run(boolean isReplyUsed) {
+    if (spec.name().equals("ts.createrule")) {
+      createRule(args.bytes(0), args.bytes(1));
+    } else if (changesRules(spec)) {
+      deleteRule(args.bytes(0), args.bytes(1));
+    } else if (spec.isWrite() && spec.has(Trait.FOLLOWS_LINKS)) {
+      calls.call(spec, args, true, this::compact);
+    } else {
+      calls.call(spec, args, isReplyUsed, this::unlessRefused);
+    }
+  }
+
+  private void unlessRefused(byte[] reply) {
+    byte[] key = args.bytes(0);
+    if (!CommandErrors.followsLinks(reply, 0, reply.length)) {
+      done.accept(reply);
+    } else if (spec.isWrite()) {
+      validLinks(key, links -> rename(key, links, args.bytes(1)));
+    } else if (isInfo(spec)) {
+      validLinks(key, this::readWith);
+    } else {
+      links(
+          key,
+          own -> linksOfPartner(key, Objects.requireNonNullElse(own.source, ""), this::readWith));
+    }
+  }
+
+  private void readWith(Links links) {
+    List<byte[]> words = new ArrayList<>();
+    IntStream.range(0, args.count()).forEach(i -> words.add(args.bytes(i)));
+    Collections.addAll(words, bytes(spec.name()), links.encode());
+    call("series_read", done, words.toArray(byte[][]::new));
+  }
+
+  /** A link, with the source's full name and the destination's relative one. */
+  private record Link(String source, String destination) {}
+
+  /** Takes the changes out of a write's reply, and applies them to their destinations. */
+  private void compact(byte[] reply) {
+    ByteBuffer in = ByteBuffer.wrap(reply);
+    RespWriter out = new RespWriter(reply.length);
+    Map<Link, List<byte[]>> changes = new LinkedHashMap<>();
+    if (spec.across() == Across.SPLIT && reply[0] == '*') {
+      out.raw(line(in));
+    }
+    for (int key = 0; in.hasRemaining(); key += spec.keyStep()) {
+      int pairs = 0;
+      if (in.get(in.position()) == '*') {
+        calls.metRules();
+        pairs = length(in) / 2;
+      }
+      out.raw(line(in));
+      for (; pairs > 0; pairs--) {
+        Link link = new Link(args.text(key), new String(bulk(in), ISO_8859_1));
+        changes.computeIfAbsent(link, _ -> new ArrayList<>()).add(bulk(in));
+      }
+    }
+    inTurn(
+        changes.entrySet().iterator(),
+        (each, next) -> apply(each.getKey(), each.getValue(), next),
+        () -> done.accept(out.toBytes()));
+  }
+
+  /** The rule ends if its destination no longer names the source. */
+  private void apply(Link link, List<byte[]> changes, Runnable next) {
+    byte[] source = bytes(link.source);
+    changes.addAll(0, List.of(SeriesNames.resolve(source, link.destination), source));
+    Consumer<byte[]> applied =
+        reply -> {
+          if (reply[0] == '-') {
+            edit(source, links -> links.remove(link.destination), "", next);
+          } else {
+            next.run();
+          }
+        };
+    call("series_compact", applied, changes.toArray(byte[][]::new));
+  }
+
+  private void createRule(byte[] source, byte[] destination) {
+    Rule rule;
+    try {
+      rule = Rule.parse(new SeriesArguments(spec, args, 2), SeriesNames.relative(destination));
+    } catch (SeriesException wrong) {
+      fail(wrong.reply());
+      return;
+    }
+    if (Arrays.equals(source, destination)) {
+      fail("ERR TSDB: the source key and destination key should be different");
+    } else if (!SeriesNames.mayLink(source, destination)) {
+      fail("ERR TSDB: the source key and destination key should be in the same keyspace");
+    } else {
+      validLinks(source, from -> validLinks(destination, to -> link(rule, from, to)));
+    }
+  }
+
+  private void link(Rule rule, Links from, Links to) {
+    boolean hadSource = to.source != null;
+    from.rules.add(rule);
+    to.source = SeriesNames.relative(args.bytes(0));
+    if (from.source != null) {
+      fail("ERR TSDB: the source key already has a source rule");
+    } else if (!to.rules.isEmpty()) {
+      fail("ERR TSDB: the destination key already has a dst rule");
+    } else if (hadSource) {
+      fail("ERR TSDB: the destination key already has a src rule");
+    } else if (isTooLarge(from) || isTooLarge(to)) {
+      fail(Links.TOO_LARGE);
+    } else {
+      Runnable second = () -> store(args.bytes(1), to, "ts.createrule:dest", () -> done.accept(OK));
+      store(args.bytes(0), from, "ts.createrule:src", second);
+    }
+  }
+
+  private static boolean isTooLarge(Links links) {
+    return links.encode().length > Links.BYTES_MAX;
+  }
+
+  private void deleteRule(byte[] source, byte[] destination) {
+    String name = SeriesNames.relative(destination);
+    Runnable second =
+        () ->
+            edit(destination, to -> to.source = null, "ts.deleterule:dest", () -> done.accept(OK));
+    validLinks(
+        source,
+        from -> {
+          if (from.rule(name).isEmpty() || !SeriesNames.mayLink(source, destination)) {
+            fail("ERR TSDB: compaction rule does not exist");
+          } else {
+            from.remove(name);
+            store(source, from, "ts.deleterule:src", second);
+          }
+        });
+  }
+
+  /** Checks that the linked series have room for the new name before anything changes. */
+  private void rename(byte[] from, Links links, byte[] to) {
+    Map<String, Links> partners = new LinkedHashMap<>();
+    BiConsumer<String, Runnable> collect =
+        (name, next) ->
+            linksOfPartner(
+                from,
+                name,
+                theirs -> {
+                  theirs.rename(SeriesNames.relative(from), SeriesNames.relative(to));
+                  if (isTooLarge(theirs)) {
+                    fail(Links.TOO_LARGE);
+                  } else {
+                    partners.put(name, theirs);
+                    next.run();
+                  }
+                });
+    // A group renames only a series without links.
+    Runnable move = () -> calls.call(spec, args, true, reply -> relink(reply, links, partners));
+    inTurn(links.names().iterator(), collect, () -> store(from, new Links(), "", move));
+  }
+
+  private void relink(byte[] reply, Links links, Map<String, Links> partners) {
+    byte[] to = args.bytes(1);
+    Runnable finish = () -> done.accept(reply);
+    if (reply[0] == '-' || reply[1] == '0') {
+      store(args.bytes(0), links, "", finish);
+    } else if (!SeriesNames.mayLink(args.bytes(0), to)) {
+      finish.run();
+    } else {
+      links.remove(SeriesNames.relative(to));
+      partners.remove(SeriesNames.relative(to));
+      inTurn(
+          partners.entrySet().iterator(),
+          (each, next) -> store(SeriesNames.resolve(to, each.getKey()), each.getValue(), "", next),
+          () -> store(to, links, "", finish));
+    }
+  }
+
+  /** Reads the links of a series. If there is no such series, the command ends with that error. */
+  private void links(byte[] key, Consumer<Links> then) {
+    call(
+        "series_links",
+        reply -> {
+          if (reply[0] == '-') {
+            done.accept(reply);
+          } else {
+            then.accept(decode(reply));
+          }
+        },
+        key);
+  }
+
+  /** Reads the links of the series that a link names; there are none if it is gone. */
+  private void linksOfPartner(byte[] key, String name, Consumer<Links> then) {
+    byte[] partner = SeriesNames.resolve(key, name);
+    boolean mayLink = SeriesNames.mayLink(key, partner);
+    call(
+        "series_links",
+        reply -> then.accept(mayLink && reply[0] != '-' ? decode(reply) : new Links()),
+        partner);
+  }
+
+  /** As {@link #links}, without those that the other series does not confirm. */
+  private void validLinks(byte[] key, Consumer<Links> then) {
+    links(
+        key,
+        links ->
+            inTurn(
+                links.names().iterator(),
+                (name, next) -> confirm(key, links, name, next),
+                () -> then.accept(links)));
+  }
+
+  private void confirm(byte[] key, Links links, String name, Runnable next) {
+    String own = SeriesNames.relative(key);
+    linksOfPartner(
+        key,
+        name,
+        theirs -> {
+          if (name.equals(links.source) ? theirs.rule(own).isEmpty() : !own.equals(theirs.source)) {
+            links.remove(name);
+          }
+          next.run();
+        });
+  }
+
+  private void edit(byte[] key, Consumer<Links> change, String event, Runnable then) {
+    links(key, change.andThen(links -> store(key, links, event, then)));
+  }
+
+  private void store(byte[] key, Links links, String event, Runnable then) {
+    call("series_relink", _ -> then.run(), key, links.encode(), bytes(event));
+  }
+
+  private void call(String name, Consumer<byte[]> then, byte[]... words) {
+    CommandSpec row = CommandTable.standard().internal(name);
+    calls.call(row, Args.of(List.of(words)), !row.isWrite(), then);
+  }
+
+  private void fail(String error) {
+    done.accept(bytes("-" + error + "\r\n"));
+  }
+
+  /** Runs a step for each item. Steps that finish at once do not deepen the stack. */
+  private static <T> void inTurn(Iterator<T> items, BiConsumer<T, Runnable> step, Runnable then) {
+    while (items.hasNext()) {
+      // The step's return and its callback both count down, and the later one continues.
+      int[] awaited = {2};
+      step.accept(
+          items.next(),
+          () -> {
+            if (--awaited[0] == 0) {
+              inTurn(items, step, then);
+            }
+          });
+      if (--awaited[0] > 0) {
+        return;
+      }
+    }
+    then.run();
+  }
+
+  private static Links decode(byte[] reply) {
+    return Links.decode(bulk(ByteBuffer.wrap(reply)));
+  }
+
+  private static byte[] line(ByteBuffer in) {
+    int end = in.position();
+    while (in.get(end) != '\n') {
+      end++;
+    }
+    byte[] line = new byte[end + 1 - in.position()];
+    in.get(line);
+    return line;
+  }
+
+  private static int length(ByteBuffer in) {
+    return Integer.parseInt(new String(line(in), ISO_8859_1).substring(1).strip());
+  }
+
+  private static byte[] bulk(ByteBuffer in) {
+    byte[] content = new byte[length(in)];
+    in.get(content).position(in.position() + 2);
+    return content;
+  }
+
+  private static byte[] bytes(String text) {
+    return text.getBytes(ISO_8859_1);
+  }
+}

@@ -1,0 +1,17 @@
+package io.pontoon.common.series;
+
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * The rounds in which a router asks all groups for a {@link LabelQuery}. Each gets the payloads of
+ * the round before. Only LATEST needs the first two.
+ */
+@NullMarked
+public enum QueryPhase {
+  /** For each match that is a rule's destination: the key of its source. */
+  SOURCES,
+  /** For each of these, from the group of its source: the {@link Sample} of the open bucket. */
+  OPEN_BUCKETS,
+  /** For each match: its part of the reply, or with GROUPBY its label's value and its samples. */
+  RESULTS
+}

@@ -1,0 +1,216 @@
+package io.pontoon.node.command.series;
+
+import io.pontoon.common.codec.ByteWriter;
+import io.pontoon.common.series.Aggregate;
+import io.pontoon.common.series.Aggregation;
+import io.pontoon.common.series.DuplicatePolicy;
+import io.pontoon.common.series.Links;
+import io.pontoon.common.series.Rule;
+import io.pontoon.common.series.Sample;
+import io.pontoon.common.series.SeriesException;
+import io.pontoon.common.series.SeriesNames;
+import io.pontoon.node.command.Execution;
+import io.pontoon.node.command.KeyspaceEvents;
+import java.nio.ByteBuffer;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.stream.LongStream;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Updates a series' rules after one change of its samples, and collects what must change in their
+ * destinations. Only the end of a bucket, or a change in a bucket that has ended, reaches those.
+ */
+@NullMarked
+final class Compaction {
+  // The kinds of changes. The first two have a sample, and the last has two times.
+  private static final int ENDED = 0;
+  private static final int CORRECTED = 1;
+  private static final int DELETED = 2;
+
+  /** The most that one rule adds to a reply, besides the name of its destination. */
+  private static final int REPLY_BYTES = 96;
+
+  private final Series series;
+  private final Links links;
+  private final Map<String, ByteWriter> changes = new LinkedHashMap<>();
+
+  Compaction(Series series) {
+    this.series = series;
+    links = series.cell.links();
+  }
+
+  boolean hasRules() {
+    return !links.rules.isEmpty();
+  }
+
+  /** Whether a sample at this time leaves all destinations as they are. */
+  boolean staysOpen(long time) {
+    return links.rules.stream()
+        .allMatch(rule -> rule.open == rule.buckets.start(time) && rule.open == openBucket(rule));
+  }
+
+  private long openBucket(Rule rule) {
+    return series.count() == 0 ? Rule.NONE : rule.buckets.start(series.lastTime());
+  }
+
+  /** Counts the work of computing the buckets of this time anew. */
+  void afford(Execution x, long time) {
+    for (Rule rule : links.rules) {
+      int neighbors = rule.aggregate.type() == Aggregation.TWA ? 2 * Series.BLOCK_SAMPLES : 0;
+      SeriesCall.afford(
+          x, neighbors + series.scanBound(rule.buckets.start(time), rule.buckets.last(time)));
+    }
+  }
+
+  /** The most bytes that {@link #finish} writes. */
+  long replyBound() {
+    return links.rules.stream()
+        .mapToLong(rule -> (long) REPLY_BYTES + rule.destination.length())
+        .sum();
+  }
+
+  void appended(long time, double value) {
+    for (Rule rule : links.rules) {
+      long start = rule.buckets.start(time);
+      if (start > rule.open) {
+        if (rule.open != Rule.NONE && !rule.aggregate.isEmpty()) {
+          double result =
+              rule.aggregate.result(rule.buckets.end(rule.open), new Sample(time, value));
+          new Sample(rule.open, result).write(change(rule, ENDED));
+        }
+        rule.aggregate.beginNext(start);
+        rule.open = start;
+      }
+      rule.aggregate.add(time, value);
+    }
+  }
+
+  /** A sample was replaced, or was added before the newest. */
+  void changed(long time) {
+    for (Rule rule : links.rules) {
+      if (time >= openBucket(rule)) {
+        reopen(rule);
+      } else {
+        correct(rule, time);
+      }
+    }
+  }
+
+  /** A bucket that has lost samples to the retention cannot be computed again. */
+  void checkDeletion(long from) {
+    if (links.rules.stream().anyMatch(rule -> rule.buckets.start(from) < series.retainedFrom())) {
+      throw SeriesException.of(
+          "When a series has compactions, deleting samples or compaction buckets beyond the series"
+              + " retention period is not possible");
+    }
+  }
+
+  /** If the newest bucket is gone, the one before it is open again and leaves the destination. */
+  void deleted(long from, long to, long lastTimeBefore) {
+    for (Rule rule : links.rules) {
+      long wasOpen = rule.buckets.start(lastTimeBefore);
+      long open = openBucket(rule);
+      long first =
+          open == Rule.NONE ? rule.buckets.start(from) : Math.min(open, rule.buckets.start(from));
+      if (first < wasOpen) {
+        ByteWriter range = change(rule, DELETED);
+        range.putLong(first);
+        range.putLong(to);
+      }
+      LongStream.of(from, to)
+          .map(rule.buckets::start)
+          .distinct()
+          .filter(start -> start < open)
+          .forEach(start -> correct(rule, start));
+      if (to >= wasOpen) {
+        reopen(rule);
+      }
+    }
+  }
+
+  private void reopen(Rule rule) {
+    rule.open = openBucket(rule);
+    compute(rule, series.lastTime(), rule.aggregate);
+  }
+
+  private void correct(Rule rule, long time) {
+    Aggregate aggregate = new Aggregate(rule.aggregate.type());
+    compute(rule, time, aggregate);
+    if (!aggregate.isEmpty()) {
+      long end = rule.buckets.end(time);
+      double result = aggregate.result(end, neighbor(rule, end, false));
+      new Sample(rule.buckets.start(time), result).write(change(rule, CORRECTED));
+    }
+  }
+
+  private void compute(Rule rule, long time, Aggregate aggregate) {
+    long start = rule.buckets.start(time);
+    aggregate.begin(start, neighbor(rule, start - 1, true));
+    series.scan(
+        start,
+        rule.buckets.last(time),
+        false,
+        (at, value) -> {
+          aggregate.add(at, value);
+          return true;
+        });
+  }
+
+  private @Nullable Sample neighbor(Rule rule, long time, boolean isBefore) {
+    return rule.aggregate.type() == Aggregation.TWA
+        ? series.nearest(time, isBefore, _ -> true)
+        : null;
+  }
+
+  private ByteWriter change(Rule rule, int kind) {
+    ByteWriter out =
+        changes.computeIfAbsent(rule.destination, _ -> new ByteWriter(1 + 2 * Long.BYTES));
+    out.putByte(kind);
+    return out;
+  }
+
+  /** Stores the rules, and writes the command's reply in the form that {@code LinkedCall} reads. */
+  void finish(Execution x, long reply) {
+    assert x.script.isPlanned() || changes.isEmpty();
+    series.cell.links(links);
+    if (x.script.isPlanned()) {
+      x.reply.array(1 + 2 * changes.size());
+    }
+    x.reply.integer(reply);
+    changes.forEach(
+        (destination, its) -> {
+          x.reply.bulk(destination);
+          x.reply.bulk(its.toBytes());
+        });
+  }
+
+  /** The internal command {@code series_compact destination source changes…}. */
+  static void apply(Execution x) {
+    Series destination = SeriesCall.existing(x);
+    byte[] source = x.args.bytes(1);
+    if (!SeriesNames.mayLink(source, x.args.bytes(0))
+        || !SeriesNames.relative(source).equals(destination.cell.links().source)) {
+      throw SeriesException.of("compaction rule does not exist");
+    }
+    int ended = 0;
+    for (int i = 2; i < x.args.count(); i++) {
+      for (ByteBuffer in = ByteBuffer.wrap(x.args.bytes(i)); in.remaining() > 2 * Long.BYTES; ) {
+        int kind = in.get();
+        long time = in.getLong();
+        long operand = in.getLong();
+        if (kind == DELETED) {
+          destination.delete(time, operand);
+        } else if (time >= destination.retainedFrom()) {
+          destination.put(time, Double.longBitsToDouble(operand), DuplicatePolicy.LAST);
+        }
+        ended += kind == ENDED ? 1 : 0;
+      }
+    }
+    destination.save();
+    x.changes.changed(0);
+    KeyspaceEvents.ofInternalWrite(x, "ts.add:dest", ended);
+    x.reply.ok();
+  }
+}

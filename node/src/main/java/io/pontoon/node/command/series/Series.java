@@ -1,0 +1,342 @@
+package io.pontoon.node.command.series;
+
+import io.pontoon.common.codec.ByteReader;
+import io.pontoon.common.codec.ByteWriter;
+import io.pontoon.common.series.DumpedChunk;
+import io.pontoon.common.series.DuplicatePolicy;
+import io.pontoon.common.series.Sample;
+import io.pontoon.common.series.SampleSink;
+import io.pontoon.common.series.Samples;
+import io.pontoon.common.series.SeriesOptions;
+import io.pontoon.node.command.Work;
+import io.pontoon.node.store.Keyspace;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BiPredicate;
+import java.util.function.DoublePredicate;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The samples of one series, for the duration of a command. The oldest lie in {@link Blocks}, and
+ * the others in the <i>tail</i> within the key's cell. The newest is not encoded, so reading or
+ * replacing it is cheap. Changes are complete after {@link #save}.
+ */
+@NullMarked
+final class Series {
+  /**
+   * A sample out of order rewrites its block, which therefore stays small whatever CHUNK_SIZE is.
+   */
+  static final int BLOCK_SAMPLES = 512;
+
+  /** After the retention has been shortened, each new block drops at most so many old ones. */
+  private static final int TRIMMED_MAX = 1024;
+
+  private static final int STEPS_OF_DECODING = 2;
+  private static final int STEPS_OF_ENCODING = 6;
+
+  /** In place of a block's key. */
+  static final long TAIL = Blocks.NONE;
+
+  final SeriesCell cell;
+  SeriesOptions options;
+
+  /**
+   * An import restores the start of a long series, and appends the samples up to this time. The
+   * rules have seen them already, and they have passed IGNORE.
+   */
+  long importedUntil;
+
+  private final Keyspace keyspace;
+  private final long seed;
+  private final Blocks blocks;
+  private SampleCodec codec = new SampleCodec();
+  private long count;
+  private long lastTime;
+  private double lastValue;
+  private int tailCount;
+  private LongConsumer meter = _ -> {};
+
+  Series(Keyspace keyspace, long entry, long seed) {
+    this.keyspace = keyspace;
+    this.seed = seed;
+    cell = new SeriesCell(keyspace, entry);
+    blocks = cell.blocks();
+    ByteBuffer in = cell.fields();
+    options = SeriesOptions.read(in);
+    codec.readState(in);
+    count = in.getLong();
+    lastTime = in.getLong();
+    lastValue = in.getDouble();
+    importedUntil = in.getLong();
+    tailCount = in.getInt();
+    blocks.firstFree = in.getInt();
+    blocks.count = in.getInt();
+  }
+
+  void save() {
+    byte[] fields = new byte[SeriesCell.FIELD_BYTES];
+    ByteBuffer out = ByteBuffer.wrap(fields);
+    options.write(out);
+    codec.writeState(out);
+    out.putLong(count).putLong(lastTime).putLong(Double.doubleToLongBits(lastValue));
+    out.putLong(importedUntil).putInt(tailCount).putInt(blocks.firstFree).putInt(blocks.count);
+    cell.fields(fields);
+  }
+
+  /** Sets who is told of decoded samples. It may throw to end a read. */
+  void meter(LongConsumer next) {
+    meter = next;
+  }
+
+  /** Includes the samples behind the retention that have not been dropped yet. */
+  long count() {
+    return count;
+  }
+
+  /** The number of blocks, with the tail. */
+  int blockCount() {
+    return blocks.count + 1;
+  }
+
+  /** The newest sample's time; 0 if there is none. */
+  long lastTime() {
+    return lastTime;
+  }
+
+  double lastValue() {
+    return lastValue;
+  }
+
+  boolean isNewest(long time) {
+    return count == 0 || time > lastTime;
+  }
+
+  /** The earliest time that the retention keeps. */
+  long retainedFrom() {
+    return options.retention() == 0 ? 0 : Math.max(0, lastTime - options.retention());
+  }
+
+  private int blockSamples() {
+    return Math.min(
+        BLOCK_SAMPLES,
+        options.chunkSize() / (options.isCompressed() ? 1 : DumpedChunk.PLAIN_BYTES));
+  }
+
+  /** Adds a sample at any time. Throws, and changes nothing, if the policy refuses a duplicate. */
+  void put(long time, double value, DuplicatePolicy policy) {
+    if (isNewest(time)) {
+      append(time, value);
+    } else if (time == lastTime) {
+      lastValue = policy.resolve(lastValue, value);
+    } else {
+      long key = blocks.ceiling(time);
+      Samples samples = decode(key, new Samples(BLOCK_SAMPLES + 1));
+      int at = samples.from(time);
+      if (samples.time(at) == time) {
+        samples.set(at, time, policy.resolve(samples.value(at), value));
+      } else {
+        samples.insert(at, time, value);
+        count++;
+      }
+      if (samples.size() > blockSamples()) {
+        seal(samples, samples.size() / 2);
+        samples.remove(0, samples.size() / 2);
+      }
+      rewrite(key, samples);
+    }
+  }
+
+  private void append(long time, double value) {
+    if (count > 0) {
+      ByteWriter encoded = new ByteWriter(Long.BYTES);
+      codec.write(lastTime, lastValue, encoded);
+      cell.extendTail(encoded);
+    }
+    if (tailCount >= blockSamples() || cell.tailLength() >= options.chunkSize()) {
+      putBlock(lastTime, tailCount, cell.tail());
+      trim();
+      cell.clearTail();
+      codec = new SampleCodec();
+      tailCount = 0;
+    }
+    lastTime = time;
+    lastValue = value;
+    tailCount++;
+    count++;
+  }
+
+  private void trim() {
+    for (int i = 0; i < TRIMMED_MAX && blocks.ceiling(0) < retainedFrom(); i++) {
+      drop(blocks.ceiling(0));
+    }
+  }
+
+  /** Deletes the samples from one time to another, and returns their number. */
+  long delete(long from, long to) {
+    long before = count;
+    importedUntil = 0;
+    Samples samples = new Samples(BLOCK_SAMPLES);
+    boolean hasMore = from <= to;
+    for (long next = from; hasMore; ) {
+      long key = blocks.ceiling(next);
+      hasMore = key != TAIL && key < to;
+      if (hasMore && next > from) {
+        drop(key);
+      } else {
+        count -= decode(key, samples).size();
+        samples.remove(samples.from(from), samples.after(to));
+        count += samples.size();
+        rewrite(key, samples);
+      }
+      next = key + 1;
+    }
+    return before - count;
+  }
+
+  private void drop(long key) {
+    count -= size(key);
+    removeBlock(key);
+  }
+
+  private void removeBlock(long key) {
+    blocks.remove(key);
+    cell.blocks(blocks);
+  }
+
+  private void rewrite(long key, Samples samples) {
+    int size = samples.size();
+    if (key == TAIL) {
+      rewriteTail(samples);
+      return;
+    } else if (size > 0) {
+      seal(samples, size);
+    }
+    if (size == 0 || samples.time(size - 1) != key) {
+      removeBlock(key);
+    }
+  }
+
+  /** An emptied tail is replaced by the last block. */
+  private void rewriteTail(Samples samples) {
+    if (samples.size() == 0 && blocks.count > 0) {
+      long key = previous(TAIL);
+      decode(key, samples);
+      removeBlock(key);
+    }
+    tailCount = samples.size();
+    lastTime = tailCount == 0 ? 0 : samples.time(tailCount - 1);
+    lastValue = tailCount == 0 ? 0 : samples.value(tailCount - 1);
+    codec = new SampleCodec();
+    cell.clearTail();
+    cell.extendTail(encode(codec, samples, Math.max(0, tailCount - 1)));
+  }
+
+  /** Stores the first samples of a list as a block. */
+  private void seal(Samples samples, int size) {
+    putBlock(samples.time(size - 1), size, encode(new SampleCodec(), samples, size).toBytes());
+  }
+
+  private void putBlock(long key, int size, byte[] encoded) {
+    byte[] block = new byte[Short.BYTES + encoded.length];
+    ByteBuffer.wrap(block).putShort((short) size).put(encoded);
+    blocks.put(key, block, seed);
+    cell.blocks(blocks);
+  }
+
+  private ByteWriter encode(SampleCodec with, Samples samples, int size) {
+    keyspace.effort().spend((long) STEPS_OF_ENCODING * size);
+    ByteWriter out = new ByteWriter(2 * size);
+    for (int i = 0; i < size; i++) {
+      with.write(samples.time(i), samples.value(i), out);
+    }
+    return out;
+  }
+
+  /** Replaces a list's content by the samples of a block or the tail, and returns the list. */
+  private Samples decode(long key, Samples into) {
+    byte[] bytes = key == TAIL ? cell.tail() : blocks.get(key);
+    into.clear();
+    SampleCodec.read(new ByteReader(bytes, key == TAIL ? 0 : Short.BYTES, bytes.length), into);
+    if (key == TAIL && tailCount > 0) {
+      into.add(lastTime, lastValue);
+    }
+    keyspace.effort().spend((long) STEPS_OF_DECODING * into.size());
+    meter.accept(into.size());
+    return into;
+  }
+
+  private int size(long key) {
+    return ByteBuffer.wrap(blocks.get(key)).getShort();
+  }
+
+  private long previous(long key) {
+    return blocks.lower(key == TAIL ? Long.MAX_VALUE : key);
+  }
+
+  /**
+   * Visits the retained samples from one time to another. Returns false if the sink has stopped.
+   */
+  boolean scan(long start, long to, boolean isReverse, SampleSink sink) {
+    long from = Math.max(start, retainedFrom());
+    Samples samples = new Samples((int) Math.min(count, BLOCK_SAMPLES));
+    long key = blocks.ceiling(isReverse ? to : from);
+    for (boolean hasMore = from <= Math.min(to, lastTime); hasMore; ) {
+      int first = decode(key, samples).from(from);
+      int end = samples.after(to);
+      for (int i = first; i < end; i++) {
+        int at = isReverse ? end - 1 - (i - first) : i;
+        if (!sink.accept(samples.time(at), samples.value(at))) {
+          return false;
+        }
+      }
+      hasMore = isReverse ? previous(key) >= from : key != TAIL && key < to;
+      key = isReverse ? previous(key) : blocks.ceiling(key == TAIL ? lastTime : key + 1);
+    }
+    return true;
+  }
+
+  /** The nearest retained sample from a time on, or up to it, whose value passes a test. */
+  @Nullable Sample nearest(long time, boolean isReverse, DoublePredicate test) {
+    List<Sample> found = new ArrayList<>(1);
+    scan(
+        isReverse ? 0 : time,
+        isReverse ? time : Long.MAX_VALUE,
+        isReverse,
+        (at, value) -> !(test.test(value) && found.add(new Sample(at, value))));
+    return found.isEmpty() ? null : found.getFirst();
+  }
+
+  /** Visits all blocks and the tail with their sizes in bytes, until the visitor returns false. */
+  boolean forEachBlock(BiPredicate<Samples, Integer> visitor) {
+    Samples samples = new Samples(BLOCK_SAMPLES);
+    for (long key = blocks.ceiling(0); key != TAIL; key = blocks.ceiling(key + 1)) {
+      if (!visitor.test(decode(key, samples), blocks.get(key).length)) {
+        return false;
+      }
+    }
+    return visitor.test(decode(TAIL, samples), cell.tailLength() + DumpedChunk.PLAIN_BYTES);
+  }
+
+  /** The number of samples within the retention. */
+  long retained() {
+    long left = count;
+    long key = blocks.ceiling(0);
+    for (; key != TAIL && key < retainedFrom(); key = blocks.ceiling(key + 1)) {
+      left -= size(key);
+    }
+    return left - decode(key, new Samples(BLOCK_SAMPLES)).from(retainedFrom());
+  }
+
+  /** At most so many samples are decoded for a scan of this range. */
+  long scanBound(long from, long to) {
+    long bound = BLOCK_SAMPLES;
+    for (long key = blocks.ceiling(from); key != TAIL && key < to; key = blocks.ceiling(key + 1)) {
+      bound += BLOCK_SAMPLES;
+    }
+    keyspace.effort().spend(bound / BLOCK_SAMPLES * Work.STEPS_OF_VISIT);
+    return Math.min(bound, count);
+  }
+}

@@ -1,0 +1,177 @@
+package io.pontoon.node.command.series;
+
+import io.pontoon.common.codec.ByteWriter;
+import io.pontoon.common.series.Label;
+import io.pontoon.common.series.Links;
+import io.pontoon.common.series.SeriesOptions;
+import io.pontoon.node.store.Keyspace;
+import io.pontoon.node.store.Pages;
+import io.pontoon.node.store.SeriesIndex;
+import io.pontoon.node.store.index.ValueType;
+import io.pontoon.node.store.memory.NativeMemory;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * The layout of a series' own value, for the duration of a command. An append changes only the last
+ * two parts, in place.
+ *
+ * <pre>
+ * head of the pages, two lengths, labels, links, fields of a fixed size, encoded tail
+ * </pre>
+ */
+@NullMarked
+final class SeriesCell {
+  /** The options, the codec's state, and the other fields of {@link Series}. */
+  static final int FIELD_BYTES =
+      SeriesOptions.BYTES + SampleCodec.STATE_BYTES + 4 * Long.BYTES + 3 * Integer.BYTES;
+
+  /** Indexing a short label takes about as long as adding a few elements to a collection. */
+  private static final int STEPS_OF_LABEL_BYTE = 16;
+
+  private final Keyspace keyspace;
+  private long entry;
+
+  SeriesCell(Keyspace keyspace, long entry) {
+    this.keyspace = keyspace;
+    this.entry = entry;
+  }
+
+  /** Replaces whatever a key holds by a cell whose fields are zero. */
+  static long create(Keyspace keyspace, byte[] key, byte[] labels, byte[] links) {
+    keyspace.remove(key, 0, key.length);
+    byte[] value = join(new byte[Pages.HEAD], labels, links, new byte[FIELD_BYTES]);
+    keyspace.effort().spend((long) STEPS_OF_LABEL_BYTE * labels.length);
+    return put(keyspace, key, value, Keyspace.NO_EXPIRY);
+  }
+
+  private static byte[] join(byte[] head, byte[] labels, byte[] links, byte[] rest) {
+    byte[] value = new byte[SeriesIndex.LABELS + labels.length + links.length + rest.length];
+    ByteBuffer out = ByteBuffer.wrap(value).order(ByteOrder.nativeOrder());
+    out.put(head).putInt(links.length).putInt(labels.length).put(labels).put(links).put(rest);
+    return value;
+  }
+
+  private static long put(Keyspace keyspace, byte[] key, byte[] value, long due) {
+    keyspace.putEntry(ValueType.TIME_SERIES, key, 0, key.length, value, 0, value.length, due);
+    return keyspace.findEntry(ValueType.TIME_SERIES, key, 0, key.length);
+  }
+
+  long entry() {
+    return entry;
+  }
+
+  byte[] key() {
+    byte[] key = new byte[keyspace.keyLength(entry)];
+    keyspace.readKey(entry, key, 0);
+    return key;
+  }
+
+  byte[] labels() {
+    return read(SeriesIndex.LABELS, linksAt());
+  }
+
+  List<Label> decodedLabels() {
+    keyspace.effort().spend(2L * intAt(SeriesIndex.LABELS_LENGTH));
+    return Label.decode(labels());
+  }
+
+  void labels(byte[] labels) {
+    replace(labels, read(linksAt(), fieldsAt()));
+  }
+
+  boolean hasLinks() {
+    return intAt(SeriesIndex.LINKS_LENGTH) > 0;
+  }
+
+  Links links() {
+    keyspace.effort().spend(intAt(SeriesIndex.LINKS_LENGTH));
+    return Links.decode(read(linksAt(), fieldsAt()));
+  }
+
+  void links(Links links) {
+    byte[] encoded = links.encode();
+    if (encoded.length == intAt(SeriesIndex.LINKS_LENGTH)) {
+      write(linksAt(), encoded);
+    } else {
+      replace(labels(), encoded);
+    }
+  }
+
+  private void replace(byte[] labels, byte[] links) {
+    keyspace.effort().spend((long) STEPS_OF_LABEL_BYTE * (linksAt() + labels.length));
+    byte[] value =
+        join(read(0, Pages.HEAD), labels, links, read(fieldsAt(), keyspace.valueLength(entry)));
+    entry = put(keyspace, key(), value, keyspace.expiry().dueAt(entry));
+  }
+
+  ByteBuffer fields() {
+    return ByteBuffer.wrap(read(fieldsAt(), tailAt()));
+  }
+
+  void fields(byte[] fields) {
+    write(fieldsAt(), fields);
+  }
+
+  byte[] tail() {
+    return read(tailAt(), keyspace.valueLength(entry));
+  }
+
+  int tailLength() {
+    return keyspace.valueLength(entry) - tailAt();
+  }
+
+  void clearTail() {
+    entry = keyspace.shortenString(entry, tailAt());
+  }
+
+  void extendTail(ByteWriter more) {
+    int end = keyspace.valueLength(entry);
+    entry = keyspace.growString(entry, end + more.length());
+    entry = keyspace.writeValue(entry, end, more.array(), 0, more.length());
+  }
+
+  /** The blocks, with what the head says of their pages. */
+  Blocks blocks() {
+    Blocks blocks = new Blocks(keyspace, keyspace.writer().slotOf(entry));
+    blocks.id = NativeMemory.getLong(keyspace.valueAddress(entry) + Pages.ID);
+    blocks.bound = intAt(Pages.BOUND);
+    return blocks;
+  }
+
+  void blocks(Blocks blocks) {
+    byte[] head = new byte[Pages.HEAD];
+    if (blocks.count > 0) {
+      Pages.writeHead(head, blocks.id, blocks.bound);
+    }
+    write(0, head);
+  }
+
+  private int linksAt() {
+    return SeriesIndex.LABELS + intAt(SeriesIndex.LABELS_LENGTH);
+  }
+
+  private int fieldsAt() {
+    return linksAt() + intAt(SeriesIndex.LINKS_LENGTH);
+  }
+
+  private int tailAt() {
+    return fieldsAt() + FIELD_BYTES;
+  }
+
+  private int intAt(int offset) {
+    return NativeMemory.getInt(keyspace.valueAddress(entry) + offset);
+  }
+
+  private byte[] read(int from, int to) {
+    byte[] bytes = new byte[to - from];
+    keyspace.readValue(entry, from, bytes, 0, bytes.length);
+    return bytes;
+  }
+
+  private void write(int at, byte[] bytes) {
+    entry = keyspace.writeValue(entry, at, bytes, 0, bytes.length);
+  }
+}

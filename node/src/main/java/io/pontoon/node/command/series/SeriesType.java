@@ -1,0 +1,164 @@
+package io.pontoon.node.command.series;
+
+import static io.pontoon.node.command.series.SeriesCall.guarded;
+import static io.pontoon.node.command.series.SeriesCall.internal;
+
+import io.pontoon.common.codec.ByteReader;
+import io.pontoon.common.codec.ByteWriter;
+import io.pontoon.common.command.CommandErrors;
+import io.pontoon.common.command.CommandTable;
+import io.pontoon.common.rdb.ModuleInput;
+import io.pontoon.common.rdb.ModuleOutput;
+import io.pontoon.common.rdb.ModuleType;
+import io.pontoon.common.series.DumpedChunk;
+import io.pontoon.common.series.DuplicatePolicy;
+import io.pontoon.common.series.Links;
+import io.pontoon.common.series.Sample;
+import io.pontoon.common.series.Samples;
+import io.pontoon.common.series.SeriesDump;
+import io.pontoon.common.series.SeriesException;
+import io.pontoon.common.series.SeriesNames;
+import io.pontoon.node.command.Binder;
+import io.pontoon.node.command.Execution;
+import io.pontoon.node.command.type.DumpOutput;
+import io.pontoon.node.command.type.ModuleDataType;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+
+/** Time series, for the commands that accept any type. */
+@NullMarked
+public final class SeriesType implements ModuleDataType {
+  /** A restored sample is unpacked, checked, kept and appended. */
+  private static final int STEPS_OF_RESTORING = 30;
+
+  private static final int STEPS_OF_DUMPING = 6;
+
+  /** The most that the numbers in front of a dumped chunk take. */
+  private static final int CHUNK_HEAD_BYTES = 128;
+
+  @Override
+  public ModuleType module() {
+    return ModuleType.TIME_SERIES;
+  }
+
+  @Override
+  public void bind(Binder binder) {
+    binder.bind("ts.create", guarded(SeriesWrites::create));
+    binder.bind("ts.alter", guarded(SeriesWrites::alter));
+    binder.bind("ts.add", guarded(SeriesWrites::add));
+    binder.bind("ts.madd", guarded(SeriesWrites::addMany));
+    binder.bind("ts.incrby", guarded(x -> SeriesWrites.increment(x, 1)));
+    binder.bind("ts.decrby", guarded(x -> SeriesWrites.increment(x, -1)));
+    binder.bind("ts.del", guarded(SeriesWrites::delete));
+    // Links appear only under a transaction's locks, so no reserved key gains one.
+    binder.bind("ts.createrule", x -> x.reply.error(CommandErrors.FOLLOWS_LINKS));
+    binder.bind("ts.deleterule", x -> x.reply.error(CommandErrors.FOLLOWS_LINKS));
+    SeriesReads.COMMANDS.forEach(
+        (name, read) ->
+            binder.bind(
+                name, guarded(x -> read.accept(new SeriesReads(x, SeriesCall.words(x), null)))));
+    CommandTable table = CommandTable.standard();
+    binder.bind(
+        table.internal("series_links"),
+        guarded(x -> x.reply.bulk(SeriesCall.existing(x).cell.links().encode())));
+    binder.bind(table.internal("series_relink"), internal(SeriesWrites::relink));
+    binder.bind(table.internal("series_compact"), internal(Compaction::apply));
+    binder.bind(table.internal("series_read"), internal(SeriesReads::withLinks));
+    binder.bind(table.internal("series_query"), internal(LabelSearch::run));
+  }
+
+  @Override
+  public boolean isLinked(Execution x, long entry) {
+    return hasLinks(x, entry);
+  }
+
+  static boolean hasLinks(Execution x, long entry) {
+    return SeriesCall.isSeries(x, entry) && new SeriesCell(x.keyspace, entry).hasLinks();
+  }
+
+  @Override
+  public void unlink(Execution x, long entry) {
+    new SeriesCell(x.keyspace, entry).links(new Links());
+  }
+
+  /** As in Redis, only a backup has the rules. */
+  @Override
+  public boolean dump(long entry, DumpOutput to) {
+    Series series = new Series(to.keyspace(), entry, 0);
+    SeriesDump dump = new SeriesDump();
+    dump.name = SeriesNames.relative(series.cell.key());
+    dump.options = series.options;
+    dump.labels = series.cell.labels();
+    dump.links = to.isBackup() ? series.cell.links() : dump.links;
+    dump.last = new Sample(series.lastTime(), series.lastValue());
+    dump.samples = series.count();
+    dump.chunks = series.blockCount();
+    ModuleOutput out = dump.write(to.writer());
+    boolean fits =
+        series.forEachBlock(
+            (block, _) -> {
+              to.keyspace().effort().spend((long) STEPS_OF_DUMPING * block.size());
+              DumpedChunk.write(block, dump.options.isCompressed(), out);
+              return to.fits(CHUNK_HEAD_BYTES);
+            });
+    out.end();
+    return fits;
+  }
+
+  @Override
+  public Runnable restore(Execution x, ModuleInput in) {
+    SeriesDump dump;
+    try {
+      dump = SeriesDump.read(in);
+    } catch (SeriesException tooLarge) {
+      throw new TooLargeException(tooLarge.reply());
+    }
+    PackedSamples samples = new PackedSamples();
+    DumpedChunk.readAll(
+        dump,
+        in,
+        (time, value) -> {
+          if (samples.count == x.limits.elementsMax()) {
+            throw new TooLargeException(
+                "ERR the payload has too many samples; add them with TS.MADD, or use pontoon"
+                    + " import");
+          }
+          x.spend(STEPS_OF_RESTORING);
+          samples.add(time, value);
+          return true;
+        });
+    return () -> {
+      Series series = SeriesCall.create(x, dump.options, dump.labels, dump.links);
+      series.importedUntil = dump.samples > samples.count ? dump.last.time() : 0;
+      samples.addTo(series);
+      series.save();
+    };
+  }
+
+  /** Keeps a payload's samples in little heap until all of it has been checked. */
+  private static final class PackedSamples {
+    private final List<ByteWriter> blocks = new ArrayList<>();
+    private SampleCodec codec = new SampleCodec();
+    private long count;
+
+    void add(long time, double value) {
+      if (count++ % Series.BLOCK_SAMPLES == 0) {
+        blocks.add(new ByteWriter(64));
+        codec = new SampleCodec();
+      }
+      codec.write(time, value, blocks.getLast());
+    }
+
+    void addTo(Series series) {
+      Samples samples = new Samples(Series.BLOCK_SAMPLES);
+      for (ByteWriter block : blocks) {
+        samples.clear();
+        SampleCodec.read(new ByteReader(block.array(), 0, block.length()), samples);
+        for (int i = 0; i < samples.size(); i++) {
+          series.put(samples.time(i), samples.value(i), DuplicatePolicy.LAST);
+        }
+      }
+    }
+  }
+}

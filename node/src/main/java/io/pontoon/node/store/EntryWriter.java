@@ -231,13 +231,18 @@ public final class EntryWriter {
     }
     if (type == ValueType.LAZY_FREE) {
       pages.added(key, keyOffset);
-    } else if (type == ValueType.TIME_SERIES) {
-      series = series == null ? new SeriesIndex(hash) : series;
-      series.written(cell, 0, valueLength);
     }
+    indexLabels(type, cell, valueLength, hash);
     made(entry, slot, hash);
     place(entry, slot, hash);
     return entry;
+  }
+
+  private void indexLabels(ValueType type, long cell, int valueLength, long hash) {
+    if (type == ValueType.TIME_SERIES) {
+      series = series == null ? new SeriesIndex(hash) : series;
+      series.written(cell, 0, valueLength);
+    }
   }
 
   /**

@@ -109,6 +109,19 @@ public final class Store implements AutoCloseable {
     return new String(runRaw(bytes), StandardCharsets.ISO_8859_1).replace("\r\n", " ").strip();
   }
 
+  /** Runs a command as a call of a transaction that a router has planned. */
+  void runPlanned(String... words) {
+    reply.truncate(0);
+    fill(
+        execution.args(),
+        Arrays.stream(words)
+            .map(word -> word.getBytes(StandardCharsets.ISO_8859_1))
+            .toArray(byte[][]::new));
+    execution.begin(TABLE.find(words[0]), now, seed++);
+    execution.script.markPlanned();
+    COMMANDS.run(execution);
+  }
+
   public byte[] runRaw(byte[]... words) {
     reply.truncate(0);
     reply.protocol(resp3);

@@ -168,7 +168,7 @@ final class RandomTraffic {
       case "series_query" ->
           of(row, "FILTER", "a=(a,b,c)", "ts.mget", "", pick(List.of(QueryPhase.values())), "");
       default -> {
-        group.write(of(TABLE.internal("series_relink"), key, links.encode(), ""));
+        group.writeAll(List.of(of(TABLE.internal("series_relink"), key, links.encode(), "")));
         ByteBuffer change = ByteBuffer.allocate(17).put((byte) random.nextInt(3));
         yield of(row, key, "source", change.putLong(random.nextInt(50)).putDouble(1).array());
       }

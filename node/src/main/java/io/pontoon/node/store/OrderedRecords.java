@@ -15,7 +15,7 @@ import org.jspecify.annotations.NullMarked;
  * type.
  *
  * <pre>
- * head of {@link Pages} (13), number of records (8), tag (8), records or tree
+ * head of {@link Pages} (13), number of records (8), the last one's number (8), tag (8), records or tree
  * </pre>
  *
  * <p>A method that changes a value returns its handle, which may be a new one.
@@ -23,7 +23,8 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class OrderedRecords {
   private static final int SIZE = Pages.HEAD;
-  private static final int TAG = SIZE + Long.BYTES;
+  private static final int LAST = SIZE + Long.BYTES;
+  private static final int TAG = LAST + Long.BYTES;
   private static final int HEAD = TAG + Long.BYTES;
   private static final int CELL_BYTES_MAX = 1024;
   private static final byte[] EMPTY = new byte[HEAD];
@@ -53,14 +54,22 @@ public final class OrderedRecords {
     return NativeMemory.getLong(keyspace.valueAddress(value) + SIZE);
   }
 
+  public long lastNumber(long value) {
+    return NativeMemory.getLong(keyspace.valueAddress(value) + LAST);
+  }
+
   /** A number whose meaning the value's type defines; 0 at first. */
   public long tag(long value) {
     return NativeMemory.getLong(keyspace.valueAddress(value) + TAG);
   }
 
   public long setTag(long value, long tag) {
+    return setField(value, TAG, tag);
+  }
+
+  private long setField(long value, int field, long content) {
     long own = keyspace.writer().writable(value);
-    NativeMemory.putLong(keyspace.valueAddress(own) + TAG, tag);
+    NativeMemory.putLong(keyspace.valueAddress(own) + field, content);
     return own;
   }
 
@@ -107,36 +116,47 @@ public final class OrderedRecords {
     }
   }
 
-  /** Adds a record, or replaces the one with its key. The number must be below 2<sup>53</sup>. */
+  /** Adds a record, or replaces the one with its key. The number is from 0 to 2<sup>53</sup>. */
   public long put(long value, long number, byte[] record, int keyLength, int length, long seed) {
-    boolean exists = find(value, number, record, keyLength);
-    if (isPaged(value)) {
-      return exists
-          ? resized(tree.replaceHere((double) number, record, length), 0)
-          : resized(tree.insertHere((double) number, record, 0, length), 1);
+    boolean appends = number > lastNumber(value);
+    boolean exists = !appends && find(value, number, record, keyLength);
+    long changed;
+    if (!isPaged(value)) {
+      long at = appends ? end(value) : seekInCell(value, number, record, keyLength);
+      buffer.addScore((double) number);
+      buffer.add(record, 0, length);
+      changed = splice(value, at, exists ? current.read(at, end(value)) : at);
+    } else if (appends) {
+      changed = tree.append(value, size(value), (double) number, record, length);
+    } else if (exists) {
+      changed = tree.replaceHere((double) number, record, length);
+    } else {
+      changed = tree.insertHere((double) number, record, 0, length);
     }
-    long at = seekInCell(value, number, record, keyLength);
-    buffer.addScore((double) number);
-    buffer.add(record, 0, length);
-    long changed =
-        resized(splice(value, at, exists ? current.read(at, end(value)) : at), exists ? 0 : 1);
-    return end(changed) - begin(changed) > CELL_BYTES_MAX ? toPages(changed, seed) : changed;
+    changed = resized(appends ? setField(changed, LAST, number) : changed, exists ? 0 : 1);
+    return keyspace.valueLength(changed) - HEAD > CELL_BYTES_MAX ? toPages(changed, seed) : changed;
   }
 
   /**
    * Removes consecutive records. At least one must remain: an empty value's key is deleted instead.
    */
   public long remove(long value, long rank, long count) {
-    if (!isPaged(value)) {
-      long from = current.skip(begin(value), end(value), rank);
-      return resized(splice(value, from, current.skip(from, end(value), count)), -count);
-    }
     long kept = size(value) - count;
     long rest = value;
-    for (long left = count; left > 0; left = tree.size(rest) - kept) {
-      rest = tree.removePart(rest, rank, left);
+    if (isPaged(value)) {
+      for (long left = count; left > 0; left = tree.size(rest) - kept) {
+        rest = tree.removePart(rest, rank, left);
+      }
+    } else {
+      long from = current.skip(begin(value), end(value), rank);
+      rest = splice(value, from, current.skip(from, end(value), count));
     }
-    return resized(rest, -count);
+    rest = resized(rest, -count);
+    if (rank < kept) {
+      return rest;
+    }
+    visit(rest, kept - 1, false, () -> false);
+    return setField(rest, LAST, (long) current.score);
   }
 
   /**
@@ -171,11 +191,7 @@ public final class OrderedRecords {
   }
 
   private long resized(long value, long more) {
-    long own = value;
-    if (more != 0) {
-      own = keyspace.writer().writable(value);
-      NativeMemory.putLong(keyspace.valueAddress(own) + SIZE, size(own) + more);
-    }
+    long own = more == 0 ? value : setField(value, SIZE, size(value) + more);
     return isPaged(own) ? includePages(own, tree.bound(keyspace.valueAddress(own))) : own;
   }
 

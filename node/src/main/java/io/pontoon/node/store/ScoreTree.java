@@ -245,6 +245,13 @@ final class ScoreTree {
     return insertHere(score, member, offset, count);
   }
 
+  /** As {@link #insert}, for a member behind all {@code size} others. It compares none. */
+  long append(long set, long size, double score, byte[] member, int count) {
+    descend(set, size);
+    here = endOf(page);
+    return insertHere(score, member, 0, count);
+  }
+
   /** As {@link #insert}, where {@link #find} has just looked for its beginning. */
   long insertHere(double score, byte[] member, int offset, int count) {
     long at = here;

@@ -35,7 +35,13 @@ class NodeJsTest {
   @BeforeAll
   static void install() throws IOException {
     for (String file :
-        List.of("package.json", "node-redis.mjs", "modules.mjs", "sketches.mjs", "ioredis.mjs")) {
+        List.of(
+            "package.json",
+            "node-redis.mjs",
+            "modules.mjs",
+            "vector-sets.mjs",
+            "sketches.mjs",
+            "ioredis.mjs")) {
       Files.copy(SOURCES.resolve(file), dir.resolve(file));
     }
     run(
@@ -55,6 +61,8 @@ class NodeJsTest {
     "modules.mjs, 3",
     "sketches.mjs, 2",
     "sketches.mjs, 3",
+    "vector-sets.mjs, 2",
+    "vector-sets.mjs, 3",
     "ioredis.mjs, 2"
   })
   void eachType(String script, String protocol, Target target) {

@@ -26,7 +26,14 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("long")
 class RedisPyTest {
   @ParameterizedTest(name = "{0}, RESP{1}")
-  @CsvSource({"modules.py, 2", "modules.py, 3", "sketches.py, 2", "sketches.py, 3"})
+  @CsvSource({
+    "modules.py, 2",
+    "modules.py, 3",
+    "vector_sets.py, 2",
+    "vector_sets.py, 3",
+    "sketches.py, 2",
+    "sketches.py, 3"
+  })
   void everyCommand(String script, String protocol, Target target) {
     String python =
         Optional.ofNullable(System.getProperty("python"))

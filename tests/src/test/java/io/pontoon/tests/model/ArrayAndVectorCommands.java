@@ -38,7 +38,7 @@ final class ArrayAndVectorCommands {
       option: AND ; OR ; NOCASE ; NOCASE ; WITHVALUES ; LIMIT <size>
       regex: <piece> ; <piece><regex> ; ^<piece><piece> ; <piece>$ ; <piece>|<regex>
       piece: <atom> ; <atom> ; <atom>+ ; <atom>? ; <atom>{1,2} ; (<atom>|<atom>)
-      atom: <word> ; . ; [a-f] ; [^0-9] ; \\d ; \\w ; \\s ; \\. ; [[:upper:]] ; \\x41 ; <n>
+      atom: <word> ; . ; [a-f] ; [^0-9] ; \\d ; \\w ; \\s ; \\. ; [[:upper:]] ; \\x37 ; <n>
       vector: <add> ; <add> SETATTR <json> ; <add> SETATTR <json> ; VADD <set> <point> <name> <wrong>
       vector: VREM <set> <name> ; VSETATTR <set> <name> <json> ; VSETATTR <set> <name> '' ; VGETATTR <set> <name>
       vector: VEMB <set> <name> ; VEMB <set> <name> RAW ; VCARD <set> ; VDIM <set> ; VISMEMBER <set> <name>

@@ -1,11 +1,13 @@
 package io.pontoon.tests.transfer;
 
 import static io.pontoon.tests.transfer.RedisCluster.call;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.pontoon.common.rdb.ModuleType;
 import io.pontoon.common.rdb.StreamWriter;
 import io.pontoon.common.rdb.ValueForm;
 import io.pontoon.common.rdb.ValueWriter;
@@ -13,6 +15,8 @@ import io.pontoon.ops.client.Access;
 import io.pontoon.ops.client.Endpoint;
 import io.pontoon.ops.client.RespConnection;
 import io.pontoon.ops.transfer.ImportOptions.Flag;
+import io.pontoon.ops.transfer.key.ValueSummary;
+import io.pontoon.ops.transfer.key.Words;
 import io.pontoon.tests.harness.Await;
 import io.pontoon.tests.harness.DevServer;
 import io.pontoon.tests.harness.Launcher;
@@ -247,6 +251,24 @@ class ImportVerdictTest {
     assertEnds(0, "4 keys", redis.port(), "--until-caught-up", how, "--compare");
     assertEquals(1200, call(pontoon, "VCARD", "f32").number());
     assertEquals(3600, call(pontoon, "ARNEXT", "array").number());
+    assertReadInPagesAsDumped("q8");
+    assertReadInPagesAsDumped("bin");
+  }
+
+  /** The comparison reads a vector set in this way if it is too large for DUMP. */
+  private void assertReadInPagesAsDumped(String key) {
+    ValueSummary paged = ValueSummary.ofPages(0);
+    try (RespConnection ours = pontoon.connect()) {
+      paged.largeModule(
+          ModuleType.VECTOR_SET,
+          (command, rest) ->
+              ours.call(
+                  Stream.concat(
+                          Stream.of(command, key),
+                          Words.of(rest).stream().map(word -> new String(word, ISO_8859_1)))
+                      .toArray(String[]::new)));
+    }
+    assertTrue(paged.isAlike(ValueSummary.of(call(redis, "DUMP", key), 0)));
   }
 
   @Tag("long")

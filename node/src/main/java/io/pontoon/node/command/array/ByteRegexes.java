@@ -14,7 +14,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class ByteRegexes {
   private static final int STEPS_OF_INSTRUCTION = 400;
-  private static final int STEPS_OF_BYTE = 2;
+  private static final int STEPS_OF_BYTE = 3;
 
   private final int most;
   private final StepBudget budget;

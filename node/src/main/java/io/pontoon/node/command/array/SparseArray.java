@@ -9,25 +9,25 @@ import io.pontoon.node.store.OrderedRecords;
 import io.pontoon.node.store.encoding.ScoredMembers;
 import io.pontoon.node.store.index.ValueType;
 import io.pontoon.node.store.memory.NativeMemory;
+import java.nio.ByteBuffer;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * One stored array, for the duration of a command. Each element is one of {@link OrderedRecords}:
- * the upper bits of its index are the record's number, and the lower bits precede its value. So
- * gaps take no memory and no time. All indexes are unsigned.
+ * One stored array, for the duration of a command. Each element is one of {@link OrderedRecords},
+ * with its index as the number, so gaps take no memory and no time. All indexes are unsigned.
  */
 @NullMarked
 final class SparseArray {
   /** The one number that is no index. */
   static final long END = -1;
 
-  private static final int LOW_BITS = 12;
-  private static final int KEY_BYTES = 2;
+  /** Indexes from this one on share it as their number, and precede their values. */
+  private static final long HUGE = 1L << 52;
 
   private final OrderedRecords records;
   private final ScoredMembers current;
-  private final byte[] key = new byte[KEY_BYTES];
+  private final byte[] key = new byte[Long.BYTES];
   private long entry;
 
   /** {@code entry} is {@code ABSENT} for an empty array. */
@@ -59,7 +59,8 @@ final class SparseArray {
 
   /** The highest index plus one. */
   long length() {
-    return count() == 0 ? 0 : indexAt(count() - 1) + 1;
+    long last = count() == 0 ? END : records.lastNumber(entry);
+    return (last == HUGE ? indexAt(count() - 1) : last) + 1;
   }
 
   /** The index of the next insertion. */
@@ -73,9 +74,12 @@ final class SparseArray {
 
   /** The number of elements below an index. */
   long rank(long index) {
+    if (entry != ABSENT && count() == records.lastNumber(entry) + 1) {
+      return Indexes.min(index, count()); // The array has no gaps.
+    }
     return entry == ABSENT
         ? 0
-        : records.rank(entry, index >>> LOW_BITS, key(index, key), KEY_BYTES);
+        : records.rank(entry, number(index), key(index, key), keyBytes(index));
   }
 
   long indexAt(long rank) {
@@ -85,7 +89,7 @@ final class SparseArray {
 
   /** Returns whether an index has an element, and makes that the current one. */
   boolean find(long index) {
-    return entry != ABSENT && records.find(entry, index >>> LOW_BITS, key(index, key), KEY_BYTES);
+    return entry != ABSENT && records.find(entry, number(index), key(index, key), keyBytes(index));
   }
 
   /**
@@ -107,18 +111,20 @@ final class SparseArray {
 
   /** The index of the current element. */
   long index() {
-    long at = current.memberAt;
-    return ((long) current.score << LOW_BITS)
-        | ((long) NativeMemory.getByte(at) << Byte.SIZE)
-        | NativeMemory.getByte(at + 1);
+    long number = (long) current.score;
+    return number == HUGE ? Long.reverseBytes(NativeMemory.getLong(current.memberAt)) : number;
   }
 
   int valueLength() {
-    return current.memberLength - KEY_BYTES;
+    return current.memberLength - keyBytes((long) current.score);
+  }
+
+  private long valueAddress() {
+    return current.memberAt + keyBytes((long) current.score);
   }
 
   void readValue(byte[] to, int at) {
-    NativeMemory.copyOut(current.memberAt + KEY_BYTES, to, at, valueLength());
+    NativeMemory.copyOut(valueAddress(), to, at, valueLength());
   }
 
   /** The scratch buffer, with the current value at its beginning. */
@@ -129,7 +135,7 @@ final class SparseArray {
   }
 
   void replyValue(Execution x) {
-    Rejection.unless(x.result.bulk(current.memberAt + KEY_BYTES, valueLength()));
+    Rejection.unless(x.result.bulk(valueAddress(), valueLength()));
   }
 
   void set(Execution x, long index, int argument) {
@@ -144,11 +150,11 @@ final class SparseArray {
     if (entry == ABSENT) {
       entry = records.create(ValueType.ARRAY, x.args.bytes(0));
     }
-    byte[] record = x.scratch.bytes(KEY_BYTES + length);
-    System.arraycopy(value, offset, record, KEY_BYTES, length);
+    int keyBytes = keyBytes(index);
+    byte[] record = x.scratch.bytes(keyBytes + length);
+    System.arraycopy(value, offset, record, keyBytes, length);
     entry =
-        records.put(
-            entry, index >>> LOW_BITS, key(index, record), KEY_BYTES, KEY_BYTES + length, x.seed);
+        records.put(entry, number(index), key(index, record), keyBytes, keyBytes + length, x.seed);
   }
 
   /** Removes the elements from {@code low} to {@code high}, and the key with the last one. */
@@ -163,9 +169,18 @@ final class SparseArray {
     }
   }
 
+  private static long number(long index) {
+    return Indexes.min(index, HUGE);
+  }
+
+  private static int keyBytes(long index) {
+    return Indexes.isBelow(index, HUGE) ? 0 : Long.BYTES;
+  }
+
   private static byte[] key(long index, byte[] to) {
-    to[0] = (byte) ((index & ((1 << LOW_BITS) - 1)) >>> Byte.SIZE);
-    to[1] = (byte) index;
+    if (keyBytes(index) > 0) {
+      ByteBuffer.wrap(to).putLong(index);
+    }
     return to;
   }
 }

@@ -15,7 +15,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class DumpLinks {
   private static final int ORDERS_MAX = 16;
-  private static final int HEAP_BYTES_MAX = 64 << 20;
+  private static final int HEAP_BYTES_MAX = 32 << 20;
   private static final int HASH_BITS = 24;
 
   /** A bit of a hash compares one component with its mean over so many elements. */
@@ -28,50 +28,51 @@ final class DumpLinks {
 
   DumpLinks(ElementPages elements, Effort effort) {
     size = elements.size();
-    neighbors =
-        new int
-            [Math.clamp(HEAP_BYTES_MAX / Long.BYTES / size - 1, 0, Math.min(ORDERS_MAX, size - 1))]
-            [];
-    for (int order = 0; order < neighbors.length; order++) {
-      effort.spend((long) size * Work.STEPS_OF_ELEMENT);
-      long[] sorted = sortedByHash(elements, new SplittableRandom(order));
-      int[] pairs = new int[2 * size];
+    int orders =
+        Math.clamp(HEAP_BYTES_MAX / Long.BYTES / size - 1, 0, Math.min(ORDERS_MAX, size - 1));
+    neighbors = new int[orders][2 * size];
+    storeHashes(elements, effort);
+    for (int[] order : neighbors) {
+      effort.spend((long) size * Work.STEPS_OF_ELEMENT / 2);
+      long[] sorted = new long[size];
+      Arrays.setAll(sorted, number -> ((long) order[number] << Integer.SIZE) | number);
+      Arrays.sort(sorted);
       for (int i = 0; i < size; i++) {
-        pairs[2 * (int) sorted[i]] = (int) sorted[Math.max(0, i - 1)];
-        pairs[2 * (int) sorted[i] + 1] = (int) sorted[Math.min(size - 1, i + 1)];
+        order[2 * (int) sorted[i]] = (int) sorted[Math.max(0, i - 1)];
+        order[2 * (int) sorted[i] + 1] = (int) sorted[Math.min(size - 1, i + 1)];
       }
-      neighbors[order] = pairs;
     }
   }
 
-  /** Each element's hash in the upper half, and its number in the lower. */
-  private static long[] sortedByHash(ElementPages elements, SplittableRandom random) {
+  /** Puts each order's hashes into its array, in one pass over the vectors. */
+  private void storeHashes(ElementPages elements, Effort effort) {
     Quantization quantization = elements.format().quantization();
     int dimension = elements.format().dimension();
-    int[] components = new int[HASH_BITS];
-    float[] means = new float[HASH_BITS];
-    for (int bit = 0; bit < HASH_BITS; bit++) {
+    SplittableRandom random = new SplittableRandom(0);
+    int[] components = new int[neighbors.length * HASH_BITS];
+    float[] means = new float[components.length];
+    for (int bit = 0; bit < components.length; bit++) {
       components[bit] = random.nextInt(dimension);
       for (int i = 0; i < SAMPLES; i++) {
         means[bit] +=
             quantization.component(
-                    elements.vector(random.nextInt(elements.size())), dimension, components[bit])
+                    elements.vector(random.nextInt(size)), dimension, components[bit])
                 / SAMPLES;
       }
     }
-    long[] hashes = new long[elements.size()];
-    for (int number = 0; number < hashes.length; number++) {
+    for (int number = 0; number < size; number++) {
+      effort.spend(components.length);
       long vector = elements.vector(number);
-      long hash = 0;
-      for (int bit = 0; bit < HASH_BITS; bit++) {
-        long side = quantization.component(vector, dimension, components[bit]) > means[bit] ? 1 : 0;
-        hash =
-            (hash << 1) | (side ^ (hash & 1)); // In Gray code order, neighbors differ in few bits.
+      for (int order = 0; order < neighbors.length; order++) {
+        int hash = 0;
+        for (int bit = order * HASH_BITS; bit < (order + 1) * HASH_BITS; bit++) {
+          float offset = quantization.component(vector, dimension, components[bit]) - means[bit];
+          // The hash is a position in Gray code order, in which neighbors differ in few bits.
+          hash = (hash << 1) | ((Float.floatToIntBits(offset) >>> 31) ^ (hash & 1));
+        }
+        neighbors[order][number] = hash;
       }
-      hashes[number] = (hash << Integer.SIZE) | number;
     }
-    Arrays.sort(hashes);
-    return hashes;
   }
 
   /** A set that is too large for even one order is linked in the order of its numbers. */

@@ -90,6 +90,8 @@ final class FilterParser {
         return operator;
       }
     }
+    // Redis quotes what follows an unknown word.
+    in.takeWhile(c -> (c < 0x80 && Character.isLetter(c)) || "+-*%/!()<>=|&".indexOf(c) >= 0);
     throw invalid();
   }
 

@@ -23,7 +23,7 @@ final class SimilarityQuery {
   /** About how many nodes a search visits for each candidate that it keeps. */
   private static final int VISITS_PER_EF = 10;
 
-  private static final int COMPARED_BYTES_OF_STEP = 64;
+  private static final int COMPARED_BYTES_OF_STEP = 32;
 
   private final Execution x;
   private final VectorSet set;
@@ -128,7 +128,7 @@ final class SimilarityQuery {
   }
 
   private void run(byte[] query) {
-    long stepsOfElement = Work.STEPS_OF_ELEMENT / 2L + query.length / COMPARED_BYTES_OF_STEP;
+    long stepsOfElement = (long) Work.STEPS_OF_ELEMENT + query.length / COMPARED_BYTES_OF_STEP;
     if (isExact) {
       budget.accept(elements.size() * stepsOfElement);
       reply(search(query));

@@ -27,7 +27,7 @@ for (const name of ["mRange", "mRevRange"]) {
   const first = [at(1, 1.5)];
   same((await ts[name](0, 1, "room=a")).raw, first);
   same((await ts[`${name}WithLabels`](0, 1, "room=a")).raw.samples, first);
-  same((await ts[`${name}SelectedLabels`](0, 1, "room", "room=a")).raw.labels.room, "a");
+  same((await ts[`${name}SelectedLabels`](0, 1, "room", "room=a")).raw.samples, first);
   same((await ts[`${name}GroupBy`](0, 1, "room=a", by))["room=a"].samples, first);
   same((await ts[`${name}WithLabelsGroupBy`](0, 1, "room=a", by))["room=a"].sources, ["raw"]);
   same((await ts[`${name}SelectedLabelsGroupBy`](0, 1, "room", "room=a", by))["room=a"].samples, first);

@@ -23,7 +23,7 @@ public final class SeriesDump {
   static final int WITH_ALIGNMENT = 6;
   static final int WITHOUT_RESET_FLAGS = 7;
   static final int WITH_IGNORE = 8;
-  static final int WITH_NAN = 9;
+  public static final int WITH_NAN = 9;
 
   private static final int UNCOMPRESSED = 1;
   private static final int COMPRESSED = 2;

@@ -192,13 +192,14 @@ public abstract class Step implements ReplySink {
     List<Request> all = new ArrayList<>(List.of(request));
     long size = bytes();
     for (Step next : pipeline().steps) {
-      size += next.bytes();
-      if (all.size() == RunPlan.STEPS_MAX
-          || size > RunPlan.BYTES_MAX
-          || !test.test(next.request)
+      // The test comes first, because a script or a transaction has no size until it is routed.
+      if (!test.test(next.request)
+          || all.size() == RunPlan.STEPS_MAX
+          || size + next.bytes() > RunPlan.BYTES_MAX
           || all.getLast().reply().hasUnqueuedBefore(next.request.reply())) {
         break;
       }
+      size += next.bytes();
       next.done = true;
       all.add(next.request);
     }

@@ -1,23 +1,25 @@
 package io.pontoon.tests.client;
-import redis.clients.jedis.timeseries.TSMGetParams;
-import redis.clients.jedis.timeseries.TSElement;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.pontoon.tests.harness.ForEachGroupCount;
+import io.pontoon.tests.harness.Target;
+import io.pontoon.tests.harness.TargetExtension;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.parallel.ResourceLock;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import redis.clients.jedis.JedisPooled;
+import redis.clients.jedis.RedisProtocol;
 import redis.clients.jedis.timeseries.AggregationType;
 import redis.clients.jedis.timeseries.TSAlterParams;
 import redis.clients.jedis.timeseries.TSCreateParams;
+import redis.clients.jedis.timeseries.TSElement;
+import redis.clients.jedis.timeseries.TSMGetParams;
 
-import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.api.extension.ExtendWith;
-import io.pontoon.tests.harness.ForEachGroupCount;
-import redis.clients.jedis.JedisPooled;
-import java.util.List;
-import java.util.Map;
-import org.junit.jupiter.params.ParameterizedTest;
-import redis.clients.jedis.RedisProtocol;
-import org.junit.jupiter.api.parallel.ResourceLock;
-import org.junit.jupiter.api.Tag;
-import io.pontoon.tests.harness.Target;
-import io.pontoon.tests.harness.TargetExtension;
-import static org.junit.jupiter.api.Assertions.assertEquals;
 /** Jedis with every time series command that it has. */
 @ForEachGroupCount
 @ExtendWith(TargetExtension.class)
@@ -46,7 +48,12 @@ class JedisTimeSeriesTest {
       assertEquals(List.of("raw"), jedis.tsQueryIndex("room=a"));
       assertEquals(first, jedis.tsMRange(0, 5, "room=a").get("raw").getElements());
       assertEquals(first.reversed(), jedis.tsMRevRange(0, 5, "room=a").get("raw").getElements());
-      assertEquals(new TSElement(12, 4), jedis.tsMGet(TSMGetParams.multiGetParams().withLabels(), "room=a").get("raw").getElement());
+      assertEquals(
+          new TSElement(12, 4),
+          jedis
+              .tsMGet(TSMGetParams.multiGetParams().withLabels(), "room=a")
+              .get("raw")
+              .getElement());
       assertEquals(10, jedis.tsInfo("raw").getRule("sums").getBucketDuration());
       assertEquals(1, jedis.tsInfoDebug("raw").getChunks().size());
       assertEquals(2, jedis.tsDel("raw", 0, 5));

@@ -39,6 +39,7 @@ class NodeJsTest {
             "package.json",
             "node-redis.mjs",
             "modules.mjs",
+            "time-series.mjs",
             "vector-sets.mjs",
             "sketches.mjs",
             "ioredis.mjs")) {
@@ -61,6 +62,8 @@ class NodeJsTest {
     "modules.mjs, 3",
     "sketches.mjs, 2",
     "sketches.mjs, 3",
+    "time-series.mjs, 2",
+    "time-series.mjs, 3",
     "vector-sets.mjs, 2",
     "vector-sets.mjs, 3",
     "ioredis.mjs, 2"

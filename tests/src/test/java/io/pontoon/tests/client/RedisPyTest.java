@@ -29,6 +29,8 @@ class RedisPyTest {
   @CsvSource({
     "modules.py, 2",
     "modules.py, 3",
+    "time_series.py, 2",
+    "time_series.py, 3",
     "vector_sets.py, 2",
     "vector_sets.py, 3",
     "sketches.py, 2",

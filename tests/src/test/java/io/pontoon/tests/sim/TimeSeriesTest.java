@@ -41,6 +41,10 @@ class TimeSeriesTest extends Scenario {
     for (int sent = 0; sent < 2; sent++) {
       expect("CLIENT SESSION till FROM 1; TS.ADD RAW 32 1; TS.GET SUMS", "[:30, +3]");
     }
+    expect("TS.INFO RAW; TS.ADD RAW 33 0; EVAL return(1) 1 SUMS", ":1");
+    expect(
+        "TS.INFO RAW; TS.ADD RAW 34 0; TS.INFO RAW; TS.ADD RAW 35 0; MULTI; TS.GET SUMS; EXEC",
+        "[[:30, +3]]");
     expect("TS.DEL RAW 2 29; TS.RANGE SUMS - +", "[[:0, +1], [:30, +3]]");
 
     String renamed = key(2);

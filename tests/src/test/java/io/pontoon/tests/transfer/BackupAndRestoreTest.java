@@ -1,7 +1,5 @@
 package io.pontoon.tests.transfer;
 
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -37,6 +35,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -84,30 +84,35 @@ final class BackupAndRestoreTest {
   }
 
   /** The series is too long for one payload, and its last bucket spans both pieces. */
-@Test
-@Tag("long")
-void aLongSeriesIsRestoredWithItsRule(TestCluster cluster) throws IOException {
-Path file = directory.resolve("backup.rdb");
-try (RespConnection client = cluster.connect()) {
-client.ask("TS.CREATE", "raw");
-client.ask("TS.CREATE counts LABELS a b".split(" "));
-client.ask("TS.CREATERULE raw counts AGGREGATION count 60000".split(" "));
-for (int from = 0; from < 110_000; from += 10_000) {
-client.ask(IntStream.range(from, from + 10_000).mapToObj(time -> " raw " + time + " 1").collect(Collectors.joining("", "TS.MADD", "")).split(" "));
-}
-new BackupFile(at(cluster.port()), file).save();
-client.ask("FLUSHALL");
-assertEnds(0, "2 keys", restore(cluster, file));
+  @Test
+  @Tag("long")
+  void aLongSeriesIsRestoredWithItsRule(TestCluster cluster) throws IOException {
+    Path file = directory.resolve("backup.rdb");
+    try (RespConnection client = cluster.connect()) {
+      client.ask("TS.CREATE", "raw");
+      client.ask("TS.CREATE counts LABELS a b".split(" "));
+      client.ask("TS.CREATERULE raw counts AGGREGATION count 60000".split(" "));
+      for (int from = 0; from < 110_000; from += 10_000) {
+        client.ask(
+            IntStream.range(from, from + 10_000)
+                .mapToObj(time -> " raw " + time + " 1")
+                .collect(Collectors.joining("", "TS.MADD", ""))
+                .split(" "));
+      }
+      new BackupFile(at(cluster.port()), file).save();
+      client.ask("FLUSHALL");
+      assertEnds(0, "2 keys", restore(cluster, file));
 
-String buckets = "*[*[:0, +60000], *[:60000, +50000]]";
-assertEquals(buckets, client.ask("TS.RANGE raw - + AGGREGATION sum 60000".split(" ")).toString());
-client.ask("TS.ADD", "raw", "120000", "1");
-assertEquals(buckets, client.ask("TS.RANGE", "counts", "-", "+").toString());
-assertEquals("*[$counts]", client.ask("TS.QUERYINDEX", "a=b").toString());
-}
-}
+      String buckets = "*[*[:0, +60000], *[:60000, +50000]]";
+      assertEquals(
+          buckets, client.ask("TS.RANGE raw - + AGGREGATION sum 60000".split(" ")).toString());
+      client.ask("TS.ADD", "raw", "120000", "1");
+      assertEquals(buckets, client.ask("TS.RANGE", "counts", "-", "+").toString());
+      assertEquals("*[$counts]", client.ask("TS.QUERYINDEX", "a=b").toString());
+    }
+  }
 
-@Test
+  @Test
   void searchIndexesAreRestoredWithTheirAliases(TestCluster cluster) throws IOException {
     Path file = directory.resolve("backup.rdb");
     try (RespConnection client = cluster.connect()) {

@@ -114,6 +114,11 @@ public final class SeriesType implements ModuleDataType {
     } catch (SeriesException tooLarge) {
       throw new TooLargeException(tooLarge.reply());
     }
+    if (in.encoding() < SeriesDump.WITH_NAN) {
+      // The DUMP of an old Redis has rules, which RESTORE drops. An import uses the newest
+      // encoding.
+      dump.links = new Links();
+    }
     PackedSamples samples = new PackedSamples();
     DumpedChunk.readAll(
         dump,

@@ -150,6 +150,7 @@ final class CommandSource {
               "sum",
               "10"));
     }
+    calls.removeIf(call -> call.row().clusterVersion() > clusterVersion);
     return calls;
   }
 

@@ -486,8 +486,9 @@ public final class FakeCluster implements AutoCloseable {
 
   private void size(String command, int keys) {
     if (command.equals("keyspace")) {
-      reply.array(2 * Database.COUNT);
-      for (int i = 1; i < 2 * Database.COUNT; i++) {
+      int numbers = (args.count() == 0 ? 2 : 3) * Database.COUNT;
+      reply.array(numbers);
+      for (int i = 1; i < numbers; i++) {
         reply.integer(i == 1 ? keys : 0);
       }
       reply.integer(0);

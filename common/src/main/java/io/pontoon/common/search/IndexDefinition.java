@@ -70,8 +70,7 @@ public final class IndexDefinition {
             "Unknown argument `" + SearchException.excerpt(words.next()) + "`");
       }
     }
-    SearchException.refuse(
-        !(score >= 0 && score <= 1), "Invalid score: it must be between 0 and 1");
+
     fieldsByName = SchemaParser.parse(words, json, List.of(), isStrict);
     fields = List.copyOf(fieldsByName.values());
     if (isStrict && json) {
@@ -358,7 +357,10 @@ public final class IndexDefinition {
     } else if (words.accept("LANGUAGE_FIELD")) {
       languageField = value(words, "LANGUAGE_FIELD");
     } else if (words.accept("SCORE")) {
-      score = ByteStrings.number(words.next("SCORE"));
+      // Redis ignores letters behind the number.
+      score = ByteStrings.number(value(words, "SCORE").replaceFirst("(?<=\\d)\\p{Alpha}++$", ""));
+      SearchException.refuse(
+          !(score >= 0 && score <= 1), "Invalid score: it must be between 0 and 1");
 
     } else if (words.accept("SCORE_FIELD")) {
       scoreField = value(words, "SCORE_FIELD");

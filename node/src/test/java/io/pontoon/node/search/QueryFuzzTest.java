@@ -41,6 +41,7 @@ class QueryFuzzTest {
         List<String> words = request();
         try {
           Explanation.of(words, groups.definition, 1);
+          groups.isStrict = !groups.isStrict;
           groups.search(words);
           answered++;
         } catch (SearchException refused) {

@@ -219,4 +219,12 @@ class SearchRepliesTest {
     List<?> reply = index.search(List.of("hello world", "WITHSCORES", "SCORER", scorer));
     assertEquals(expected, Double.parseDouble((String) reply.get(reply.indexOf(key) + 1)), 1e-6);
   }
+
+  @Test
+  void aPassageIsNotCutAtALineBreak() {
+    try (IndexedGroups notes = new IndexedGroups(1, "SCHEMA t TEXT")) {
+      notes.write("HSET", "a", "t", "one\ntwo old raft sank here\nthen");
+      assertEquals("[1, a, [t, old raft sank... ]]", notes.show("raft", "SUMMARIZE"));
+    }
+  }
 }

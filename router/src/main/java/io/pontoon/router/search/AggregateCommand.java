@@ -27,7 +27,7 @@ final class AggregateCommand {
   /** {@code all}: the index's name and the arguments behind it. */
   AggregateCommand(SearchCall call, List<String> all) {
     this.call = call;
-    this.index = call.index(all.getFirst());
+    this.index = call.searchedIndex(all.getFirst());
     List<String> expanded =
         SynonymCommands.expandAggregate(call, index, all.subList(1, all.size()));
     this.request = AggregateRequest.parse(expanded, index.definition(), call.defaultDialect());

@@ -38,7 +38,7 @@ final class HybridCommand {
     this.replying = call::reply;
     this.call = call;
     this.began = call.now();
-    this.index = call.index(words.getFirst());
+    this.index = call.searchedIndex(words.getFirst());
     this.request =
         new HybridRequest(
             words.subList(1, words.size()), index.definition(), call.defaultDialect());

@@ -24,7 +24,7 @@ final class QueryCommands {
   /** {@code words}: the index's name and the arguments behind it; {@code then} takes the reply. */
   static void search(
       SearchCall call, List<String> words, BiConsumer<PreparedQuery, RespWriter> then) {
-    KnownIndex index = call.index(words.getFirst());
+    KnownIndex index = call.searchedIndex(words.getFirst());
     SearchRequest request =
         SearchRequest.parse(
             SynonymCommands.expandSearch(call, index, words.subList(1, words.size())),

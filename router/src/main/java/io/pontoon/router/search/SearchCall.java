@@ -229,8 +229,12 @@ public final class SearchCall {
 
   /** The index that a query names; throws if there is none, or the user may not read its keys. */
   public KnownIndex index(String name) {
-    return index(
-        catalog, name, context.announcesRedis8() ? "No such index " + name : name + NO_SUCH_INDEX);
+    return index(catalog, name, name + NO_SUCH_INDEX);
+  }
+
+  /** The same for the commands that return rows, for which Redis 8 has other words. */
+  KnownIndex searchedIndex(String name) {
+    return context.announcesRedis8() ? index(catalog, name, "No such index " + name) : index(name);
   }
 
   /** The index that a command describes. */

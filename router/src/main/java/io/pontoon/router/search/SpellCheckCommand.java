@@ -20,8 +20,7 @@ final class SpellCheckCommand {
 
   static void run(SearchCall call) {
     List<String> all = call.words();
-    KnownIndex index =
-        call.index(call.catalog(), all.getFirst(), all.getFirst() + SearchCall.NO_SUCH_INDEX);
+    KnownIndex index = call.index(all.getFirst());
     List<String> words = new ArrayList<>(all.subList(1, all.size()));
     SpellCheck check = SpellCheck.parse(words, index.definition(), call.defaultDialect());
     words.addAll(1, List.of("DIALECT", Integer.toString(call.defaultDialect())));

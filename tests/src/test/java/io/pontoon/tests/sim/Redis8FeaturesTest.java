@@ -50,6 +50,7 @@ final class Redis8FeaturesTest extends Scenario {
     checkHas("XINFO STREAM s FULL", "$nacked-count, :0");
     check("FT.INFO i", "-i: no such index");
     check("FT.SEARCH i *", "-No such index i");
+    check("FT.EXPLAIN i *", "-i: no such index");
     checkHas("FT.CONFIG GET ON_TIMEOUT", "return");
   }
 

@@ -286,11 +286,7 @@ public final class SearchRequest {
       throw new SearchException(
           "Cannot use highlight/summarize because NOOFFSETS or NOHL was specified at index level");
     }
-    parsed
-        .settings()
-        .refuseIfStrict(
-            (highlight != null || summary != null) && definition.json(),
-            "HIGHLIGHT/SUMMARIZE is not supported with JSON indexes");
+
     List<String> excerpted = new ArrayList<>(highlight == null ? List.of() : highlight.fields());
     excerpted.addAll(summary == null ? List.of() : summary.fields());
     for (String name : excerpted) {

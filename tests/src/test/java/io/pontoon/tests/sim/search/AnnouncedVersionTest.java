@@ -23,7 +23,6 @@ final class AnnouncedVersionTest extends SearchScenario {
       FT.CREATE c SCHEMA MANY -> limited to 128 TEXT fields
       FT.SEARCH j * LIMIT 3 0 -> must be 0 when
       FT.SEARCH j * RETURN 3 n AS as -> cannot be `AS`
-      FT.SEARCH j oar HIGHLIGHT -> not supported with JSON
       FT.SEARCH j @all:(oar,boat) INORDER -> undefined ordering `all`
       FT.SEARCH j @all:*oar -> without WITHSUFFIXTRIE
       FT.SEARCH j @tag:{the,oar} -> Syntax error

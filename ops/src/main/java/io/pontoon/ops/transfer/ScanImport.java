@@ -29,7 +29,7 @@ final class ScanImport {
           + " while the writers are stopped shows that Pontoon equals the source.";
 
   private static final Set<String> TYPES =
-      Set.of("none", "string", "list", "set", "zset", "hash", "stream");
+      Set.of("none", "string", "list", "set", "zset", "hash", "stream", "array");
 
   /** When it is to end, it makes at most so many passes to find one without a difference. */
   private static final int LAST_PASSES = 3;

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
  * throughout.
  */
 @Tag("integration")
+@Tag("long")
 final class VectorSetsTest extends SearchScenario {
   private static String vector(int n) {
     return "VALUES 3 %d %d 5".formatted(n % 33 - 16, n / 33 - 16);

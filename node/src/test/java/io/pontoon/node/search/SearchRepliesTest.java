@@ -222,9 +222,8 @@ class SearchRepliesTest {
 
   @Test
   void aPassageIsNotCutAtALineBreak() {
-    try (IndexedGroups notes = new IndexedGroups(1, "SCHEMA t TEXT")) {
-      notes.write("HSET", "a", "t", "one\ntwo old raft sank here\nthen");
-      assertEquals("[1, a, [t, old raft sank... ]]", notes.show("raft", "SUMMARIZE"));
-    }
+    index = new IndexedGroups(1, "SCHEMA t TEXT");
+    index.write("HSET", "a", "t", "one\ntwo old raft sank here\nthen");
+    assertEquals("[1, a, [t, old raft sank... ]]", index.show("raft", "SUMMARIZE"));
   }
 }

@@ -3,7 +3,8 @@ import { deepStrictEqual as same } from "node:assert";
 import { createClient } from "redis";
 
 const [port, RESP] = process.argv.slice(2).map(Number);
-const redis = await createClient({ url: `redis://127.0.0.1:${port}`, RESP }).connect();
+// The client marks its RESP3 form of TS.INFO as unstable.
+const redis = await createClient({ url: `redis://127.0.0.1:${port}`, RESP, unstableResp3: true }).connect();
 const { ts } = redis;
 const at = (timestamp, value) => ({ timestamp, value });
 
@@ -32,11 +33,8 @@ for (const name of ["mRange", "mRevRange"]) {
   same((await ts[`${name}WithLabelsGroupBy`](0, 1, "room=a", by))["room=a"].sources, ["raw"]);
   same((await ts[`${name}SelectedLabelsGroupBy`](0, 1, "room", "room=a", by))["room=a"].samples, first);
 }
-// The client marks its RESP3 form of TS.INFO as unstable.
-const unstable = await redis.duplicate({ unstableResp3: true }).connect();
-same((await unstable.ts.info("sums")).sourceKey, "raw");
-same((await unstable.ts.infoDebug("raw")).keySelfName, "raw");
-await unstable.close();
+same((await ts.info("sums")).sourceKey, "raw");
+same((await ts.infoDebug("raw")).keySelfName, "raw");
 same(await ts.del("raw", 0, 5), 2);
 same(await ts.deleteRule("raw", "sums"), "OK");
 await redis.close();

@@ -116,12 +116,17 @@ public record Plan(
 
   /**
    * No error is excused if placement is the only fault, so those worlds have the default timers.
-   * With drawn ones, a node that rotates a few WAL segments already counts as down.
+   * With drawn ones, a node that rotates a few WAL segments already counts as down. With tiny
+   * buffers, the unread messages of a node that has left would make publishers fail.
    */
   private static NodeConfig withTimers(NodeConfig drawn, Settings settings) {
     NodeConfig defaults = NodeConfig.defaults();
+    NodeConfig sized =
+        settings.faults().contains(FaultKind.MESSAGES)
+            ? drawn.with(NodeConfig.MEMORY_BUFFERS_MAX, 256L << 20)
+            : drawn;
     return isPlacementOnly(settings.faults())
-        ? drawn
+        ? sized
             .with(NodeConfig.RAFT_TICK, defaults.get(NodeConfig.RAFT_TICK))
             .with(NodeConfig.RAFT_HEARTBEAT, defaults.get(NodeConfig.RAFT_HEARTBEAT))
             .with(NodeConfig.RAFT_ELECTION_TIMEOUT, defaults.get(NodeConfig.RAFT_ELECTION_TIMEOUT))

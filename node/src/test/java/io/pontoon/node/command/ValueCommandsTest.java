@@ -2,7 +2,6 @@ package io.pontoon.node.command;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.KeyCursor;
@@ -149,15 +148,21 @@ class ValueCommandsTest {
   }
 
   @Test
-  void aHashWhoseFieldsExpireStaysWhereItIs() {
+  void aLargeHashTravelsWithTheDeadlinesOfItsFields() {
     Random random = new Random(5);
     byte[] value = new byte[5_000];
     random.nextBytes(value);
     owner.runRaw(bytes("hset"), bytes("h"), bytes("f"), value, bytes("g"), value);
     assertEquals('*', owner.runUnchecked(FETCH, bytes("h"))[0]);
     owner.run("hpexpire", "h", "5000", "fields", "1", "f");
-    String refused = new String(owner.runUnchecked(FETCH, bytes("h")), StandardCharsets.ISO_8859_1);
-    assertTrue(refused.startsWith("-ERR a large hash with fields that expire"), refused);
+    byte[] fetched = strings(owner.runUnchecked(FETCH, bytes("h")), 0).getFirst();
+    for (String key : List.of("{a}1", "{a}2", "{a}1")) {
+      other.runUnchecked(ASSIGN, bytes(key), fetched);
+      assertEquals(
+          owner.run("hpexpiretime", "h", "fields", "2", "f", "g"),
+          other.run("hpexpiretime", key, "fields", "2", "f", "g"));
+      assertEquals(owner.run("hget", "h", "g"), other.run("hget", key, "g"));
+    }
   }
 
   @Test

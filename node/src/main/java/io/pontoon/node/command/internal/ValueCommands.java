@@ -2,6 +2,7 @@ package io.pontoon.node.command.internal;
 
 import static io.pontoon.node.store.Keyspace.ABSENT;
 
+import io.pontoon.common.codec.ByteReader;
 import io.pontoon.common.codec.ByteWriter;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
@@ -22,11 +23,14 @@ import io.pontoon.node.command.Watches;
 import io.pontoon.node.message.EventBuffer;
 import io.pontoon.node.store.Keyspace;
 import io.pontoon.node.store.index.ValueType;
+import io.pontoon.node.store.memory.KeyHash;
+import io.pontoon.node.store.staging.MovedValues;
 import io.pontoon.node.transaction.Transactions;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.LongStream;
 import java.util.zip.CRC32C;
 
 /**
@@ -40,6 +44,11 @@ public final class ValueCommands {
 
   /** A checksum stands before the value, and when the key is due. */
   private static final int HEAD = Integer.BYTES + Long.BYTES;
+
+  /**
+   * In place of a type's code: a large hash with expiring fields follows, as {@link MovedValues}.
+   */
+  private static final byte STAGED = 127;
 
   private static final String DAMAGED = "ERR a damaged value";
 
@@ -82,11 +91,17 @@ public final class ValueCommands {
     }
     int at = to.extend(HEAD);
     ByteBuffer.wrap(to.array()).putLong(at + Integer.BYTES, x.keyspace.expiry().dueAt(entry));
-    if (x.keyspace.wholeValues().hasTimesOfTheirOwn(entry)) {
+    boolean isStaged = x.keyspace.wholeValues().hasTimesOfTheirOwn(entry);
+    if (isStaged && !x.settings().followsRedis8()) {
       x.result.fail(GatheredCommand.FIELDS_EXPIRE);
       return false;
     }
-    if (!x.keyspace.wholeValues().writeWhole(entry, most, to)) {
+    if (isStaged) {
+      to.putByte(STAGED);
+    }
+    if (!(isStaged
+        ? new MovedValues(x.keyspace).write(entry, most, to)
+        : x.keyspace.wholeValues().writeWhole(entry, most, to))) {
       x.result.fail(GatheredCommand.TOO_LARGE);
       return false;
     }
@@ -112,6 +127,14 @@ public final class ValueCommands {
 
   private static void put(Execution x, byte[] key, int offset, int length, Args from, int value) {
     byte[] own = from.bytes(value);
+    if (own[HEAD] == STAGED) {
+      new MovedValues(x.keyspace)
+          .put(
+              Arrays.copyOfRange(key, offset, offset + length),
+              new ByteReader(own, HEAD + 1, own.length),
+              LongStream.iterate(x.seed, id -> KeyHash.mix(id + 1)).iterator()::nextLong);
+      return;
+    }
     long dueAt = ByteBuffer.wrap(own).getLong(Integer.BYTES);
     x.keyspace.wholeValues().takeWhole(key, offset, length, own, HEAD, dueAt, x.seed);
   }

@@ -7,8 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.ScriptRequest;
+import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.command.wire.ScriptRefusal;
 import io.pontoon.common.message.ChannelKind;
+import io.pontoon.common.resp.Args;
 import io.pontoon.common.ring.Slots;
 import io.pontoon.common.script.Script;
 import io.pontoon.node.migration.SlotChange;
@@ -183,6 +185,23 @@ class GroupScriptsTest {
                 CommandLine.encode("publish news x"),
                 CommandLine.encode("spublish news x"))));
     assertEquals(2, posted());
+  }
+
+  @Test
+  void aQueuedShardMessageIsPostedAlthoughSlotZeroHasLeft() {
+    group.clusterVersion(9);
+    ownAllSlotsExcept(ChannelKind.SLOT);
+    Args args = Args.of(List.of(new byte[] {'c'}, new byte[] {'m'}));
+    byte[] message = new byte[CommandCodec.sizeBound(args)];
+    int length =
+        CommandCodec.write(
+            message,
+            0,
+            CommandTable.standard().find("spublish").id(),
+            CommandCodec.SHARD_SLOT,
+            args);
+
+    assertEquals("*1 :0", group.write(exec(NO_WATCH, Arrays.copyOf(message, length))));
   }
 
   @Test

@@ -102,12 +102,15 @@ final class ScriptedTransaction {
     return null;
   }
 
-  /** Routers expect only the group of the channels' slot to publish within a transaction. */
+  /**
+   * From cluster version 9 on, the router's flag decides even if the channels' slot has just left.
+   * Otherwise a later message for the same shard channel could overtake this one.
+   */
   private static @Nullable ScriptRefusal publish(
       Execution each, int flags, ScriptScope scope, int place) {
     int slot = ScriptScope.homeOf(each.spec(), each.args, (flags & CommandCodec.SHARD_SLOT) != 0);
     if ((flags & CommandCodec.RETURNED) != 0
-        || !scope.hasChannels(ChannelKind.SLOT)
+        || !(each.settings().followsRedis8() || scope.hasChannels(ChannelKind.SLOT))
         || !scope.hasChannels(slot)) {
       scope.deferred().addQueued(each.spec(), each.args, place);
       each.reply.integer(0);

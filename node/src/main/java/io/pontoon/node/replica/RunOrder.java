@@ -248,6 +248,10 @@ public final class RunOrder {
       reservations.gathered(batch.session());
     } else if (awaited && status == Status.BUSY) {
       reservations.awaitRetry(batch.session());
+      // A leader that refuses writes until it has handed over must not delay that transfer.
+      if (!host.isHandingOver(replica)) {
+        reservations.extend(batch.session(), replica.now());
+      }
     }
   }
 

@@ -167,6 +167,11 @@ public final class Reservations {
     all.get(findOpen(session)).awaitsRetry = true;
   }
 
+  /** Restarts the timeout of the session's open reservation, because its router is alive. */
+  public void extend(long session, long now) {
+    all.get(findOpen(session)).since = now;
+  }
+
   /** Whether the session must not {@link #reserve}, which would release a refused batch's keys. */
   public boolean awaitsRetry(long session) {
     int at = findOpen(session);

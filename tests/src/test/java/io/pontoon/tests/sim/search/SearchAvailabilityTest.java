@@ -1,6 +1,5 @@
 package io.pontoon.tests.sim.search;
 
-
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 

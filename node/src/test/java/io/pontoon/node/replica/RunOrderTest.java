@@ -107,6 +107,22 @@ class RunOrderTest {
   }
 
   @Test
+  void aBatchKeepsItsKeysForAsLongAsItIsRetried() {
+    set(OTHER, "later");
+    isBusy = true;
+    for (int retry = 0; retry < 4; retry++) {
+      leader.pass(Reservations.OPEN_NANOS / 2);
+      set(RUNS, "run");
+    }
+    isBusy = false;
+    replies.clear();
+
+    set(RUNS, "run");
+
+    assertEquals(List.of("run OK", "later OK"), replies);
+  }
+
+  @Test
   void aSlowCommandRenewsAReservationOnce() {
     set(OTHER, "later");
     for (int pauses = 0; pauses < 2; pauses++) {

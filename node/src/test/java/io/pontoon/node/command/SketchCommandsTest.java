@@ -196,6 +196,19 @@ class SketchCommandsTest {
     assertEquals("+OK", store.run("RESTORE", "k", "0", dump("copy"), "REPLACE"));
   }
 
+  @Test
+  void ranksStayInRangeNearTheLargestDoubles() {
+    for (int highs : new int[] {3, 30, 57}) {
+      run("DEL k");
+      run("TDIGEST.CREATE k COMPRESSION 1");
+      run("TDIGEST.ADD k" + words(60, i -> i * 7 % 60 < highs ? "1.7e308" : "-1.7e308"));
+      for (String value : List.of("-1e308", "0", "1e308")) {
+        long rank = lastNumber("TDIGEST.RANK k " + value);
+        assertTrue(rank > 0 && rank < 60, value + " has rank " + rank);
+      }
+    }
+  }
+
   /** Redis divides by zero here, because the first centroid has two observations. */
   @Test
   void theLowestQuantileIsTheMinimum() {

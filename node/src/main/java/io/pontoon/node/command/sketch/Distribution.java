@@ -98,22 +98,33 @@ final class Distribution {
     if (equal < right) {
       return equal == last ? 1 - 0.5 / total : (before[equal] + before[right]) / 2 / total;
     } else if (right == 0) {
-      return tail(value - min, means[0] - min, 0);
+      return tail(value, min, 0);
     } else if (right > last) {
-      return 1 - tail(max - value, max - means[last], last);
+      return 1 - tail(value, max, last);
     }
     int left = right - 1;
     double from = middle(left) + exact(left);
     double ranks = middle(right) - exact(right) - from;
-    return (ranks == 0 ? from : from + ranks * (value - means[left]) / (means[right] - means[left]))
-        / total;
+    double width = means[right] - means[left];
+    // The first formula rounds as Redis does, but overflows near the largest doubles.
+    double passed =
+        Double.isFinite(ranks * width)
+            ? ranks * (value - means[left]) / width
+            : ranks * position(value, means[left], means[right]);
+    return (from + passed) / total;
   }
 
-  /**
-   * The fraction within a distance of the extreme that lies {@code width} beyond an outer centroid.
-   */
-  private double tail(double distance, double width, int centroid) {
-    return (distance == 0 ? 0.5 : 1 + distance / width * (half(centroid) - 1)) / total;
+  /** Where a value lies between two others, from 0 to 1, even if their difference overflows. */
+  private static double position(double value, double from, double to) {
+    return Double.isFinite(to - from)
+        ? (value - from) / (to - from)
+        : (value / 2 - from / 2) / (to / 2 - from / 2);
+  }
+
+  /** The fraction between a value and the extreme that lies beyond an outer centroid. */
+  private double tail(double value, double extreme, int centroid) {
+    double passed = position(value, extreme, means[centroid]) * (half(centroid) - 1);
+    return (value == extreme ? 0.5 : 1 + passed) / total;
   }
 
   /**

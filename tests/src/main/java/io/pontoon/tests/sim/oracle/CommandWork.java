@@ -58,6 +58,9 @@ public final class CommandWork {
   /** The cluster versions that nodes and routers have had during the round. */
   private final SortedSet<Integer> versions = new TreeSet<>();
 
+  /** The last known one, because all nodes may be down when a round ends. */
+  private RedisVersion announced = RedisVersion.V8_8;
+
   private int preparing;
   private boolean isRunning;
   private boolean isStopped;
@@ -231,6 +234,8 @@ public final class CommandWork {
   }
 
   private void noteVersions() {
+    ClusterMap map = world.newestMap();
+    announced = map == null ? announced : RedisVersion.of(map.settings());
     world.nodes().stream()
         .filter(node -> node.core() != null && node.core().isInMap())
         .forEach(node -> versions.add(node.core().map().effectiveVersion()));
@@ -257,7 +262,7 @@ public final class CommandWork {
       try {
         requireService(ended);
         new Oracle(keys, ended.operations(), this::isDisrupted, world.evictions()::hasInAnyDatabase)
-            .check(counts, versions.first(), RedisVersion.of(world.newestMap().settings()));
+            .check(counts, versions.first(), announced);
       } catch (SimFailure failed) {
         world.say(failed::getMessage);
         failure = failed;

@@ -217,7 +217,12 @@ class RestoreCommandTest {
   }
 
   @Test
-  void anArrayIsRefusedByName() {
+  void anArrayIsRestoredFromClusterVersion9On() {
+    assertEquals(OK, restore(sealed(HexFormat.of().parseHex("1c01010000030178"), 14)));
+    assertEquals("+array", store.run("TYPE", "k"));
+    assertEquals(":1", store.run("ARCOUNT", "k"));
+    store.run("DEL", "k");
+    store.atClusterVersion(8);
     assertEquals(
         BAD + ": the payload holds an array, which Pontoon cannot store",
         restore(sealed(HexFormat.of().parseHex("1c01010000030178"), 14)));

@@ -183,6 +183,10 @@ final class GroupCatalog {
   /** The feed for a query, which is begun if this replica lacks it. */
   Feed use(IndexEntry entry, long revision, long nanos) {
     Feed feed = feeds.get(entry.id());
+    // The group's copy can miss the end of the first backfill, and only that one pauses for memory.
+    if (feed != null && entry.partialUntil() == 0 && feed.entry().partialUntil() != 0) {
+      feed.entry(feed.entry().backfilled());
+    }
     if (feed != null && (feed.isListed || isPredecessor(feed))) {
       return feed;
     }

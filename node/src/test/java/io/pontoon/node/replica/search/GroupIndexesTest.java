@@ -131,6 +131,19 @@ final class GroupIndexesTest {
   }
 
   @Test
+  void aRebuildGoesOnAtTheLimitAlthoughTheGroupMissedTheEndOfTheFirstBuild() {
+    store.run("HSET", "k", "n", "1");
+    start(List.of());
+    IndexEntry stale = new IndexEntry(1, "", List.of("i", "SCHEMA", "n", "NUMERIC"), List.of(), 9);
+    definitions.read(new SearchCatalog(2, new TreeMap<>(), List.of(stale)).encode());
+    indexes.review();
+    lane.memory(true, 1);
+
+    assertTrue(indexes.catalog().use(stale, 2, 0).isPaused());
+    assertFalse(indexes.catalog().use(stale.backfilled(), 3, 0).isPaused());
+  }
+
+  @Test
   void onePassFeedsAllIndexes() {
     IntStream.range(0, 6000).forEach(i -> store.run("HSET", "p" + i % 300 + ":" + i, "n", "1"));
     start(List.of("SCHEMA n NUMERIC"));

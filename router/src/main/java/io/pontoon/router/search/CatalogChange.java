@@ -15,6 +15,8 @@ import io.pontoon.router.transaction.plan.Planner;
 import io.pontoon.router.transaction.plan.Procedure;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.NullMarked;
@@ -150,7 +152,11 @@ final class CatalogChange implements Procedure {
     creates = next.indexes().size() > before.indexes().size();
     if (publishesAtCommit) {
       long transaction = planner.transaction();
-      context.defining.add(transaction);
+      Set<Long> defined = context.defining.computeIfAbsent(transaction, _ -> new TreeSet<>());
+      next.indexes().stream()
+          .map(IndexEntry::id)
+          .filter(id -> before.byId(id) == null)
+          .forEach(defined::add);
       planner.afterAbort(() -> context.defining.remove(transaction));
       planner.afterCommit(() -> context.defining.remove(transaction));
       planner.afterCommit(() -> context.catalog.publish(next, patch, false, () -> {}));

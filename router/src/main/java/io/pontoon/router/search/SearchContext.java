@@ -15,7 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.NullMarked;
@@ -35,8 +34,8 @@ public final class SearchContext {
   /** Who waits until an index, by its ID, is marked as backfilled. */
   final Map<Long, List<Consumer<Boolean>>> marking = new TreeMap<>();
 
-  /** The open transactions that have changed the catalog. */
-  final Set<Long> defining = new TreeSet<>();
+  /** By open transaction, the IDs of the indexes that it has created or altered. */
+  final Map<Long, Set<Long>> defining = new TreeMap<>();
 
   private final LongSupplier unixMillis;
 

@@ -211,13 +211,17 @@ final class SlotQuery {
     }
   }
 
-  /** An index that the transaction itself has defined cannot be built outside it. */
   private boolean holdsLocksForBackfill() {
     return awaitsBackfill
         && call.isInTransaction()
-        && !context.defining.contains(call.port().transaction())
+        && !isUncommitted()
         && kind != QueryKind.KEYS
         && context.loop.now() - backfillSince > LOCKED_BACKFILL_NANOS;
+  }
+
+  /** An index that the transaction itself has defined cannot be built outside it. */
+  private boolean isUncommitted() {
+    return context.defining.getOrDefault(call.port().transaction(), Set.of()).contains(index.id());
   }
 
   private @Nullable Failure overdue() {

@@ -4,6 +4,7 @@ import io.pontoon.common.env.sim.SimDisk;
 import io.pontoon.tests.sim.base.Fault;
 import io.pontoon.tests.sim.base.SimRandom;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /** What goes wrong with disks. A node whose disk fails has to stop; that is no fault of its own. */
 final class DiskFaults {
@@ -22,16 +23,20 @@ final class DiskFaults {
         List<SimNode> full = chance.chance(0.4) ? List.copyOf(world.nodes()) : List.of(node);
         full.forEach(each -> each.disk().limit(each.disk().used() + room));
         world.after(fault.lasts(), () -> full.forEach(each -> each.disk().heal()));
+        confineTo(full);
       }
       case FSYNC_FAILURE -> {
+        confineTo(List.of(node));
         disk.failSyncsAfter(chance.below(50));
         world.after(fault.lasts(), disk::heal);
       }
       case WRITE_FAILURE -> {
+        confineTo(List.of(node));
         disk.failWritesAfter(chance.below(50));
         world.after(fault.lasts(), disk::heal);
       }
       case SLOW_DISK -> {
+        confineTo(List.of(node));
         node.timing().slowness((int) chance.magnitude(5, 200));
         world.after(fault.lasts(), () -> node.timing().slowness(1));
       }
@@ -40,6 +45,10 @@ final class DiskFaults {
       case SNAPSHOT_ROT -> rot(node, "snapshots", chance);
       default -> throw new IllegalArgumentException(fault.kind() + " is no fault of a disk");
     }
+  }
+
+  private void confineTo(List<SimNode> nodes) {
+    world.disruptions().confineTo(nodes.stream().map(SimNode::id).collect(Collectors.toSet()));
   }
 
   /**

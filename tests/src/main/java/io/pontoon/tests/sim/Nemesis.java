@@ -12,6 +12,8 @@ import io.pontoon.tests.sim.base.SimRandom;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 
 /** Brings the faults about, and at the end sees to it that all is well again. */
 public final class Nemesis {
@@ -130,10 +132,10 @@ public final class Nemesis {
         node.downFor(fault.lasts());
         node.wipe();
       }
-      case SLOW_NODE -> slow(any(chance), fault, (int) chance.magnitude(10, 1_000));
+      case SLOW_NODE -> slow(confined(any(chance)), fault, (int) chance.magnitude(10, 1_000));
       case PAUSE -> pause(fault, chance);
       case STALL -> stall(fault, chance);
-      case LANE_STALL -> laneStalls.strike(fault, mostlyTarget(chance), chance);
+      case LANE_STALL -> laneStalls.strike(fault, confined(mostlyTarget(chance)), chance);
       case CLOCK_JUMP -> jump(chance);
       case CLOCK_DRIFT -> any(chance).rate(DRIFT_SLOW + 0.1 * chance.unit());
       case CLOCK_BEYOND -> any(chance).rate(chance.chance(0.5) ? BEYOND_SLOW : BEYOND_FAST);
@@ -148,6 +150,14 @@ public final class Nemesis {
       case ZONE_LOSS -> zoneLoss(fault, chance);
       case ADDRESS -> changeAddress(fault, chance);
     }
+  }
+
+  /** Records that the current fault impairs only this process, and returns it. */
+  private SimProcess confined(SimProcess process) {
+    if (process instanceof SimNode node) {
+      world.disruptions().confineTo(Set.of(node.id()));
+    }
+    return process;
   }
 
   private SimProcess any(SimRandom chance) {
@@ -198,7 +208,7 @@ public final class Nemesis {
   }
 
   private SimConnection.End end(SimRandom chance) {
-    SimProcess process = any(chance);
+    SimProcess process = confined(any(chance));
     return process.isUp() && !process.processRun().ends().isEmpty()
         ? chance.pick(process.processRun().ends())
         : null;
@@ -229,11 +239,18 @@ public final class Nemesis {
         }
       }
     }
+    Set<Integer> cutFromRouters = new TreeSet<>();
+    for (SimProcess[] pair : cuts) {
+      if (pair[0] instanceof SimNode node && pair[1] instanceof SimRouter) {
+        cutFromRouters.add(node.id());
+      }
+    }
+    world.disruptions().confineTo(cutFromRouters);
     cut(cuts, fault);
   }
 
   private void oneWay(Fault fault, SimRandom chance) {
-    SimProcess lonely = mostlyTarget(chance);
+    SimProcess lonely = confined(mostlyTarget(chance));
     boolean heard = chance.chance(0.5);
     List<SimProcess[]> cuts = new ArrayList<>();
     for (int i = 0; i < world.nodes().size() + world.routers().size(); i++) {
@@ -313,7 +330,7 @@ public final class Nemesis {
   }
 
   private void pause(Fault fault, SimRandom chance) {
-    SimProcess process = mostlyTarget(chance);
+    SimProcess process = confined(mostlyTarget(chance));
     if (process.isUp()) {
       process.processRun().pauseUntil(world.time() + fault.lasts());
     }

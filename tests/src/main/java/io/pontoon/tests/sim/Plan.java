@@ -119,7 +119,7 @@ public record Plan(
    * With drawn ones, a node that rotates a few WAL segments already counts as down. With tiny
    * buffers, the unread messages of a node that has left would make publishers fail.
    */
-  private static NodeConfig withTimers(NodeConfig drawn, Settings settings) {
+  private static NodeConfig withUsualLimits(NodeConfig drawn, Settings settings) {
     NodeConfig defaults = NodeConfig.defaults();
     NodeConfig sized =
         settings.faults().contains(FaultKind.MESSAGES)
@@ -282,7 +282,8 @@ public record Plan(
     }
     long safety = safety(settings, chance);
     int replicas = nodes >= 5 && chance.chance(0.3) ? 5 : Math.min(3, nodes);
-    NodeConfig node = withTimers(founded(node(addresses, replicas, chance), settings), settings);
+    NodeConfig node =
+        withUsualLimits(founded(node(addresses, replicas, chance), settings), settings);
     RouterConfig router = router(addresses, chance, settings);
     int lanes = chance.chance(0.8) ? 1 : 2;
     int routerLoops = chance.chance(0.8) ? 1 : 2;

@@ -17,6 +17,8 @@ public final class SimThread implements Scheduler {
   /** So much work is done in one event of the world: it saves events, and changes no order. */
   private static final long TURN_NANOS = 30_000;
 
+  private static final int OVERTAKEN_MAX = 4;
+
   private final SimWorld world;
   private final ProcessRun processRun;
   private final String name;
@@ -24,6 +26,7 @@ public final class SimThread implements Scheduler {
   private final ArrayDeque<Runnable> ready = new ArrayDeque<>();
   private final ArrayDeque<Runnable> last = new ArrayDeque<>();
   private boolean planned;
+  private int overtaken;
   private long busyUntil;
   private int readsUntilStall;
   private BooleanSupplier stallsAlways = () -> false;
@@ -87,8 +90,14 @@ public final class SimThread implements Scheduler {
     return ready.isEmpty() && last.isEmpty();
   }
 
+  /** In a slow process a short timer is always due, and must not starve the last tasks. */
   private Runnable next() {
-    return ready.isEmpty() ? last.poll() : ready.poll();
+    overtaken = last.isEmpty() || processRun.slowness() == 1 ? 0 : overtaken + 1;
+    if (ready.isEmpty() || overtaken > OVERTAKEN_MAX) {
+      overtaken = 0;
+      return last.poll();
+    }
+    return ready.poll();
   }
 
   private void forget() {

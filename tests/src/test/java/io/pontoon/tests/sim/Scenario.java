@@ -137,6 +137,11 @@ public abstract class Scenario {
     world.nemesis().request(new MapChange.Depart(slotOf(key), 1, 2));
   }
 
+  /** Multiplies the time that each task of the process takes. */
+  public final void slow(SimProcess process, int factor) {
+    process.processRun().slowness(factor);
+  }
+
   public final void pass(long nanos) {
     world.until(world.time() + nanos);
   }

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The times at which a leader, a router or a connection between them may have failed or stalled. A
@@ -27,28 +28,44 @@ public final class Disruptions {
   /** A leader notices that it has lost its majority within two of the longest election timeouts. */
   private static final long AFTERMATH = 1_200_000_000;
 
-  private record Interval(long from, long to, boolean isNodeEnd) {}
+  /** {@code nodes}: the only ones that are impaired; null if any link or a router may be. */
+  private record Interval(long from, long to, @Nullable Set<Integer> nodes) {
+    boolean overlaps(long begin, long end) {
+      return from <= end && begin <= to;
+    }
+  }
 
   private final List<Interval> intervals = new ArrayList<>();
 
   /** A fault begins that lasts until {@code end}. */
   public void struck(Fault fault, long end) {
     if (!HARMLESS.contains(fault.kind()) && !END_A_PROCESS.contains(fault.kind())) {
-      intervals.add(new Interval(fault.at(), end + AFTERMATH, false));
+      intervals.add(new Interval(fault.at(), end + AFTERMATH, null));
     }
   }
 
+  /** The fault that has just begun impairs only these nodes. */
+  public void confineTo(Set<Integer> nodes) {
+    Interval last = intervals.removeLast();
+    intervals.add(new Interval(last.from, last.to, nodes));
+  }
+
   public void processEnded(long now, boolean isNode) {
-    intervals.add(new Interval(now, now + AFTERMATH, isNode));
+    intervals.add(new Interval(now, now + AFTERMATH, isNode ? Set.of() : null));
   }
 
   public boolean overlap(long from, long to) {
-    return intervals.stream().anyMatch(interval -> interval.from <= to && from <= interval.to);
+    return intervals.stream().anyMatch(interval -> interval.overlaps(from, to));
   }
 
-  /** As {@link #overlap}, but the end of a node's process does not count. */
-  public boolean overlapBesideNodeEnds(long from, long to) {
+  /** As {@link #overlap}, but what is confined to some nodes does not count. */
+  public boolean overlapUnconfined(long from, long to) {
+    return intervals.stream().anyMatch(each -> each.nodes == null && each.overlaps(from, to));
+  }
+
+  public boolean impairs(int node, long now) {
     return intervals.stream()
-        .anyMatch(each -> !each.isNodeEnd && each.from <= to && from <= each.to);
+        .anyMatch(
+            each -> each.nodes != null && each.overlaps(now, now) && each.nodes.contains(node));
   }
 }

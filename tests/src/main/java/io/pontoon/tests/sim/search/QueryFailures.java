@@ -12,9 +12,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Fails a world in which a query of a complete index gets an error without a reason. The end of a
- * node is none while every group keeps its majority. A fault of the network, a disk or a router is
- * one, because it can keep a majority from the query.
+ * Fails a world in which a query of a complete index gets an error although every group has a
+ * majority of running, unimpaired nodes. A fault of a router, or of all links, counts as a lost
+ * majority.
  */
 @NullMarked
 final class QueryFailures {
@@ -53,11 +53,13 @@ final class QueryFailures {
   }
 
   private boolean hasMajority(int group) {
-    if (world.watch().leaderOf(group) != null) {
+
+    List<Replica> all = world.watch().replicasOf(group);
+    if (world.watch().leaderOf(group) != null && all.stream().noneMatch(this::isImpaired)) {
       return true;
     }
     List<Replica> running =
-        world.watch().replicasOf(group).stream().filter(each -> !each.isHalted()).toList();
+        all.stream().filter(each -> !each.isHalted() && !isImpaired(each)).toList();
     return running.stream()
         .max(Comparator.comparingLong(Replica::lastIndex))
         .map(Replica::config)
@@ -68,13 +70,17 @@ final class QueryFailures {
         .isPresent();
   }
 
+  private boolean isImpaired(Replica replica) {
+    return world.disruptions().impairs(replica.info().nodeOf(replica.replica()), world.now());
+  }
+
   void check(String query, Reply error, long sent) {
     SearchWork.requireTransient(query, error);
     long since = error.text().contains("transactions") ? sent - LOCKS_NANOS : sent;
     boolean hasReason =
         !hasUsualDeadline
             || majorityLostAt >= since
-            || world.disruptions().overlapBesideNodeEnds(since, world.now());
+            || world.disruptions().overlapUnconfined(since, world.now());
     if (!hasReason || NOT_BUILT.matcher(error.text()).find()) {
       throw new SimFailure(
           "a failed query", "%s, sent at %.3f s, got %s".formatted(query, sent / 1e9, error));

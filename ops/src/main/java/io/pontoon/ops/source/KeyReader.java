@@ -21,6 +21,7 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -149,10 +150,17 @@ public final class KeyReader implements AutoCloseable {
     forEachMaster(place -> scan(place, database, pages));
   }
 
-  private void scan(HostPort place, int database, Consumer<List<byte[]>> pages) {
+  /** As {@link #scan(int, Consumer)}, for the keys of one type. */
+  public void scanType(int database, String type, Consumer<List<byte[]>> pages) {
+    forEachMaster(place -> scan(place, database, pages, "TYPE", type));
+  }
+
+  private void scan(HostPort place, int database, Consumer<List<byte[]>> pages, String... options) {
     String cursor = "0";
     do {
-      Reply page = call(place, database, "SCAN", cursor, "COUNT", "1000");
+      Stream<String> words =
+          Stream.concat(Stream.of("SCAN", cursor, "COUNT", "1000"), Stream.of(options));
+      Reply page = call(place, database, words.toArray(String[]::new));
       if (page == null) {
         return;
       } else if (page.isError()) {
@@ -211,6 +219,13 @@ public final class KeyReader implements AutoCloseable {
     String[] types = new String[keys.size()];
     ask(database, keys, List.of("TYPE"), (i, replies) -> types[i] = replies.getFirst().utf8());
     return List.of(types);
+  }
+
+  /** The reply to a read that takes only a key, for each key; an error for a missing one. */
+  public List<Reply> each(int database, List<byte[]> keys, String command) {
+    Reply[] all = new Reply[keys.size()];
+    ask(database, keys, List.of(command), (i, replies) -> all[i] = replies.getFirst());
+    return List.of(all);
   }
 
   /** Reads the keys' values and deadlines, in any order, and holds only one value at a time. */
@@ -374,9 +389,13 @@ public final class KeyReader implements AutoCloseable {
     }
   }
 
-  /** Whether the caller can go on: without PEXPIRETIME, or with a value too large for DUMP. */
+  /**
+   * Whether the caller can go on: without PEXPIRETIME, with a value too large for DUMP, or without
+   * a key that has just changed.
+   */
   private static boolean isTolerated(String command, String error) {
     return command.equals("PEXPIRETIME")
+        || error.matches("(?s).*(WRONGTYPE|key does not exist).*")
         || (command.equals("DUMP") && !error.matches("(?s)(NOPERM|ERR unknown command).*"));
   }
 

@@ -117,6 +117,11 @@ final class KeyWriter implements AutoCloseable {
         });
   }
 
+  /** Sends an idempotent command for a key, and waits for its reply. */
+  Reply call(Key key, List<byte[]> command) {
+    return pipeline(key).insist(command, true);
+  }
+
   /** Loads a library of functions, unless Pontoon has the same one. */
   void function(byte[] code) {
     Pipeline to = pipelines.all().getFirst();

@@ -145,7 +145,13 @@ final class ScanImport {
             });
       }
       writer.finish();
+      copyLinks(writer);
     }
+  }
+
+  /** Copies what dumps omit, once all keys are there. Returns the number of keys that differed. */
+  private long copyLinks(KeyWriter writer) {
+    return new LinkCopy(source, target, writer, foreign, report).run();
   }
 
   /** The survey misses new keys, and values that TYPE does not tell apart from supported ones. */
@@ -228,6 +234,7 @@ final class ScanImport {
             }
           });
       writer.finish();
+      differences += copyLinks(writer);
     }
     if (failures.isWhole()) {
       report.discard(failures);

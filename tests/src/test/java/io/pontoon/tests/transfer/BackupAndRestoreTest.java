@@ -113,6 +113,31 @@ final class BackupAndRestoreTest {
   }
 
   @Test
+  @Tag("long")
+  void anImportByScanningKeepsRulesAndTheirOpenBuckets(TestCluster cluster) {
+    try (TestCluster other = TestCluster.start(1, 1);
+        RespConnection source = other.connect();
+        RespConnection target = cluster.connect()) {
+      source.ask("TS.CREATE", "raw");
+      source.ask("TS.CREATE", "sums");
+      source.ask("TS.CREATERULE raw sums AGGREGATION sum 10 5".split(" "));
+      source.ask("TS.MADD raw 5 1 raw 15 2 raw 16 4".split(" "));
+      assertEnds(
+          0,
+          "2 keys",
+          cluster.pontoon(
+              "import",
+              "redis://127.0.0.1:" + other.port(),
+              "--scan",
+              "--until-caught-up",
+              "--server=127.0.0.1:" + cluster.port()));
+      target.ask("TS.MADD raw 17 8 raw 25 1".split(" "));
+      assertEquals(
+          "*[*[:5, +1], *[:15, +14]]", target.ask("TS.RANGE", "sums", "-", "+").toString());
+    }
+  }
+
+  @Test
   void searchIndexesAreRestoredWithTheirAliases(TestCluster cluster) throws IOException {
     Path file = directory.resolve("backup.rdb");
     try (RespConnection client = cluster.connect()) {

@@ -6,6 +6,8 @@ import io.pontoon.common.rdb.ModuleOutput;
 import io.pontoon.common.rdb.ModuleType;
 import io.pontoon.common.rdb.ValueWriter;
 import io.pontoon.ops.client.Reply;
+import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -26,7 +28,7 @@ public class ModuleTransfer {
     this.type = type;
   }
 
-  static ModuleTransfer of(ModuleType type) {
+  public static ModuleTransfer of(ModuleType type) {
     return switch (type) {
       case TIME_SERIES -> new SeriesTransfer();
       case VECTOR_SET -> new VectorSetPieces();
@@ -78,6 +80,16 @@ public class ModuleTransfer {
         "cannot compare a value of type "
             + type.typeName()
             + " that DUMP refuses; give the nodes more heap, or use --skip-compare");
+  }
+
+  /** The command that shows a key's links to other keys, if the type has links that DUMP omits. */
+  public Optional<String> linksCommand() {
+    return Optional.empty();
+  }
+
+  /** The commands that give a key its source's links, by both replies to {@link #linksCommand}. */
+  public List<List<byte[]>> relink(byte[] key, Reply atSource, Reply atTarget) {
+    return List.of();
   }
 
   /** As {@link #summarize}, for a payload that {@link #summarizeLarge} has put together. */

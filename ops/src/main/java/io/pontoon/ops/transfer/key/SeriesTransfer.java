@@ -19,6 +19,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
@@ -133,13 +134,65 @@ final class SeriesTransfer extends ModuleTransfer {
   }
 
   @Override
-  void summarizeLarge(KeyCalls key, Digest content) {
-    List<Reply> info = key.ask("TS.INFO").parts();
+  public Optional<String> linksCommand() {
+    return Optional.of("TS.INFO");
+  }
+
+  @Override
+  public List<List<byte[]>> relink(byte[] key, Reply atSource, Reply atTarget) {
+    Function<String, Reply> ours = fields(atTarget);
+    List<ShownRule> wanted =
+        fields(atSource).apply("rules").parts().stream().map(ShownRule::of).toList();
+    List<ShownRule> present = ours.apply("rules").parts().stream().map(ShownRule::of).toList();
+    List<List<byte[]>> commands = new ArrayList<>();
+    present.stream()
+        .filter(rule -> !wanted.contains(rule))
+        .forEach(rule -> commands.add(rule.deletion(key)));
+    wanted.stream()
+        .filter(rule -> !present.contains(rule))
+        .forEach(rule -> commands.add(rule.creation(key)));
+    if (!present.containsAll(wanted) && ours.apply("totalSamples").number() > 0) {
+      // This duplicate changes no sample, but makes new rules compute their open buckets.
+      long newest = ours.apply("lastTimestamp").number();
+      commands.add(Words.of("TS.ADD", key, newest, "nan", "ON_DUPLICATE", "FIRST"));
+    }
+    return commands;
+  }
+
+  /** A rule in the reply to TS.INFO. Old servers show no alignment. */
+  private record ShownRule(String destination, long duration, String aggregation, long alignment) {
+    static ShownRule of(Reply reply) {
+      List<Reply> parts = reply.parts();
+      return new ShownRule(
+          new String(parts.getFirst().bytes(), ISO_8859_1),
+          parts.get(1).number(),
+          Words.keyword(parts.get(2).bytes()),
+          parts.size() > 3 ? parts.get(3).number() : 0);
+    }
+
+    List<byte[]> deletion(byte[] key) {
+      return Words.of("TS.DELETERULE", key, destination.getBytes(ISO_8859_1));
+    }
+
+    List<byte[]> creation(byte[] key) {
+      byte[] to = destination.getBytes(ISO_8859_1);
+      return Words.of("TS.CREATERULE", key, to, "AGGREGATION", aggregation, duration, alignment);
+    }
+  }
+
+  /** The fields of a reply to TS.INFO, by name. */
+  private static Function<String, Reply> fields(Reply reply) {
+    List<Reply> info = reply.parts();
     Map<String, Reply> fields = new TreeMap<>();
     for (int i = 0; i < info.size(); i += 2) {
       fields.put(info.get(i).utf8(), info.get(i + 1));
     }
-    Function<String, Reply> field = name -> Objects.requireNonNull(fields.get(name));
+    return name -> Objects.requireNonNull(fields.get(name));
+  }
+
+  @Override
+  void summarizeLarge(KeyCalls key, Digest content) {
+    Function<String, Reply> field = fields(key.ask("TS.INFO"));
     Reply policy = field.apply("duplicatePolicy");
     content.add(
         field.apply("retentionTime").number(),

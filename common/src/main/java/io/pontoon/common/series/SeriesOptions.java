@@ -34,8 +34,8 @@ public record SeriesOptions(
         (int) settings.number("ts-chunk-size-bytes") / Long.BYTES * Long.BYTES,
         settings.text("ts-encoding").equals("compressed"),
         DuplicatePolicy.valueOf(settings.text("ts-duplicate-policy").toUpperCase(Locale.ROOT)),
-        0,
-        0);
+        settings.number("ts-ignore-max-time-diff"),
+        Double.parseDouble(settings.text("ts-ignore-max-val-diff")));
   }
 
   public static SeriesOptions read(ByteBuffer in) {

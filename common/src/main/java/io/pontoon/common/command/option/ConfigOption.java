@@ -98,7 +98,13 @@ public record ConfigOption(
           "stream-idmp-duration",
           "stream-idmp-maxsize" ->
           ClusterVersion.REDIS_8;
-      case "ts-chunk-size-bytes", "ts-duplicate-policy", "ts-encoding", "ts-retention-policy" ->
+      case "ts-chunk-size-bytes",
+          "ts-duplicate-policy",
+          "ts-encoding",
+          "ts-ignore-max-time-diff",
+          "ts-ignore-max-val-diff",
+          "ts-num-threads",
+          "ts-retention-policy" ->
           ClusterVersion.REDIS_8;
       case "expiry-paused-until" -> ClusterVersion.EXPIRY_PAUSE;
       case "seed-compat" -> ClusterVersion.POSITIONAL_EXPIRY;

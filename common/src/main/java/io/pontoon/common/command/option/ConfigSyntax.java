@@ -14,6 +14,8 @@ public enum ConfigSyntax {
   /** {@code yes} or {@code no}. */
   FLAG,
   INTEGER,
+  /** A finite number that is not negative. */
+  DECIMAL,
   /** A number between 0 and 1; one above the allowed maximum is lowered to it. */
   RATE,
   /** Bytes, with one of the units b, k, kb, m, mb, g and gb or without. */
@@ -53,6 +55,10 @@ public enum ConfigSyntax {
       case INTEGER ->
           within(integer(value, "argument couldn't be parsed into an integer"), allowed);
       case MEMORY -> within(bytes(lower, "argument must be a memory value"), allowed);
+      case DECIMAL -> {
+        require(Double.isFinite(decimal(value)), "Invalid value");
+        yield value;
+      }
       case RATE -> rate(value, allowed);
       case SHARE -> share(lower);
       case WORD -> among(List.of(lower), allowed);
@@ -106,9 +112,13 @@ public enum ConfigSyntax {
     return Long.toString(number);
   }
 
-  private static String rate(String value, String most) {
+  private static double decimal(String value) {
     require(value.matches("([0-9]+\\.?[0-9]*|\\.[0-9]+)([eE][-+]?[0-9]+)?"), "Invalid value");
-    double rate = Double.parseDouble(value);
+    return Double.parseDouble(value);
+  }
+
+  private static String rate(String value, String most) {
+    double rate = decimal(value);
     require(rate > 0 && rate < 1, "Value must be in the range (0.000000, 1.000000)");
     return rate > Double.parseDouble(most) ? most : value;
   }

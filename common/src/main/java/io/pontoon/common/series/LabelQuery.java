@@ -34,7 +34,7 @@ public final class LabelQuery {
   public final List<LabelFilter> filters;
   public final @Nullable RangeQuery range;
   public final @Nullable Grouping grouping;
-  private final List<String> selected;
+  public final List<String> selected;
 
   public LabelQuery(CommandSpec spec, Args args) {
     SeriesArguments words = new SeriesArguments(spec, args, 0);

@@ -62,9 +62,7 @@ public final class EntryWriter {
   /** Null unless the simulator has asked for it. */
   private RunningDigest runningDigest;
 
-  /** Null until the first time series. */
-  private SeriesIndex series;
-
+  private final TypeIndexes indexes;
   private final Pages pages;
   private final DatabaseSizes databases = new DatabaseSizes();
   private final Traffic traffic;
@@ -75,6 +73,7 @@ public final class EntryWriter {
   EntryWriter(
       CellArena arena, KeyIndex index, KeyUse use, Supplier<PrefixRules> rules, Effort effort) {
     this.traffic = new Traffic(effort);
+    this.indexes = new TypeIndexes(effort);
     this.rules = rules;
     this.arena = arena;
     this.index = index;
@@ -131,21 +130,13 @@ public final class EntryWriter {
     return pages;
   }
 
-  /** The index of labels; null if there has never been a time series. */
-  public SeriesIndex series() {
-    return series;
+  public TypeIndexes indexes() {
+    return indexes;
   }
 
   /** Frees what lies outside the arena. */
   void close() {
-    if (series != null) {
-      series.close();
-      series = null;
-    }
-  }
-
-  private boolean isSeries(long entry) {
-    return series != null && Cell.type(arena.address(entry)) == ValueType.TIME_SERIES.code;
+    indexes.close();
   }
 
   Traffic traffic() {
@@ -198,9 +189,7 @@ public final class EntryWriter {
     } else {
       traffic.grow(valueLength - Cell.valueLength(arena.address(before)));
       used = use.again(Cell.access(arena.address(before)));
-      if (isSeries(before) && type != ValueType.TIME_SERIES) {
-        series.remove(arena.address(before));
-      }
+      indexes.replacing(arena.address(before), type);
       leaving(before, slot, hash);
       databases.expires(arena.address(before), expireAt != Keyspace.NO_EXPIRY);
       index.changeExpiry(slot, hash, Cell.expireAt(arena.address(before)), expireAt);
@@ -232,17 +221,10 @@ public final class EntryWriter {
     if (type == ValueType.LAZY_FREE) {
       pages.added(key, keyOffset);
     }
-    indexLabels(type, cell, valueLength, hash);
+    indexes.stored(type, cell, hash);
     made(entry, slot, hash);
     place(entry, slot, hash);
     return entry;
-  }
-
-  private void indexLabels(ValueType type, long cell, int valueLength, long hash) {
-    if (type == ValueType.TIME_SERIES) {
-      series = series == null ? new SeriesIndex(hash) : series;
-      series.written(cell, 0, valueLength);
-    }
   }
 
   /**
@@ -320,10 +302,9 @@ public final class EntryWriter {
    */
   long writeValue(long entry, int from, byte[] bytes, int offset, int count) {
     long own = writable(entry, from, count);
-    NativeMemory.copyIn(bytes, offset, Cell.valueAt(arena.address(own)) + from, count);
-    if (isSeries(own)) {
-      series.written(arena.address(own), from, count);
-    }
+    long cell = arena.address(own);
+    NativeMemory.copyIn(bytes, offset, Cell.valueAt(cell) + from, count);
+    indexes.written(cell, from, count);
     return own;
   }
 
@@ -397,9 +378,8 @@ public final class EntryWriter {
     if (Cell.type(cell) == ValueType.LAZY_FREE.code) {
       NativeMemory.copyOut(Cell.keyAt(cell), keyScratch, 0, Pages.NAME);
       pages.removed(keyScratch, 0);
-    } else if (isSeries(entry)) {
-      series.remove(cell);
     }
+    indexes.remove(cell);
     if (observer != null && placedSlot < Slots.COUNT) {
       int length = copyKey(cell);
       observer.changed(keyScratch, 0, length);

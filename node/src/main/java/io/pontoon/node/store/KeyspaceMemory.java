@@ -25,10 +25,9 @@ public final class KeyspaceMemory {
    * the index's arrays on the heap. At once.
    */
   public long usedBytes() {
-    SeriesIndex labels = keyspace.writer().series();
     return keyspace.arena().usedBytes()
         + keyspace.index().heapBytes()
-        + (labels == null ? 0 : labels.bytes());
+        + keyspace.writer().indexes().bytes();
   }
 
   /**
@@ -44,6 +43,7 @@ public final class KeyspaceMemory {
             ? keyspace.writer().pages().bytes(keyspace, entry, samples)
             : 0;
     return Cell.leastCapacity(keyspace.cell(entry))
+        + keyspace.writer().indexes().estimatedBytes(keyspace.cell(entry))
         + pages
         + keyspace.vectorGraphs().estimatedBytes(entry);
   }

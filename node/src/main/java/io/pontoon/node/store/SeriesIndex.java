@@ -9,6 +9,7 @@ import io.pontoon.node.search.table.Dictionary;
 import io.pontoon.node.search.table.Postings;
 import io.pontoon.node.search.table.TableMemory;
 import io.pontoon.node.store.index.Cell;
+import io.pontoon.node.store.index.Effort;
 import io.pontoon.node.store.memory.NativeMemory;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -19,18 +20,25 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Finds time series by their labels, with the tables of search's tag index. It follows every change
- * of a cell at once, including an undo, so a transaction sees its own series. It is not stored.
+ * Finds time series by their labels, with the tables of search's tag index.
  *
- * <p>Behind {@link Pages#HEAD}, a series' value has the lengths of its links and of its labels in
- * native order, and then the labels.
+ * <p>Behind {@link Pages#HEAD}, a series' value has the length of its links and the number and
+ * length of its labels in native order, and then the labels.
  */
 @NullMarked
-public final class SeriesIndex {
+public final class SeriesIndex implements TypeIndex {
   public static final int LINKS_LENGTH = Pages.HEAD;
-  public static final int LABELS_LENGTH = LINKS_LENGTH + Integer.BYTES;
+  private static final int LABEL_COUNT = LINKS_LENGTH + Integer.BYTES;
+  public static final int LABELS_LENGTH = LABEL_COUNT + Integer.BYTES;
   public static final int LABELS = LABELS_LENGTH + Integer.BYTES;
 
+  /** What a key, or a label that no other series has, takes in the tables besides its text. */
+  private static final int ROW_BYTES = 64;
+
+  /** Indexing a short label takes about as long as adding a few elements to a collection. */
+  private static final int STEPS_OF_LABEL_BYTE = 16;
+
+  private final Effort effort;
   private final TableMemory memory = new TableMemory();
   private final Dictionary keys = new Dictionary(memory, Long.BYTES);
   private final Dictionary terms = new Dictionary(memory, Postings.ROW_BYTES);
@@ -41,7 +49,8 @@ public final class SeriesIndex {
 
   private int linked;
 
-  SeriesIndex(long seed) {
+  SeriesIndex(long seed, Effort effort) {
+    this.effort = effort;
     memory.seed(seed);
   }
 
@@ -60,16 +69,19 @@ public final class SeriesIndex {
     Arrays.stream(ids).mapToObj(keys::string).forEach(visitor);
   }
 
-  /** Whether a series with compaction links has the name of this {@link KeyHashes} access. */
-  public boolean hasLinks(int access) {
+  @Override
+  public boolean hasLinks() {
+    return linked > 0;
+  }
+
+  @Override
+  public boolean isLinked(int access) {
     return linked > 0 && terms.find(termOfLinked(access)) != Dictionary.ABSENT;
   }
 
-  /**
-   * Some bytes of a series were written. A value that arrives in pieces counts once it has its
-   * labels.
-   */
-  void written(long cell, int from, int count) {
+  /** A value that arrives in pieces counts once it has its labels. */
+  @Override
+  public void written(long cell, int from, int count) {
     if (from + count < LABELS) {
       return;
     }
@@ -83,7 +95,7 @@ public final class SeriesIndex {
     int id = keys.find(key);
     if (id == Dictionary.ABSENT || !Arrays.equals(content, memory.load(indexed.get(id)))) {
       remove(cell);
-      if (end > LABELS || hasLinks(content)) {
+      if (end > LABELS || isOfLinked(content)) {
         add(key, content);
       }
     }
@@ -93,7 +105,7 @@ public final class SeriesIndex {
     int id = keys.add(key);
     indexed.fit(keys.end());
     indexed.set(id, memory.store(content));
-    linked += hasLinks(content) ? 1 : 0;
+    linked += isOfLinked(content) ? 1 : 0;
     for (byte[] text : termsOf(key, content)) {
       int term = terms.find(text);
       if (term == Dictionary.ABSENT) {
@@ -104,14 +116,15 @@ public final class SeriesIndex {
     }
   }
 
-  void remove(long cell) {
+  @Override
+  public void remove(long cell) {
     byte[] key = key(cell);
     int id = keys.find(key);
     if (id == Dictionary.ABSENT) {
       return;
     }
     byte[] content = memory.load(indexed.get(id));
-    linked -= hasLinks(content) ? 1 : 0;
+    linked -= isOfLinked(content) ? 1 : 0;
     for (byte[] text : termsOf(key, content)) {
       int term = terms.find(text);
       postings.remove(term, id);
@@ -125,17 +138,18 @@ public final class SeriesIndex {
     indexed.fit(keys.end());
   }
 
-  private static Set<byte[]> termsOf(byte[] key, byte[] content) {
+  private Set<byte[]> termsOf(byte[] key, byte[] content) {
+    effort.spend((long) STEPS_OF_LABEL_BYTE * content.length);
     Set<byte[]> all = new TreeSet<>(Arrays::compare);
     Label.decode(Arrays.copyOfRange(content, LABELS - LINKS_LENGTH, content.length))
         .forEach(label -> all.add(term(label)));
-    if (hasLinks(content)) {
+    if (isOfLinked(content)) {
       all.add(termOfLinked(KeyHashes.accessByName(new CRC32C(), key, 0, key.length, true)));
     }
     return all;
   }
 
-  private static boolean hasLinks(byte[] content) {
+  private static boolean isOfLinked(byte[] content) {
     return ByteBuffer.wrap(content).getInt() != 0;
   }
 
@@ -154,11 +168,24 @@ public final class SeriesIndex {
     return key;
   }
 
-  long bytes() {
+  /** The labels are kept twice: as terms, and to find those when the series changes. */
+  @Override
+  public long estimatedBytes(long cell) {
+    long value = Cell.valueAt(cell);
+    long count =
+        NativeMemory.getInt(value + LABEL_COUNT)
+            + (long) Integer.signum(NativeMemory.getInt(value + LINKS_LENGTH));
+    long texts = Cell.keyLength(cell) + 2L * NativeMemory.getInt(value + LABELS_LENGTH);
+    return count == 0 ? 0 : (count + 1) * ROW_BYTES + texts;
+  }
+
+  @Override
+  public long bytes() {
     return memory.bytes();
   }
 
-  void close() {
+  @Override
+  public void close() {
     boolean isFree = false;
     while (!isFree) {
       isFree = memory.closeStep();

@@ -22,6 +22,8 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -171,6 +173,33 @@ class SeriesCommandsTest {
     assertEquals(10, samples("TS.RANGE k - +").size());
     assertTrue(memory() < 8_000);
     assertEquals("-ERR TSDB: Timestamp is older than retention", run("TS.ADD k 5 1"));
+  }
+
+  @Test
+  void theIndexOfLabelsCountsAsMemoryOfItsKeyAndAsWork() {
+    run("TS.CREATE other LABELS a b");
+    long before = store.keyspace.memory().usedBytes();
+    run(
+        "TS.CREATE k LABELS"
+            + IntStream.range(0, 8_000).mapToObj(i -> " a " + i).collect(Collectors.joining()));
+    long added = store.keyspace.memory().usedBytes() - before;
+    assertTrue(memory() > 0.8 * added && memory() < 2 * added, memory() + " for " + added);
+    long spent = store.keyspace.effort().spent();
+    run("DEL k");
+    assertTrue(store.keyspace.effort().spent() - spent > Work.of(0, 8_000));
+  }
+
+  @Test
+  void tinyChunksDoNotMakeAppendsEverSlower() {
+    run("TS.CREATE k CHUNK_SIZE 48 UNCOMPRESSED");
+    long[] steps = new long[2];
+    for (int i = 0; i < 30_000; i++) {
+      long before = store.keyspace.effort().spent();
+      run("TS.ADD k " + i + " 1");
+      steps[i / 15_000] += store.keyspace.effort().spent() - before;
+    }
+    assertTrue(steps[1] <= steps[0]);
+    assertEquals(List.of(Map.entry(0L, 30_000.0)), samples("TS.RANGE k - + AGGREGATION sum 30000"));
   }
 
   @Test

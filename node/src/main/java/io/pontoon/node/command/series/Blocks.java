@@ -91,6 +91,11 @@ final class Blocks {
     this.slot = slot;
   }
 
+  /** The size of page 0 if all leaves are half full. */
+  int rootBytes() {
+    return count / (LEAF_MAX / 2) * ENTRY_BYTES;
+  }
+
   /** The key of the first block that ends at this time or later. */
   long ceiling(long time) {
     if (count == 0) {

@@ -1,6 +1,7 @@
 package io.pontoon.node.command.series;
 
 import io.pontoon.common.codec.ByteWriter;
+import io.pontoon.common.resp.Args;
 import io.pontoon.common.series.Aggregate;
 import io.pontoon.common.series.Aggregation;
 import io.pontoon.common.series.DuplicatePolicy;
@@ -12,7 +13,9 @@ import io.pontoon.common.series.SeriesNames;
 import io.pontoon.node.command.Execution;
 import io.pontoon.node.command.KeyspaceEvents;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.NullMarked;
@@ -93,7 +96,7 @@ final class Compaction {
       if (time >= openBucket(rule)) {
         reopen(rule);
       } else {
-        correct(rule, time);
+        correct(rule, time, rule.aggregate.type().isCount());
       }
     }
   }
@@ -123,7 +126,7 @@ final class Compaction {
           .map(rule.buckets::start)
           .distinct()
           .filter(start -> start < open)
-          .forEach(start -> correct(rule, start));
+          .forEach(start -> correct(rule, start, false));
       if (to >= wasOpen) {
         reopen(rule);
       }
@@ -135,10 +138,11 @@ final class Compaction {
     compute(rule, series.lastTime(), rule.aggregate);
   }
 
-  private void correct(Rule rule, long time) {
+  /** A count becomes 0 if the last sample that it counted was replaced. */
+  private void correct(Rule rule, long time, boolean keepsEmpty) {
     Aggregate aggregate = new Aggregate(rule.aggregate.type());
     compute(rule, time, aggregate);
-    if (!aggregate.isEmpty()) {
+    if (keepsEmpty || !aggregate.isEmpty()) {
       long end = rule.buckets.end(time);
       double result = aggregate.result(end, neighbor(rule, end, false));
       new Sample(rule.buckets.start(time), result).write(change(rule, CORRECTED));
@@ -194,23 +198,51 @@ final class Compaction {
         || !SeriesNames.relative(source).equals(destination.cell.links().source)) {
       throw SeriesException.of("compaction rule does not exist");
     }
+    List<Change> changes = changes(x.args);
+    // Exceeding this limit fails the whole transaction, so the source stays unchanged too.
+    if (!x.mayLookAt(cost(destination, changes) / SeriesCall.SAMPLES_OF_ELEMENT)) {
+      return;
+    }
     int ended = 0;
-    for (int i = 2; i < x.args.count(); i++) {
-      for (ByteBuffer in = ByteBuffer.wrap(x.args.bytes(i)); in.remaining() > 2 * Long.BYTES; ) {
-        int kind = in.get();
-        long time = in.getLong();
-        long operand = in.getLong();
-        if (kind == DELETED) {
-          destination.delete(time, operand);
-        } else if (time >= destination.retainedFrom()) {
-          destination.put(time, Double.longBitsToDouble(operand), DuplicatePolicy.LAST);
-        }
-        ended += kind == ENDED ? 1 : 0;
+    for (Change change : changes) {
+      if (change.kind == DELETED) {
+        destination.delete(change.time, change.operand);
+      } else if (change.time >= destination.retainedFrom()) {
+        destination.put(change.time, Double.longBitsToDouble(change.operand), DuplicatePolicy.LAST);
       }
+      ended += change.kind == ENDED ? 1 : 0;
     }
     destination.save();
     x.changes.changed(0);
     KeyspaceEvents.ofInternalWrite(x, "ts.add:dest", ended);
     x.reply.ok();
+  }
+
+  /** {@code operand} is the bits of a value, or the end of a deleted range. */
+  private record Change(int kind, long time, long operand) {}
+
+  private static List<Change> changes(Args args) {
+    List<Change> changes = new ArrayList<>();
+    for (int i = 2; i < args.count(); i++) {
+      for (ByteBuffer in = ByteBuffer.wrap(args.bytes(i)); in.remaining() > 2 * Long.BYTES; ) {
+        changes.add(new Change(in.get(), in.getLong(), in.getLong()));
+      }
+    }
+    return changes;
+  }
+
+  /** Applying the changes takes as long as reading so many samples. */
+  private static long cost(Series destination, List<Change> changes) {
+    long cost = 0;
+    long newest = destination.lastTime();
+    for (Change change : changes) {
+      if (change.kind == DELETED) {
+        cost += destination.deletionCost(change.time, change.operand);
+      } else {
+        cost += change.time < newest ? destination.rewriteCost() : SeriesCall.SAMPLES_OF_ELEMENT;
+        newest = Math.max(newest, change.time);
+      }
+    }
+    return cost;
   }
 }

@@ -19,6 +19,7 @@ import io.pontoon.common.series.SeriesNames;
 import io.pontoon.common.series.SeriesReplies;
 import io.pontoon.node.command.Execution;
 import io.pontoon.node.store.SeriesIndex;
+import io.pontoon.node.store.index.ValueType;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -37,6 +38,9 @@ import org.jspecify.annotations.Nullable;
 final class LabelSearch {
   /** Finding a series and writing its entry takes as long as reading so many samples. */
   private static final int SAMPLES_OF_SERIES = 8 * SeriesCall.SAMPLES_OF_ELEMENT;
+
+  /** Labels are decoded once, and searched again for each of SELECTED_LABELS. */
+  private static final int LABEL_BYTES_OF_SAMPLE = 4;
 
   private final Execution x;
   private final LabelQuery query;
@@ -81,8 +85,7 @@ final class LabelSearch {
    * keys.
    */
   private void forEachMatch(Visitor visitor) {
-    SeriesIndex index = x.keyspace.writer().series();
-    if (index == null) {
+    if (!(x.keyspace.writer().indexes().of(ValueType.TIME_SERIES) instanceof SeriesIndex index)) {
       return;
     }
     ToLongFunction<List<Label>> size = labels -> labels.stream().mapToLong(index::count).sum();
@@ -100,9 +103,14 @@ final class LabelSearch {
         .forEach(label -> index.forEach(label, stored -> addIfVisible(stored, names)));
     for (String name : names) {
       Series series = find(key(name));
-      List<Label> labels = series == null ? List.of() : series.cell.decodedLabels();
+      if (series == null) {
+        continue;
+      }
+      SeriesCall.afford(
+          x, series.cell.labelsLength() * (query.selected.size() + 1L) / LABEL_BYTES_OF_SAMPLE);
+      List<Label> labels = series.cell.decodedLabels();
       SeriesCall.afford(x, labels.size() * (query.filters.size() + 8L));
-      if (series != null && query.filters.stream().allMatch(filter -> filter.matches(labels))) {
+      if (query.filters.stream().allMatch(filter -> filter.matches(labels))) {
         visitor.visit(name, series, labels);
       }
     }

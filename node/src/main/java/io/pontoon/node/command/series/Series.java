@@ -31,6 +31,11 @@ final class Series {
    */
   static final int BLOCK_SAMPLES = 512;
 
+  /**
+   * Later blocks ignore a small CHUNK_SIZE, because each new block copies the root of their map.
+   */
+  private static final int SMALL_BLOCKS_MAX = 4096;
+
   /** After the retention has been shortened, each new block drops at most so many old ones. */
   private static final int TRIMMED_MAX = 1024;
 
@@ -119,10 +124,13 @@ final class Series {
     return options.retention() == 0 ? 0 : Math.max(0, lastTime - options.retention());
   }
 
+  private int blockBytes() {
+    return blocks.count < SMALL_BLOCKS_MAX ? options.chunkSize() : Integer.MAX_VALUE;
+  }
+
   private int blockSamples() {
     return Math.min(
-        BLOCK_SAMPLES,
-        options.chunkSize() / (options.isCompressed() ? 1 : DumpedChunk.PLAIN_BYTES));
+        BLOCK_SAMPLES, blockBytes() / (options.isCompressed() ? 1 : DumpedChunk.PLAIN_BYTES));
   }
 
   /** Adds a sample at any time. Throws, and changes nothing, if the policy refuses a duplicate. */
@@ -155,7 +163,7 @@ final class Series {
       codec.write(lastTime, lastValue, encoded);
       cell.extendTail(encoded);
     }
-    if (tailCount >= blockSamples() || cell.tailLength() >= options.chunkSize()) {
+    if (tailCount >= blockSamples() || cell.tailLength() >= blockBytes()) {
       putBlock(lastTime, tailCount, cell.tail());
       trim();
       cell.clearTail();
@@ -328,6 +336,16 @@ final class Series {
       left -= size(key);
     }
     return left - decode(key, new Samples(BLOCK_SAMPLES)).from(retainedFrom());
+  }
+
+  /** A sample out of order takes as long as reading so many. It may copy the cell and the root. */
+  long rewriteCost() {
+    return 3L * BLOCK_SAMPLES + (cell.length() + blocks.rootBytes()) / SeriesCall.BYTES_OF_SAMPLE;
+  }
+
+  /** The same for a deletion, which drops all blocks but the outer two without decoding them. */
+  long deletionCost(long from, long to) {
+    return 2 * rewriteCost() + scanBound(from, to) / 2;
   }
 
   /** At most so many samples are decoded for a scan of this range. */

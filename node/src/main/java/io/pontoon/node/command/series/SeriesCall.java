@@ -14,6 +14,7 @@ import io.pontoon.common.series.SeriesOptions;
 import io.pontoon.node.command.CommandFunction;
 import io.pontoon.node.command.Errors;
 import io.pontoon.node.command.Execution;
+import io.pontoon.node.command.Work;
 import io.pontoon.node.store.index.ValueType;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
@@ -23,6 +24,9 @@ import org.jspecify.annotations.NullMarked;
 final class SeriesCall {
   /** Reading so many samples takes about as long as looking up one element of a collection. */
   static final int SAMPLES_OF_ELEMENT = 32;
+
+  /** Copying so many bytes a few times takes about as long as reading one sample. */
+  static final int BYTES_OF_SAMPLE = 16;
 
   private SeriesCall() {}
 
@@ -38,12 +42,21 @@ final class SeriesCall {
     };
   }
 
-  /** As {@link #guarded}, for an internal command that decodes all its arguments first. */
+  /**
+   * As {@link #guarded}, for an internal command that decodes all its arguments first. Only the
+   * work of clients' commands is added to the log entry's budget by their caller.
+   */
   static CommandFunction internal(CommandFunction handler) {
     CommandFunction guarded = guarded(handler);
     return x -> {
+      long spent = x.keyspace.effort().spent();
+      long lookedAt = x.lookedAt();
       try {
         guarded.run(x);
+        if (x.spec().hasKeys()) {
+          x.work()
+              .addExcess(x.keyspace.effort().spent() - spent + Work.of(0, x.lookedAt() - lookedAt));
+        }
       } catch (IllegalArgumentException | RdbException damaged) {
         x.result.fail("ERR damaged arguments");
       }

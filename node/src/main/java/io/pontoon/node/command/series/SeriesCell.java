@@ -19,7 +19,7 @@ import org.jspecify.annotations.NullMarked;
  * two parts, in place.
  *
  * <pre>
- * head of the pages, two lengths, labels, links, fields of a fixed size, encoded tail
+ * head of the pages, three sizes, labels, links, fields of a fixed size, encoded tail
  * </pre>
  */
 @NullMarked
@@ -28,29 +28,34 @@ final class SeriesCell {
   static final int FIELD_BYTES =
       SeriesOptions.BYTES + SampleCodec.STATE_BYTES + 4 * Long.BYTES + 3 * Integer.BYTES;
 
-  /** Indexing a short label takes about as long as adding a few elements to a collection. */
-  private static final int STEPS_OF_LABEL_BYTE = 16;
-
   private final Keyspace keyspace;
   private long entry;
+  private int linksAt;
+  private int fieldsAt;
 
   SeriesCell(Keyspace keyspace, long entry) {
     this.keyspace = keyspace;
-    this.entry = entry;
+    open(entry);
+  }
+
+  private void open(long stored) {
+    entry = stored;
+    linksAt = SeriesIndex.LABELS + intAt(SeriesIndex.LABELS_LENGTH);
+    fieldsAt = linksAt + intAt(SeriesIndex.LINKS_LENGTH);
   }
 
   /** Replaces whatever a key holds by a cell whose fields are zero. */
   static long create(Keyspace keyspace, byte[] key, byte[] labels, byte[] links) {
     keyspace.remove(key, 0, key.length);
     byte[] value = join(new byte[Pages.HEAD], labels, links, new byte[FIELD_BYTES]);
-    keyspace.effort().spend((long) STEPS_OF_LABEL_BYTE * labels.length);
     return put(keyspace, key, value, Keyspace.NO_EXPIRY);
   }
 
   private static byte[] join(byte[] head, byte[] labels, byte[] links, byte[] rest) {
     byte[] value = new byte[SeriesIndex.LABELS + labels.length + links.length + rest.length];
     ByteBuffer out = ByteBuffer.wrap(value).order(ByteOrder.nativeOrder());
-    out.put(head).putInt(links.length).putInt(labels.length).put(labels).put(links).put(rest);
+    out.put(head).putInt(links.length).putInt(Label.decode(labels).size());
+    out.putInt(labels.length).put(labels).put(links).put(rest);
     return value;
   }
 
@@ -70,57 +75,56 @@ final class SeriesCell {
   }
 
   byte[] labels() {
-    return read(SeriesIndex.LABELS, linksAt());
+    return read(SeriesIndex.LABELS, linksAt);
   }
 
   List<Label> decodedLabels() {
-    keyspace.effort().spend(2L * intAt(SeriesIndex.LABELS_LENGTH));
+    keyspace.effort().spend(2L * labelsLength());
     return Label.decode(labels());
   }
 
   void labels(byte[] labels) {
-    replace(labels, read(linksAt(), fieldsAt()));
+    replace(labels, read(linksAt, fieldsAt));
   }
 
   boolean hasLinks() {
-    return intAt(SeriesIndex.LINKS_LENGTH) > 0;
+    return linksLength() > 0;
   }
 
   Links links() {
-    keyspace.effort().spend(intAt(SeriesIndex.LINKS_LENGTH));
-    return Links.decode(read(linksAt(), fieldsAt()));
+    keyspace.effort().spend(linksLength());
+    return Links.decode(read(linksAt, fieldsAt));
   }
 
   void links(Links links) {
     byte[] encoded = links.encode();
-    if (encoded.length == intAt(SeriesIndex.LINKS_LENGTH)) {
-      write(linksAt(), encoded);
+    if (encoded.length == linksLength()) {
+      write(linksAt, encoded);
     } else {
       replace(labels(), encoded);
     }
   }
 
   private void replace(byte[] labels, byte[] links) {
-    keyspace.effort().spend((long) STEPS_OF_LABEL_BYTE * (linksAt() + labels.length));
-    byte[] value =
-        join(read(0, Pages.HEAD), labels, links, read(fieldsAt(), keyspace.valueLength(entry)));
-    entry = put(keyspace, key(), value, keyspace.expiry().dueAt(entry));
+    keyspace.effort().spend(2L * labels.length);
+    byte[] value = join(read(0, Pages.HEAD), labels, links, read(fieldsAt, length()));
+    open(put(keyspace, key(), value, keyspace.expiry().dueAt(entry)));
   }
 
   ByteBuffer fields() {
-    return ByteBuffer.wrap(read(fieldsAt(), tailAt()));
+    return ByteBuffer.wrap(read(fieldsAt, tailAt()));
   }
 
   void fields(byte[] fields) {
-    write(fieldsAt(), fields);
+    write(fieldsAt, fields);
   }
 
   byte[] tail() {
-    return read(tailAt(), keyspace.valueLength(entry));
+    return read(tailAt(), length());
   }
 
   int tailLength() {
-    return keyspace.valueLength(entry) - tailAt();
+    return length() - tailAt();
   }
 
   void clearTail() {
@@ -128,7 +132,7 @@ final class SeriesCell {
   }
 
   void extendTail(ByteWriter more) {
-    int end = keyspace.valueLength(entry);
+    int end = length();
     entry = keyspace.growString(entry, end + more.length());
     entry = keyspace.writeValue(entry, end, more.array(), 0, more.length());
   }
@@ -149,16 +153,20 @@ final class SeriesCell {
     write(0, head);
   }
 
-  private int linksAt() {
-    return SeriesIndex.LABELS + intAt(SeriesIndex.LABELS_LENGTH);
+  int length() {
+    return keyspace.valueLength(entry);
   }
 
-  private int fieldsAt() {
-    return linksAt() + intAt(SeriesIndex.LINKS_LENGTH);
+  int labelsLength() {
+    return linksAt - SeriesIndex.LABELS;
+  }
+
+  int linksLength() {
+    return fieldsAt - linksAt;
   }
 
   private int tailAt() {
-    return fieldsAt() + FIELD_BYTES;
+    return fieldsAt + FIELD_BYTES;
   }
 
   private int intAt(int offset) {

@@ -20,9 +20,6 @@ final class SeriesWrites {
   /** The longest reply to one sample of TS.MADD, which is an error. */
   private static final int SAMPLE_REPLY_BYTES = 180;
 
-  /** Rewriting a block takes as long as reading so many samples. */
-  private static final int REWRITE_SAMPLES = 3 * Series.BLOCK_SAMPLES;
-
   private SeriesWrites() {}
 
   static void create(Execution x) {
@@ -95,9 +92,10 @@ final class SeriesWrites {
       replyBytes += SAMPLE_REPLY_BYTES;
       if (SeriesType.hasLinks(x, entry)) {
         long time = words.is(key + 1, "*") ? now(x) : Math.max(0, words.number(key + 1));
-        Compaction rules = rules(x, open(x, entry), time);
+        Series series = open(x, entry);
+        Compaction rules = rules(x, series, time);
         long bound = rules == null ? 0 : rules.replyBound();
-        SeriesCall.afford(x, bound);
+        SeriesCall.afford(x, bound + series.cell.linksLength() / SeriesCall.BYTES_OF_SAMPLE);
         replyBytes += x.script.isPlanned() ? bound : 0;
       }
     }
@@ -134,6 +132,7 @@ final class SeriesWrites {
     rules.afford(x, before == null ? range.from : before.time());
     rules.afford(x, range.from);
     rules.afford(x, Math.min(range.to, lastTime));
+    SeriesCall.afford(x, series.deletionCost(range.from, range.to));
     long deleted = series.delete(range.from, range.to);
     if (range.from <= range.to) {
       rules.deleted(range.from, range.to, lastTime);
@@ -160,7 +159,7 @@ final class SeriesWrites {
     Compaction rules = rules(x, series, time);
     boolean isNewest = series.isNewest(time);
     if (time < series.lastTime()) {
-      SeriesCall.afford(x, REWRITE_SAMPLES);
+      SeriesCall.afford(x, series.rewriteCost());
     }
     if (rules != null && !isNewest) {
       SeriesCall.afford(x, 1);

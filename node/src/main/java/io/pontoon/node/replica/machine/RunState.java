@@ -13,7 +13,6 @@ import io.pontoon.node.run.Footprint;
 import io.pontoon.node.run.RecentChanges;
 import io.pontoon.node.run.Reservations;
 import io.pontoon.node.store.Keyspace;
-import io.pontoon.node.store.SeriesIndex;
 import io.pontoon.node.transaction.LockTable;
 import io.pontoon.node.transaction.Transactions;
 import java.util.function.IntPredicate;
@@ -190,12 +189,7 @@ public final class RunState {
             isAvailable,
             mayExpire,
             access -> unapplied.writes(access, applied),
-            this::hasRules);
-  }
-
-  private boolean hasRules(int access) {
-    SeriesIndex series = keyspace.writer().series();
-    return series != null && series.hasLinks(access);
+            keyspace.writer().indexes()::isLinked);
   }
 
   private boolean any(EncodedCommands commands, Predicate<Footprint> test) {

@@ -1,0 +1,31 @@
+package io.pontoon.node.store;
+
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * State that a replica derives from all values of one type. It follows every change of their cells,
+ * including an undo, so snapshots, slot moves and transactions need no code for it. It is called in
+ * the middle of a change, and must not use the keyspace. Cells are given by their addresses.
+ */
+@NullMarked
+public interface TypeIndex {
+  /** Some bytes of a value were written, or all of a new one. */
+  void written(long cell, int from, int count);
+
+  /** A key is about to be removed, or to get another type. */
+  void remove(long cell);
+
+  /** Whether any key {@link #isLinked}. */
+  boolean hasLinks();
+
+  /** Whether commands on a key with the name of this {@code KeyHashes} access may reach others. */
+  boolean isLinked(int access);
+
+  /** A key's share of {@link #bytes}, in constant time and the same on all replicas. */
+  long estimatedBytes(long cell);
+
+  long bytes();
+
+  /** Frees its memory. */
+  void close();
+}

@@ -1,0 +1,118 @@
+package io.pontoon.node.store;
+
+import io.pontoon.node.store.index.Cell;
+import io.pontoon.node.store.index.Effort;
+import io.pontoon.node.store.index.ValueType;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** The {@link TypeIndex} of each type that has one, from the first such value of a keyspace on. */
+@NullMarked
+public final class TypeIndexes {
+  private interface Factory {
+    TypeIndex create(long seed, Effort effort);
+  }
+
+  private static final Map<ValueType, Factory> FACTORIES =
+      Map.of(ValueType.TIME_SERIES, SeriesIndex::new);
+
+  /** A bit for the code of each of these types, so that writes of others cost one test. */
+  private static final int CODES =
+      FACTORIES.keySet().stream().mapToInt(type -> 1 << type.code).sum();
+
+  private final Map<ValueType, TypeIndex> byType = new EnumMap<>(ValueType.class);
+  private final List<TypeIndex> all = new ArrayList<>(0);
+  private final Effort effort;
+
+  TypeIndexes(Effort effort) {
+    this.effort = effort;
+  }
+
+  /** Null if the type has no index, or has had no value yet. */
+  public @Nullable TypeIndex of(ValueType type) {
+    return byType.get(type);
+  }
+
+  private @Nullable TypeIndex ofCell(long cell) {
+    return all.isEmpty() || !isIndexed(Cell.type(cell)) ? null : of(ValueType.of(Cell.type(cell)));
+  }
+
+  private static boolean isIndexed(int code) {
+    return (CODES & (1 << code)) != 0;
+  }
+
+  /** A cell has got a whole value. {@code seed} is for the hash tables of a new index. */
+  void stored(ValueType type, long cell, long seed) {
+    if (!isIndexed(type.code)) {
+      return;
+    }
+    if (of(type) == null) {
+      all.add(Objects.requireNonNull(FACTORIES.get(type)).create(seed, effort));
+      byType.put(type, all.getLast());
+    }
+    written(cell, 0, Cell.valueLength(cell));
+  }
+
+  void written(long cell, int from, int count) {
+    TypeIndex index = ofCell(cell);
+    if (index != null) {
+      index.written(cell, from, count);
+    }
+  }
+
+  /** A cell is about to get a whole value of this type. */
+  void replacing(long cell, ValueType type) {
+    if (Cell.type(cell) != type.code) {
+      remove(cell);
+    }
+  }
+
+  void remove(long cell) {
+    TypeIndex index = ofCell(cell);
+    if (index != null) {
+      index.remove(cell);
+    }
+  }
+
+  public boolean hasLinks() {
+    for (int i = 0; i < all.size(); i++) {
+      if (all.get(i).hasLinks()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  public boolean isLinked(int access) {
+    for (int i = 0; i < all.size(); i++) {
+      if (all.get(i).isLinked(access)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  long estimatedBytes(long cell) {
+    TypeIndex index = ofCell(cell);
+    return index == null ? 0 : index.estimatedBytes(cell);
+  }
+
+  long bytes() {
+    long bytes = 0;
+    for (int i = 0; i < all.size(); i++) {
+      bytes += all.get(i).bytes();
+    }
+    return bytes;
+  }
+
+  void close() {
+    all.forEach(TypeIndex::close);
+    all.clear();
+    byType.clear();
+  }
+}

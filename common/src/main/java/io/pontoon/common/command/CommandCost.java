@@ -12,6 +12,7 @@ public final class CommandCost {
     return !spec.has(CommandSpec.Flag.FAST)
         && switch (spec.name()) {
           case "set", "setex", "psetex", "mset", "msetnx", "del", "publish" -> false;
+          case "ts.add", "ts.incrby", "ts.decrby" -> false;
           default -> true;
         };
   }

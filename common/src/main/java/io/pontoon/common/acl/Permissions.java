@@ -140,6 +140,15 @@ public final class Permissions {
     return unrestricted || selectors.stream().anyMatch(selector -> selector.readsKey(key));
   }
 
+  /** Whether the user may read and write the key with this stored name, without its database. */
+  public boolean updatesKey(String stored) {
+    if (!seesKey(stored)) {
+      return false;
+    }
+    String key = keyspace.isEmpty() ? stored : stored.substring(keyPrefix.length());
+    return selectors.stream().anyMatch(selector -> selector.updatesKey(key));
+  }
+
   /** Whether PUBSUB may show this channel. As in Redis, users of the common keyspace see all. */
   public boolean seesChannel(String name) {
     if (keyspace.isEmpty()) {

@@ -217,6 +217,12 @@ public final class Selector {
         || keys.stream().anyMatch(own -> (own.access & READ) != 0 && Glob.matches(own.text, key));
   }
 
+  boolean updatesKey(String key) {
+    return allKeys
+        || keys.stream()
+            .anyMatch(own -> own.access == (READ | WRITE) && Glob.matches(own.text, key));
+  }
+
   /** Whether it allows the command to read any key at all. */
   boolean readsAllKeys(CommandSpec spec, Args args) {
     return commands.allows(spec, args)

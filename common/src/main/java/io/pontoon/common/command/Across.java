@@ -61,4 +61,8 @@ public enum Across {
   boolean isKeyless() {
     return this == SLOT || this == SCAN || this == RANDOM_KEY || this == SWAP;
   }
+
+  public boolean renames() {
+    return this == RENAME || this == RENAME_IF_NEW;
+  }
 }

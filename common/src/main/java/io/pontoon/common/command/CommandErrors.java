@@ -17,7 +17,8 @@ public final class CommandErrors {
 
   /**
    * A group's reply to a command that needs the series at the other end of a compaction rule. The
-   * router then plans the command. Only a RENAME in MULTI or in a session can bring it to a client.
+   * router then plans the command. A client gets it only if one MULTI block restores a series with
+   * rules from a backup, and renames it.
    */
   public static final String FOLLOWS_LINKS =
       "ERR TSDB: the key has compaction rules; send the command outside MULTI and CLIENT SESSION";

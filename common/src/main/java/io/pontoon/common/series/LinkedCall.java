@@ -45,6 +45,11 @@ public final class LinkedCall {
      */
     void call(CommandSpec spec, Args args, boolean isReplyUsed, Consumer<byte[]> then);
 
+    /** Whether the user may read and write a key, which is named without its database. */
+    default boolean mayUpdate(String key) {
+      return true;
+    }
+
     /** Notes that a write has found a series with rules. */
     default void metRules() {}
   }
@@ -64,12 +69,10 @@ public final class LinkedCall {
 
   /** Whether a group may refuse the command because it needs linked series. */
   public static boolean mayFollowLinks(CommandSpec spec, Args args) {
-    return isSeriesCommand(spec, args)
-        || spec.across() == Across.RENAME
-        || spec.across() == Across.RENAME_IF_NEW;
+    return isSeriesCommand(spec, args) || spec.across().renames();
   }
 
-  /** The same without RENAME, for whose sake no transaction or session takes another path. */
+  /** The same without RENAME, whose refusal a group foresees before it begins a transaction. */
   public static boolean isSeriesCommand(CommandSpec spec, Args args) {
     return spec.has(Trait.FOLLOWS_LINKS)
         && (spec.isWrite()
@@ -149,10 +152,18 @@ public final class LinkedCall {
         () -> done.accept(out.toBytes()));
   }
 
-  /** The rule ends if its destination no longer names the source. */
+  /**
+   * The rule ends if its destination no longer names the source. As in Redis, a destination that
+   * the user may not update is skipped.
+   */
   private void apply(Link link, List<byte[]> changes, Runnable next) {
     byte[] source = bytes(link.source);
-    changes.addAll(0, List.of(SeriesNames.resolve(source, link.destination), source));
+    byte[] destination = SeriesNames.resolve(source, link.destination);
+    if (!calls.mayUpdate(SeriesNames.withoutDatabase(destination))) {
+      next.run();
+      return;
+    }
+    changes.addAll(0, List.of(destination, source));
     Consumer<byte[]> applied =
         reply -> {
           if (reply[0] == '-') {

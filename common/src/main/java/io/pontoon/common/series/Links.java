@@ -74,7 +74,9 @@ public final class Links {
     rules.removeIf(rule -> rule.destination.equals(name));
   }
 
+  /** A link to the key that is overwritten ends. */
   void rename(String from, String to) {
+    remove(to);
     source = from.equals(source) ? to : source;
     rule(from).ifPresent(rule -> rule.destination = to);
   }

@@ -37,6 +37,11 @@ public interface Submitter {
     return 0;
   }
 
+  /** See {@code Permissions.updatesKey}. */
+  default boolean mayUpdate(String key) {
+    return true;
+  }
+
   /** A read has begun that may be sent more than once: the next write must wait for its reply. */
   default void readsAgain() {}
 

@@ -141,7 +141,8 @@ final class GroupRouting implements Routing {
     if (spec.has(CommandSpec.Flag.READONLY)) {
       request.reply().level = request.session().consistency().level();
     }
-    if (LinkedCall.mayFollowLinks(spec, request.args())
+    if ((LinkedCall.mayFollowLinks(spec, request.args())
+            || compound.holdsRename(spec, request.args()))
         && loop.clusterClient().table().map().effectiveVersion() >= ClusterVersion.REDIS_8) {
       pipelines.add(new LinkedStep(this, scripts, request));
       return;
@@ -200,6 +201,11 @@ final class GroupRouting implements Routing {
 
   private boolean hasRuns() {
     return loop.clusterClient().table().map().version() >= ClusterVersion.RUNS;
+  }
+
+  /** Whether a write may travel in a run with others. */
+  boolean mayShareRun(Request request) {
+    return request.spec().id() != compound.once().id() && request.reply().parts() == null;
   }
 
   /** Returns the group of a command's keys, as {@link KeyGroups#of} does. */

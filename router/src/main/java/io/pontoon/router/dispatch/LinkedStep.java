@@ -11,9 +11,10 @@ import io.pontoon.router.request.Request;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * A command that may need the series at the other end of a compaction rule. It travels like any
- * other until its group refuses it, which also stops the steps behind it. Then it is planned.
- * Leaders reserve no linked series, so nothing overtakes it in another group.
+ * A command, MULTI block or numbered write that may need the series at the other end of a
+ * compaction rule. It travels like any other until its group refuses it, which also stops the steps
+ * behind it. Then it is planned. Leaders reserve no linked series, so nothing overtakes it in
+ * another group.
  */
 @NullMarked
 final class LinkedStep extends KeyStep {
@@ -31,7 +32,8 @@ final class LinkedStep extends KeyStep {
   /** A read travels alone, because its refusal would not stop the steps behind it. */
   @Override
   protected int route(RouteTable routes) {
-    return mustPlan || !request.spec().isWrite() || suspectsRules() ? ALONE : super.route(routes);
+    boolean sharesRun = !mustPlan && request.spec().isWrite() && routing.mayShareRun(request);
+    return sharesRun && !suspectsRules() ? super.route(routes) : ALONE;
   }
 
   /** Without reservations, samples for several groups would take one round trip each. */

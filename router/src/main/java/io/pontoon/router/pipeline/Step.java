@@ -271,6 +271,11 @@ public abstract class Step implements ReplySink {
 
   @Override
   public final void onError(Failure failure) {
+    if (failure.is(Failure.Kind.FOLLOWS_LINKS)) { // A slot move has made it a transaction.
+      byte[] refusal = failure.reply();
+      onReply(refusal, 0, refusal.length);
+      return;
+    }
     settle();
     if (failure.is(Failure.Kind.SLOTS_MOVED)) {
       pipeline().notTried(this);

@@ -319,6 +319,11 @@ public final class ClientSession implements Submitter {
   }
 
   @Override
+  public boolean mayUpdate(String key) {
+    return state.permissions().updatesKey(key);
+  }
+
+  @Override
   public boolean resp3() {
     return state.resp3;
   }

@@ -197,6 +197,7 @@ final class ClientTransaction extends QueuedTransaction<ClientTransaction> {
   void changedNothing(byte[] reply) {
     if (numbered == null
         || findsNothing(reply)
+        || CommandErrors.followsLinks(reply, 0, reply.length)
         || CommandErrors.isOfTheMoment(reply, 0, reply.length)) {
       sink.onReply(reply, 0, reply.length);
       return;
@@ -239,7 +240,10 @@ final class ClientTransaction extends QueuedTransaction<ClientTransaction> {
       failRun(error);
       return;
     }
-    boolean whole = error.isIndeterminate() || error.is(Failure.Kind.NOSESSION);
+    boolean whole =
+        error.isIndeterminate()
+            || error.is(Failure.Kind.NOSESSION)
+            || error.is(Failure.Kind.FOLLOWS_LINKS);
     Failure failure = isExec() ? error.ofExec() : error;
     if (numbered == null || whole) {
       sink.onError(failure);

@@ -3,10 +3,14 @@ package io.pontoon.tests.sim;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.pontoon.common.config.NodeConfig;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Compaction rules and label queries whose series are in different groups. */
@@ -16,7 +20,11 @@ class TimeSeriesTest extends Scenario {
 
   @BeforeEach
   void createARule() {
-    start(Long.getLong("test.seed", 1));
+    start(
+        Long.getLong("test.seed", 1),
+        node ->
+            node.with(NodeConfig.WAL_MAX_RECORD_BYTES, 16L << 20)
+                .with(NodeConfig.MEMORY_BUFFERS_MAX, 256L << 20));
     raw = key(1);
     sums = key(2);
     expect("TS.CREATE RAW DUPLICATE_POLICY SUM LABELS room a kind raw", "+OK");
@@ -54,6 +62,83 @@ class TimeSeriesTest extends Scenario {
     expect("COPY RAW copy; TS.ADD copy 61 1; TS.GET SUMS", "[:40, +7]");
     expect("DEL SUMS; TS.CREATE SUMS; TS.ADD RAW 61 1; TS.GET SUMS", "[]");
     expect("TS.DELETERULE RAW SUMS", "-ERR TSDB: compaction rule does not exist");
+  }
+
+  @Test
+  void aRuleFollowsEveryKindOfRename() {
+    List<String> forms =
+        List.of(
+            "MULTI; INCR {RAW}n; RENAME RAW NEW; EXEC",
+            "WATCH RAW; MULTI; INCR {RAW}n; RENAMENX RAW NEW; EXEC",
+            "MULTI; INCR {RAW}n; RENAME RAW NEW; EXISTS SUMS; PING; EXEC",
+            "MULTI; INCR {RAW}n; RENAME RAW NEW; DBSIZE; EXEC",
+            "MULTI; INCR {RAW}n; RENAME RAW NEW; PUBLISH news 1; EXEC",
+            "CLIENT SESSION NEW; INCR {RAW}n; RENAME RAW NEW",
+            "CLIENT SESSION NEW; MULTI; INCR {RAW}n; RENAME RAW NEW; EXEC",
+            "EVAL redis.call('INCR',KEYS[3])redis.call('RENAME',KEYS[1],KEYS[2]) 3 RAW NEW {RAW}n");
+    expect("TS.ADD RAW 0 1", ":0");
+    int time = 0;
+    for (String form : forms) {
+      for (int group : List.of(1, 2, 2, 1)) {
+        String renamed = key(group);
+        String line = form + "; TS.ADD NEW " + (time + 10) + " 1; TS.GET SUMS";
+        expect(line.replace("NEW", renamed), "[:" + time + ", +1]");
+        expect("GET {RAW}n", "$1");
+        raw = renamed;
+        time += 10;
+      }
+    }
+  }
+
+  @Test
+  void renamingOneDestinationToAnotherEndsTheOthersRule() {
+    expect("TS.CREATE most; TS.CREATERULE RAW most AGGREGATION max 10; RENAME SUMS most", "+OK");
+    expect("TS.MADD RAW 1 2 RAW 2 3 RAW 10 1; TS.GET most", "[:0, +5]");
+  }
+
+  @Test
+  void replacingTheOnlyNaNOfABucketCorrectsItsCount() {
+    expect("TS.CREATE gaps; TS.CREATERULE RAW gaps AGGREGATION countnan 10", "+OK");
+    expect("TS.MADD RAW 11 nan RAW 20 1; TS.GET gaps", "[:10, +1]");
+    expect("TS.ADD RAW 11 4 ON_DUPLICATE LAST; TS.GET gaps", "[:10, +0]");
+  }
+
+  @Test
+  void aRuleWritesOnlyWhatItsWriterMay() {
+    expect("ACL SETUSER ann on nopass +@all ~RAW %R~SUMS", "+OK");
+    expect("AUTH ann x; TS.MADD RAW 0 1 RAW 10 2; TS.GET SUMS", "[]");
+    expect("ACL SETUSER ann ~SUMS; AUTH ann x; TS.ADD RAW 20 1; TS.RANGE SUMS - +", "[[:10, +2]]");
+
+    expect("ACL SETUSER bob on nopass +@all ~* keyspace=b", "+OK");
+    expect("AUTH bob x; TS.CREATE RAW; TS.CREATE SUMS; TS.QUERYINDEX room=a", "[]");
+    expect(
+        "TS.CREATERULE keyspace:b:RAW SUMS AGGREGATION sum 10",
+        "-ERR TSDB: the source key and destination key should be in the same keyspace");
+    expect("AUTH bob x; TS.CREATERULE RAW SUMS AGGREGATION sum 10", "+OK");
+    expect("AUTH bob x; TS.MADD RAW 50 7 RAW 60 1; TS.GET SUMS", "[:50, +7]");
+    expect("RENAME RAW keyspace:b:RAW; AUTH bob x; TS.ADD RAW 70 1", ":70");
+    expect("TS.RANGE SUMS - +", "[[:10, +2]]");
+  }
+
+  @Test
+  @Tag("long")
+  void aBatchThatWouldRewriteTooManyChunksChangesNothing() {
+    expect("TS.ADD SUMS 99999999 1", ":99999999");
+    String samples =
+        IntStream.range(0, 110_000)
+            .mapToObj(i -> " RAW " + 10 * i + " 1")
+            .collect(Collectors.joining());
+    assertEquals(
+        "-ERR the command has to look at more than 5000000 elements; not executed",
+        call(named("TS.MADD" + samples)));
+    expect("TS.GET RAW", "[]");
+    expect("TS.MADD RAW 0 1 RAW 10 1; TS.RANGE SUMS 0 99", "[[:0, +1]]");
+  }
+
+  @Test
+  void newSeriesIgnoreCloseSamplesAsConfigured() {
+    expect("CONFIG SET ts-ignore-max-time-diff 5 ts-ignore-max-val-diff 0.5", "+OK");
+    expect("TS.ADD k 1 1 DUPLICATE_POLICY LAST; TS.MADD k 2 1.4 k 3 1.6 k 9 1.6", "[:1, :3, :9]");
   }
 
   @Test

@@ -201,6 +201,9 @@ public final class PreparedTransactions {
   private void grant(Execution x, PartHeader header, Id id, Part held) {
     boolean isTried = !header.has(PartHeader.ALL_KEYS) || header.has(PartHeader.HOLDS);
     String error = isTried ? tried(x, id) : DatabaseCommands.refusal(x, compound);
+    if (!isTried && transactions.renamesLinked(x)) {
+      error = CommandErrors.FOLLOWS_LINKS;
+    }
     if (error != null && (!isTried || header.has(PartHeader.NO_ERRORS))
         || CommandErrors.FOLLOWS_LINKS.equals(error)) {
       x.result.fail(error);

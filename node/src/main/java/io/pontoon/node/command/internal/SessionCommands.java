@@ -106,7 +106,8 @@ public final class SessionCommands {
     commands.run(held);
     x.endWithin(held);
     int length = x.reply.length() - begin;
-    if (!CommandErrors.isOfTheMoment(x.reply.array(), begin, length)) {
+    if (!CommandErrors.isOfTheMoment(x.reply.array(), begin, length)
+        && !held.result.isRefusedForLinks()) {
       keep(x, key, write, x.reply.array(), begin, x.result.isAlike() ? length : -1);
     }
   }

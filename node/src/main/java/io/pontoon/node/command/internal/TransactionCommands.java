@@ -3,13 +3,16 @@ package io.pontoon.node.command.internal;
 import io.pontoon.common.command.CommandErrors;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.CompoundCommand;
+import io.pontoon.common.command.KeyHashes;
 import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.resp.Args;
 import io.pontoon.node.command.Binder;
 import io.pontoon.node.command.CommandRunner;
 import io.pontoon.node.command.Execution;
+import io.pontoon.node.store.TypeIndexes;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.zip.CRC32C;
 
 /**
  * Transactions whose keys are all in one group:
@@ -74,7 +77,34 @@ public final class TransactionCommands {
     x.reply.ok();
   }
 
+  /**
+   * Whether a held command may rename a linked key. Commands that cannot be undone must be refused
+   * before the first one runs. The database is ignored, because MOVE or SWAPDB may come first.
+   */
+  boolean renamesLinked(Execution x) {
+    TypeIndexes indexes = x.keyspace.writer().indexes();
+    if (!indexes.hasLinks()) {
+      return false;
+    }
+    for (int i = compound.firstCommand(x.args); i < x.args.count(); i++) {
+      if (compound.command(x.args, i).across().renames()) {
+        Args names = CompoundCommand.held(x.args, i);
+        if (names.count() > 0
+            && indexes.isLinked(
+                KeyHashes.accessByName(
+                    new CRC32C(), names.array(), names.offset(0), names.length(0), true))) {
+          return true;
+        }
+      }
+    }
+    return false;
+  }
+
   private void run(Execution x) {
+    if (renamesLinked(x)) {
+      x.reply.error(CommandErrors.FOLLOWS_LINKS);
+      return;
+    }
     Args args = x.args;
     if (args.length(0) > 0 && !isUnchanged(x, watchId(args))) {
       x.reply.nilArray();

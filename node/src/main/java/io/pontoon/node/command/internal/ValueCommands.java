@@ -192,6 +192,9 @@ public final class ValueCommands {
       on.begin(spec, beforeExpiries(x, values), x.seed);
       on.unixAhead(x.unixAhead());
       commands.run(on);
+      if (compound.isTransaction(spec) && on.result.isRefusedForLinks()) {
+        return;
+      }
       byte[] reply = Arrays.copyOfRange(x.reply.array(), begin, x.reply.length());
       x.reply.truncate(begin);
       if (!fetched.missing().isEmpty()) {

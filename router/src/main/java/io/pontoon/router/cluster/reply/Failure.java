@@ -118,9 +118,9 @@ public record Failure(Kind kind, String text) {
   /** The failure as the reply to an EXEC. */
   public Failure ofExec() {
     return switch (kind) {
-      case INDETERMINATE, NOSESSION -> this;
+      case INDETERMINATE, NOSESSION, FOLLOWS_LINKS -> this;
       case ERR -> execAborted(detail());
-      case TOO_LARGE, FOLLOWS_LINKS -> new Failure(kind, execAborted(detail()).text());
+      case TOO_LARGE -> new Failure(kind, execAborted(detail()).text());
       default -> execAborted(text);
     };
   }

@@ -57,8 +57,10 @@ public final class ScriptCommands {
   /** A MULTI of more commands fetches whole values instead of taking a round trip for each. */
   private static final int PLANNED_COMMANDS_MAX = 256;
 
-  /** After a batch of samples without rules, none is planned on suspicion for so long. */
-  private static final long SUSPICION_PAUSE_NANOS = 1_000_000_000;
+  /** Each batch of samples without rules multiplies the pause before the next, within these. */
+  private static final long SUSPICION_NANOS_MIN = 1_000_000_000;
+
+  private static final long SUSPICION_NANOS_MAX = 64 * SUSPICION_NANOS_MIN;
 
   private final CommandTable table;
   private final RouterLoop loop;
@@ -73,8 +75,8 @@ public final class ScriptCommands {
   private final SearchHandlers search;
   private final boolean isNodePort;
 
-  /** Whether the last batch of samples had compaction rules, and when it began. */
-  private boolean hasMetRules = true;
+  /** For so long after {@link #samplesPlannedAt} no batch is planned on suspicion of rules. */
+  private long suspicionPause;
 
   private long samplesPlannedAt;
 
@@ -247,7 +249,12 @@ public final class ScriptCommands {
 
   /** Whether samples whose keys were not reserved probably have compaction rules. */
   public boolean expectsRules() {
-    return hasMetRules || loop.now() - samplesPlannedAt > SUSPICION_PAUSE_NANOS;
+    return suspicionPause == 0 || loop.now() - samplesPlannedAt > suspicionPause;
+  }
+
+  private void noteRules(boolean wereMet) {
+    suspicionPause =
+        wereMet ? 0 : Math.clamp(4 * suspicionPause, SUSPICION_NANOS_MIN, SUSPICION_NANOS_MAX);
   }
 
   /**
@@ -255,7 +262,7 @@ public final class ScriptCommands {
    */
   public void planSamples(List<Request> requests) {
     samplesPlannedAt = loop.now();
-    SampleBatch batch = new SampleBatch(requests, met -> hasMetRules = met);
+    SampleBatch batch = new SampleBatch(requests, this::noteRules);
     Request first = requests.getFirst();
     PlannedTransaction transaction =
         new PlannedTransaction(first.session(), first.spec(), first.args(), batch, batch);
@@ -294,7 +301,7 @@ public final class ScriptCommands {
    * linked time series.
    */
   public ReplySink orPlan(Request own, ReplySink sink) {
-    if (!compound.isTransaction(own.spec())) {
+    if (!compound.isTransaction(own.spec(), own.args())) {
       return sink;
     }
     return new ReplySink() {
@@ -306,7 +313,9 @@ public final class ScriptCommands {
       @Override
       public void onError(Failure failure) {
         if (failure.is(Failure.Kind.FOLLOWS_LINKS)
-            || (failure.is(Failure.Kind.TOO_LARGE) && takesElements(own.args()))) {
+            || (failure.is(Failure.Kind.TOO_LARGE)
+                && compound.isTransaction(own.spec())
+                && takesElements(own.args()))) {
           plan(own, result(own, sink));
         } else {
           sink.onError(failure);

@@ -6,6 +6,7 @@ import io.pontoon.common.command.wire.Conditions;
 import io.pontoon.common.command.wire.PartHeader;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.topology.ClusterVersion;
+import io.pontoon.router.cluster.Submitter;
 import io.pontoon.router.cluster.group.GroupLink;
 import io.pontoon.router.cluster.group.RouteTable;
 import io.pontoon.router.cluster.reply.Failure;
@@ -70,6 +71,10 @@ final class PlannedAttempt extends Attempt<PlannedTransaction> {
   private final List<Runnable> afterCommit = new ArrayList<>(0);
   private final List<Runnable> afterAbort = new ArrayList<>(0);
   private Runnable onGiveUp = () -> {};
+
+  /** The client of the procedure that is running. */
+  private Submitter caller;
+
   private boolean readsClock;
   private boolean isLong;
 
@@ -108,6 +113,10 @@ final class PlannedAttempt extends Attempt<PlannedTransaction> {
         history.locksAll()
             ? Map.of()
             : KeySplit.byGroup(history.locks().stream().map(ByteBuffer::array).toList(), routes);
+  }
+
+  Submitter caller() {
+    return caller;
   }
 
   int[] groups() {
@@ -347,6 +356,7 @@ final class PlannedAttempt extends Attempt<PlannedTransaction> {
       return;
     }
     PlannedTransaction each = batch.members().get(member);
+    caller = each.session;
     each.procedure.run(
         planner,
         reply -> {

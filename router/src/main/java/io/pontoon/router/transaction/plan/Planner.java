@@ -104,6 +104,11 @@ public final class Planner {
       }
 
       @Override
+      public boolean mayUpdate(String key) {
+        return attempt.caller().mayUpdate(key);
+      }
+
+      @Override
       public void metRules() {
         hasMetRules = true;
       }

@@ -40,7 +40,7 @@ final class StagingPlan implements Transfer {
   /** One command of the client; {@code carriesData}: it needs in one group what another holds. */
   private record Command(CommandSpec spec, Args args, List<Key> keys, boolean carriesData) {
     boolean renames() {
-      return spec.across() == Across.RENAME || spec.across() == Across.RENAME_IF_NEW;
+      return spec.across().renames();
     }
 
     List<Key> written() {

@@ -63,7 +63,6 @@ final class CommandSource {
   private Scope scope = Scope.KEYS;
   private boolean sorts;
   private boolean expires;
-  private boolean hasRules;
   private boolean hasShortLifetime;
   private int clusterVersion = ClusterVersion.CURRENT;
   private int rounds;
@@ -116,7 +115,6 @@ final class CommandSource {
       kinds.add(random.chance(0.15) ? "list" : random.pick(TYPES));
       kinds.add(random.chance(0.5) ? kinds.getFirst() : random.pick(TYPES));
     }
-    hasRules = kinds.contains("timeseries") && random.chance(0.8);
     List<String> free = new ArrayList<>(RoundKeys.TAGS);
     List<String> tags = new ArrayList<>();
     List<String> types = new ArrayList<>();
@@ -139,7 +137,7 @@ final class CommandSource {
       }
     }
     List<String> series = keys.namesOf("timeseries");
-    if (hasRules && series.size() > 1) {
+    if (series.size() > 1 && random.chance(0.8)) {
       calls.add(
           Call.of(
               keys.home(),
@@ -202,9 +200,7 @@ final class CommandSource {
             random.chance(0.2)
                 ? untypedRows
                 : rowsOfType.getOrDefault(random.pick(keys.types()), untypedRows));
-    // A transaction may refuse to rename a series with rules, so a round has only one of the two.
-    boolean isLeftOut = row.name().startsWith(hasRules ? "rename" : "ts.createrule");
-    return row.clusterVersion() <= clusterVersion && !isLeftOut ? row : nextRow();
+    return row.clusterVersion() <= clusterVersion ? row : nextRow();
   }
 
   private static boolean takesSampleTimeFromClock(CommandSpec row, List<String> words) {

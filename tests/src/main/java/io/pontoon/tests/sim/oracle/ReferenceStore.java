@@ -88,7 +88,7 @@ final class ReferenceStore implements AutoCloseable {
   }
 
   private void run(Call call, @Nullable String wokenBy) {
-    if (LinkedCall.isSeriesCommand(call.row(), call.args())) {
+    if (LinkedCall.mayFollowLinks(call.row(), call.args())) {
       runLinked(call);
       return;
     }

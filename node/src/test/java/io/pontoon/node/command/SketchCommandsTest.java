@@ -209,6 +209,34 @@ class SketchCommandsTest {
     }
   }
 
+  @Test
+  void estimatesScaleUpToTheLargestDoubles() {
+    for (int compression : new int[] {1, 10, 20, 100}) {
+      for (int highs : new int[] {1, 30, 59}) {
+        run("DEL k copy");
+        run("TDIGEST.CREATE k COMPRESSION " + compression);
+        run("TDIGEST.CREATE copy COMPRESSION " + compression);
+        for (int i = 0; i < 60; i++) {
+          String value = (i < highs ? "1." : "-1.") + (700 + i);
+          run("TDIGEST.ADD k " + value + "e308");
+          run("TDIGEST.ADD copy " + value);
+        }
+        for (int percent = 1; percent < 100; percent += 7) {
+          for (String read : List.of("TDIGEST.QUANTILE k ", "TDIGEST.TRIMMED_MEAN k 0 ")) {
+            String line = read + percent / 100.0;
+            assertEquals(
+                lastDecimal(line.replace(" k ", " copy ")), lastDecimal(line) / 1e308, 1e-9, line);
+          }
+        }
+      }
+    }
+  }
+
+  private double lastDecimal(String line) {
+    String reply = run(line);
+    return Double.parseDouble(reply.substring(reply.lastIndexOf(' ') + 1));
+  }
+
   /** Redis divides by zero here, because the first centroid has two observations. */
   @Test
   void theLowestQuantileIsTheMinimum() {

@@ -70,9 +70,9 @@ final class Distribution {
     }
     int right = first(i -> middle(i) > rank);
     if (right == 0) {
-      return min + (rank - 1) / (half(0) - 1) * (means[0] - min);
+      return between(min, means[0], (rank - 1) / (half(0) - 1));
     } else if (right > last) {
-      return max - (total - rank - 1) / (half(last) - 1) * (max - means[last]);
+      return between(max, means[last], (total - rank - 1) / (half(last) - 1));
     }
     int left = right - 1;
     double fromLeft = rank - middle(left) - exact(left);
@@ -81,7 +81,17 @@ final class Distribution {
       return means[fromLeft < 0 ? left : right];
     }
     double mean = (means[left] * toRight + means[right] * fromLeft) / (toRight + fromLeft);
+    if (!Double.isFinite(mean)) {
+      mean = between(means[left], means[right], fromLeft / (toRight + fromLeft));
+    }
     return Math.max(means[left], mean < means[right] ? mean : means[right]);
+  }
+
+  /** The value at a position from 0 to 1 between two others, even if their difference overflows. */
+  private static double between(double from, double to, double position) {
+    return Double.isFinite(to - from)
+        ? from + position * (to - from)
+        : from * (1 - position) + to * position;
   }
 
   /** The fraction of observations below a value, plus half of those equal to it. */
@@ -157,11 +167,14 @@ final class Distribution {
     double high = Math.ceil(total * highFraction);
     double sum = 0;
     double count = 0;
+    double runningMean = 0;
     for (int i = first(c -> before[c + 1] > low); i <= last && before[i] < high; i++) {
       double share = Math.min(before[i + 1] - Math.max(low, before[i]), high - before[i]);
       sum += means[i] * share;
       count += share;
+      runningMean = between(runningMean, means[i], share / count);
     }
-    return sum / count;
+    // The sum rounds as in Redis, but overflows near the largest doubles.
+    return Double.isFinite(sum) ? sum / count : runningMean;
   }
 }

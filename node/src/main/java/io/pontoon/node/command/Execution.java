@@ -66,6 +66,9 @@ public final class Execution {
   /** Elements counted by {@link #mayLookAt}. */
   private long lookedAt;
 
+  /** The highest count that a command with a reply of this replica's own has reached. */
+  private long ownLookedAt;
+
   private BatchOutcomes outcomes = BatchOutcomes.NONE;
   private GroupSettings settings;
   private LargeCommand large;
@@ -158,6 +161,7 @@ public final class Execution {
     this.now = now;
     this.seed = seed;
     lookedAt = 0;
+    ownLookedAt = 0;
     keyspace.clock(now);
     transactions.locks().at(now);
     result.reset(replyStart);
@@ -292,6 +296,7 @@ public final class Execution {
     begin(held, outer.now, outer.seed + place * 0xd1342543de82ef95L);
     unixAhead = outer.unixAhead;
     lookedAt = outer.lookedAt;
+    ownLookedAt = outer.ownLookedAt;
     changes.beginWithin(outer.changes);
     result.beginWithin(outer.result);
   }
@@ -340,7 +345,18 @@ public final class Execution {
     changes.endWithin(inner.changes);
     if (inner.result.isAlike() || !hasConstantCharges()) {
       lookedAt = inner.lookedAt;
+    } else {
+      ownLookedAt = Math.max(ownLookedAt, inner.lookedAt);
     }
+  }
+
+  /**
+   * Lets the current command share its limit of elements with the earlier ones in its transaction
+   * whose work differs between replicas. It must then mark its reply with {@link
+   * ReplyBuilder#repliedAtRandom}.
+   */
+  public void includeOwnWork() {
+    lookedAt = Math.max(lookedAt, ownLookedAt);
   }
 
   /**

@@ -32,10 +32,16 @@ public final class VectorGraphs {
 
     /**
      * The numbers of about the nearest elements that pass a filter; null while the graph lacks
-     * some.
+     * some. The search passes its work to {@code steps}, which may end it with an exception.
      */
     int @Nullable [] nearest(
-        int slot, long id, byte[] query, int count, int ef, IntPredicate filter);
+        int slot,
+        long id,
+        byte[] query,
+        int count,
+        int ef,
+        IntPredicate filter,
+        LongConsumer steps);
   }
 
   private final Keyspace keyspace;

@@ -60,6 +60,10 @@ class TransactionCommandsTest {
 
   /** {@code watch} 0: none. */
   private String exec(long watch, String... lines) {
+    return exec(store, watch, lines);
+  }
+
+  static String exec(Store store, long watch, String... lines) {
     List<byte[]> args = new ArrayList<>();
     args.add(watch == 0 ? new byte[0] : id(watch));
     args.add(bytes("1"));

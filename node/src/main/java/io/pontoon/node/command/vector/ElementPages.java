@@ -11,6 +11,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
 import java.util.function.IntPredicate;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -198,11 +199,13 @@ public final class ElementPages {
   }
 
   /** See {@link VectorGraphs.Keeper#nearest}. */
-  int @Nullable [] nearestInGraph(byte[] query, int count, int ef, IntPredicate filter) {
+  int @Nullable [] nearestInGraph(
+      byte[] query, int count, int ef, IntPredicate filter, LongConsumer steps) {
     VectorGraphs.Keeper graphs = keyspace.vectorGraphs().keeper();
     return graphs == null
         ? null
-        : graphs.nearest(slot, id, Arrays.copyOf(query, format.vectorBytes()), count, ef, filter);
+        : graphs.nearest(
+            slot, id, Arrays.copyOf(query, format.vectorBytes()), count, ef, filter, steps);
   }
 
   private static byte[] copy(long address, int length) {

@@ -10,7 +10,7 @@ import org.jspecify.annotations.NullMarked;
 /**
  * VSIM and VLINKS. Graphs differ between replicas, so a reply that may come from one is marked as
  * the replica's own, and counts for a constant. A script could store such a reply, so its searches
- * compare with all elements.
+ * compare with all elements. Every search ends at the limit of elements, with or without a graph.
  */
 @NullMarked
 final class SimilarityQuery {
@@ -24,6 +24,9 @@ final class SimilarityQuery {
   private static final int VISITS_PER_EF = 10;
 
   private static final int COMPARED_BYTES_OF_STEP = 32;
+
+  /** A replica may have to scan, so an entry's budget counts one scan for so many searches. */
+  private static final int SEARCHES_OF_SCAN = 32;
 
   private final Execution x;
   private final VectorSet set;
@@ -128,24 +131,33 @@ final class SimilarityQuery {
   }
 
   private void run(byte[] query) {
-    long stepsOfElement = (long) Work.STEPS_OF_ELEMENT + query.length / COMPARED_BYTES_OF_STEP;
     if (isExact) {
-      budget.accept(elements.size() * stepsOfElement);
       reply(search(query));
       return;
     }
-    // The real work differs between replicas, so this estimate counts in its place.
+    // The real work differs between replicas, so this estimate counts for the entry's budget.
+    long least = x.isReadOnItsOwn() ? 0 : elements.size() / SEARCHES_OF_SCAN;
     x.work()
         .add(
-            Math.min(elements.size(), (long) VISITS_PER_EF * Math.max(ef, count)) * stepsOfElement);
+            stepsOfComparing(
+                Math.clamp((long) VISITS_PER_EF * Math.max(ef, count), least, elements.size())));
+    x.includeOwnWork();
     Rejection.catching(_ -> reply(search(query))).run(x);
     x.result.repliedAtRandom();
   }
 
+  private long stepsOfComparing(long vectors) {
+    return vectors
+        * (Work.STEPS_OF_ELEMENT + elements.format().storedBytes() / COMPARED_BYTES_OF_STEP);
+  }
+
   private long[] search(byte[] query) {
+    Rejection.unless(x.mayLookAt(1)); // Earlier searches of a transaction may have used the limit.
     // The graph's distances for Q8 differ a little from the scores, so it names some more elements.
     int spare = elements.format().quantization() == Quantization.Q8 ? 1 + count / 8 : 0;
-    int[] candidates = isExact ? null : elements.nearestInGraph(query, count + spare, ef, filter);
+    int[] candidates =
+        isExact ? null : elements.nearestInGraph(query, count + spare, ef, filter, budget);
+    budget.accept(stepsOfComparing(candidates == null ? elements.size() : candidates.length));
     try (Nearest nearest = new Nearest(x, elements, query, count)) {
       if (candidates != null) {
         for (int number : candidates) {

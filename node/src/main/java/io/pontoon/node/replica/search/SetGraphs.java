@@ -13,6 +13,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.function.IntPredicate;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -75,7 +76,7 @@ final class SetGraphs implements VectorGraphs.Keeper {
 
   @Override
   public int @Nullable [] nearest(
-      int slot, long id, byte[] query, int count, int ef, IntPredicate filter) {
+      int slot, long id, byte[] query, int count, int ef, IntPredicate filter, LongConsumer steps) {
     Name name = new Name(slot, id);
     Tracked tracked = graphs.get(name);
     ElementPages elements = find(name);
@@ -93,7 +94,7 @@ final class SetGraphs implements VectorGraphs.Keeper {
             new Candidates(null, filter, false),
             Integer::compare);
     while (!search.done()) {
-      keyspace.effort().spend(search.step(VectorIndex.SLICE) / WORK_OF_EFFORT);
+      steps.accept(search.step(VectorIndex.SLICE) / WORK_OF_EFFORT);
     }
     int[] numbers = new int[search.size()];
     Arrays.setAll(numbers, search::document);

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pontoon.common.codec.ByteWriter;
+import io.pontoon.node.command.Limits;
 import io.pontoon.node.command.Store;
 import io.pontoon.node.store.SnapshotCursor;
 import java.util.ArrayList;
@@ -21,10 +22,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class SetGraphsTest {
   private static final int SIZE = 1100;
 
-  private final Store store = new Store();
+  private Store store = new Store();
   private final SearchUsage usage = new SearchUsage(1 << 30);
   private final LaneIndexes lane = new LaneIndexes(usage, null);
-  private final SetGraphs graphs = new SetGraphs(store.keyspace, lane);
+  private SetGraphs graphs = new SetGraphs(store.keyspace, lane);
   private String quantization = "Q8";
 
   @AfterEach
@@ -92,6 +93,20 @@ final class SetGraphsTest {
       assertFalse(run("VSIM k " + vector(i) + " COUNT 1 EF 40").endsWith(" e" + i));
     }
     assertEquals("*1 $4 e777", run("VSIM k " + vector(1) + " EF 10 FILTER .n==777"));
+  }
+
+  @Test
+  void workInTheGraphCountsTowardsTheLimitOfElements() {
+    store.close();
+    store = new Store(new Limits(1 << 20, 1 << 20, 1 << 20, SIZE / 4));
+    graphs = new SetGraphs(store.keyspace, lane);
+    store.keyspace.vectorGraphs().keeper(graphs);
+    IntStream.range(0, SIZE).forEach(i -> run("VADD k " + vector(i) + " e" + i + " M 4 EF 4"));
+    String search = "VSIM k ELE e1 COUNT 1 EF ";
+    assertTrue(run(search + 10).contains("look at more"));
+    settle();
+    assertTrue(run(search + 10).startsWith("*1 "));
+    assertTrue(run(search + 100_000).contains("look at more"));
   }
 
   @Test

@@ -116,7 +116,10 @@ public final class OrderedRecords {
     }
   }
 
-  /** Adds a record, or replaces the one with its key. The number is from 0 to 2<sup>53</sup>. */
+  /**
+   * Adds a record, or replaces the one with its key. The number is from 0 to 2<sup>53</sup>. Only
+   * the highest number that a type uses may belong to several records.
+   */
   public long put(long value, long number, byte[] record, int keyLength, int length, long seed) {
     boolean appends = number > lastNumber(value);
     boolean exists = !appends && find(value, number, record, keyLength);
@@ -127,7 +130,7 @@ public final class OrderedRecords {
       buffer.add(record, 0, length);
       changed = splice(value, at, exists ? current.read(at, end(value)) : at);
     } else if (appends) {
-      changed = tree.append(value, size(value), (double) number, record, length);
+      changed = tree.append(value, (double) number, record, length);
     } else if (exists) {
       changed = tree.replaceHere((double) number, record, length);
     } else {

@@ -245,11 +245,33 @@ final class ScoreTree {
     return insertHere(score, member, offset, count);
   }
 
-  /** As {@link #insert}, for a member behind all {@code size} others. It compares none. */
-  long append(long set, long size, double score, byte[] member, int count) {
-    descend(set, size);
+  /**
+   * As {@link #insert}, for a member behind all others. It compares none. Their scores must be
+   * distinct whole numbers from 0 on, so that no bound is longer than a later one.
+   */
+  long append(long set, double score, byte[] member, int count) {
+    bound.clear();
+    bound.addScore(score);
+    int longest = KEY + bound.length() + 1;
+    begin(set);
+    for (int level = 0; level < height; level++) {
+      goDown(level, lastEntry(keyspace.valueAddress(page) + entries(level), endOf(page), longest));
+    }
+    within = pageMembers;
     here = endOf(page);
     return insertHere(score, member, 0, count);
+  }
+
+  /** The last entry of a node. All that follow one of the longest length have that length too. */
+  private static long lastEntry(long first, long end, int longest) {
+    int length = entryLength(first);
+    for (long at = first + length; at < end; at += length) {
+      length = entryLength(at);
+      if (length == longest) {
+        break;
+      }
+    }
+    return end - length;
   }
 
   /** As {@link #insert}, where {@link #find} has just looked for its beginning. */

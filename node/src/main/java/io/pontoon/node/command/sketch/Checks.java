@@ -3,10 +3,11 @@ package io.pontoon.node.command.sketch;
 import io.pontoon.common.rdb.RdbException;
 import io.pontoon.common.resp.Args;
 import io.pontoon.node.command.Binder;
+import io.pontoon.node.command.CommandFunction;
 import io.pontoon.node.command.Doubles;
 import io.pontoon.node.command.Execution;
 import io.pontoon.node.command.Work;
-import java.util.function.Consumer;
+import io.pontoon.node.command.collection.Rejection;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -19,51 +20,17 @@ final class Checks {
   /** The longest reply for one number. */
   static final int NUMBER_BYTES = 32;
 
-  static final class Refusal extends RuntimeException {
-    private static final long serialVersionUID = 1L;
-
-    /** Empty if the error has been written already. */
-    final String reply;
-
-    Refusal(String reply) {
-      super(reply, null, false, false);
-      this.reply = reply;
-    }
-  }
-
   private Checks() {}
 
-  static void bind(Binder binder, String name, Consumer<Execution> command) {
-    binder.bind(
-        name,
-        x -> {
-          try {
-            command.accept(x);
-          } catch (Refusal refusal) {
-            if (!refusal.reply.isEmpty()) {
-              x.result.fail(refusal.reply);
-            }
-          }
-        });
-  }
-
-  static void require(boolean condition, String error) {
-    if (!condition) {
-      throw new Refusal(error);
-    }
+  static void bind(Binder binder, String name, CommandFunction command) {
+    binder.bind(name, Rejection.catching(command));
   }
 
   static SketchValue present(@Nullable SketchValue value, String error) {
     if (value == null) {
-      throw new Refusal(error);
+      throw new Rejection(error);
     }
     return value;
-  }
-
-  static void arity(Execution x, boolean isRight) {
-    if (!isRight) {
-      throw new Refusal("ERR wrong number of arguments for " + x.spec().quoted() + " command");
-    }
   }
 
   static long integer(Execution x, int i, String error) {
@@ -71,19 +38,20 @@ final class Checks {
   }
 
   static long integer(Execution x, int i, long least, long most, String error) {
-    require(x.parser.isInteger(i, least, error) && x.parser.number <= most, error);
+    Rejection.unless(x.parser.isInteger(i, least, error) && x.parser.number <= most, error);
     return x.parser.number;
   }
 
   static double decimal(Execution x, int i, String error) {
     double number = Doubles.parse(x.args.array(), x.args.offset(i), x.args.length(i));
-    require(!Double.isNaN(number), error);
+    Rejection.unless(!Double.isNaN(number), error);
     return number;
   }
 
   /** Checks the worst case of a command's work, in the steps of {@link Work}, and of its reply. */
   static void affordable(Execution x, double steps, long replyBytes) {
-    require(x.mayLookAt((int) (steps / Work.STEPS_OF_ELEMENT)) && x.result.fits(replyBytes), "");
+    Rejection.unless(
+        x.mayLookAt((int) (steps / Work.STEPS_OF_ELEMENT)) && x.result.fits(replyBytes));
   }
 
   /**
@@ -99,7 +67,7 @@ final class Checks {
 
   static void size(double bytes, int most, String error) {
     if (bytes > most) {
-      throw new Refusal(
+      throw new Rejection(
           error + ": the limit is " + most + " bytes; use smaller dimensions, or several keys");
     }
   }

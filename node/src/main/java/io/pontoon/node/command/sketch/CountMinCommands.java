@@ -4,6 +4,7 @@ import static io.pontoon.node.command.sketch.SketchKind.COUNT_MIN;
 
 import io.pontoon.node.command.Binder;
 import io.pontoon.node.command.Execution;
+import io.pontoon.node.command.collection.Rejection;
 import io.pontoon.node.store.Keyspace;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,7 +32,7 @@ final class CountMinCommands {
   }
 
   private static void initByDimensions(Execution x) {
-    Checks.require(x.find(0) == Keyspace.ABSENT, EXISTS);
+    Rejection.unless(x.find(0) == Keyspace.ABSENT, EXISTS);
     create(
         x,
         Checks.integer(x, 1, 1, Long.MAX_VALUE, "CMS: invalid width"),
@@ -39,7 +40,7 @@ final class CountMinCommands {
   }
 
   private static void initByProbability(Execution x) {
-    Checks.require(x.find(0) == Keyspace.ABSENT, EXISTS);
+    Rejection.unless(x.find(0) == Keyspace.ABSENT, EXISTS);
     double error = fraction(x, 1, "CMS: invalid overestimation value");
     // Redis computes the depth in single precision, which matters near powers of two.
     float probability = (float) fraction(x, 2, "CMS: invalid prob value");
@@ -49,12 +50,12 @@ final class CountMinCommands {
 
   private static double fraction(Execution x, int i, String error) {
     double number = Checks.decimal(x, i, error);
-    Checks.require(number > 0 && number < 1, error);
+    Rejection.unless(number > 0 && number < 1, error);
     return number;
   }
 
   private static void create(Execution x, long width, long depth) {
-    Checks.require(depth > 0 && width < Long.MAX_VALUE / depth, "CMS: invalid init arguments");
+    Rejection.unless(depth > 0 && width < Long.MAX_VALUE / depth, "CMS: invalid init arguments");
     CountMin.create(x, width, depth, 0);
     SketchReplies.changed(x);
   }
@@ -69,10 +70,10 @@ final class CountMinCommands {
   }
 
   private static void increment(Execution x) {
-    Checks.arity(x, x.args.count() % 2 == 1);
+    Rejection.unlessArity(x, x.args.count() % 2 == 1);
     CountMin sketch = new CountMin(COUNT_MIN.open(x, 0));
     for (int i = 2; i < x.args.count(); i += 2) {
-      Checks.require(Checks.integer(x, i, BAD_NUMBER) >= 0, "CMS: Number cannot be negative");
+      Rejection.unless(Checks.integer(x, i, BAD_NUMBER) >= 0, "CMS: Number cannot be negative");
     }
     beginItems(x, sketch, 2);
     for (int i = 1; i < x.args.count(); i += 2) {
@@ -98,14 +99,14 @@ final class CountMinCommands {
   private static void merge(Execution x) {
     CountMin target = new CountMin(COUNT_MIN.open(x, 0));
     long keys = Checks.integer(x, 1, "CMS: invalid numkeys");
-    Checks.require(keys > 0, "CMS: Number of keys must be positive");
+    Rejection.unless(keys > 0, "CMS: Number of keys must be positive");
     int rest = x.args.count() - 2;
     boolean hasWeights =
         keys < rest && rest == 2 * keys + 1 && x.args.is(2 + (int) keys, "WEIGHTS");
     if (rest != keys && !hasWeights) {
       boolean namesWeights =
           IntStream.range(2, x.args.count()).anyMatch(i -> x.args.is(i, "WEIGHTS"));
-      throw new Checks.Refusal("CMS: wrong number of keys" + (namesWeights ? "/weights" : ""));
+      throw new Rejection("CMS: wrong number of keys" + (namesWeights ? "/weights" : ""));
     }
     Checks.affordable(x, (double) (keys + 1) * (STEPS_OF_SOURCE + target.width * target.depth), 0);
     long[] weights = new long[(int) keys];
@@ -114,7 +115,7 @@ final class CountMinCommands {
       weights[i] =
           hasWeights ? Checks.integer(x, 3 + weights.length + i, "CMS: invalid weight value") : 1;
       CountMin source = new CountMin(COUNT_MIN.open(x, 2 + i));
-      Checks.require(
+      Rejection.unless(
           source.width == target.width && source.depth == target.depth,
           "CMS: width/depth is not equal");
       sources.add(source);

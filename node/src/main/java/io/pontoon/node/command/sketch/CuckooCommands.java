@@ -7,6 +7,7 @@ import io.pontoon.common.resp.Args;
 import io.pontoon.node.command.Binder;
 import io.pontoon.node.command.Execution;
 import io.pontoon.node.command.Work;
+import io.pontoon.node.command.collection.Rejection;
 import java.util.Locale;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -47,9 +48,9 @@ final class CuckooCommands {
   }
 
   private static void reserve(Execution x) {
-    Checks.arity(x, x.args.count() % 2 == 0);
+    Rejection.unlessArity(x, x.args.count() % 2 == 0);
     CuckooHeader header = newHeader(x, Checks.integer(x, 1, "Bad capacity"), x.args.count());
-    Checks.require(CUCKOO.find(x, 0) == null, EXISTS);
+    Rejection.unless(CUCKOO.find(x, 0) == null, EXISTS);
     CuckooFilter.create(x, header);
     SketchReplies.changed(x);
   }
@@ -65,7 +66,7 @@ final class CuckooCommands {
       bucketSize = option(x, i, "BUCKETSIZE", 1, CuckooHeader.BUCKET_SIZE_MAX, bucketSize);
       expansion = option(x, i, "EXPANSION", 0, CuckooHeader.EXPANSION_MAX, expansion);
     }
-    Checks.require(
+    Rejection.unless(
         capacity >= 2 * bucketSize && capacity <= CAPACITY_MAX,
         "Capacity must be in the range [2 * BUCKETSIZE, " + CAPACITY_MAX + "]");
     return new CuckooHeader(
@@ -81,7 +82,7 @@ final class CuckooCommands {
       return otherwise;
     }
     long number = Checks.integer(x, i + 1, "Couldn't parse " + name);
-    Checks.require(
+    Rejection.unless(
         number >= least && number <= most,
         name + ": value must be in the range [" + least + ", " + most + "]");
     return number;
@@ -99,7 +100,8 @@ final class CuckooCommands {
         found != null
             ? CuckooFilter.header(found)
             : newHeader(x, capacity > 0 ? capacity : setting(x, "cf-initial-size"), 0);
-    Checks.require(header.layers() < x.settings().cuckooLayersMax(), "Maximum expansions reached");
+    Rejection.unless(
+        header.layers() < x.settings().cuckooLayersMax(), "Maximum expansions reached");
     checkLookUps(x, header, items);
     return found != null ? found : CuckooFilter.create(x, header);
   }
@@ -131,7 +133,7 @@ final class CuckooCommands {
     CuckooFilter filter = new CuckooFilter(value);
     int outcome = addItem(x, filter, 1, ifNew);
     finish(x, value, budget - filter.steps(), outcome > 0);
-    Checks.require(outcome >= 0, "Filter is full");
+    Rejection.unless(outcome >= 0, "Filter is full");
     x.reply.bool(outcome > 0);
   }
 
@@ -150,16 +152,16 @@ final class CuckooCommands {
       if (args.is(i, "NOCREATE")) {
         mayCreate = false;
       } else {
-        Checks.require(args.is(i, "CAPACITY"), UNKNOWN);
-        Checks.arity(x, ++i < args.count());
+        Rejection.unless(args.is(i, "CAPACITY"), UNKNOWN);
+        Rejection.unlessArity(x, ++i < args.count());
         capacity = Checks.integer(x, i, "Bad capacity");
-        Checks.require(
+        Rejection.unless(
             capacity >= 2 * setting(x, "cf-bucket-size") && capacity <= CAPACITY_MAX,
             "Capacity must be in the range [cf-bucket-size * 2, " + CAPACITY_MAX + "]");
       }
     }
     int items = args.count() - ++i;
-    Checks.arity(x, items > 0);
+    Rejection.unlessArity(x, items > 0);
     long budget = stepsLeft(x);
     SketchValue value =
         openForAdding(x, mayCreate ? CUCKOO.find(x, 0) : CUCKOO.open(x, 0), capacity, items);
@@ -288,19 +290,19 @@ final class CuckooCommands {
 
   private static void loadChunk(Execution x) {
     long iterator = Checks.integer(x, 1, BAD_POSITION);
-    Checks.require(iterator != 0, BAD_POSITION);
+    Rejection.unless(iterator != 0, BAD_POSITION);
     int count = x.args.length(2);
     if (iterator == 1) {
-      Checks.require(CUCKOO.find(x, 0) == null, EXISTS);
-      Checks.require(count == CuckooHeader.CHUNK_BYTES, "Invalid header");
+      Rejection.unless(CUCKOO.find(x, 0) == null, EXISTS);
+      Rejection.unless(count == CuckooHeader.CHUNK_BYTES, "Invalid header");
       CuckooHeader header = CuckooHeader.ofChunk(x.args.bytes(2));
-      Checks.require(header.isValid(), "Couldn't create filter!");
+      Rejection.unless(header.isValid(), "Couldn't create filter!");
       CuckooFilter.create(x, header);
     } else {
       SketchValue value = CUCKOO.open(x, 0);
       CuckooHeader header = CuckooFilter.header(value);
       long start = iterator - 1 - count;
-      Checks.require(
+      Rejection.unless(
           count > 0
               && iterator > count
               && start < header.bytes()

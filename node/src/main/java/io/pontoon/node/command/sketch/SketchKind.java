@@ -3,6 +3,7 @@ package io.pontoon.node.command.sketch;
 import io.pontoon.common.rdb.ModuleType;
 import io.pontoon.node.command.Errors;
 import io.pontoon.node.command.Execution;
+import io.pontoon.node.command.collection.Rejection;
 import io.pontoon.node.store.Keyspace;
 import io.pontoon.node.store.Pages;
 import io.pontoon.node.store.index.ValueType;
@@ -49,7 +50,7 @@ enum SketchKind {
     if (entry == Keyspace.ABSENT) {
       return null;
     }
-    Checks.require(isOf(x.keyspace, entry), Errors.WRONG_TYPE);
+    Rejection.unless(isOf(x.keyspace, entry), Errors.WRONG_TYPE);
     return new SketchValue(x.keyspace, entry);
   }
 

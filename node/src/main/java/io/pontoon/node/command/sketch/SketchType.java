@@ -6,10 +6,12 @@ import io.pontoon.common.rdb.ModuleOutput;
 import io.pontoon.common.rdb.ModuleType;
 import io.pontoon.node.command.Binder;
 import io.pontoon.node.command.Execution;
+import io.pontoon.node.command.collection.Rejection;
 import io.pontoon.node.command.type.DumpOutput;
 import io.pontoon.node.command.type.ModuleDataType;
 import io.pontoon.node.store.Keyspace;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
@@ -73,8 +75,8 @@ public final class SketchType implements ModuleDataType {
           yield () -> StoredDigest.create(x, digest);
         }
       };
-    } catch (Checks.Refusal refusal) {
-      throw new TooLargeException(refusal.reply);
+    } catch (Rejection refusal) {
+      throw new TooLargeException(Objects.requireNonNull(refusal.getMessage()));
     }
   }
 }

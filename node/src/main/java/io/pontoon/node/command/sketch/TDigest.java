@@ -3,6 +3,7 @@ package io.pontoon.node.command.sketch;
 import io.pontoon.common.rdb.ModuleInput;
 import io.pontoon.common.rdb.ModuleOutput;
 import io.pontoon.node.command.Work;
+import io.pontoon.node.command.collection.Rejection;
 import io.pontoon.node.command.type.DumpOutput;
 import io.pontoon.node.store.index.Effort;
 import java.util.Arrays;
@@ -39,7 +40,7 @@ final class TDigest {
   long compressions;
 
   TDigest(long compression, int expectedSize) {
-    Checks.require(
+    Rejection.unless(
         compression <= COMPRESSION_MAX,
         "ERR T-Digest: allocation failed: the compression may be at most " + COMPRESSION_MAX);
     this.compression = (int) compression;
@@ -54,7 +55,7 @@ final class TDigest {
     if (centroids.size >= capacity(compression) - 1) {
       compress();
     }
-    Checks.require(
+    Rejection.unless(
         centroids.size < capacity(compression) && itsWeight <= WEIGHT_MAX - weight, OVERFLOW);
     centroids.add(mean, itsWeight);
     weight += itsWeight;

@@ -4,6 +4,7 @@ import static io.pontoon.node.command.sketch.SketchKind.T_DIGEST;
 
 import io.pontoon.node.command.Binder;
 import io.pontoon.node.command.Execution;
+import io.pontoon.node.command.collection.Rejection;
 import org.jspecify.annotations.NullMarked;
 
 /** The TDIGEST commands. A read compresses only its own copy, because it runs on one replica. */
@@ -39,8 +40,8 @@ final class TDigestCommands {
   }
 
   private static void create(Execution x) {
-    Checks.arity(x, x.args.count() == 1 || x.args.count() == 3);
-    Checks.require(T_DIGEST.find(x, 0) == null, ERR + "key already exists");
+    Rejection.unlessArity(x, x.args.count() == 1 || x.args.count() == 3);
+    Rejection.unless(T_DIGEST.find(x, 0) == null, ERR + "key already exists");
     StoredDigest.create(
         x, new TDigest(x.args.count() == 1 ? DEFAULT_COMPRESSION : compression(x, 1), 0));
     SketchReplies.changed(x);
@@ -48,10 +49,10 @@ final class TDigestCommands {
 
   /** Reads {@code COMPRESSION n} from argument {@code i} on. */
   private static long compression(Execution x, int i) {
-    Checks.require(x.args.is(i, "COMPRESSION"), ERR + "wrong keyword");
-    Checks.arity(x, i + 1 < x.args.count());
+    Rejection.unless(x.args.is(i, "COMPRESSION"), ERR + "wrong keyword");
+    Rejection.unlessArity(x, i + 1 < x.args.count());
     long compression = Checks.integer(x, i + 1, ERR + "error parsing compression parameter");
-    Checks.require(compression > 0, ERR + "compression parameter needs to be a positive integer");
+    Rejection.unless(compression > 0, ERR + "compression parameter needs to be a positive integer");
     return compression;
   }
 
@@ -61,7 +62,7 @@ final class TDigestCommands {
     double[] observations = new double[x.args.count() - 1];
     for (int i = 0; i < observations.length; i++) {
       observations[i] = Checks.decimal(x, i + 1, ERR + "error parsing val parameter");
-      Checks.require(
+      Rejection.unless(
           Double.isFinite(observations[i]), ERR + "val parameter needs to be a finite number");
     }
     digest.add(x, observations);
@@ -78,8 +79,8 @@ final class TDigestCommands {
   private static void merge(Execution x) {
     boolean keepsOwn = T_DIGEST.find(x, 0) != null;
     long keys = Checks.integer(x, 1, ERR + "error parsing numkeys");
-    Checks.require(keys > 0, ERR + "numkeys needs to be a positive integer");
-    Checks.arity(x, keys <= x.args.count() - 2);
+    Rejection.unless(keys > 0, ERR + "numkeys needs to be a positive integer");
+    Rejection.unlessArity(x, keys <= x.args.count() - 2);
     int end = 2 + (int) keys;
     long compression = 0;
     for (int i = end; i < x.args.count(); i++) {
@@ -120,7 +121,7 @@ final class TDigestCommands {
     Distribution distribution = beginEstimates(x);
     for (int i = 1; i < x.args.count(); i++) {
       double fraction = Checks.decimal(x, i, ERR + "error parsing quantile");
-      Checks.require(isFraction(fraction), ERR + "quantile should be in [0,1]");
+      Rejection.unless(isFraction(fraction), ERR + "quantile should be in [0,1]");
       x.result.number(distribution.quantile(fraction));
     }
   }
@@ -148,7 +149,7 @@ final class TDigestCommands {
     Distribution distribution = beginEstimates(x);
     for (int i = 1; i < x.args.count(); i++) {
       long rank = Checks.integer(x, i, ERR + "error parsing rank");
-      Checks.require(rank >= 0, ERR + "rank needs to be non negative");
+      Rejection.unless(rank >= 0, ERR + "rank needs to be non negative");
       x.result.number(distribution.byRank((double) rank, isReverse));
     }
   }
@@ -157,10 +158,11 @@ final class TDigestCommands {
     StoredDigest digest = open(x, 0);
     double low = Checks.decimal(x, 1, ERR + "error parsing low_cut_percentile");
     double high = Checks.decimal(x, 2, ERR + "error parsing high_cut_percentile");
-    Checks.require(
+    Rejection.unless(
         isFraction(low) && isFraction(high),
         ERR + "low_cut_percentile and high_cut_percentile should be in [0,1]");
-    Checks.require(low < high, ERR + "low_cut_percentile should be lower than high_cut_percentile");
+    Rejection.unless(
+        low < high, ERR + "low_cut_percentile should be lower than high_cut_percentile");
     x.result.number(new Distribution(digest.load(x)).trimmedMean(low, high));
   }
 }

@@ -29,6 +29,11 @@ final class TopHeap {
   private static final int ITEM_BYTES = 2;
   private static final int LONGEST = 3;
 
+  /**
+   * Repeats the root's count, which most items do not reach, so that they need no page of the heap.
+   */
+  private static final int LEAST = 4;
+
   private final SketchValue value;
   private final int start;
   private final int size;
@@ -88,7 +93,7 @@ final class TopHeap {
    * expels.
    */
   byte @Nullable [] offer(Args args, int item, long count) {
-    if (count < count(0)) {
+    if (count < value.field(LEAST)) {
       return null;
     }
     int index = indexOf(args, item);
@@ -99,7 +104,13 @@ final class TopHeap {
       put(0, (int) count, args.array(), args.offset(item), args.length(item));
     }
     siftDown(Math.max(0, index), count);
+    noteLeast();
     return expelled;
+  }
+
+  /** Must follow a change of the root's count. */
+  void noteLeast() {
+    value.setField(LEAST, count(0));
   }
 
   /** An entry passes a child with an equal count only in its first step. */

@@ -5,6 +5,7 @@ import io.pontoon.common.rdb.ModuleOutput;
 import io.pontoon.common.resp.Args;
 import io.pontoon.node.command.Execution;
 import io.pontoon.node.command.Work;
+import io.pontoon.node.command.collection.Rejection;
 import io.pontoon.node.command.string.MurmurHash;
 import io.pontoon.node.command.type.DumpOutput;
 import java.nio.ByteBuffer;
@@ -27,10 +28,10 @@ final class TopK {
   static final int K_MAX = 1_000_000;
 
   // The fields before these belong to TopHeap.
-  private static final int K = 4;
-  private static final int WIDTH = 5;
-  private static final int DEPTH = 6;
-  private static final int DECAY = 7;
+  private static final int K = 5;
+  private static final int WIDTH = 6;
+  private static final int DEPTH = 7;
+  private static final int DECAY = 8;
 
   private static final int BUCKET_BYTES = 8;
   private static final int COUNT = 4;
@@ -65,7 +66,7 @@ final class TopK {
   /** A sketch must fit one RESTORE, because no command loads it in pieces. */
   static void checkSize(Execution x, long k, long width, long depth, long itemBytes) {
     final String error = "ERR Insufficient memory to create topk data structure";
-    Checks.require(k <= K_MAX, error + ": k may be at most " + K_MAX);
+    Rejection.unless(k <= K_MAX, error + ": k may be at most " + K_MAX);
     Checks.size(bytes(k, width, depth, itemBytes), x.limits.unpackedMax(), error);
   }
 
@@ -81,6 +82,7 @@ final class TopK {
         SketchKind.TOP_K,
         bytes,
         x.seed,
+        0,
         0,
         0,
         0,
@@ -118,6 +120,7 @@ final class TopK {
           sketch.heap.put(i, count, items.get(i), 0, items.get(i).length - 1);
         }
       }
+      sketch.heap.noteLeast();
       sketch.value.save();
     };
   }
@@ -167,15 +170,15 @@ final class TopK {
     long estimate = 0;
     for (int row = 0; row < depth; row++) {
       int at = CountMin.cell(args, item, row, width) * BUCKET_BYTES;
-      long count = value.getUnsigned(at + COUNT);
-      boolean isOwn = count == 0 || value.getInt(at) == fingerprint;
+      long bucket = value.getLong(at);
+      long count = bucket >>> Integer.SIZE;
+      boolean isOwn = count == 0 || (int) bucket == fingerprint;
       long own =
           isOwn
               ? Math.min(CountMin.COUNTER_MAX, count + increment)
               : wearDown(at, count, increment, random);
       if (isOwn || own > 0) {
-        value.putInt(at, fingerprint);
-        value.putInt(at + COUNT, (int) own);
+        value.putLong(at, (own << Integer.SIZE) | Integer.toUnsignedLong(fingerprint));
         estimate = Math.max(estimate, own);
       }
     }

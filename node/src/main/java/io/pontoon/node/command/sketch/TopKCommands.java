@@ -6,6 +6,7 @@ import io.pontoon.common.resp.Args;
 import io.pontoon.node.command.Binder;
 import io.pontoon.node.command.Execution;
 import io.pontoon.node.command.Work;
+import io.pontoon.node.command.collection.Rejection;
 import io.pontoon.node.store.Keyspace;
 import io.pontoon.node.store.encoding.Numbers;
 import java.util.SplittableRandom;
@@ -31,13 +32,13 @@ final class TopKCommands {
 
   private static void reserve(Execution x) {
     boolean hasShape = x.args.count() == 5;
-    Checks.arity(x, hasShape || x.args.count() == 2);
-    Checks.require(x.find(0) == Keyspace.ABSENT, "TopK: key already exists");
+    Rejection.unlessArity(x, hasShape || x.args.count() == 2);
+    Rejection.unless(x.find(0) == Keyspace.ABSENT, "TopK: key already exists");
     long k = dimension(x, 1, "k");
     long width = hasShape ? dimension(x, 2, "width") : 8;
     long depth = hasShape ? dimension(x, 3, "depth") : 7;
     double decay = hasShape ? Checks.decimal(x, 4, BAD_DECAY) : 0.9;
-    Checks.require(decay > 0 && decay <= 1, BAD_DECAY);
+    Rejection.unless(decay > 0 && decay <= 1, BAD_DECAY);
     TopK.checkSize(x, k, width, depth, 0);
     TopK.create(x, k, width, depth, decay);
     SketchReplies.changed(x);
@@ -53,7 +54,7 @@ final class TopKCommands {
    */
   private static void add(Execution x, int stride) {
     Args args = x.args;
-    Checks.arity(x, (args.count() - 1) % stride == 0);
+    Rejection.unlessArity(x, (args.count() - 1) % stride == 0);
     TopK sketch = new TopK(TOP_K.open(x, 0));
     double decrements = 0;
     long bytes = sketch.heap.itemBytes();
@@ -123,9 +124,9 @@ final class TopKCommands {
   }
 
   private static void list(Execution x) {
-    Checks.arity(x, x.args.count() <= 2);
+    Rejection.unlessArity(x, x.args.count() <= 2);
     boolean withCounts = x.args.count() == 2;
-    Checks.require(!withCounts || x.args.is(1, "WITHCOUNT"), "WITHCOUNT keyword expected");
+    Rejection.unless(!withCounts || x.args.is(1, "WITHCOUNT"), "WITHCOUNT keyword expected");
     TopK sketch = new TopK(TOP_K.open(x, 0));
     Checks.affordable(x, (double) Work.of(0, sketch.k), 0);
     sketch.value.expect(sketch.k);

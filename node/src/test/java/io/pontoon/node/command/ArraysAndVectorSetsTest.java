@@ -9,6 +9,7 @@ import io.pontoon.node.store.index.Digest;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
@@ -68,6 +69,20 @@ final class ArraysAndVectorSetsTest {
   }
 
   @Test
+  void appendsFindTheEndAtIndexesOfEveryLength() {
+    String value = "v".repeat(600);
+    run("ARSET k 18000000000000000000" + (" " + value).repeat(200));
+    run("ARSET k 0 " + value);
+    run("ARDELRANGE k 1 18446744073709551614");
+    StringBuilder indexes = new StringBuilder(" :0");
+    for (long index = 1; index > 0; index += 1 + index / 40) {
+      run("ARSET k " + index + " " + value);
+      indexes.append(" :").append(index);
+    }
+    assertEquals(run("ARCOUNT k").replace(':', '*') + indexes, run("ARGREP k - + MATCH v"));
+  }
+
+  @Test
   void aResizedRingKeepsItsNewestElementsAndItsExpiry() {
     for (int i = 0; i < 1300; i++) {
       run("ARRING k 1000 " + i);
@@ -102,6 +117,30 @@ final class ArraysAndVectorSetsTest {
     assertEquals(
         "*1 $1 e", run("VSIM k ELE e FILTER " + "(".repeat(20_000) + "1" + ")".repeat(20_000)));
     assertRefused("reply exceeds", "VRANDMEMBER k -9000000000000");
+  }
+
+  @Test
+  void searchesWithoutAGraphShareTheLimitOfTheirTransaction() {
+    for (int i = 0; i < 1100; i++) {
+      run("VADD k VALUES 2 1 " + i + " e" + i);
+    }
+    String[] lines = new String[100];
+    Arrays.fill(lines, "VSIM k ELE e0 COUNT 1");
+    lines[99] += " TRUTH";
+    String replies = TransactionCommandsTest.exec(store, 0, lines);
+    assertTrue(replies.startsWith("*100" + " *1 $2 e0".repeat(90) + " -ERR"), replies);
+    // An exact reply is replicated, so it must not depend on the work of this replica alone.
+    assertTrue(replies.endsWith("elements; not executed *1 $2 e0"), replies);
+    assertEquals("*1 $2 e0", run(lines[0]));
+  }
+
+  @Test
+  void linkingADumpCountsTowardsTheLimitOfElements() {
+    for (int i = 0; i < 400; i++) {
+      run("VADD k VALUES 2 1 " + i + " e" + i);
+    }
+    String replies = TransactionCommandsTest.exec(store, 0, "DUMP k", "DUMP k");
+    assertTrue(replies.startsWith("*2 $") && replies.endsWith("elements; not executed"));
   }
 
   @Test

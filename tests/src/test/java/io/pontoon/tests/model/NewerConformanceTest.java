@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pontoon.ops.client.Reply;
 import io.pontoon.ops.client.RespConnection;
+import io.pontoon.tests.bench.harness.Embeddings;
 import io.pontoon.tests.harness.ForEachGroupCount;
 import io.pontoon.tests.harness.RedisServer;
 import io.pontoon.tests.harness.Target;
@@ -17,7 +18,9 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.IntFunction;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -92,6 +95,30 @@ class NewerConformanceTest {
               "VSIM f32 VALUES 6 1 2 3 4 5 6 EF 999 COUNT 999"); // Redis follows our links.
         }
       }
+    }
+  }
+
+  @Test
+  void redisFindsNeighborsByTheLinksOfOurDump(Target target) {
+    try (Pair pair = new Pair("redis-8.8", 2, target)) {
+      RespConnection ours = pair.ours.client;
+      RespConnection redis = pair.theirs.client;
+      Embeddings embeddings = new Embeddings(64);
+      IntFunction<String> vector =
+          i -> new String(Embeddings.blob(embeddings.vector(i)), ISO_8859_1);
+      IntStream.range(0, 1000)
+          .forEach(i -> ours.send("VADD", "v", "FP32", vector.apply(i), "e" + i));
+      IntStream.range(0, 1000).forEach(_ -> assertEquals(1, ours.read().number()));
+      assertEquals("OK", redis.call("RESTORE", "v", "0", ours.call("DUMP", "v").text()).text());
+      long found = 0;
+      for (int i = -50; i < 0; i++) {
+        List<String> nearest = redis.call("VSIM", "v", "FP32", vector.apply(i), "TRUTH").texts();
+        found +=
+            redis.call("VSIM", "v", "FP32", vector.apply(i), "EF", "20").texts().stream()
+                .filter(nearest::contains)
+                .count();
+      }
+      assertTrue(found >= 450, found + " of 500 neighbors");
     }
   }
 

@@ -5,6 +5,7 @@ import static io.pontoon.node.store.Keyspace.ABSENT;
 import io.pontoon.common.rdb.ValueWriter;
 import io.pontoon.node.command.Execution;
 import io.pontoon.node.command.key.DataTypes;
+import io.pontoon.node.command.type.DataType;
 import io.pontoon.node.command.type.DumpOutput;
 
 /** DUMP key. Redis packs short collections and long strings; these payloads are longer. */
@@ -25,7 +26,9 @@ public final class DumpCommand {
             writer,
             x.unixAhead(),
             more -> x.result.fits((long) writer.length() + more + ValueWriter.FOOTER));
-    if (DataTypes.of(x.keyspace, entry).dump(entry, dump)) {
+    DataType type = DataTypes.of(x.keyspace, entry);
+    long elements = type.elementsOfDump(x, entry);
+    if ((elements == 0 || x.mayLookAt(elements)) && type.dump(entry, dump)) {
       writer.end();
       x.reply.bulk(writer.array(), 0, writer.length());
     }

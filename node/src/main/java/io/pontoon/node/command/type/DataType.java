@@ -19,6 +19,14 @@ public interface DataType {
   /** Writes a value in Redis's dump format. Returns false if it does not fit. */
   boolean dump(long entry, DumpOutput to);
 
+  /**
+   * What a dump counts towards a command's limit of elements, if its length does not bound its
+   * work.
+   */
+  default long elementsOfDump(Execution x, long entry) {
+    return 0;
+  }
+
   /** Whether other keys name this one, so that only a router can rename it. */
   default boolean isLinked(Execution x, long entry) {
     return false;

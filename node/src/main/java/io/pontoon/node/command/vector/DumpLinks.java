@@ -1,96 +1,198 @@
 package io.pontoon.node.command.vector;
 
-import io.pontoon.node.command.Work;
 import io.pontoon.node.store.index.Effort;
+import io.pontoon.node.store.memory.NativeMemory;
+import java.math.BigInteger;
 import java.util.Arrays;
-import java.util.SplittableRandom;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 
 /**
  * The links in a dump. Redis searches a loaded set by them, and never rebuilds them. A dump must be
- * quick and the same on all replicas, so it cannot use an HNSW graph. Instead the elements are
- * sorted by several locality-sensitive hashes, and linked with their neighbors in each order. That
- * graph is connected and symmetric, as Redis requires.
+ * quick and the same on all replicas, so it cannot use the replica's HNSW graph.
+ *
+ * <p>This is a navigable small world (Malkov et al., 2014) over {@link Signatures}: each element is
+ * linked with the nearest ones before it, so the early links are long. Redis begins its searches at
+ * element 0, as the insertions do. The graph is connected and symmetric, as Redis requires.
  */
 @NullMarked
-final class DumpLinks {
-  private static final int ORDERS_MAX = 16;
-  private static final int HEAP_BYTES_MAX = 32 << 20;
-  private static final int HASH_BITS = 24;
+final class DumpLinks implements AutoCloseable {
+  /** The most links that an insertion adds. */
+  private static final int NEW_LINKS = 10;
 
-  /** A bit of a hash compares one component with its mean over so many elements. */
-  private static final int SAMPLES = 7;
+  /** Bounds the time for which DUMP keeps its lane. Further elements only form a chain. */
+  private static final int INSERTED_MAX = 100_000;
 
+  /** A backup is written outside the nodes, so this bounds only its memory. */
+  private static final int BACKUP_INSERTED_MAX = 4_000_000;
+
+  private static final int LINKS_MAX = 48;
+
+  // An insertion follows the links of its nearest nodes, the beam. DUMP narrows it for a large set.
+  private static final int BEAM_MIN = 12;
+  private static final int BEAM_MAX = 40;
+  private static final int EXPANSIONS_PER_BEAM = 2;
+
+  private static final int STEPS_OF_LINK = 4;
+  private static final int ELEMENTS_OF_EXPANSION = 4;
+  private static final double GOLDEN_SECTION = 0.6180339887;
+
+  // A node fills a cache line with its signature, its last visitor and the number of its links.
+  private static final int VISITOR = Signatures.BYTES;
+  private static final int COUNT = VISITOR + Integer.BYTES;
+  private static final int NODE_BYTES = COUNT + Integer.BYTES;
+  private static final int LIST_BYTES = LINKS_MAX * Integer.BYTES;
+
+  /** A candidate packs its distance, its number and this flag, and sorts by them. */
+  private static final long EXPANDED = 1;
+
+  private static final long NO_CANDIDATE = Long.MAX_VALUE;
+
+  private final Effort effort;
   private final int size;
+  private final int inserted;
+  private final long nodes;
+  private final long[] beam;
+  private final long[] nearestWithRoom = new long[NEW_LINKS];
+  private final int[] visitors = new int[LINKS_MAX];
 
-  /** For each order, the predecessor and the successor of each element, or its own number. */
-  private final int[][] neighbors;
-
-  DumpLinks(ElementPages elements, Effort effort) {
+  DumpLinks(ElementPages elements, Effort effort, boolean isBackup) {
+    this.effort = effort;
     size = elements.size();
-    int orders =
-        Math.clamp(HEAP_BYTES_MAX / Long.BYTES / size - 1, 0, Math.min(ORDERS_MAX, size - 1));
-    neighbors = new int[orders][2 * size];
-    storeHashes(elements, effort);
-    for (int[] order : neighbors) {
-      effort.spend((long) size * Work.STEPS_OF_ELEMENT / 2);
-      long[] sorted = new long[size];
-      Arrays.setAll(sorted, number -> ((long) order[number] << Integer.SIZE) | number);
-      Arrays.sort(sorted);
-      for (int i = 0; i < size; i++) {
-        order[2 * (int) sorted[i]] = (int) sorted[Math.max(0, i - 1)];
-        order[2 * (int) sorted[i] + 1] = (int) sorted[Math.min(size - 1, i + 1)];
+    inserted = Math.min(size, isBackup ? BACKUP_INSERTED_MAX : INSERTED_MAX);
+    beam = new long[isBackup ? BEAM_MAX : beamOf(inserted)];
+    long bytes = (long) inserted * (NODE_BYTES + LIST_BYTES);
+    nodes = NativeMemory.allocateAligned(NODE_BYTES, bytes);
+    NativeMemory.zero(nodes, (long) inserted * NODE_BYTES);
+    insertAll(new Signatures(elements));
+  }
+
+  private static int beamOf(int inserted) {
+    return Math.min(BEAM_MAX, BEAM_MIN * INSERTED_MAX / inserted);
+  }
+
+  /** The work for DUMP of a set of this size, which always stays within one command's limit. */
+  static long elementsOfWork(int size) {
+    int inserted = Math.min(size, INSERTED_MAX);
+    return (long) inserted * beamOf(inserted) * ELEMENTS_OF_EXPANSION;
+  }
+
+  /** The stride scatters the order, because similar elements are often added together. */
+  private void insertAll(Signatures hash) {
+    int stride = (int) (inserted * GOLDEN_SECTION);
+    while (BigInteger.valueOf(stride).gcd(BigInteger.valueOf(inserted)).intValue() > 1) {
+      stride++;
+    }
+    hash.write(0, node(0));
+    for (int previous = 0, next = stride;
+        next != 0;
+        previous = next, next = (next + stride) % inserted) {
+      effort.report(Signatures.BITS);
+      hash.write(next, node(next));
+      insert(next, previous);
+    }
+  }
+
+  /** The previous element always has room, so starting there too keeps the graph connected. */
+  private void insert(int number, int previous) {
+    Arrays.fill(beam, NO_CANDIDATE);
+    Arrays.fill(nearestWithRoom, NO_CANDIDATE);
+    visit(number, 0);
+    if (previous != 0) {
+      visit(number, previous);
+    }
+    for (int i = 0, left = EXPANSIONS_PER_BEAM * beam.length; i < beam.length && left > 0; ) {
+      if ((beam[i] & EXPANDED) != 0) {
+        i++;
+      } else {
+        beam[i] |= EXPANDED;
+        expand(number, numberOf(beam[i]));
+        left--;
+        i = 0;
+      }
+    }
+    for (long candidate : nearestWithRoom) {
+      if (candidate != NO_CANDIDATE) {
+        addLink(number, numberOf(candidate));
+        addLink(numberOf(candidate), number);
       }
     }
   }
 
-  /** Puts each order's hashes into its array, in one pass over the vectors. */
-  private void storeHashes(ElementPages elements, Effort effort) {
-    Quantization quantization = elements.format().quantization();
-    int dimension = elements.format().dimension();
-    SplittableRandom random = new SplittableRandom(0);
-    int[] components = new int[neighbors.length * HASH_BITS];
-    float[] means = new float[components.length];
-    for (int bit = 0; bit < components.length; bit++) {
-      components[bit] = random.nextInt(dimension);
-      for (int i = 0; i < SAMPLES; i++) {
-        means[bit] +=
-            quantization.component(
-                    elements.vector(random.nextInt(size)), dimension, components[bit])
-                / SAMPLES;
-      }
+  private void expand(int number, int other) {
+    int count = count(other);
+    effort.report((long) count * STEPS_OF_LINK);
+    // This loop has no branches, so its cache misses overlap.
+    for (int i = 0; i < count; i++) {
+      visitors[i] = NativeMemory.getInt(node(link(other, i)) + VISITOR);
     }
-    for (int number = 0; number < size; number++) {
-      effort.spend(components.length);
-      long vector = elements.vector(number);
-      for (int order = 0; order < neighbors.length; order++) {
-        int hash = 0;
-        for (int bit = order * HASH_BITS; bit < (order + 1) * HASH_BITS; bit++) {
-          float offset = quantization.component(vector, dimension, components[bit]) - means[bit];
-          // The hash is a position in Gray code order, in which neighbors differ in few bits.
-          hash = (hash << 1) | ((Float.floatToIntBits(offset) >>> 31) ^ (hash & 1));
-        }
-        neighbors[order][number] = hash;
+    for (int i = 0; i < count; i++) {
+      if (visitors[i] != number) {
+        visit(number, link(other, i));
       }
     }
   }
 
-  /** A set that is too large for even one order is linked in the order of its numbers. */
+  private void visit(int number, int other) {
+    NativeMemory.putInt(node(other) + VISITOR, number);
+    long distance = Signatures.distance(node(number), node(other));
+    long candidate = (distance << Integer.SIZE) | ((long) other << 1);
+    offer(beam, candidate);
+    if (count(other) < LINKS_MAX) {
+      offer(nearestWithRoom, candidate);
+    }
+  }
+
+  private static void offer(long[] sorted, long candidate) {
+    for (int i = sorted.length - 1; i >= 0 && sorted[i] > candidate; i--) {
+      sorted[i] = i > 0 ? Math.max(candidate, sorted[i - 1]) : candidate;
+    }
+  }
+
+  private static int numberOf(long candidate) {
+    return (int) candidate >>> 1;
+  }
+
+  private long node(int number) {
+    return nodes + (long) number * NODE_BYTES;
+  }
+
+  private int count(int number) {
+    return NativeMemory.getInt(node(number) + COUNT);
+  }
+
+  /** The lists of links follow the nodes. */
+  private long list(int number) {
+    return node(inserted) + (long) number * LIST_BYTES;
+  }
+
+  private int link(int number, int index) {
+    return NativeMemory.getInt(list(number) + (long) index * Integer.BYTES);
+  }
+
+  private void addLink(int from, int to) {
+    NativeMemory.putInt(list(from) + (long) count(from) * Integer.BYTES, to);
+    NativeMemory.putInt(node(from) + COUNT, count(from) + 1);
+  }
+
+  /** The numbers of the elements that one is linked with. */
   int[] of(int number) {
-    int[] links =
-        neighbors.length > 0
-            ? new int[2 * neighbors.length]
-            : new int[] {Math.max(0, number - 1), Math.min(size - 1, number + 1)};
-    for (int order = 0; order < neighbors.length; order++) {
-      System.arraycopy(neighbors[order], 2 * number, links, 2 * order, 2);
-    }
-    Arrays.sort(links);
-    int count = 0;
-    for (int link : links) {
-      if (link != number && (count == 0 || link != links[count - 1])) {
-        links[count++] = link;
+    IntStream.Builder links = IntStream.builder();
+    if (number < inserted) {
+      for (int i = 0; i < count(number); i++) {
+        links.add(link(number, i));
       }
+    } else {
+      links.add(number - 1);
     }
-    return Arrays.copyOf(links, count);
+    if (number + 1 >= inserted && number + 1 < size) {
+      links.add(number + 1);
+    }
+    return links.build().toArray();
+  }
+
+  @Override
+  public void close() {
+    NativeMemory.free(nodes);
   }
 }

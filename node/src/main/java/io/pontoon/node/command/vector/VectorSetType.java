@@ -44,6 +44,11 @@ public final class VectorSetType implements ModuleDataType {
   }
 
   @Override
+  public long elementsOfDump(Execution x, long entry) {
+    return DumpLinks.elementsOfWork(new VectorSet(x.keyspace, entry).elements.size());
+  }
+
+  @Override
   public boolean dump(long entry, DumpOutput to) {
     ElementPages elements = new VectorSet(to.keyspace(), entry).elements;
     SetFormat format = elements.format();
@@ -51,16 +56,18 @@ public final class VectorSetType implements ModuleDataType {
     if (!to.limit().test((int) Math.min(least, Integer.MAX_VALUE))) {
       return false;
     }
-    DumpLinks graph = new DumpLinks(elements, to.keyspace().effort());
+
     VectorSetDump dump = new VectorSetDump(format, elements.size(), elements.withAttributes() > 0);
     ModuleOutput out = dump.write(to.writer());
-    for (int number = 0; number < elements.size(); number++) {
-      VectorElement element = elements.get(number);
-      int[] links = graph.of(number);
-      if (!to.fits(element.bytes() + VectorSetDump.overhead(links.length))) {
-        return false;
+    try (DumpLinks graph = new DumpLinks(elements, to.keyspace().effort(), to.isBackup())) {
+      for (int number = 0; number < elements.size(); number++) {
+        VectorElement element = elements.get(number);
+        int[] links = graph.of(number);
+        if (!to.fits(element.bytes() + VectorSetDump.overhead(links.length))) {
+          return false;
+        }
+        dump.writeElement(out, number, element, links);
       }
-      dump.writeElement(out, number, element, links);
     }
     out.end();
     return true;

@@ -105,7 +105,10 @@ final class Contents {
           case "hash" -> hash(key);
           case "stream" -> stream(key);
           case "ReJSON-RL" -> text(call("JSON.GET", key));
-          case "MBbloom--" -> text(call("DUMP", key));
+          case "MBbloom--", "MBbloomCF", "CMSk-TYPE", "TopK-TYPE", "TDIS-TYPE", "array" ->
+              text(call("DUMP", key));
+          case "TSDB-TYPE" -> series(key);
+          case "vectorset" -> vectorSet(key);
           default -> throw new IllegalStateException(key + " has the unknown type " + type);
         };
     String encoding = call("OBJECT", "ENCODING", key).text();
@@ -123,6 +126,19 @@ final class Contents {
         .mapToObj(
             i -> fields.get(2 * i) + "=" + fields.get(2 * i + 1) + expiry(times.get(i).number()))
         .sorted()
+        .toList()
+        .toString();
+  }
+
+  /** LATEST shows the open bucket of a rule. */
+  private String series(String key) {
+    return text(call("TS.RANGE", key, "-", "+", "LATEST"))
+        + (call("TS.QUERYINDEX", "kind=fixture").texts().contains(key) ? " labelled" : "");
+  }
+
+  private String vectorSet(String key) {
+    return call("VRANGE", key, "-", "+").texts().stream()
+        .map(name -> name + text(call("VEMB", key, name)) + text(call("VGETATTR", key, name)))
         .toList()
         .toString();
   }

@@ -72,6 +72,9 @@ final class FixtureWorkload implements AutoCloseable {
     locality(p);
     version7(p);
     moduleTypes(p);
+    timeSeries(p);
+    sketches(p);
+    arraysAndVectorSets(p);
     indexes(p);
     startWaits(p);
   }
@@ -250,6 +253,53 @@ final class FixtureWorkload implements AutoCloseable {
     run("JSON.DEL %s $.a[2:9]", key);
     run("JSON.NUMINCRBY %s:json:small $.a[*] 1", p);
     many("BF.MADD", p + ":bloom", 1_500, i -> "e" + i);
+  }
+
+  /** Both encodings, several chunks, and rules with open buckets into both groups. */
+  private void timeSeries(String p) {
+    String key = p + ":series:large";
+    run("TS.CREATE %s CHUNK_SIZE 128 DUPLICATE_POLICY SUM LABELS kind fixture phase %s", key, p);
+    for (char tag = 'a'; tag <= 'd'; tag++) {
+      run("TS.CREATE {%s}%s:series:compacted", tag, p);
+      run("TS.CREATERULE %s {%s}%s:series:compacted AGGREGATION avg 40000", key, tag, p);
+    }
+    many("TS.MADD", key + " 0 1", LARGE, i -> key + " " + i * 1000 + " " + Math.sqrt(i));
+    run("TS.ADD %s 1500 -2.5", key);
+    run("TS.DEL %s 20000 30000", key);
+    run("TS.ADD %s:series:small * 21.5 ENCODING UNCOMPRESSED RETENTION 60000", p);
+  }
+
+  /** A filter that grows, a heap that expels items, and a digest with unmerged observations. */
+  private void sketches(String p) {
+    many("CF.INSERT", p + ":cuckoo CAPACITY 64 ITEMS", LARGE, i -> "e" + i);
+    run("CF.DEL %s:cuckoo e7", p);
+    run("CMS.INITBYDIM %s:cms 200 3", p);
+    many("CMS.INCRBY", p + ":cms", LARGE, i -> "e" + i + " " + i);
+    run("CMS.MERGE %s:cms 1 %s:cms WEIGHTS 2", p, p);
+    run("TOPK.RESERVE %s:topk 5 50 4 0.9", p);
+    many("TOPK.INCRBY", p + ":topk", LARGE, i -> "e" + i + " " + (1 + i % 20));
+    run("TDIGEST.CREATE %s:digest COMPRESSION 20", p);
+    many("TDIGEST.ADD", p + ":digest", LARGE, i -> i * 7 % 100 + ".5");
+    run("TDIGEST.MERGE %s:digest:merged 1 %s:digest", p, p);
+  }
+
+  /** The script stores a dump, whose links every replay must therefore reproduce. */
+  private void arraysAndVectorSets(String p) {
+    run("ARMSET %s:array:sparse 1 a 9000 2.5 18446744073709551614 last", p);
+    many("ARINSERT", p + ":array:large", LARGE, i -> i + "x".repeat(30));
+    run("ARDELRANGE %s:array:large 20 70", p);
+    run("ARRING %s:array:ring 4 a b c d e", p);
+    run("ARRING %s:array:ring 3 f", p);
+    run("MULTI");
+    for (int i = 0; i < LARGE; i++) {
+      run("VADD %s:vectors:q8 VALUES 3 %s %s -4 e%s SETATTR {\"n\":%s}", p, i % 13, i / 13, i, i);
+    }
+    run("EXEC");
+    run("VREM %s:vectors:q8 e3", p);
+    run("VADD %s:vectors:reduced REDUCE 2 VALUES 3 1 2 4 e NOQUANT M 8", p);
+    run("VADD %s:vectors:bits VALUES 3 1 -2 4 e BIN", p);
+    String dump = "redis.call('SET', KEYS[2], redis.call('DUMP', KEYS[1]))";
+    call("EVAL", dump, "2", p + ":vectors:q8", "{" + p + ":vectors:q8}:dump");
   }
 
   /** Indexes with every type of field, one that is altered and aliased, and one that is dropped. */

@@ -3,10 +3,13 @@ package io.pontoon.tests.bench;
 import static io.pontoon.tests.bench.NewerTypes.RANDOM;
 
 import io.pontoon.tests.bench.harness.Cluster;
+import io.pontoon.tests.bench.harness.RedisBenchmark;
 import io.pontoon.tests.bench.harness.RedisServer;
 import io.pontoon.tests.bench.harness.Run;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -26,25 +29,31 @@ final class ArrayRows {
 
   private ArrayRows() {}
 
-  static void writes(Run run) throws Exception {
+  static void writes(Run run, Cluster cluster) throws Exception {
     measure(
         run,
+        cluster,
         "ARSET a# 1234 element-value",
         "LSET l# 1234 element-value",
         "ARINSERT a# element-value",
         "RPUSH l# element-value");
   }
 
-  static void reads(Run run) throws Exception {
-    measure(run, "ARGET a# 1234", "LINDEX l# 1234", "ARGETRANGE a# 500 599", "LRANGE l# 500 599");
+  static void reads(Run run, Cluster cluster) throws Exception {
+    measure(
+        run,
+        cluster,
+        "ARGET a# 1234",
+        "LINDEX l# 1234",
+        "ARGETRANGE a# 500 599",
+        "LRANGE l# 500 599");
   }
 
   /** Each array command is followed by the list command that it is compared with. */
-  private static void measure(Run run, String... commands) throws Exception {
+  private static void measure(Run run, Cluster cluster, String... commands) throws Exception {
     Path program = Path.of(run.text("redis"), "bin", "redis-server");
     try (RedisServer redis =
-            new RedisServer(run, program, "--appendonly", "yes", "--appendfsync", "always");
-        Cluster cluster = NewerTypes.cluster(run)) {
+        new RedisServer(run, program, "--appendonly", "yes", "--appendfsync", "always")) {
       for (int port : List.of(cluster.port, redis.port)) {
         Search.fill(
             port,
@@ -56,9 +65,15 @@ final class ArrayRows {
               request.add("RPUSH", "l" + key, "element-value");
             });
       }
+      List<List<Double>> rates =
+          NewerTypes.rounds(
+              run,
+              sides(run, cluster.benchmark(), commands),
+              sides(run, redis.benchmark(), commands));
       for (int i = 0; i < commands.length; i += 2) {
-        Documents.Rates lists = rates(run, cluster, redis, commands[i + 1]);
-        Documents.Rates arrays = rates(run, cluster, redis, commands[i]);
+        int peer = commands.length + i;
+        Documents.Rates arrays = new Documents.Rates(rates.get(i), rates.get(peer));
+        Documents.Rates lists = new Documents.Rates(rates.get(i + 1), rates.get(peer + 1));
         run.report(
             commands[i] + ", and a durable Redis's",
             arrays.toString(),
@@ -68,13 +83,10 @@ final class ArrayRows {
     }
   }
 
-  private static Documents.Rates rates(Run run, Cluster cluster, RedisServer redis, String command)
-      throws Exception {
-    String[] words = command.replace("#", RANDOM).split(" ", -1);
-    return Documents.alternate(
-        4,
-        run.number("rounds"),
-        NewerTypes.side(run, cluster.benchmark(), OPTIONS, words),
-        NewerTypes.side(run, redis.benchmark(), OPTIONS, words));
+  private static List<Callable<Double>> sides(Run run, RedisBenchmark client, String... commands) {
+    return Stream.of(commands)
+        .map(command -> command.replace("#", RANDOM).split(" ", -1))
+        .map(words -> NewerTypes.side(run, client, OPTIONS, words))
+        .toList();
   }
 }

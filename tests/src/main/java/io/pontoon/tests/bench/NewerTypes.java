@@ -4,10 +4,12 @@ import io.pontoon.tests.bench.harness.Cluster;
 import io.pontoon.tests.bench.harness.RedisBenchmark;
 import io.pontoon.tests.bench.harness.Run;
 import io.pontoon.tests.bench.harness.Workload;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /** The workload {@code newer-types}. Each family of types has its rows in a class of its own. */
@@ -16,27 +18,38 @@ final class NewerTypes {
   static final Workload WORKLOAD =
       new Workload(
           "newer-types",
-          "rows= rounds=5 seconds=1.5 scale=1 redis= postgres=",
+          "rows= rounds=5 seconds=1 warm-up=6 scale=1 redis= postgres=",
           """
-          the types that came with Redis 8, with their targets, in about a minute for each row
-          --rows names some rows, separated by commas; an unknown name lists them. The two sides of a row
-          take turns for --rounds of --seconds each, after a warm-up; rates are medians. --scale multiplies
-          the amount of data. --redis and --postgres name the directories in which the peers are installed.
+          the types that came with Redis 8, with their targets, in about seven minutes
+          --rows names some rows, separated by commas; an unknown name lists them. All rows share three
+          nodes with six groups and a router. The sides of a row take turns, first for --warm-up seconds
+          each, then for --rounds of --seconds each; rates are medians. --scale multiplies the amount of
+          data. --redis and --postgres name the directories in which the peers are installed.
           """,
           NewerTypes::measure);
 
   static final String RANDOM = "__rand_int__";
   static final String PIPELINED = "-c 50 -P 16";
 
+  /** A new cluster warms up for so many times {@code --warm-up} before its first row. */
+  private static final int FIRST_WARM_UPS = 4;
+
+  /** The rate of a short run is unreliable, so the next run is at most so many times longer. */
+  private static final int GROWTH_MAX = 30;
+
+  private interface Row {
+    void measure(Run run, Cluster cluster) throws Exception;
+  }
+
   private NewerTypes() {}
 
-  private static Map<String, Workload.Body> rows() {
-    Map<String, Workload.Body> rows = new TreeMap<>();
+  private static Map<String, Row> rows() {
+    Map<String, Row> rows = new TreeMap<>();
     rows.put("array-reads", ArrayRows::reads);
     rows.put("array-writes", ArrayRows::writes);
-    rows.put("vsim-bin", run -> VectorSetRows.similar(run, "BIN"));
-    rows.put("vsim-f32", run -> VectorSetRows.similar(run, "NOQUANT"));
-    rows.put("vsim-q8", run -> VectorSetRows.similar(run, "Q8"));
+    rows.put("vsim-bin", (run, cluster) -> VectorSetRows.similar(run, cluster, "BIN"));
+    rows.put("vsim-f32", (run, cluster) -> VectorSetRows.similar(run, cluster, "NOQUANT"));
+    rows.put("vsim-q8", (run, cluster) -> VectorSetRows.similar(run, cluster, "Q8"));
     rows.put("sketches", SketchRows::updates);
     rows.put("ts-add", TimeSeriesRows::add);
     rows.put("ts-range", TimeSeriesRows::range);
@@ -44,7 +57,7 @@ final class NewerTypes {
   }
 
   private static void measure(Run run) throws Exception {
-    Map<String, Workload.Body> rows = rows();
+    Map<String, Row> rows = rows();
     if (!run.text("rows").isEmpty()) {
       List<String> chosen = List.of(run.text("rows").strip().split("[ ,]+", -1));
       if (!rows.keySet().containsAll(chosen)) {
@@ -54,31 +67,63 @@ final class NewerTypes {
       rows.keySet().retainAll(chosen);
     }
     run.print("| Measure | result | target | |\n| --- | --- | --- | --- |");
-    for (Workload.Body row : rows.values()) {
-      row.run(run);
+    try (Cluster cluster = new Cluster(run, "", "--nodes", "3", "--shards", "6")) {
+      String options = PIPELINED + " -r 100000";
+      repeat(
+          FIRST_WARM_UPS * run.decimal("warm-up"),
+          List.of(
+              side(run, cluster.benchmark(), options, "SET", RANDOM, "value"),
+              side(run, cluster.benchmark(), options, "GET", RANDOM)));
+      for (Row row : rows.values()) {
+        cluster.call("FLUSHALL");
+        row.measure(run, cluster);
+      }
     }
-  }
-
-  /** Three nodes, six groups and a router. */
-  static Cluster cluster(Run run) throws Exception {
-    return new Cluster(run, "", "--nodes", "3", "--shards", "6");
   }
 
   /** Measures a rate. Each call runs about {@code --seconds}, judging by the call before. */
   static Callable<Double> side(Run run, RedisBenchmark client, String options, String... command) {
-    double[] rate = {100};
+    double[] requests = {100};
     return () -> {
-      int requests = (int) Math.max(10, rate[0] * run.decimal("seconds"));
-      rate[0] = client.run(requests, options, command).rate();
-      return rate[0];
+      double rate = client.run((int) requests[0], options, command).rate();
+      requests[0] = Math.clamp(rate * run.decimal("seconds"), 10, GROWTH_MAX * requests[0]);
+      return rate;
     };
   }
 
-  /** Reports the ratio of two rates, which must reach {@code least}. */
-  static void compare(
-      Run run, String name, double least, Callable<Double> first, Callable<Double> second)
-      throws Exception {
-    Documents.Rates rates = Documents.alternate(4, run.number("rounds"), first, second);
+  private static void repeat(double seconds, List<Callable<Double>> sides) throws Exception {
+    for (double end = Run.seconds() + seconds; Run.seconds() < end; ) {
+      for (Callable<Double> side : sides) {
+        side.call();
+      }
+    }
+  }
+
+  /**
+   * The rates of each side by round, with the peers last. The cluster's commands warm up together,
+   * because a new one makes the compilers discard code that they share. A peer only has to find the
+   * length of its runs.
+   */
+  static List<List<Double>> rounds(
+      Run run, List<Callable<Double>> ours, List<Callable<Double>> peers) throws Exception {
+    repeat(ours.size() * run.decimal("warm-up"), ours);
+    for (Callable<Double> peer : peers) {
+      repeat(run.decimal("seconds"), List.of(peer));
+    }
+    List<Callable<Double>> sides = Stream.concat(ours.stream(), peers.stream()).toList();
+    List<List<Double>> rates = new ArrayList<>();
+    sides.forEach(_ -> rates.add(new ArrayList<>()));
+    for (int round = 0; round < run.number("rounds"); round++) {
+      for (int i = 0; i < sides.size(); i++) {
+        rates.get(i).add(sides.get(i).call());
+      }
+    }
+    return rates;
+  }
+
+  /** Reports the ratio of the first side's rate to the last's, which must reach {@code least}. */
+  static void report(Run run, String name, double least, List<List<Double>> sides) {
+    Documents.Rates rates = new Documents.Rates(sides.getFirst(), sides.getLast());
     run.report(name, rates.toString(), "at least " + least, rates.ratio() >= least);
   }
 }

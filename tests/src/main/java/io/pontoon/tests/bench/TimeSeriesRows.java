@@ -22,29 +22,32 @@ final class TimeSeriesRows {
   private TimeSeriesRows() {}
 
   /** Both commands take their time from the server, and spread over 10,000 keys. */
-  static void add(Run run) throws Exception {
-    try (Cluster cluster = NewerTypes.cluster(run)) {
-      RedisBenchmark client = cluster.benchmark();
-      String options = NewerTypes.PIPELINED + " -r 10000";
-      String[] sample = {"TS.ADD", "t" + RANDOM, "*", "21.5", "DUPLICATE_POLICY", "LAST"};
-      NewerTypes.compare(
-          run,
-          "TS.ADD and XADD, 50 pipelines of 16",
-          0.8,
-          NewerTypes.side(run, client, options, sample),
-          NewerTypes.side(run, client, options, "XADD", "x" + RANDOM, "*", "value", "21.5"));
-    }
+  static void add(Run run, Cluster cluster) throws Exception {
+
+    RedisBenchmark client = cluster.benchmark();
+    String options = NewerTypes.PIPELINED + " -r 10000";
+    String[] sample = {"TS.ADD", "t" + RANDOM, "*", "21.5", "DUPLICATE_POLICY", "LAST"};
+    NewerTypes.report(
+        run,
+        "TS.ADD and XADD, 50 pipelines of 16",
+        0.8,
+        NewerTypes.rounds(
+            run,
+            List.of(
+                NewerTypes.side(run, client, options, sample),
+                NewerTypes.side(run, client, options, "XADD", "x" + RANDOM, "*", "value", "21.5")),
+            List.of()));
   }
 
   /** The series has a sample each second, of a wave that is rounded to two decimals. */
-  static void range(Run run) throws Exception {
+  static void range(Run run, Cluster cluster) throws Exception {
     int count = run.scaled(1_000) * BUCKETS;
     long bucket = count / BUCKETS * INTERVAL_MILLIS;
-    try (Cluster node = new Cluster(run, "", "--nodes", "1", "--shards", "1");
-        Postgres postgres = Search.postgres(run)) {
-      fill(node, count);
+    try (Postgres postgres = Search.postgres(run)) {
+      fill(cluster, count);
       double bytes =
-          Double.parseDouble(node.call("MEMORY", "USAGE", "t", "SAMPLES", "0").getFirst()) / count;
+          Double.parseDouble(cluster.call("MEMORY", "USAGE", "t", "SAMPLES", "0").getFirst())
+              / count;
       run.report("bytes of a sample", "%.2f".formatted(bytes), "at most 3", bytes <= 3);
       if (postgres == null) {
         run.log("without --postgres, the averages are not measured");
@@ -62,17 +65,19 @@ final class TimeSeriesRows {
           "SELECT time / %d, avg(value) FROM samples WHERE time >= 0 GROUP BY 1 ORDER BY 1;"
               .formatted(bucket);
       String[] range = {"TS.RANGE", "t", "-", "+", "AGGREGATION", "avg", "" + bucket};
-      NewerTypes.compare(
+      NewerTypes.report(
           run,
           "%,d samples into %,d averages, and PostgreSQL".formatted(count, BUCKETS),
           1,
-          NewerTypes.side(run, node.benchmark(), "-c 1", range),
-          () -> postgres.rate(query, 1, run.decimal("seconds")));
+          NewerTypes.rounds(
+              run,
+              List.of(NewerTypes.side(run, cluster.benchmark(), "-c 1", range)),
+              List.of(() -> postgres.rate(query, 1, run.decimal("seconds")))));
     }
   }
 
-  private static void fill(Cluster node, int count) throws IOException {
-    node.call("TS.CREATE", "t");
+  private static void fill(Cluster cluster, int count) throws IOException {
+    cluster.call("TS.CREATE", "t");
     Load.Source batch =
         request -> {
           List<String> words = new ArrayList<>(List.of("TS.MADD"));
@@ -82,7 +87,7 @@ final class TimeSeriesRows {
           }
           request.add(words.toArray(String[]::new));
         };
-    Load load = Load.to(node.port).requests(count / BATCH).start(batch).join();
+    Load load = Load.to(cluster.port).requests(count / BATCH).start(batch).join();
     if (load.errors() > 0) {
       throw new IOException("a command has failed" + load.firstError());
     }

@@ -11,9 +11,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
-/**
- * The rows of {@link NewerTypes} for vector sets: VSIM on one node, beside Redis at equal recall.
- */
+/** The rows of {@link NewerTypes} for vector sets: VSIM beside Redis at equal recall. */
 @NullMarked
 final class VectorSetRows {
   private static final int DIMENSION = 384;
@@ -27,14 +25,13 @@ final class VectorSetRows {
 
   private VectorSetRows() {}
 
-  static void similar(Run run, String quantization) throws Exception {
-    int count = run.scaled(30_000);
+  static void similar(Run run, Cluster cluster, String quantization) throws Exception {
+    int count = run.scaled(10_000);
     Embeddings embeddings = new Embeddings(DIMENSION);
     Neighbors neighbors = new Neighbors(embeddings, count, embeddings::vector);
     try (RedisServer redis =
-            new RedisServer(run, Path.of(run.text("redis"), "bin", "redis-server"));
-        Cluster node = new Cluster(run, "", "--nodes", "1", "--shards", "1")) {
-      for (int port : List.of(node.port, redis.port)) {
+        new RedisServer(run, Path.of(run.text("redis"), "bin", "redis-server"))) {
+      for (int port : List.of(cluster.port, redis.port)) {
         Search.fill(
             port,
             count,
@@ -49,22 +46,26 @@ final class VectorSetRows {
                     .add("doc:" + i)
                     .add(quantization));
       }
-      if (!Run.await(3600, 500, () -> node.metric(1, "search_pending_vectors") == 0)) {
+      Run.pause(1_500); // Nodes refresh their metrics about once a second.
+      if (!Run.await(3600, 500, () -> cluster.sum(3, "search_pending_vectors") == 0)) {
         throw new IOException("the graph is not complete");
       }
       VectorServer peer = server(redis.port, neighbors);
       double recall = RECALL_SHARE * neighbors.recall(1, peer.results(WIDE_EF));
-      VectorRows.Tuned ours = VectorRows.tune(server(node.port, neighbors), neighbors, 1, recall);
+      VectorRows.Tuned ours =
+          VectorRows.tune(server(cluster.port, neighbors), neighbors, 1, recall);
       VectorRows.Tuned theirs = VectorRows.tune(peer, neighbors, 1, recall);
       double seconds = run.decimal("seconds");
-      ours.server().rate(ours.ef(), 8 * seconds);
-      NewerTypes.compare(
+      ours.server().rate(ours.ef(), run.decimal("warm-up")); // The SIMD kernels compile late.
+      NewerTypes.report(
           run,
           "VSIM over %,d vectors with %s (recall %s), and Redis's (%s)"
               .formatted(count, quantization, ours, theirs),
           0.8,
-          () -> ours.server().rate(ours.ef(), seconds),
-          () -> peer.rate(theirs.ef(), seconds));
+          NewerTypes.rounds(
+              run,
+              List.of(() -> ours.server().rate(ours.ef(), seconds)),
+              List.of(() -> peer.rate(theirs.ef(), seconds))));
     }
   }
 

@@ -7,7 +7,8 @@
 #     --before DIR        also measure the built checkout in DIR, with the groups of --shards
 #     --set NAME=VALUE    a setting of the cluster
 #     --dir DIR           use the cluster that runs in DIR instead; it must be empty, because each measurement ends with FLUSHALL
-#     --others            also measure one Pontoon node with a router, and a redis-server with two durable replicas
+#     --replicated        also measure a redis-server with two durable replicas, and print the ratios against it
+#     --others            the same, and also measure one Pontoon node with a router
 #     --rolling-restart   at the end, measure BullMQ while each node restarts
 #     --split             at the end, measure the rate limiter while the only group splits
 #     --seconds N         length of a measurement (3)
@@ -19,12 +20,13 @@ set -euo pipefail
 unset CDPATH
 
 apps=$(cd "$(dirname "$0")/../../tests/apps" && pwd -P)
-before="" dir="" list="" others="" rolling=""
+before="" dir="" list="" others="" replicated="" rolling=""
 beside=() shards=() settings=() arguments=()
 while [ $# -gt 0 ]; do
   case "$1" in
     --list) list=yes; shift ;;
-    --others) others=yes; shift ;;
+    --replicated) replicated=yes; shift ;;
+    --others) others=yes replicated=yes; shift ;;
     --rolling-restart) rolling=yes; shift ;;
     --split) arguments+=("$1"); shift ;;
     --shards) shards=(--shards "$2"); shift 2 ;;
@@ -33,7 +35,7 @@ while [ $# -gt 0 ]; do
     --set) settings+=(--set "$2"); shift 2 ;;
     --dir) dir=$2; shift 2 ;;
     --seconds | --rounds | --warm-up | --commands) arguments+=("$1" "$2"); shift 2 ;;
-    -h | --help) sed -n '2,17s/^# \{0,1\}//p' "$0"; exit 0 ;;
+    -h | --help) sed -n '2,18s/^# \{0,1\}//p' "$0"; exit 0 ;;
     -*) echo "unknown option $1; see --help" >&2; exit 2 ;;
     *) arguments+=("$1"); shift ;;
   esac
@@ -75,6 +77,8 @@ if [ -n "$others" ]; then
   "$pontoon" cluster start --dir "$work/single" --port 0 --nodes 1 --shards 1 >&2
   use_cluster "$work/single"
   arguments+=(--single "$work/single" --single-port "$pontoon_port")
+fi
+if [ -n "$replicated" ]; then
   start_replicated_redis
   arguments+=(--replicated-port "${redis_port:?}" --replicated-pids "${redis_pids[*]:?}")
 fi

@@ -7,7 +7,7 @@ import { Cluster, RedisServer } from "./servers.mjs";
 import { Trial } from "./trial.mjs";
 import { WORKLOADS } from "./workloads.mjs";
 
-const COLD_SECONDS = 10;
+const COLD_SECONDS = 15;
 const WARM_UP_SLICE_SECONDS = 3;
 const COLOCATION_SECONDS = 20;
 const SPLIT_SECONDS_MAX = 180;
@@ -122,6 +122,7 @@ async function compare(name) {
       others.push(its?.rate / theirs.rate);
       if (its?.errors.length) notes.push(`${name}: ${its.errors.length} errors on port ${server.port}; the first: ${its.errors[0]}`);
     }
+    if (replicated) others.push(ours.rate / results.get(replicated)?.rate);
     pairs.push({ ours, theirs, others, ratio: ours.rate / theirs.rate });
   }
   for (const [side, server] of [["ours", pontoon], ["theirs", redis]]) {
@@ -194,8 +195,9 @@ function printComparisons(results) {
   const quotient = (a, b) => both((side) => (results[a][side].rate / results[b][side].rate).toFixed(2));
   if (results["brpop-1"] && results["brpop-5"]) console.log(`Rate on five lists against one: ${quotient("brpop-5", "brpop-1")}.`);
   if (APPLICATIONS.every((name) => results[name])) {
-    const mean = (column) => APPLICATIONS.reduce((product, name) => product * median(results[name].ratios[column], Number), 1) ** (1 / APPLICATIONS.length);
+    const mean = (column) => APPLICATIONS.reduce((product, name) => product * median(results[name].ratios.at(column), Number), 1) ** (1 / APPLICATIONS.length);
     console.log(`Applications: ${mean(0).toFixed(2)}.`);
+    if (replicated) console.log(`Applications against replicated redis: ${mean(-1).toFixed(2)}.`);
     besideNames.forEach((name, index) => {
       console.log(`Applications, ${name}: ${mean(index + 1).toFixed(2)}, or ${(mean(index + 1) / mean(0)).toFixed(2)} of that.`);
     });
@@ -208,12 +210,14 @@ function printComparisons(results) {
   }
 }
 
-const [first] = names;
+// The first workload meets processes that have just started, and the second one code that was compiled for the first.
 const coldSeconds = Math.min(COLD_SECONDS, warmUpSeconds);
-let cold;
-if (options.cold && coldSeconds > 0) {
-  await run(first, redis); // The client's own JIT compiler must not count against the cluster.
-  if (names.has(first)) cold = await run(first, pontoon, { seconds: coldSeconds, settle: async () => {} });
+const cold = [];
+for (const name of options.cold && coldSeconds > 0 ? [...names].slice(0, 2) : []) {
+  if (cold.length > 0) await run(cold[0].name, pontoon, { seconds: coldSeconds });
+  await run(name, redis); // The client's own JIT compiler must not count against the cluster.
+  const result = names.has(name) && (await run(name, pontoon, { seconds: coldSeconds, settle: async () => {} }));
+  if (result) cold.push({ name, result, when: cold.length === 0 ? "after the start" : "as a new workload" });
 }
 await warmUp(pontoon, warmUpSeconds);
 for (const cluster of besides) await warmUp(cluster, warmUpSeconds);
@@ -222,7 +226,8 @@ if (single) await warmUp(single, warmUpSeconds / 3);
 const header = ["workload", "Pontoon ops/s", "redis ops/s", "ratio", "entries/op", "Raft messages/op", "syncs/op"];
 header.push("Pontoon µs/op", "of which router", "redis µs/op", "JIT share", "busiest process µs/op", "Pontoon p99 ms", "redis p99 ms");
 header.push(...besideNames.map((name) => `ratio of ${name}`));
-if (single) header.push("ratio of one node", "ratio of replicated redis");
+if (single) header.push("ratio of one node");
+if (replicated) header.push("ratio of replicated redis", "against replicated redis");
 printRow(header);
 printRow(header.map(() => "---"));
 const results = {};
@@ -230,9 +235,12 @@ for (const name of names) {
   results[name] = await compare(name);
   if (results[name]) printResult(name, results[name].ours, results[name].theirs, results[name].ratios);
 }
-if (cold && results[first]) printResult(`${first}, first ${coldSeconds} s`, cold, results[first].theirs);
+const compared = cold.filter(({ name }) => results[name]);
+for (const { name, result } of compared) printResult(`${name}, first ${coldSeconds} s`, result, results[name].theirs);
 console.log();
-if (cold && results[first]) console.log(`Rate of ${first} in the first ${coldSeconds} s against warm: ${(cold.rate / results[first].ours.rate).toFixed(2)}.`);
+for (const { name, result, when } of compared) {
+  console.log(`Rate of ${name} in the first ${coldSeconds} s ${when} against warm: ${(result.rate / results[name].ours.rate).toFixed(2)}.`);
+}
 printComparisons(results);
 if (options.split) await worstDuring("rate-limiter", "a split", split);
 if (options["rolling-restart"]) await worstDuring("bullmq", "a rolling restart", rollingRestart);

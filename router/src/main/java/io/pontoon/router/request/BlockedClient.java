@@ -61,6 +61,9 @@ public final class BlockedClient {
   /** Whether its latest blocking command has found its keys empty. */
   private boolean foundNothing;
 
+  /** How many batches of moves are tried even so, because its elements come in bursts. */
+  private int batchesLeft;
+
   /** The replies to its next commands, which were executed with an earlier one; null for none. */
   private Queue<byte[]> executedAhead;
 
@@ -198,8 +201,15 @@ public final class BlockedClient {
     return args;
   }
 
-  public boolean foundNothing() {
-    return foundNothing;
+  /** Whether a batch of moves is likely to find elements. */
+  public boolean expectsElements() {
+    return !foundNothing || batchesLeft > 0;
+  }
+
+  /** After a burst, one batch finds the list empty, and the second follows the next wake-up. */
+  public void batchEnded(int found, int wanted) {
+    foundNothing = found < wanted;
+    batchesLeft = found > 1 ? 2 : Math.max(0, batchesLeft - 1);
   }
 
   public void foundNothing(boolean found) {

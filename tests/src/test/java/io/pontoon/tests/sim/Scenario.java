@@ -10,6 +10,7 @@ import io.pontoon.common.ring.Slots;
 import io.pontoon.common.topology.RuleChange.Phase;
 import io.pontoon.node.meta.MapChange;
 import io.pontoon.tests.sim.base.FaultKind;
+import io.pontoon.tests.sim.base.NetworkQuality;
 import io.pontoon.tests.sim.base.PendingCommand;
 import io.pontoon.tests.sim.base.Reply;
 import io.pontoon.tests.sim.base.Settings;
@@ -101,6 +102,12 @@ public abstract class Scenario {
    */
   public final void delay(SimProcess from, SimProcess to, long nanos) {
     ends(from, to).forEach(end -> end.lastArrival = world.time() + nanos);
+  }
+
+  /** Adds this latency to all commands from one process to the other. */
+  public final void lag(SimProcess from, SimProcess to, long nanos) {
+    world.network().networkQuality().slowLink =
+        new NetworkQuality.SlowLink(from.index(), to.index(), nanos);
   }
 
   /** Their connections break, and there are no new ones until the network is healed. */

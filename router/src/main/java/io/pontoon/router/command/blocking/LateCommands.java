@@ -37,6 +37,9 @@ public final class LateCommands implements LateReplies {
   private static final long RETRY_NANOS = 50_000_000;
   private static final int EXTRA_DEADLINES = 2;
 
+  /** So many bytes of received replies are acknowledged without waiting for another write. */
+  private static final int RECEIVED_BYTES_MAX = 16 << 10;
+
   /** Gets the reply of one command. */
   interface Receiver {
     /**
@@ -53,6 +56,14 @@ public final class LateCommands implements LateReplies {
 
     /** Commands that the group may forget. */
     private final LinkedHashSet<Long> ended = new LinkedHashSet<>();
+
+    /**
+     * Whether those need a log entry of their own. An acknowledgement alone waits for the next
+     * write or the timer, because its entry would delay the woken client's next command.
+     */
+    private boolean isDue;
+
+    private int receivedBytes;
 
     /** Batches, by session, whose replies the group must not forget. */
     private final TreeMap<Long, TreeSet<Long>> asked = new TreeMap<>();
@@ -137,6 +148,7 @@ public final class LateCommands implements LateReplies {
   /** The group may forget the command, or its reply. */
   void mayForget(int group, long id) {
     of(group).ended.add(id);
+    of(group).isDue = true;
     loop.wake();
   }
 
@@ -205,10 +217,17 @@ public final class LateCommands implements LateReplies {
     Receiver receiver = expected.get(id);
     // One that is not expected may be so soon: the batch that says it waits was lost on its way.
     if (receiver != null && receiver.onLate(from, offset, length)) {
-      mayForget(group, id);
+      acknowledge(of(group), id, length);
     } else if (receiver == null && !keptOutcomes.isCancelling(id)) {
       of(group).mayKeepOrphan = true;
     }
+  }
+
+  private void acknowledge(Group group, long id, int bytes) {
+    group.ended.add(id);
+    group.receivedBytes += bytes;
+    group.isDue |= group.receivedBytes > RECEIVED_BYTES_MAX;
+    loop.wake();
   }
 
   @Override
@@ -227,10 +246,13 @@ public final class LateCommands implements LateReplies {
         ended.clear();
       }
       GroupLink link = ended.isEmpty() ? null : loop.clusterClient().link(each.getKey());
-      if (link != null) {
+      Group group = each.getValue();
+      if (link != null && (group.isDue || link.hasOpenBatch() || loop.isStopping())) {
         long[] all = ended.stream().mapToLong(Long::longValue).toArray();
         if (add(link, unblock, true, ids(all), new Forgetting(this, each.getKey(), all))) {
           ended.clear();
+          group.isDue = false;
+          group.receivedBytes = 0;
         }
       }
       if (!each.getValue().asked.isEmpty()) {
@@ -322,6 +344,10 @@ public final class LateCommands implements LateReplies {
     ClusterClient cluster = loop.clusterClient();
     for (Map.Entry<Integer, Group> each : groups.entrySet()) {
       Group group = each.getValue();
+      if (!group.ended.isEmpty()) {
+        group.isDue = true;
+        loop.wake();
+      }
       long connection = cluster.connectionToLeader(each.getKey());
       long interval = group.mayKeepOrphan ? ORPHAN_NANOS : ASK_NANOS;
       group.mayKeepOrphan &= !isRemoved(each.getKey());

@@ -68,7 +68,7 @@ final class MoveBatch implements BlockedClient.Waiting {
     ClientContext client = request.client();
     RouterLoop loop = client.loop();
     return request.spec().across() == Across.MOVE_ELEMENT
-        && !client.blocked().foundNothing()
+        && client.blocked().expectsElements()
         && client.replies().isNext(request.reply())
         && client.tracking() == null
         && client.numbers() == null
@@ -121,7 +121,7 @@ final class MoveBatch implements BlockedClient.Waiting {
     }
     ArrayDeque<byte[]> replies = new ArrayDeque<>();
     Arrays.stream(results).filter(Objects::nonNull).forEach(replies::add);
-    client.blocked().foundNothing(replies.size() < results.length);
+    client.blocked().batchEnded(replies.size(), results.length);
     byte[] first = replies.poll();
     if (first != null) {
       client.blocked().executedAhead(request.spec(), replies);

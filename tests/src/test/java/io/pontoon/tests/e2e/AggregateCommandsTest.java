@@ -133,7 +133,7 @@ class AggregateCommandsTest {
     ask("HSET stock:a n 2");
     ask("HSET stock:b n 3");
     ask("FT.AGGREGATE stock * GROUPBY 0 REDUCE SUM 1 @n AS sum");
-    assertEquals("[[[1, [n, 1]], " + id + "], 1, 1, [1, [sum, 5]]]", printed("EXEC"));
+    assertEquals("[[[0, [n, 1]], " + id + "], 1, 1, [1, [sum, 5]]]", printed("EXEC"));
     String script =
         """
         local page = redis.call('FT.CURSOR', 'READ', 'items', ARGV[1], 'COUNT', 5)

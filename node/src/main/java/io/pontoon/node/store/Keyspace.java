@@ -82,7 +82,6 @@ public final class Keyspace implements AutoCloseable {
   private final Journals journals = new Journals(this);
   private final KeyspaceMemory memory = new KeyspaceMemory(this);
   private final Views views = new Views();
-  private final VectorGraphs vectorGraphs = new VectorGraphs(this);
   private final SnapshotLoader loader = new SnapshotLoader(this);
   private final KeyUse use;
   private final KeyExpiry expiry;
@@ -216,10 +215,6 @@ public final class Keyspace implements AutoCloseable {
     return records;
   }
 
-  public VectorGraphs vectorGraphs() {
-    return vectorGraphs;
-  }
-
   public WholeValues wholeValues() {
     return wholeValues;
   }
@@ -310,16 +305,9 @@ public final class Keyspace implements AutoCloseable {
     assert mayAccess(type, key, offset, length);
     if (databaseMap.renames(key, offset, length) && type.isKey()) {
       byte[] name = databaseMap.storedName(key, offset, length);
-      return noted(type, writer.put(type, part, name, 0, name.length, value, from, count, due));
+      return writer.put(type, part, name, 0, name.length, value, from, count, due);
     }
-    return noted(type, writer.put(type, part, key, offset, length, value, from, count, due));
-  }
-
-  private long noted(ValueType type, long entry) {
-    if (type == ValueType.VECTOR_SET) {
-      vectorGraphs.arrived(entry);
-    }
-    return entry;
+    return writer.put(type, part, key, offset, length, value, from, count, due);
   }
 
   public int valueLength(long entry) {
@@ -513,7 +501,7 @@ public final class Keyspace implements AutoCloseable {
   /** As {@link #putEntry}, with the name as it is stored at the start of {@code bytes}. */
   void putStored(ValueType type, byte[] bytes, int keyLength, int valueLength, long dueAt) {
     int part = part(type, bytes, 0, keyLength);
-    noted(type, writer.put(type, part, bytes, 0, keyLength, bytes, keyLength, valueLength, dueAt));
+    writer.put(type, part, bytes, 0, keyLength, bytes, keyLength, valueLength, dueAt);
   }
 
   /** A number for a string. It may differ between replicas, see the constructor. */

@@ -44,8 +44,7 @@ public final class KeyspaceMemory {
             : 0;
     return Cell.leastCapacity(keyspace.cell(entry))
         + keyspace.writer().indexes().estimatedBytes(keyspace.cell(entry))
-        + pages
-        + keyspace.vectorGraphs().estimatedBytes(entry);
+        + pages;
   }
 
   /**

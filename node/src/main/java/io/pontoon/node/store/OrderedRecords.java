@@ -2,6 +2,7 @@ package io.pontoon.node.store;
 
 import io.pontoon.node.store.encoding.PackedBuffer;
 import io.pontoon.node.store.encoding.ScoredMembers;
+import io.pontoon.node.store.index.Cell;
 import io.pontoon.node.store.index.ValueType;
 import io.pontoon.node.store.memory.KeyHash;
 import io.pontoon.node.store.memory.NativeMemory;
@@ -60,7 +61,11 @@ public final class OrderedRecords {
 
   /** A number whose meaning the value's type defines; 0 at first. */
   public long tag(long value) {
-    return NativeMemory.getLong(keyspace.valueAddress(value) + TAG);
+    return tagOfCell(keyspace.cell(value));
+  }
+
+  static long tagOfCell(long cell) {
+    return NativeMemory.getLong(Cell.valueAt(cell) + TAG);
   }
 
   public long setTag(long value, long tag) {

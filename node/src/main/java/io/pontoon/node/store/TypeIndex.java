@@ -16,12 +16,16 @@ public interface TypeIndex {
   void remove(long cell);
 
   /** Whether any key {@link #isLinked}. */
-  boolean hasLinks();
+  default boolean hasLinks() {
+    return false;
+  }
 
   /** Whether commands on a key with the name of this {@code KeyHashes} access may reach others. */
-  boolean isLinked(int access);
+  default boolean isLinked(int access) {
+    return false;
+  }
 
-  /** A key's share of {@link #bytes}, in constant time and the same on all replicas. */
+  /** The bytes derived from one key, in constant time and the same on all replicas. */
   long estimatedBytes(long cell);
 
   long bytes();

@@ -19,7 +19,11 @@ public final class TypeIndexes {
   }
 
   private static final Map<ValueType, Factory> FACTORIES =
-      Map.of(ValueType.TIME_SERIES, SeriesIndex::new);
+      Map.of(
+          ValueType.TIME_SERIES,
+          SeriesIndex::new,
+          ValueType.VECTOR_SET,
+          (_, _) -> new VectorGraphs());
 
   /** A bit for the code of each of these types, so that writes of others cost one test. */
   private static final int CODES =

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * of its graph's bytes, or 0 if it is too small to have a graph.
  */
 @NullMarked
-public final class VectorGraphs {
+public final class VectorGraphs implements TypeIndex {
   /** Bounds the names of arrived sets. A set that is left out gets its graph at its next use. */
   private static final int ARRIVED_BYTES_MAX = 1 << 20;
 
@@ -44,16 +44,18 @@ public final class VectorGraphs {
         LongConsumer steps);
   }
 
-  private final Keyspace keyspace;
   private final Set<String> arrived = new LinkedHashSet<>();
   private long arrivedBytes;
   private @Nullable Keeper keeper;
 
-  VectorGraphs(Keyspace keyspace) {
-    this.keyspace = keyspace;
+  VectorGraphs() {}
+
+  /** Null until the keyspace gets a vector set, and again after it is cleared. */
+  public static @Nullable VectorGraphs of(Keyspace keyspace) {
+    return (VectorGraphs) keyspace.writer().indexes().of(ValueType.VECTOR_SET);
   }
 
-  /** Null unless a replica serves the keyspace. */
+  /** Null until the next tick of a replica that serves the keyspace. */
   public @Nullable Keeper keeper() {
     return keeper;
   }
@@ -62,31 +64,61 @@ public final class VectorGraphs {
     keeper = next;
   }
 
-  /** The estimated bytes of a value's graph, which are the same on all replicas. */
-  long estimatedBytes(long entry) {
-    return keyspace.type(entry) == ValueType.VECTOR_SET ? keyspace.records().tag(entry) : 0;
+  @Override
+  public long estimatedBytes(long cell) {
+    return OrderedRecords.tagOfCell(cell);
   }
 
-  /** A key has got a whole vector set, as from a snapshot, a slot move or COPY. */
-  void arrived(long entry) {
-    int length = Cell.keyLength(keyspace.cell(entry));
-    if (estimatedBytes(entry) > 0 && arrivedBytes + length < ARRIVED_BYTES_MAX) {
+  /** A command has changed a set. Without a keeper, the set waits for one as if it had arrived. */
+  public static void saved(Keyspace keyspace, long entry) {
+    VectorGraphs graphs = of(keyspace);
+    if (graphs != null && graphs.keeper == null) {
+      graphs.noteArrival(keyspace.cell(entry));
+    }
+  }
+
+  /** A key has got a vector set from a snapshot, a slot move, an undo or COPY. */
+  @Override
+  public void written(long cell, int from, int count) {
+    noteArrival(cell);
+  }
+
+  private void noteArrival(long cell) {
+    int length = Cell.keyLength(cell);
+    if (estimatedBytes(cell) > 0 && arrivedBytes + length < ARRIVED_BYTES_MAX) {
       byte[] name = new byte[length];
-      NativeMemory.copyOut(Cell.keyAt(keyspace.cell(entry)), name, 0, length);
+      NativeMemory.copyOut(Cell.keyAt(cell), name, 0, length);
       arrivedBytes += arrived.add(new String(name, ISO_8859_1)) ? NAME_OVERHEAD + length : 0;
     }
   }
 
+  /** The keeper notices by itself that a set's pages are gone, since a rename can keep them. */
+  @Override
+  public void remove(long cell) {}
+
+  /** The keeper counts the graphs as search indexes. */
+  @Override
+  public long bytes() {
+    return 0;
+  }
+
+  @Override
+  public void close() {
+    keeper = null;
+  }
+
   /** Visits each large set that has arrived once, as soon as its slot is complete. */
-  public void takeArrived(LongConsumer entries) {
+  public void takeArrived(Keyspace keyspace, LongConsumer entries) {
     if (!arrived.isEmpty()) {
-      arrived.removeIf(name -> take(name.getBytes(ISO_8859_1), entries));
+      arrived.removeIf(name -> take(keyspace, name.getBytes(ISO_8859_1), entries));
     }
   }
 
-  private boolean take(byte[] name, LongConsumer entries) {
+  private boolean take(Keyspace keyspace, byte[] name, LongConsumer entries) {
     long entry = keyspace.findStored(ValueType.VECTOR_SET, name, 0, name.length);
-    if (entry != ABSENT && estimatedBytes(entry) > 0) {
+    if (entry != ABSENT
+        && keyspace.type(entry) == ValueType.VECTOR_SET
+        && keyspace.records().tag(entry) > 0) {
       if (keyspace.hidden().contains(keyspace.writer().slotOf(entry))) {
         return false;
       }

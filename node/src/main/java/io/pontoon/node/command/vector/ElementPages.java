@@ -192,7 +192,7 @@ public final class ElementPages {
     size += sign;
     withAttributes += element.attributes().length > 0 ? sign : 0;
     digest += sign * hash(number, Arrays.copyOf(element.stored(), format.vectorBytes()));
-    VectorGraphs.Keeper graphs = keyspace.vectorGraphs().keeper();
+    VectorGraphs.Keeper graphs = keeper();
     if (graphs != null && size >= GRAPH_FROM) {
       graphs.changed(slot, id, number);
     }
@@ -201,11 +201,16 @@ public final class ElementPages {
   /** See {@link VectorGraphs.Keeper#nearest}. */
   int @Nullable [] nearestInGraph(
       byte[] query, int count, int ef, IntPredicate filter, LongConsumer steps) {
-    VectorGraphs.Keeper graphs = keyspace.vectorGraphs().keeper();
+    VectorGraphs.Keeper graphs = keeper();
     return graphs == null
         ? null
         : graphs.nearest(
             slot, id, Arrays.copyOf(query, format.vectorBytes()), count, ef, filter, steps);
+  }
+
+  private VectorGraphs.@Nullable Keeper keeper() {
+    VectorGraphs graphs = VectorGraphs.of(keyspace);
+    return graphs == null ? null : graphs.keeper();
   }
 
   private static byte[] copy(long address, int length) {

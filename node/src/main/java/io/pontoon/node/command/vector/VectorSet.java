@@ -6,6 +6,7 @@ import io.pontoon.node.command.Execution;
 import io.pontoon.node.command.collection.Rejection;
 import io.pontoon.node.store.Keyspace;
 import io.pontoon.node.store.OrderedRecords;
+import io.pontoon.node.store.VectorGraphs;
 import io.pontoon.node.store.encoding.OrderedBytes;
 import io.pontoon.node.store.index.ValueType;
 import java.util.Objects;
@@ -29,10 +30,12 @@ final class VectorSet {
   private static final int LINKS_MAX = 256;
 
   final ElementPages elements;
+  private final Keyspace keyspace;
   private final OrderedRecords names;
   private long entry;
 
   VectorSet(Keyspace keyspace, long entry) {
+    this.keyspace = keyspace;
     this.names = keyspace.records();
     this.entry = entry;
     elements =
@@ -42,6 +45,7 @@ final class VectorSet {
   }
 
   private VectorSet(Execution x, SetFormat format, int efConstruction, VectorElement first) {
+    keyspace = x.keyspace;
     names = x.keyspace.records();
     entry = names.create(ValueType.VECTOR_SET, x.args.bytes(0));
     setNumber(x, first.name(), 0);
@@ -139,6 +143,7 @@ final class VectorSet {
     entry =
         names.setTag(
             entry, elements.size() < ElementPages.GRAPH_FROM ? 0 : elements.size() * nodeBytes);
+    VectorGraphs.saved(keyspace, entry);
   }
 
   private void setNumber(Execution x, byte[] name, int number) {

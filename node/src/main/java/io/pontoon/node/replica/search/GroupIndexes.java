@@ -64,7 +64,6 @@ public final class GroupIndexes implements KeyObserver {
     this.lane = lane;
     this.backfill = new Backfill(this);
     vectorSets = new SetGraphs(group.keyspace(), lane);
-    group.keyspace().vectorGraphs().keeper(vectorSets);
     reviewedDatabase = group.keyspace().databases().stored(0);
     catalog.follow(false, false);
     group.definitions().onChange(this::onCatalog);
@@ -309,7 +308,6 @@ public final class GroupIndexes implements KeyObserver {
     group.definitions().onChange(isFresh -> {});
     group.definitions().measureWith(Map::of);
     catalog.close();
-    group.keyspace().vectorGraphs().keeper(null);
     vectorSets.close();
     lane.closed(this);
   }

@@ -125,12 +125,15 @@ final class SetGraphs implements VectorGraphs.Keeper {
    * changed.
    */
   boolean tick() {
-    keyspace
-        .vectorGraphs()
-        .takeArrived(
-            entry ->
-                activate(
-                    new Name(keyspace.writer().slotOf(entry), ElementPages.idOf(keyspace, entry))));
+    VectorGraphs sets = VectorGraphs.of(keyspace);
+    if (sets != null) {
+      sets.keeper(this);
+      sets.takeArrived(
+          keyspace,
+          entry ->
+              activate(
+                  new Name(keyspace.writer().slotOf(entry), ElementPages.idOf(keyspace, entry))));
+    }
     for (int left = Math.min(CHECKS_OF_TICK, graphs.size()); left > 0; left--) {
       Map.Entry<Name, Tracked> next = graphs.firstEntry();
       graphs.putLast(next.getKey(), next.getValue());
@@ -199,6 +202,10 @@ final class SetGraphs implements VectorGraphs.Keeper {
   }
 
   void close() {
+    VectorGraphs sets = VectorGraphs.of(keyspace);
+    if (sets != null) {
+      sets.keeper(null);
+    }
     List.copyOf(graphs.keySet()).forEach(this::drop);
     closing.forEach(VectorIndex::close);
     closing.clear();

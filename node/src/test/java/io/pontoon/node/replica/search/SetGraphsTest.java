@@ -59,7 +59,6 @@ final class SetGraphsTest {
   }
 
   private void fill() {
-    store.keyspace.vectorGraphs().keeper(graphs);
     IntStream.range(0, SIZE).forEach(this::add);
   }
 
@@ -100,7 +99,6 @@ final class SetGraphsTest {
     store.close();
     store = new Store(new Limits(1 << 20, 1 << 20, 1 << 20, SIZE / 4));
     graphs = new SetGraphs(store.keyspace, lane);
-    store.keyspace.vectorGraphs().keeper(graphs);
     IntStream.range(0, SIZE).forEach(i -> run("VADD k " + vector(i) + " e" + i + " M 4 EF 4"));
     String search = "VSIM k ELE e1 COUNT 1 EF ";
     assertTrue(run(search + 10).contains("look at more"));

@@ -368,6 +368,9 @@ final class LocalReads implements BatchOrigin.Position {
       assert answered : "the log has reached its own time";
     } else if (proposals.fit(commands.length(), config.waitingBytesMax())) {
       proposals.addReads(batchOrigin, commands);
+      if (machine.isUrgent()) {
+        replica.housekeeping();
+      }
     } else {
       batchOrigin.reply(Status.BUSY, replica.leaderNode());
     }

@@ -6,13 +6,23 @@ import io.pontoon.node.store.index.EntryVisitor;
 import io.pontoon.node.store.index.ExpiryPause;
 import io.pontoon.node.store.index.ExpiryScan;
 import io.pontoon.node.store.index.ValueType;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 
 /** When keys and fields of hashes expire, whether they are alive, and which are due. */
 @NullMarked
 public final class KeyExpiry {
+  private static final int MET_BYTES_MAX = 64 << 10;
+
   private final Keyspace keyspace;
+
+  /** The due keys that the latest reads have met while active expiry is off. */
+  private final List<byte[]> met = new ArrayList<>(0);
+
+  private int metBytesLeft;
   private ExpiryScan expiryScan;
   private ExpiryScan evictionScan;
   private boolean expiresActively = true;
@@ -126,6 +136,30 @@ public final class KeyExpiry {
     expirySeen = Long.MIN_VALUE;
   }
 
+  /** Without active expiry, {@link #expired} visits the due keys that are looked up from now on. */
+  public void beginLazyExpiry() {
+    met.clear();
+    metBytesLeft = expiresActively ? 0 : MET_BYTES_MAX;
+  }
+
+  /** Later lookups, such as those of search indexes, remove nothing. */
+  public void endLazyExpiry() {
+    metBytesLeft = 0;
+  }
+
+  /** A lookup has found a key that is {@link #dueAt due}. */
+  void onDue(byte[] key, int offset, int length, long now) {
+    if (metBytesLeft > 0 && !pause.covers(now)) {
+      metBytesLeft -= length + Long.BYTES;
+      met.add(Arrays.copyOfRange(key, offset, offset + length));
+    }
+  }
+
+  /** Whether reads have met keys that only their own sweep will remove. */
+  public boolean hasMetDueKeys() {
+    return !met.isEmpty();
+  }
+
   /**
    * Removes fields of a hash that have expired at {@code now}, about so many; returns how many. The
    * key goes with its last field.
@@ -157,7 +191,23 @@ public final class KeyExpiry {
    * Returns how many it visited.
    */
   public int expired(long now, int max, EntryVisitor visitor) {
+    if (hasMetDueKeys()) {
+      return visitMet(max, visitor);
+    }
     return expiresActively && !pause.covers(now) ? expiryScan.expired(now, max, visitor) : 0;
+  }
+
+  private int visitMet(int max, EntryVisitor visitor) {
+    long[] entries =
+        met.stream()
+            .mapToLong(key -> keyspace.find(key, 0, key.length, Long.MIN_VALUE))
+            .filter(entry -> entry != Keyspace.ABSENT)
+            .distinct()
+            .limit(max)
+            .toArray();
+    met.clear();
+    Arrays.stream(entries).forEach(visitor::visit);
+    return entries.length;
   }
 
   /** A time before which no key and no field expires, {@link Long#MAX_VALUE} when none does. */

@@ -176,6 +176,7 @@ public final class Keyspace implements AutoCloseable {
     if (!Cell.expiring(cell) || Cell.expireAt(cell) >= now) {
       return entry;
     }
+    expiry.onDue(key, offset, length, now);
     return expiry.isAliveWhenDue(entry, now) ? entry : ABSENT;
   }
 

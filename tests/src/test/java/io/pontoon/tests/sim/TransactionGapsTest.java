@@ -164,6 +164,19 @@ final class TransactionGapsTest extends Scenario {
     judge();
   }
 
+  @Test
+  void withoutActiveExpiryAReadRemovesTheKeysAndFieldsThatItMeets() {
+    expect("DEBUG SET-ACTIVE-EXPIRE 0", "+OK");
+    pass(SECOND);
+    expect("FLUSHALL; SET #read v PX 5; SET #unread v PX 5; HSETEX #hash PX 5 FIELDS 1 f v", ":1");
+    pass(SECOND);
+    expect("DBSIZE", ":3");
+    expect("EXISTS #read", ":0");
+    expect("DBSIZE", ":2");
+    expect("HEXISTS #hash f", ":0");
+    expect("DBSIZE", ":1");
+  }
+
   /** The transaction, the SORT and the GET use three different slots of group 1. */
   @Test
   void aSortDoesNotWaitForTheLocksOfOtherSlots() {

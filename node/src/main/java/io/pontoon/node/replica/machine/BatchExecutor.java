@@ -671,12 +671,16 @@ final class BatchExecutor {
     readSeed = mix(readSeed + now);
     // The keys of an open transaction no longer have their committed values.
     boolean waits = locks || transactions.open() != null;
+    keyspace.expiry().beginLazyExpiry();
     run(batch, READ_REPLIES_ENOUGH, now, readSeed, false, waits);
+    keyspace.expiry().endLazyExpiry();
     end();
+    // With lazy expiry the reads go through the log, so that their replies follow the removal.
+    boolean awaitsSweep = keyspace.expiry().hasMetDueKeys() && now > state.stamp;
     // A key looked expired by this machine's clock, though no entry of the log is that late yet: a
     // later leader with a slower clock could still show it. So the log's time must pass the expiry
     // before any reply is sent.
-    if (keyspace.expiry().expirySeen() >= state.stamp) {
+    if (keyspace.expiry().expirySeen() >= state.stamp || awaitsSweep) {
       events.readers().clear();
       events.misses().clear();
       return false;

@@ -419,7 +419,7 @@ public final class KeyspaceStateMachine implements StateMachine {
 
   @Override
   public boolean isUrgent() {
-    return evictor.isUrgent();
+    return evictor.isUrgent() || keyspace.expiry().hasMetDueKeys();
   }
 
   @Override

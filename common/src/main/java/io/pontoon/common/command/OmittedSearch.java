@@ -13,8 +13,7 @@ final class OmittedSearch {
   static @Nullable String feature(String name) {
     return switch (name.toUpperCase(Locale.ROOT)) {
       case "FT.SYNADD" -> "numbered synonym groups of RediSearch 1; use FT.SYNUPDATE";
-      case "FT.ADD", "FT.SAFEADD", "FT.DEL", "FT.GET", "FT.MGET" ->
-          "document commands of RediSearch 1; use HSET, DEL and HGETALL";
+      case "FT.ADD", "FT.SAFEADD" -> "document insertion of RediSearch 1; use HSET";
       default -> null;
     };
   }

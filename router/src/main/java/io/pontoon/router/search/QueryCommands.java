@@ -39,7 +39,7 @@ final class QueryCommands {
           query.countUse();
           then.accept(query, out);
         };
-    Consumer<SearchRequest> run = complete -> new Search(call, index, complete, answer).nextRound();
+    Consumer<SearchRequest> run = complete -> run(call, index, complete, call.writer(), answer);
     if (request.query().needsTopScore()) {
       query.withStatistics(
           statistics ->
@@ -50,17 +50,34 @@ final class QueryCommands {
     }
   }
 
+  /** Writes the reply to a complete request, and passes the writer on. */
+  static void run(
+      SearchCall call,
+      KnownIndex index,
+      SearchRequest request,
+      RespWriter out,
+      Consumer<RespWriter> then) {
+    new Search(call, index, request, out, then).nextRound();
+  }
+
   /** The rounds of one FT.SEARCH. They begin again if rows of the page have changed meanwhile. */
   private static final class Search {
 
     private final SearchCall call;
     private final KnownIndex index;
     private final SearchRequest request;
+    private final RespWriter out;
     private final Consumer<RespWriter> then;
     private final boolean skipsStatistics;
     private SearchRounds rounds;
 
-    Search(SearchCall call, KnownIndex index, SearchRequest request, Consumer<RespWriter> then) {
+    Search(
+        SearchCall call,
+        KnownIndex index,
+        SearchRequest request,
+        RespWriter out,
+        Consumer<RespWriter> then) {
+      this.out = out;
       this.then = then;
       // RESP3 warns of a pattern that was cut, which only the statistics show.
       this.skipsStatistics =
@@ -85,7 +102,6 @@ final class QueryCommands {
         rounds.loadAtOnce();
         nextRound();
       } else {
-        RespWriter out = call.writer();
         rounds.warn(call::withTimeoutWarning);
         call.inSlices(() -> rounds.reply(out), () -> then.accept(out));
       }

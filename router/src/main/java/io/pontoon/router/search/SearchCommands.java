@@ -38,6 +38,9 @@ public final class SearchCommands {
     bind("ft._list", IndexCommands::list);
     bind("ft.info", InfoCommand::run);
     bind("ft.search", QueryCommands::search);
+    bind("ft.get", DocumentCommands::get);
+    bind("ft.mget", DocumentCommands::getMany);
+    bind("ft.del", DocumentCommands::delete);
     bind("ft.aggregate", AggregateCommand::run);
     bind("ft.profile", ProfileCommand::run);
     bind("ft.cursor", CursorCommand::run);

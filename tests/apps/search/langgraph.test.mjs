@@ -5,6 +5,7 @@ import { Annotation, Command, END, interrupt, START, StateGraph } from "@langcha
 import { RedisSaver } from "@langchain/langgraph-checkpoint-redis";
 import { ShallowRedisSaver } from "@langchain/langgraph-checkpoint-redis/shallow";
 import { RedisStore } from "@langchain/langgraph-checkpoint-redis/store";
+import { createClient } from "redis";
 
 const url = process.env.REDIS_URL;
 
@@ -79,4 +80,13 @@ test("the store reads its own writes, pages, and finds the nearest items", async
   assert.deepEqual(keys(await store.search(["memories"], { query: "20.2", limit: 2 })), ["item-19", "item-22"]);
   const statistics = await store.getStatistics();
   assert.deepEqual([statistics.totalDocuments, statistics.vectorDocuments], [59, 59]);
+});
+
+test("a store without its index is empty", async (t) => {
+  const client = await createClient({ url }).connect();
+  t.after(() => client.close());
+  await client.sendCommand(["FT._DROPINDEXIFX", "store"]);
+  const store = new RedisStore(client);
+  assert.equal(await store.get(["memories"], "item-1"), null);
+  assert.deepEqual(await store.search(["memories"]), []);
 });

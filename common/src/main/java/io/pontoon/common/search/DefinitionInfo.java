@@ -60,7 +60,7 @@ public final class DefinitionInfo {
 
   private static boolean isListed(Option option, IndexDefinition definition) {
     return switch (option) {
-      case SKIPINITIALSCAN, _STRICT_ARRAYS -> false;
+      case SKIPINITIALSCAN, _ALTERED_WITHOUT_SCAN, _STRICT_ARRAYS -> false;
       case NOHL -> definition.has(option) || definition.has(Option.NOOFFSETS);
       case MAXTEXTFIELDS -> definition.isWide();
       default -> definition.has(option);

@@ -23,6 +23,8 @@ public final class IndexDefinition {
   private static final int STRICT_TEXT_FIELDS_MAX = 128;
   private static final int STEMMED_MIN = SearchSetting.MINSTEMLEN.number(Map.of());
   private static final int SOUNDED_MIN = SearchSetting.MIN_PHONETIC_TERM_LEN.number(Map.of());
+  private static final List<Option> SCAN_OPTIONS =
+      List.of(Option.SKIPINITIALSCAN, Option._ALTERED_WITHOUT_SCAN);
   private static final Set<String> DEFAULT_STOP_WORDS =
       Set.of(
           ("a an and are as at be but by for if in into is it no not of on or such that the their"
@@ -37,6 +39,8 @@ public final class IndexDefinition {
     NOHL,
     MAXTEXTFIELDS,
     SKIPINITIALSCAN,
+    /** Each FT.ALTER had SKIPINITIALSCAN too, so the skipped keys stay out of the index. */
+    _ALTERED_WITHOUT_SCAN,
     /** As in Redis, a JSON field with several values may have no boolean or array among them. */
     _STRICT_ARRAYS
   }
@@ -141,6 +145,7 @@ public final class IndexDefinition {
   public boolean fitsVersion8() {
     return idleSeconds == 0
         && !has(Option._STRICT_ARRAYS)
+        && !has(Option._ALTERED_WITHOUT_SCAN)
         && language.hasStemmer()
         && fields.stream()
             .allMatch(
@@ -155,7 +160,7 @@ public final class IndexDefinition {
   /** Applies the arguments of FT.ALTER that follow the index's name. */
   public IndexDefinition alter(List<String> arguments, boolean isStrict) {
     Words words = new Words(arguments);
-    words.accept("SKIPINITIALSCAN");
+    boolean skipsScan = words.accept("SKIPINITIALSCAN") && has(Option.SKIPINITIALSCAN);
     if (!words.accept("SCHEMA")) {
       throw new SearchException("ALTER must be followed by SCHEMA");
     }
@@ -173,7 +178,24 @@ public final class IndexDefinition {
           altered.isWide() && !isWide() && !has(Option.NOFIELDS),
           "Cannot add more fields. Declare index with wide fields (MAXTEXTFIELDS)");
     }
+    if (isStrict && skipsScan) {
+      altered.options.add(Option._ALTERED_WITHOUT_SCAN);
+    } else if (isStrict || has(Option._ALTERED_WITHOUT_SCAN)) {
+      altered.options.removeAll(SCAN_OPTIONS);
+    }
     return altered;
+  }
+
+  /** Whether this is an earlier definition with more fields. */
+  public boolean extendsSchemaOf(IndexDefinition earlier) {
+    int count = earlier.fields.size();
+    if (fields.size() <= count) {
+      return false;
+    }
+    IndexDefinition cut = parse(words(name, prefixes, fields.subList(0, count)));
+    cut.options.removeAll(SCAN_OPTIONS);
+    SCAN_OPTIONS.stream().filter(earlier::has).forEach(cut.options::add);
+    return cut.equals(earlier);
   }
 
   /** The same index under another name and over other prefixes. */

@@ -232,14 +232,19 @@ public final class SearchCall {
     return index(catalog, name, name + NO_SUCH_INDEX);
   }
 
-  /** The same for the commands that return rows, for which Redis 8 has other words. */
+  /**
+   * The same for the commands that return rows. Libraries look for the words of Redis 7 or of Redis
+   * 8, so the error has both.
+   */
   KnownIndex searchedIndex(String name) {
-    return context.announcesRedis8() ? index(catalog, name, "No such index " + name) : index(name);
+    String start = context.announcesRedis8() ? "No such index " : "";
+    return index(catalog, name, start + name + NO_SUCH_INDEX);
   }
 
-  /** The index that a command describes. */
+  /** The same for the commands that describe an index. */
   KnownIndex describedIndex(String name) {
-    return index(catalog, name, context.announcesRedis8() ? name + NO_SUCH_INDEX : UNKNOWN_INDEX);
+    String end = context.announcesRedis8() ? " " + name + NO_SUCH_INDEX : "";
+    return index(catalog, name, UNKNOWN_INDEX + end);
   }
 
   KnownIndex index(SearchCatalog in, String name, String missing) {

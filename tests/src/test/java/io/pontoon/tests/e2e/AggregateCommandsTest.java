@@ -83,7 +83,7 @@ class AggregateCommandsTest {
     assertEquals(DOCUMENTS + 1, ask("FT.AGGREGATE items * LOAD *").parts().size());
     assertTrue(
         printed("FT.AGGREGATE items * LOAD 1 @kind APPLY @kind+1").startsWith("Could not convert"));
-    assertEquals("No such index other", printed("FT.AGGREGATE other *"));
+    assertEquals("No such index other: no such index", printed("FT.AGGREGATE other *"));
   }
 
   @Test

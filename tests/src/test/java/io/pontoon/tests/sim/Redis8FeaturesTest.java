@@ -48,8 +48,8 @@ final class Redis8FeaturesTest extends Scenario {
     check("CONFIG SET redis-version 8.8.0", "+OK");
     checkAnnounces("8.8.0", 80800);
     checkHas("XINFO STREAM s FULL", "$nacked-count, :0");
-    check("FT.INFO i", "-i: no such index");
-    check("FT.SEARCH i *", "-No such index i");
+    check("FT.INFO i", "-Unknown Index name i: no such index");
+    check("FT.SEARCH i *", "-No such index i: no such index");
     check("FT.EXPLAIN i *", "-i: no such index");
     checkHas("FT.CONFIG GET ON_TIMEOUT", "return");
   }

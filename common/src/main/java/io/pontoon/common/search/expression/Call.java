@@ -23,7 +23,7 @@ record Call(String function, List<Value> arguments, Row row) {
     if (get(i) instanceof Value.Text(String text)) {
       return text;
     }
-    throw invalid(i, "a string");
+    throw invalid(i, "VALIDATE_ARG__STRING(v, 0) was false. Expected a string");
   }
 
   String textOr(int i, String absent) {
@@ -35,7 +35,7 @@ record Call(String function, List<Value> arguments, Row row) {
     if (get(i) instanceof Value.Numeric(double number)) {
       return (int) number;
     }
-    throw invalid(i, "a number");
+    throw invalid(i, "VALIDATE_ARG__TYPE(v, RSValueType_Number) was false. Expected a number");
   }
 
   /** Argument {@code i} converted to a number, or NaN. */
@@ -43,7 +43,7 @@ record Call(String function, List<Value> arguments, Row row) {
     return Values.number(get(i)).orElse(Double.NaN);
   }
 
-  private SearchException invalid(int i, String expected) {
+  private SearchException invalid(int i, String cause) {
     // Redis's errors name types by these numbers.
     int type =
         switch (get(i)) {
@@ -59,7 +59,7 @@ record Call(String function, List<Value> arguments, Row row) {
             + i
             + " in function '"
             + function
-            + "'. Expected "
-            + expected);
+            + "'. "
+            + cause);
   }
 }

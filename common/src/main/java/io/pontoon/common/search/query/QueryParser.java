@@ -276,7 +276,8 @@ final class QueryParser {
     for (int i = 0; i < distance; i++) {
       lexer.expect("%");
     }
-    return operands.pattern(null, new TermPattern(TermPattern.Kind.FUZZY, word, distance));
+    return operands.pattern(
+        null, new TermPattern(TermPattern.Kind.FUZZY, word, distance, operands.isStrict));
   }
 
   private @Nullable Clause field() {

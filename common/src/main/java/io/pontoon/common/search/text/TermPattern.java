@@ -1,6 +1,7 @@
 package io.pontoon.common.search.text;
 
 import io.pontoon.common.search.ByteStrings;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -9,9 +10,10 @@ import org.jspecify.annotations.NullMarked;
  * @param text for a wildcard it has {@code *}, {@code ?} and backslash escapes; otherwise it is
  *     literal
  * @param distance the most edits of a fuzzy term
+ * @param forgivesEnd whether a fuzzy term may have one more edit in its last character, as in Redis
  */
 @NullMarked
-public record TermPattern(Kind kind, String text, int distance) {
+public record TermPattern(Kind kind, String text, int distance, boolean forgivesEnd) {
   /** The longest text of a pattern, which bounds the time of one comparison. */
   public static final int LENGTH_MAX = 1024;
 
@@ -25,6 +27,10 @@ public record TermPattern(Kind kind, String text, int distance) {
     INFIX,
     WILDCARD,
     FUZZY
+  }
+
+  public TermPattern(Kind kind, String text, int distance) {
+    this(kind, text, distance, false);
   }
 
   /** Redis ignores shorter prefixes and suffixes, because they match too much. */
@@ -58,7 +64,7 @@ public record TermPattern(Kind kind, String text, int distance) {
       case WILDCARD ->
           term.length() <= SCANNED_TERM_MAX
               && matchesGlob(ByteStrings.decode(text), ByteStrings.decode(term));
-      case FUZZY -> isNear(ByteStrings.decode(text), ByteStrings.decode(term));
+      case FUZZY -> matchesFuzzy(ByteStrings.decode(text), ByteStrings.decode(term));
     };
   }
 
@@ -90,6 +96,16 @@ public record TermPattern(Kind kind, String text, int distance) {
       g++;
     }
     return g == glob.length();
+  }
+
+  /** The last character is free only if the term is still near to a prefix of the word. */
+  private boolean matchesFuzzy(String word, String term) {
+    return isNear(word, term)
+        || (forgivesEnd
+            && !term.isEmpty()
+            && isNear(word, term.substring(0, term.length() - 1))
+            && IntStream.range(Math.max(0, term.length() - distance), word.length())
+                .anyMatch(end -> isNear(word.substring(0, end), term)));
   }
 
   /** Computes the Levenshtein distance row by row, until it must exceed the limit. */

@@ -132,7 +132,10 @@ class ExpressionTest {
     fails("", "Syntax error at offset 0");
     fails("nothing(1)", "Unknown function name 'nothing'");
     fails("substr('a')", "Function 'substr' expects 3 arguments, but got 1");
-    fails("strlen(1)", "Invalid type (1) for argument 0 in function 'strlen'");
+    fails(
+        "strlen(1)",
+        "Invalid type (1) for argument 0 in function 'strlen'. VALIDATE_ARG__STRING(v, 0) was"
+            + " false.");
     fails("format('%d', 1)", "Unknown format specifier");
     fails("format('%s')", "Not enough arguments");
     fails("@missing + 1", "Could not find the value");

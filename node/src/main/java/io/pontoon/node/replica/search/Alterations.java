@@ -24,13 +24,23 @@ final class Alterations {
 
   /** Whether a definition is an earlier one with more fields. */
   static boolean extendsSchema(IndexEntry later, IndexEntry earlier) {
-    int length = earlier.words().size();
     return later.keyspace().equals(earlier.keyspace())
-        && later.words().size() > length
-        && later.words().subList(0, length).equals(earlier.words())
+        && later.name().equals(earlier.name())
         && IndexDefinition.parse(later.words())
-            .fields()
-            .containsAll(IndexDefinition.parse(earlier.words()).fields());
+            .extendsSchemaOf(IndexDefinition.parse(earlier.words()));
+  }
+
+  /** Whether a backfill leaves out a key, because FT.CREATE and FT.ALTER have both skipped it. */
+  static boolean skips(Feed feed, String key, int slot) {
+    Feed old = feed.predecessor;
+    return old != null
+        && feed.index().definition().has(IndexDefinition.Option._ALTERED_WITHOUT_SCAN)
+        && !old.index().hasFailed()
+        && !old.isScanning()
+        && !old.awaitsTransaction()
+        && !feed.owner().isIndexing(slot)
+        && !old.dirty().contains(key)
+        && !old.contains(key);
   }
 
   /** The feed itself, or its predecessor; {@code args} are those of the query's first step. */

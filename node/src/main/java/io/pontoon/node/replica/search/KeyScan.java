@@ -81,7 +81,9 @@ final class KeyScan {
             || !slice.take(Slice.KEY)) {
           return false;
         }
-        next.feed.read(next.key, false);
+        if (!Alterations.skips(next.feed, next.key, slot)) {
+          next.feed.read(next.key, false);
+        }
       }
       found.remove();
     }

@@ -18,7 +18,7 @@ final class SearchCommandsTest extends SearchScenario {
   void everyRouterSeesEachChangeOfTheDefinitions() {
     start(1);
     write(0, 20);
-    check(COUNT, "-No such index idx");
+    check(COUNT, "-No such index idx: no such index");
     assertEquals("+OK", reply(ask(router(1), CREATE, null)));
     check(CREATE, "-Index already exists");
     checkCount(20);
@@ -36,8 +36,8 @@ final class SearchCommandsTest extends SearchScenario {
     assertTrue(
         call("FT.INFO other").matches(".*num_docs, :20,.*indexing, :0,.*"), call("FT.INFO other"));
     assertEquals("+OK", reply(ask(router(1), "FT.DROPINDEX idx", null)));
-    check(COUNT, "-No such index idx");
-    check("FT.INFO other", "-other: no such index");
+    check(COUNT, "-No such index idx: no such index");
+    check("FT.INFO other", "-Unknown Index name other: no such index");
     check("FT.ALIASDEL other", "-Alias does not exist");
     check("DBSIZE", ":20");
     await("freed indexes", () -> indexBytes(1).equals(List.of(0L, 0L, 0L)));
@@ -46,7 +46,7 @@ final class SearchCommandsTest extends SearchScenario {
         "[[+DEFAULT_DIALECT, $2]]");
     checkStart("FT.CREATE bad ON JSON SCHEMA $[ AS a TAG", "-");
     check("FT._LIST", "[]");
-    checkStart("FT.GET a b", "-ERR unknown command 'FT.GET': Pontoon's search has no document");
+    checkStart("FT.ADD a b", "-ERR unknown command 'FT.ADD': Pontoon's search has no document");
   }
 
   /** node-redis 4 reads FT.INFO by position, and fails on a reply with fewer than 24 entries. */
@@ -63,8 +63,8 @@ final class SearchCommandsTest extends SearchScenario {
             + " total_indexing_time indexing percent_indexed number_of_uses cleaning gc_stats"
             + " cursor_stats stopwords_list";
     String value = ", ([^,\\[]+|\\[[^\\]]*\\]+), \\+";
-    String info = call("FT.INFO idx");
-    assertTrue(info.matches(".*" + names.replace(" ", value) + ".*aliases, \\[\\]\\]"), info);
+    String info = call("FT.ALIASADD a idx; FT.INFO idx");
+    assertTrue(info.matches(".*" + names.replace(" ", value) + ".*aliases, \\[.a\\]\\]"), info);
   }
 
   @Test
@@ -101,7 +101,7 @@ final class SearchCommandsTest extends SearchScenario {
     checkCount(1);
     check("HSET d:2 n 2; SELECT 1; FLUSHDB", "+OK");
     checkCount(2);
-    check("FLUSHDB; " + COUNT, "-No such index idx");
+    check("FLUSHDB; " + COUNT, "-No such index idx: no such index");
     check(CREATE + "; FLUSHDB; FT._LIST", "[]");
     check(CREATE + "; HSET d:1 n 1; FLUSHALL; FT._LIST", "[]");
     await("freed indexes", () -> indexBytes(2).equals(List.of(0L, 0L, 0L)));
@@ -137,7 +137,9 @@ final class SearchCommandsTest extends SearchScenario {
     check(
         "MULTI; FT.CREATE new SCHEMA n NUMERIC; HSET a n 1; FT.SEARCH new * LIMIT 0 0; EXEC",
         "[+OK, :1, [:2]]");
-    check("MULTI; FT.DROPINDEX new DD; FT.INFO new; EXEC", "[+OK, -new: no such index]");
+    check(
+        "MULTI; FT.DROPINDEX new DD; FT.INFO new; EXEC",
+        "[+OK, -Unknown Index name new: no such index]");
     checkCount(0);
     for (String level : List.of("QUORUM", "ALL", "SESSION")) {
       check("HSET " + one + " n 1; CONSISTENCY " + level + " " + COUNT, "[:1]");
@@ -159,7 +161,7 @@ final class SearchCommandsTest extends SearchScenario {
     checkStart("AUTH reader x; FT.DROPINDEX idx DD", "-NOPERM");
     checkStart("AUTH other x; " + COUNT, "-NOPERM");
     checkStart("AUTH other x; FT.CREATE all SCHEMA n NUMERIC", "-NOPERM");
-    check("AUTH tenant x; " + COUNT, "-No such index idx");
+    check("AUTH tenant x; " + COUNT, "-No such index idx: no such index");
     check(
         "AUTH tenant x; FT.CREATE idx SCHEMA n NUMERIC; HSET d:9 n 9; FT.SEARCH idx *",
         "[:1, $d:9, [$n, $9]]");

@@ -5,7 +5,6 @@ import io.pontoon.common.resp.DoubleText;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.common.ring.Slots;
 import io.pontoon.common.search.DefinitionInfo;
-import io.pontoon.common.search.FieldType;
 import io.pontoon.common.search.NestedReply;
 import io.pontoon.common.search.catalog.PartialInfo;
 import io.pontoon.common.search.catalog.QueryKind;
@@ -17,7 +16,7 @@ import org.jspecify.annotations.NullMarked;
 /** FT.INFO: an index's definition, and its figures summed over the groups. */
 @NullMarked
 final class InfoCommand {
-  private static final int OWN_PAIRS = 9;
+  private static final int OWN_PAIRS = 11;
 
   private static final List<String> COLLECTOR_FIGURES =
       List.of(
@@ -97,14 +96,7 @@ final class InfoCommand {
 
   private void reply(SearchCall call, KnownIndex index, boolean isIndexing) {
     RespWriter out = call.writer();
-    // Redis lacks these two entries, so as Redis 8 the reply has them only where they apply.
-    boolean showsVectors =
-        !call.isStrict()
-            || index.definition().fields().stream()
-                .anyMatch(field -> field.type() == FieldType.VECTOR);
-    boolean showsAliases = !call.isStrict() || !index.entry().aliases().isEmpty();
-    int extras = (showsVectors ? 1 : 0) + (showsAliases ? 1 : 0);
-    out.map(DefinitionInfo.pairs(index.definition()) + IndexFigures.PAIRS + OWN_PAIRS + extras);
+    out.map(DefinitionInfo.pairs(index.definition()) + IndexFigures.PAIRS + OWN_PAIRS);
     DefinitionInfo.writeHead(index.definition(), out);
     new IndexFigures(
             documents,
@@ -134,15 +126,11 @@ final class InfoCommand {
     NestedReply.write(uses.byDialect(), out);
     figures.writeErrors(out);
     figures.details().writeFields(index.definition(), out);
-    if (showsVectors) {
-      out.simple("pending_vectors");
-      out.integer(pendingVectors);
-    }
-    if (showsAliases) {
-      out.simple("aliases");
-      out.array(index.entry().aliases().size());
-      index.entry().aliases().forEach(out::bulk);
-    }
+    out.simple("pending_vectors");
+    out.integer(pendingVectors);
+    out.simple("aliases");
+    out.array(index.entry().aliases().size());
+    index.entry().aliases().forEach(out::bulk);
     call.reply(out);
   }
 

@@ -111,16 +111,15 @@ final class AnnouncedVersionTest extends SearchScenario {
   }
 
   @Test
-  void fuzzyTermsAndInfoFollowTheVersion() {
+  void fuzzyTermsFollowTheVersionAndInfoKeepsItsEntries() {
     start(6);
     call(CREATE);
     write(0, 100);
     check("FT.SEARCH idx %ratf% LIMIT 0 0", "[:100]");
     check("FT.SEARCH idx %arft%|%ra% LIMIT 0 0", "[:0]");
-    assertFalse(call("FT.INFO idx").matches(".*(aliases|pending_vectors).*"));
+    checkHas("FT.INFO idx", "+pending_vectors, :0, +aliases, []");
     check("CONFIG SET redis-version 7.4.0", "+OK");
     check("FT.SEARCH idx %ratf% LIMIT 0 0", "[:0]");
-    checkHas("FT.INFO idx", "+pending_vectors, :0, +aliases, []");
   }
 
   @Test

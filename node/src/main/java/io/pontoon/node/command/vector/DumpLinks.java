@@ -18,7 +18,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class DumpLinks implements AutoCloseable {
   /** The most links that an insertion adds. */
-  private static final int NEW_LINKS = 10;
+  private static final int NEW_LINKS = 14;
 
   /** Bounds the time for which DUMP keeps its lane. Further elements only form a chain. */
   private static final int INSERTED_MAX = 100_000;

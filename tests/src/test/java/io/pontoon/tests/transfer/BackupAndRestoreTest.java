@@ -124,10 +124,10 @@ final class BackupAndRestoreTest {
       source.ask("TS.MADD raw 5 1 raw 15 2 raw 16 4".split(" "));
       assertEnds(
           0,
-          "2 keys",
+          "2 TSDB-TYPE",
           cluster.pontoon(
               "import",
-              "redis://127.0.0.1:" + other.port(),
+              "--from=127.0.0.1:" + other.port(),
               "--scan",
               "--until-caught-up",
               "--server=127.0.0.1:" + cluster.port()));

@@ -188,16 +188,17 @@ public final class KeyReader implements AutoCloseable {
 
   /** Null if the node has failed and is no longer a master. */
   private @Nullable Reply call(HostPort place, int database, String... command) {
-    for (Timer down = new Timer(); ; Timer.pause(RETRY_MILLIS)) {
+    Timer down = new Timer();
+    for (int round = 0; ; round++, Timer.pause(RETRY_MILLIS)) {
       try {
         Reply reply = connection(place, database).call(command);
         if (!isTemporary(reply)) {
           return reply;
         }
-        giveUpAfter(down, place + " answers " + command[0] + " with: " + reply.utf8());
+        giveUpAfter(down, round, place + " answers " + command[0] + " with: " + reply.utf8());
       } catch (ServerException e) {
         drop(place);
-        giveUpAfter(down, ErrorText.of(e));
+        giveUpAfter(down, round, ErrorText.of(e));
       }
       refreshNodes();
       if (source.nodes().masters().stream().noneMatch(master -> master.place().equals(place))) {
@@ -277,7 +278,7 @@ public final class KeyReader implements AutoCloseable {
       IntStream.range(from, from + count).forEach(batch.open::add);
       Timer stuck = new Timer();
       for (int round = 0; !batch.send(); round++) {
-        giveUpAfter(stuck, batch.trouble);
+        giveUpAfter(stuck, round, batch.trouble);
         Timer.pause(round < 2 ? 0 : RETRY_MILLIS);
       }
       if (dumps) {
@@ -409,8 +410,11 @@ public final class KeyReader implements AutoCloseable {
             .formatted(place, command, reply.utf8().strip()));
   }
 
-  private void giveUpAfter(Timer stuck, String why) {
-    if (stuck.millis() > patienceMillis) {
+  /** The time for retries begins at the first failure, which may itself be a long timeout. */
+  private void giveUpAfter(Timer stuck, int round, String why) {
+    if (round == 0) {
+      stuck.reset();
+    } else if (stuck.millis() > patienceMillis) {
       throw new SourceException(why + "; check that server, or raise --retry-seconds");
     }
   }

@@ -186,6 +186,9 @@ public final class BlockingCommands {
         replies.add(withId(id, Blocked.AGAIN));
       } else if (command.reply() != null && command.from().id() != loop) {
         replies.add(withId(id, command.reply())); // it has waited for a lock
+      } else {
+        // A command that waits for a lock belongs to its session, whose connection may be new too.
+        x.blocked.hear(command.from().id());
       }
     }
     x.reply.array(replies.size());

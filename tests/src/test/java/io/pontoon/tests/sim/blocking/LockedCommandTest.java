@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pontoon.common.config.NodeConfig;
 import io.pontoon.tests.sim.Scenario;
+import io.pontoon.tests.sim.SimProcess;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -62,5 +63,20 @@ final class LockedCommandTest extends Scenario {
     unlock();
     assertEquals(":4", reply.get());
     check("GET " + key, "$old+");
+  }
+
+  @Test
+  void itsReplyTakesTheRoutersNewConnection() {
+    Supplier<String> reply = waitingWrite();
+    separate(router(2), leader(1));
+    world.network().heal();
+    separate(leader(1), leader(2));
+    pass(SECOND);
+    assertNull(reply.get());
+    world.network().heal();
+
+    router(1).die(SimProcess.End.KILLED);
+    pass(2 * SECOND);
+    assertEquals(":4", reply.get());
   }
 }

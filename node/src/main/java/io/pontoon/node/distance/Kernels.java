@@ -26,4 +26,9 @@ interface Kernels {
 
   /** The sum is exact for up to 32,768 elements. */
   int bytes(long a, long b, int bytes, boolean squares, boolean signed);
+
+  /** The case of {@link #bytes} that vector sets use by default. */
+  default int signedProducts(long a, long b, int bytes) {
+    return bytes(a, b, bytes, false, true);
+  }
 }

@@ -5,6 +5,7 @@ import java.nio.ByteOrder;
 import jdk.incubator.vector.DoubleVector;
 import jdk.incubator.vector.FloatVector;
 import jdk.incubator.vector.IntVector;
+import jdk.incubator.vector.ShortVector;
 import jdk.incubator.vector.VectorOperators;
 import jdk.incubator.vector.VectorShape;
 import jdk.incubator.vector.VectorSpecies;
@@ -25,6 +26,7 @@ final class SimdKernels implements Kernels {
   private static final VectorSpecies<Float> FLOATS = VectorSpecies.of(float.class, SHAPE);
   private static final VectorSpecies<Double> DOUBLES = VectorSpecies.of(double.class, SHAPE);
   private static final VectorSpecies<Integer> INTS = VectorSpecies.of(int.class, SHAPE);
+  private static final VectorSpecies<Short> SHORTS = VectorSpecies.of(short.class, SHAPE);
   private static final int WIDTH = SHAPE.vectorBitSize() / Byte.SIZE;
   private static final ByteOrder ORDER = ByteOrder.nativeOrder();
 
@@ -150,5 +152,25 @@ final class SimdKernels implements Kernels {
       }
     }
     return sum.reduceLanes(VectorOperators.ADD);
+  }
+
+  /** The sum of two products lies between -32,512 and 32,768, so its negation fits a short. */
+  @Override
+  public int signedProducts(long a, long b, int bytes) {
+    MemorySegment first = Sums.ALL.asSlice(a, bytes);
+    MemorySegment second = Sums.ALL.asSlice(b, bytes);
+    IntVector sum = IntVector.zero(INTS);
+    for (long at = 0; at < bytes; at += WIDTH) {
+      ShortVector x = ShortVector.fromMemorySegment(SHORTS, first, at, ORDER);
+      ShortVector y = ShortVector.fromMemorySegment(SHORTS, second, at, ORDER);
+      ShortVector odd =
+          x.lanewise(VectorOperators.ASHR, 8).mul(y.lanewise(VectorOperators.ASHR, 8));
+      x = x.lanewise(VectorOperators.LSHL, 8).lanewise(VectorOperators.ASHR, 8);
+      y = y.lanewise(VectorOperators.LSHL, 8).lanewise(VectorOperators.ASHR, 8);
+      IntVector pairs = odd.add(x.mul(y)).neg().reinterpretAsInts();
+      IntVector low = pairs.lanewise(VectorOperators.LSHL, 16).lanewise(VectorOperators.ASHR, 16);
+      sum = sum.add(low.add(pairs.lanewise(VectorOperators.ASHR, 16)));
+    }
+    return -sum.reduceLanes(VectorOperators.ADD);
   }
 }

@@ -24,7 +24,7 @@ final class SimdWarmUp {
   private static final Logger LOG = LoggerFactory.getLogger(SimdWarmUp.class);
   private static final String MODULE = "jdk.incubator.vector";
   private static final int BYTES = 16 * Kernels.BLOCK;
-  private static final int KERNELS = 5;
+  private static final int KERNELS = 6;
   private static final int CALLS = 512;
   private static final int ROUNDS = 600;
   private static final long PAUSE_NANOS = 10_000_000;
@@ -104,6 +104,7 @@ final class SimdWarmUp {
         case 1 -> kernels.doubles(zeros, zeros, bytes, squares, doubles);
         case 2 -> kernels.splitProducts(zeros, zeros, bytes, floats);
         case 3 -> kernels.coarseSquares(zeros, zeros, bytes, floats);
+        case 4 -> kernels.signedProducts(zeros, zeros, bytes);
         default -> kernels.bytes(zeros, zeros, bytes, squares, call % 4 < 2);
       }
     }

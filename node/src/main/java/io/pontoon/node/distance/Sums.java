@@ -85,7 +85,14 @@ public final class Sums {
   /** As {@link #floats}, for 8-bit integers. */
   public int bytes(long a, long b, int count, boolean squares, boolean signed) {
     int whole = count & -Kernels.BLOCK;
-    int sum = whole == 0 ? 0 : kernels(whole).bytes(a, b, whole, squares, signed);
+    int sum = 0;
+    if (whole > 0) {
+      Kernels best = kernels(whole);
+      sum =
+          signed && !squares
+              ? best.signedProducts(a, b, whole)
+              : best.bytes(a, b, whole, squares, signed);
+    }
     return sum + scalar.bytes(a + whole, b + whole, count - whole, squares, signed);
   }
 

@@ -42,6 +42,25 @@ class KernelsTest {
   }
 
   @Test
+  void signedProductsAreExactForExtremeBytes() throws ReflectiveOperationException {
+    Kernels simd = SimdWarmUp.load();
+    Random random = new Random(3);
+    byte[] values = new byte[8192];
+    random.nextBytes(values);
+    for (int i = 0; i < values.length; i++) {
+      if (random.nextInt(4) > 0) {
+        values[i] = values[i] < 0 ? Byte.MIN_VALUE : Byte.MAX_VALUE;
+      }
+    }
+    try (Arena arena = Arena.ofConfined()) {
+      long a = arena.allocateFrom(ValueLayout.JAVA_BYTE, values).address();
+      assertEquals(
+          new ScalarKernels().signedProducts(a, a + 4095, 4096),
+          simd.signedProducts(a, a + 4095, 4096));
+    }
+  }
+
+  @Test
   void splitFloatsKeepTheExactProductAndApproximateTheDistance()
       throws ReflectiveOperationException {
     Kernels simd = SimdWarmUp.load();

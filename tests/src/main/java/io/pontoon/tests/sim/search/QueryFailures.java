@@ -42,9 +42,13 @@ final class QueryFailures {
     world.after(PERIOD, this::watchMajorities);
   }
 
-  private void watchMajorities() {
+  private boolean lacksMajority() {
     ClusterMap map = world.newestMap();
-    if (map == null || !map.groups().stream().allMatch(group -> hasMajority(group.id()))) {
+    return map == null || !map.groups().stream().allMatch(group -> hasMajority(group.id()));
+  }
+
+  private void watchMajorities() {
+    if (lacksMajority()) {
       majorityLostAt = world.now();
     }
     if (hasUsualDeadline) {
@@ -80,6 +84,7 @@ final class QueryFailures {
     boolean hasReason =
         !hasUsualDeadline
             || majorityLostAt >= since
+            || lacksMajority()
             || world.disruptions().overlapUnconfined(since, world.now());
     if (!hasReason || NOT_BUILT.matcher(error.text()).find()) {
       throw new SimFailure(

@@ -132,6 +132,10 @@ final class LaneConnection implements PeerHandler {
         from.send(Frame.of(from.alloc(), Frame.FAULT_REPLY, FaultReply.notAllowed(id)));
       }
       case Frame.IDLE -> idle = true;
+      case Frame.JOIN -> {
+        idle = true; // A node closes this connection when it has joined.
+        nodeMessageHandler.onFrame(from, kind, body);
+      }
       case Frame.STATUS_REQUEST ->
           statuses.accept(from, Frame.message(NodeStatus.Request.class, body));
       default -> nodeMessageHandler.onFrame(from, kind, body);

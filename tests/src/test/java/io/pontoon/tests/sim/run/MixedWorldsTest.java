@@ -33,7 +33,16 @@ final class MixedWorldsTest {
   /** Each change of the sources is tried in a world with options that nobody has chosen. */
   @Test
   void promisesHoldInAMixedWorld() {
-    long seed = Long.getLong("sim.seed", TestSeed.FIRST_WORLD);
+    simulate(Long.getLong("sim.seed", TestSeed.FIRST_WORLD));
+  }
+
+  /** A read at ALL meets a node that has got a vote before it closed its joining connections. */
+  @Test
+  void aNodeThatHasJustJoinedStaysReachable() {
+    simulate(4_261_077_284_000L);
+  }
+
+  private static void simulate(long seed) {
     Simulation.Outcome outcome = Simulation.run(seed, MixedSettings.draw(seed, 6 * SECONDS));
     assertFalse(outcome.failed(), "-Dsim.seed=" + seed + ": " + outcome.failure());
   }

@@ -416,9 +416,7 @@ public final class Replica {
    */
   public void shareSeed() {
     long id = slots.map() == null ? 0 : slots.map().clusterId();
-    if (id != 0 && !(leads() && (slots.isBusy() || rules.isBusy()))) {
-      machine.shareSeed(id);
-    }
+    machine.shareSeed(id, !(leads() && (slots.isBusy() || rules.isBusy())));
   }
 
   /** A leader adds the housekeeping that its state needs to its next entry. */

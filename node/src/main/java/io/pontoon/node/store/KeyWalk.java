@@ -57,14 +57,23 @@ public final class KeyWalk {
   }
 
   /**
+   * Where a client's scan continues. A position within a slot is only valid under the shared seed,
+   * so a replica without it repeats the slot.
+   */
+  public long resume(long cursor) {
+    return keyspace.hasSharedSeed() ? cursor : cursor >>> KeyIndex.HASH_BITS << KeyIndex.HASH_BITS;
+  }
+
+  /**
    * Continues from a cursor that {@link #scan} has just returned to the next multiple of {@code
-   * step}, a power of two below 2^34. In a small slot it continues to the slot's end, since only
-   * the order of slots is the same on all replicas. Returns that cursor, or 0 at the end.
+   * step}, a power of two below 2^34. In a small slot, or without the shared seed, it continues to
+   * the slot's end, since the order of slots is always the same on all replicas. Returns that
+   * cursor, or 0 at the end.
    */
   public long alignScan(long cursor, long step, EntryVisitor visitor) {
     boolean isSmall =
         keyspace.index().slotSize((int) (cursor >>> KeyIndex.HASH_BITS)) <= WHOLE_SLOT_KEYS;
-    long unit = isSmall ? 1L << KeyIndex.HASH_BITS : step;
+    long unit = isSmall || !keyspace.hasSharedSeed() ? 1L << KeyIndex.HASH_BITS : step;
     long aligned = Math.ceilDiv(cursor, unit) * unit;
     keyspace.index().walk().visitRange(cursor, aligned, visitor);
     return aligned >= KeyIndex.KEYS_END ? 0 : aligned;

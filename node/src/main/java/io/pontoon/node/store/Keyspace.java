@@ -54,6 +54,9 @@ public final class Keyspace implements AutoCloseable {
   /** Volatile because any thread may call {@link #fresh}. */
   private volatile long seed;
 
+  /** The seed that this keyspace is to adopt. Volatile like {@link #seed}. */
+  private volatile long sharedSeed;
+
   private DatabaseMap databaseMap = DatabaseMap.IDENTITY;
   private PrefixRules rules = PrefixRules.NONE;
   private CellArena arena = new CellArena();
@@ -103,6 +106,7 @@ public final class Keyspace implements AutoCloseable {
   /** {@code countsUse}: it remembers how often a key is used, and not when it was last. */
   public Keyspace(long seed, boolean countsUse) {
     this.seed = seed;
+    this.sharedSeed = seed;
     this.use = new KeyUse(this, countsUse);
     beginEmpty();
     this.expiry = new KeyExpiry(this);
@@ -110,15 +114,25 @@ public final class Keyspace implements AutoCloseable {
 
   /** An empty one that places its keys alike. */
   public Keyspace fresh() {
-    return new Keyspace(seed, use.counts());
+    Keyspace fresh = new Keyspace(seed, use.counts());
+    fresh.sharedSeed = sharedSeed;
+    return fresh;
+  }
+
+  /** Whether the keys of a slot are in their final order, which all replicas share. */
+  public boolean hasSharedSeed() {
+    return seed == sharedSeed;
   }
 
   /**
-   * Adopts another seed, unless a snapshot or digest is under way. No undo journal may be open, and
-   * the cursors of scans become invalid.
+   * Adopts the cluster's seed, unless a snapshot or digest is under way.
+   *
+   * @param next 0 while it is not known
+   * @param mayReorder false while an undo journal is open, or positions of keys are in use
    */
-  public void reseed(long next) {
-    if (next != seed && views.isIdle()) {
+  public void shareSeed(long next, boolean mayReorder) {
+    sharedSeed = next;
+    if (next != seed && next != 0 && mayReorder && views.isIdle()) {
       seed = next;
       index.reseed(next);
       writer.reseeded();

@@ -6,7 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.pontoon.common.command.wire.GroupCursor;
 import io.pontoon.node.store.Keyspace;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -53,6 +55,45 @@ class ScanPageTest {
       otherReplica.run("SET", key, "1");
     }
     assertEquals(keys, scan(store, otherReplica));
+  }
+
+  @Test
+  void aScanOfALargeSlotOutlivesTheAdoptionOfTheSharedSeed() {
+    fillLargeSlot();
+    store.keyspace.shareSeed(0, true);
+    Set<String> seen = new HashSet<>();
+    String cursor = page(store, "0", seen);
+    store.keyspace.shareSeed(2, true);
+    assertFindsTheRest(store, cursor, seen);
+  }
+
+  @Test
+  void aScanOfALargeSlotContinuesAtAReplicaThatStillHasItsOwnSeed() {
+    fillLargeSlot();
+    otherReplica.keyspace.shareSeed(1, false);
+    Set<String> seen = new HashSet<>();
+    assertFindsTheRest(otherReplica, page(store, "0", seen), seen);
+  }
+
+  private void fillLargeSlot() {
+    for (int i = 0; i < 1_000; i++) {
+      store.run("SET", "{tag}" + i, "1");
+      otherReplica.run("SET", "{tag}" + i, "1");
+    }
+  }
+
+  private static void assertFindsTheRest(Store replica, String cursor, Set<String> seen) {
+    for (String next = cursor; !next.equals("0"); ) {
+      next = page(replica, next, seen);
+    }
+    assertEquals(1_000, seen.size());
+  }
+
+  /** Adds the keys of one page, and returns the next cursor. */
+  private static String page(Store replica, String cursor, Set<String> seen) {
+    List<String> words = List.of(replica.run("SCAN", cursor, "COUNT", "300").split(" "));
+    words.stream().filter(word -> word.startsWith("{")).forEach(seen::add);
+    return words.get(2);
   }
 
   @Test

@@ -33,8 +33,8 @@ final class ScanVariants {
           Variant.of(
                   "replicas order the keys of a slot differently",
                   NODE + "replica/Replica.java",
-                  "machine.shareSeed(id);",
-                  "machine.shareSeed(id + replica);",
+                  "machine.shareSeed(id,",
+                  "machine.shareSeed(id + replica,",
                   15,
                   SEEN)
               .under("hand-over", 5));

@@ -51,7 +51,7 @@ final class ScanPage implements EntryVisitor {
 
   private long walk(long cursor, int count, Step step) {
     long all = x.keyspace.databases().size(x.database());
-    long next = cursor;
+    long next = x.keyspace.walk().resume(cursor);
     while (examined < all) {
       if (examined >= count || skipped >= Math.max(count, SKIPPED_MAX)) {
         return x.keyspace.walk().alignScan(next, 1L << GroupCursor.ZERO_BITS, this);

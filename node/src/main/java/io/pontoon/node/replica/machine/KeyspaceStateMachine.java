@@ -450,10 +450,8 @@ public final class KeyspaceStateMachine implements StateMachine {
   }
 
   @Override
-  public void shareSeed(long seed) {
-    if (transactions.open() == null) {
-      keyspace.reseed(seed);
-    }
+  public void shareSeed(long seed, boolean mayReorder) {
+    keyspace.shareSeed(seed, mayReorder && transactions.open() == null);
   }
 
   @Override

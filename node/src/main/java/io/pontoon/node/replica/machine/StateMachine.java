@@ -171,9 +171,11 @@ public interface StateMachine {
 
   /**
    * Orders keys by the seed that all replicas of the cluster share, so that any of them can
-   * continue a scan. Does nothing while the order must not change; cheap if it has that seed.
+   * continue a scan. Keeps the order while it must not change; cheap if it has that seed.
+   *
+   * @param seed 0 while it is not known
    */
-  default void shareSeed(long seed) {
+  default void shareSeed(long seed, boolean mayReorder) {
     // Only data groups have keys.
   }
 

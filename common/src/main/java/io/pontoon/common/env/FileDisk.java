@@ -161,7 +161,13 @@ final class FileDisk implements Disk {
   }
 
   private record OpenFile(String name, Path path, FileChannel channel) implements DiskFile {
-    private static final int ZEROS = 1 << 20;
+    /**
+     * Linux caches a file in folios as large as the writes that created them, and each later write
+     * and sync visits every block of its folio.
+     */
+    private static final int ZEROS = 32 << 10;
+
+    private static final int ZEROS_PER_SYNC = 1 << 20;
 
     @Override
     public long size() throws IOException {
@@ -202,12 +208,15 @@ final class FileDisk implements Disk {
         return;
       }
       ByteBuffer zeros = ByteBuffer.allocateDirect((int) Math.min(ZEROS, size - at));
-      while (at < size) {
+      for (long synced = at; at < size; ) {
         zeros.clear().limit((int) Math.min(zeros.capacity(), size - at));
         int length = zeros.remaining();
         write(zeros, at);
         at += length;
-        channel.force(true); // piece by piece: others wait for the same disk meanwhile
+        if (at == size || at - synced >= ZEROS_PER_SYNC) {
+          channel.force(true); // piece by piece: others wait for the same disk meanwhile
+          synced = at;
+        }
       }
     }
 

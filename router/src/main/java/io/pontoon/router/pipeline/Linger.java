@@ -1,5 +1,6 @@
 package io.pontoon.router.pipeline;
 
+import io.pontoon.router.cluster.group.RouteTable;
 import io.pontoon.router.request.RouterLoop;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
@@ -20,6 +21,8 @@ final class Linger {
   private static final int RUN_MIN = 8;
 
   private static final int QUEUED_MAX = 128;
+
+  private static final int PACKED_GROUPS_MAX = 8;
 
   /** After a wait in vain, so many runs do not wait. */
   private static final int PAUSED_RUNS = 4;
@@ -61,12 +64,19 @@ final class Linger {
     isShared |= queuedAtStart > 0 && queued > queuedAtStart;
     paused = Math.max(0, paused - 1);
     boolean pays = queuedAtStart == run && run >= RUN_MIN && queued <= QUEUED_MAX;
-    // The entries of one node share their frames and syncs, so waiting gains nothing.
-    boolean isPacked =
-        ended.isJoint || (ended.isTransaction && loop.clusterClient().table().hasPackedLeaders());
-    expected = isShared && pays && paused == 0 && !isPacked ? queued - run / 8 : 0;
+
+    expected = isShared && pays && paused == 0 && !isCheap(ended) ? queued - run / 8 : 0;
     queuedAtStart = 0;
     runNanos = loop.now() - sentAt;
+  }
+
+  /**
+   * The entries of one node share their frames and syncs, so only many of them are worth a wait.
+   */
+  private boolean isCheap(Run ended) {
+    RouteTable routes = loop.clusterClient().table();
+    return (ended.isJoint || (ended.isTransaction && routes.hasPackedLeaders()))
+        && routes.owners().length <= PACKED_GROUPS_MAX;
   }
 
   /** Whether the next run will wait for the callers of the one that has just ended. */

@@ -15,6 +15,12 @@ public final class ReplayCost {
    */
   private static final long USUAL_NANOS_PER_BYTE = 80;
 
+  /**
+   * An entry finds the processor's caches cold, above all among many groups. A replay applies
+   * entries back to back, and does not pay that.
+   */
+  private static final long USUAL_NANOS_PER_ENTRY = 20_000;
+
   /** Fast entries offset slow ones by at most this, which absorbs pauses of the lane's thread. */
   private static final long CREDIT_NANOS = 100_000_000;
 
@@ -64,7 +70,7 @@ public final class ReplayCost {
   }
 
   public void applied(int entryBytes, long entryNanos) {
-    long excess = entryNanos - entryBytes * USUAL_NANOS_PER_BYTE;
+    long excess = entryNanos - USUAL_NANOS_PER_ENTRY - entryBytes * USUAL_NANOS_PER_BYTE;
     bytes += entryBytes;
     nanos =
         needsThreadTime()

@@ -39,6 +39,13 @@ final class ReplayCostTest {
   }
 
   @Test
+  void smallEntriesOfManyGroupsNeedNeitherSnapshotsNorSystemCalls() {
+    apply(100_000, 100, 25_000);
+    assertFalse(cost.isSlow(SMALL, 24));
+    assertFalse(cost.needsThreadTime());
+  }
+
+  @Test
   void manyReplicasShareTheAllowance() {
     apply(60, 100, MILLI);
     assertFalse(cost.isSlow(SMALL, 7));

@@ -91,6 +91,7 @@
 
     <!-- What the libraries need of the JVM stands in this file, for the tests as for ops/pontoon. -->
     <jvm.flags>@${maven.multiModuleProjectDirectory}/ops/jvm/libraries.options</jvm.flags>
+    <tests.pages/>
     <!-- What processes that tests start get besides, and the archive of their classes that the module of tests makes. -->
     <process.flags>-XX:TieredStopAtLevel=1 -XX:-UseZGC -XX:+UseSerialGC -XX:-UseCompressedOops</process.flags>
     <process.classes>${maven.multiModuleProjectDirectory}/tests/target/classes.jsa</process.classes>
@@ -261,7 +262,7 @@
           <configuration>
             <!-- The quick compiler alone: most of what runs here is over before the other one's work pays. That includes the simulations.
                  The serial collector saves a sixth of their processor time. The code cache is as large as with both compilers: each variant loads all classes anew. -->
-            <argLine>${jvm.flags} ${test.seed.flag} -ea -Xms1g -Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=${tests.jit.level} -XX:ReservedCodeCacheSize=240m -Dio.netty.leakDetection.level=paranoid</argLine>
+            <argLine>${jvm.flags} ${test.seed.flag} -ea -Xms1g -Xmx1g -XX:+UseSerialGC ${tests.pages} -XX:TieredStopAtLevel=${tests.jit.level} -XX:ReservedCodeCacheSize=240m -Dio.netty.leakDetection.level=paranoid</argLine>
             <!-- Surefire's defaults would leave out the property tests. -->
             <includes><include>**/*Test.java</include><include>**/*Properties.java</include></includes>
             <trimStackTrace>false</trimStackTrace>
@@ -393,6 +394,12 @@
   </build>
 
   <profiles>
+    <profile>
+      <!-- As ops/jvm/pages does for servers. The option exists only on Linux. -->
+      <id>huge-pages</id>
+      <activation><file><exists>/sys/kernel/mm/transparent_hugepage/enabled</exists></file></activation>
+      <properties><tests.pages>-XX:+UseTransparentHugePages -Xlog:pagesize=off</tests.pages></properties>
+    </profile>
     <profile>
       <id>own-servers</id>
       <activation><property><name>env.PONTOON_TEST_SERVERS</name></property></activation>

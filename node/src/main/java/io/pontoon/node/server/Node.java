@@ -90,6 +90,7 @@ public final class Node implements AutoCloseable {
     try {
       disk = Disk.lock(config.get(NodeConfig.DATA_DIR));
       NodeSettings.requireLargeEnough(disk);
+      FirstUse.run(config);
       return new Node(config, tls, disk, progress);
     } catch (IOException | UncheckedIOException refused) {
       closeQuietly(disk);

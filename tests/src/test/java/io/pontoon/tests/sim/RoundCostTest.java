@@ -84,9 +84,17 @@ final class RoundCostTest extends Scenario {
     assertTrue(syncs <= syncsMax * ROUNDS, cost);
   }
 
-  @Test
-  void theCommitsOfASharedConnectionShareTheEntriesOfItsNextTransaction() {
-    start(1, 6, config -> config.with(NodeConfig.RAFT_APPEND_BYTES_MAX, 1L << 20));
+  @ParameterizedTest
+  @CsvSource({"6, SPREAD", "12, AUTO"})
+  void theCommitsOfASharedConnectionShareTheEntriesOfItsNextTransaction(
+      int groups, LeaderPlacement leaders) {
+    start(
+        1,
+        groups,
+        config ->
+            config
+                .with(PlacementConfig.LEADERS, leaders)
+                .with(NodeConfig.RAFT_APPEND_BYTES_MAX, 1L << 20));
     SimClient client = pipelining();
     rounds(client, "SET k%d v");
     long entries = 0;
@@ -105,11 +113,11 @@ final class RoundCostTest extends Scenario {
       last = msets(client, round == 0 ? CALLERS / 2 : CALLERS);
     }
     entries += total(MetricName.PROPOSALS);
-    assertTrue(entries <= 7 * ROUNDS, entries + " entries");
+    assertTrue(entries <= (groups + 1L) * ROUNDS, entries + " entries");
 
     pass(100 * MILLI);
     assertEquals("+OK", last.get());
-    for (int group = 1; group <= 6; group++) {
+    for (int group = 1; group <= groups; group++) {
       assertTrue(isUnlocked(group), "the last commit has not reached group " + group);
     }
   }

@@ -411,6 +411,7 @@ public final class SimulateCommand implements Verb, Callable<Integer> {
     lines.addAll(shown.trace());
     Path file = traces.resolve("simulate-" + failed.seed() + ".trace");
     try {
+      Files.createDirectories(traces.toAbsolutePath());
       return Files.write(file, lines);
     } catch (IOException e) {
       throw new StartupException("cannot write " + file + ": " + e.getMessage(), e);

@@ -26,9 +26,12 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Two replicas differ in every node setting, in their hash seeds, in the reads that they serve and
@@ -37,6 +40,10 @@ import org.junit.jupiter.api.Test;
 class ApplyDependsOnTheLogTest {
   private static final long SEED = Long.getLong("test.seed", 1);
   private static final int STEPS = Integer.getInteger("replicas.steps", 4_000);
+
+  /** The state grows with each step, and so does the time for each digest. */
+  private static final int STEPS_OF_HISTORY = 4_000;
+
   private static final int TRIES_OF_ROW = 300;
 
   private static final int PASSES_MAX = 40;
@@ -60,14 +67,15 @@ class ApplyDependsOnTheLogTest {
           Map.of("zset-max-listpack-entries", "2", "list-max-listpack-size", "2"),
           Map.of("notify-keyspace-events", "KEA"));
 
-  private final SplittableRandom random = new SplittableRandom(SEED);
+  private long seed = SEED;
+  private SplittableRandom random = new SplittableRandom(SEED);
   private final KeyspaceStateMachines others =
       new KeyspaceStateMachines(OtherSettings.ofEverySetting());
   private final TwoReplicas group =
       new TwoReplicas(
           new KeyspaceStateMachines(NodeConfig.defaults()).create(true, 1),
           seed -> others.create(true, seed));
-  private final RandomTraffic traffic = new RandomTraffic(random, group);
+  private RandomTraffic traffic = new RandomTraffic(random, group);
   private final Set<String> withoutSuccess = new TreeSet<>();
   private ClusterSettings settings = ClusterSettings.DEFAULTS;
   private long endedTransactions;
@@ -77,8 +85,16 @@ class ApplyDependsOnTheLogTest {
     group.close();
   }
 
-  @Test
-  void everyRowLeavesBothReplicasEqual() {
+  static LongStream seeds() {
+    return LongStream.range(SEED, SEED + Math.ceilDiv(STEPS, STEPS_OF_HISTORY));
+  }
+
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void everyRowLeavesBothReplicasEqual(long ofHistory) {
+    seed = ofHistory;
+    random = new SplittableRandom(seed);
+    traffic = new RandomTraffic(random, group);
     ROWS.forEach(row -> withoutSuccess.add(row.name()));
     withoutSuccess.remove(NEVER_ALONE);
     // Groups always refuse these, and routers then send internal rows.
@@ -86,7 +102,7 @@ class ApplyDependsOnTheLogTest {
         .filter(LinkedCall::changesRules)
         .forEach(row -> withoutSuccess.remove(row.name()));
     begin();
-    sendAny(STEPS);
+    sendAny(STEPS_OF_HISTORY);
     // Commands that need a rare state get more tries, between others that can bring it about.
     for (int pass = 0; pass < PASSES_MAX && !withoutSuccess.isEmpty(); pass++) {
       for (CommandSpec row : ROWS) {
@@ -96,9 +112,9 @@ class ApplyDependsOnTheLogTest {
           send(row);
         }
       }
-      sendAny(withoutSuccess.isEmpty() ? 0 : STEPS / 10);
+      sendAny(withoutSuccess.isEmpty() ? 0 : STEPS_OF_HISTORY / 10);
     }
-    assertEquals(Set.of(), withoutSuccess, "rows that never succeeded, seed " + SEED);
+    assertEquals(Set.of(), withoutSuccess, "rows that never succeeded, seed " + seed);
   }
 
   private void sendAny(int commands) {
@@ -185,7 +201,7 @@ class ApplyDependsOnTheLogTest {
     try {
       send(row, other);
     } catch (AssertionError failed) {
-      throw new AssertionError(row.name() + " or " + other.name() + ", seed " + SEED, failed);
+      throw new AssertionError(row.name() + " or " + other.name() + ", seed " + seed, failed);
     }
     group.late();
   }

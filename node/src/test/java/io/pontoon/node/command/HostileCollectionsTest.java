@@ -50,6 +50,22 @@ class HostileCollectionsTest {
     assertTrue(failed < INPUTS * 0.9, "hardly any command gets as far as the data");
   }
 
+  /** A reply may outgrow its limit in any page of a value. */
+  @ParameterizedTest
+  @ValueSource(ints = {60, 900})
+  void oneReplyUnderASmallLimit(int replyMax) {
+    MutatedCommands commands = new MutatedCommands(600);
+    byte[] filling = snapshotOf(MutatedCommands.filling(600));
+    for (int tried = 0; tried < INPUTS; tried += INPUTS_A_FILLING) {
+      try (Store store = new Store(new Limits(1 << 14, 1 << 16, replyMax))) {
+        store.keyspace.loader().load(filling);
+        for (int i = 0; i < INPUTS_A_FILLING; i++) {
+          ReplyLimitTest.assertOneReply(store, List.of(commands.next()));
+        }
+      }
+    }
+  }
+
   private static byte[] snapshotOf(List<String[]> commands) {
     try (Store store = new Store(LIMITS)) {
       commands.forEach(store::run);

@@ -87,6 +87,14 @@ public final class CollectionScan {
     return true;
   }
 
+  /**
+   * Whether the reply is an error, so that further pages must add nothing. Entries before cluster
+   * version 9 added to it, and the size of a kept reply is replicated state.
+   */
+  public boolean hasFailed() {
+    return written < 0 && x.hasConstantCharges();
+  }
+
   /** Whether values and scores are left out. */
   public boolean namesOnly() {
     return namesOnly;

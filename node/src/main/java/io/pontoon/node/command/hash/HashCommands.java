@@ -284,7 +284,8 @@ public final class HashCommands {
                 cursor,
                 count,
                 field ->
-                    !matches(x, scan, field)
+                    scan.hasFailed()
+                        || !matches(x, scan, field)
                         || (scan.namesOnly()
                             ? scan.wrote(1, x.result.name(field))
                             : scan.wrote(2, x.result.name(field) && x.result.value(field)))));

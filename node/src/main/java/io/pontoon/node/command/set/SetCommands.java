@@ -288,7 +288,10 @@ public final class SetCommands {
                 set,
                 cursor,
                 count,
-                member -> !matches(x, scan, member) || scan.wrote(1, x.result.member(member))));
+                member ->
+                    scan.hasFailed()
+                        || !matches(x, scan, member)
+                        || scan.wrote(1, x.result.member(member))));
   }
 
   private static boolean matches(Execution x, CollectionScan scan, Sets member) {

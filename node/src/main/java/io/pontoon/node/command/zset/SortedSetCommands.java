@@ -325,7 +325,8 @@ public final class SortedSetCommands {
                 cursor,
                 count,
                 member ->
-                    !matches(x, scan, member)
+                    scan.hasFailed()
+                        || !matches(x, scan, member)
                         || (scan.namesOnly()
                             ? scan.wrote(1, x.result.member(member))
                             : scan.wrote(2, writeScanned(x, member)))));

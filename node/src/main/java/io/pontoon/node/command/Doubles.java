@@ -81,6 +81,10 @@ public final class Doubles {
    * all is 0, blanks may stand in front, a zero byte ends it, and what is too large is infinite.
    */
   public static double parseBound(byte[] from, int offset, int length) {
+    long whole = length <= SHORT ? Numbers.parse(from, offset, length) : Numbers.NOT_A_NUMBER;
+    if (whole != Numbers.NOT_A_NUMBER) {
+      return whole;
+    }
     String text = untilZero(text(from, offset, length));
     return text.isEmpty() ? 0 : parse(withoutBlanks(text));
   }

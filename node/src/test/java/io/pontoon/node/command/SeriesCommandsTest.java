@@ -255,4 +255,18 @@ class SeriesCommandsTest {
     out.end();
     return new String(writer.array(), 0, writer.length(), ISO_8859_1);
   }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"TS.RANGE", "TS.REVRANGE"})
+  void gapsAreInterpolatedWithoutDecodingBlocksAgain(String command) {
+    try (Store small = new Store(new Limits(1 << 20, 1 << 20, 1 << 20, 20_000))) {
+      for (int time = 0; time <= 32_000; time += 16) {
+        small.run("TS.ADD", "k", "" + time, "" + time);
+      }
+      String reply = small.run(command, "k", "-", "+", "AGGREGATION", "twa", "8", "EMPTY");
+      for (int gap = 8; gap < 32_000; gap += 16) {
+        assertTrue(reply.contains(":" + gap + " +" + (gap + 4) + " "), "the bucket at " + gap);
+      }
+    }
+  }
 }

@@ -7,6 +7,7 @@ import static io.pontoon.node.store.index.ValueType.BLOOM;
 import io.pontoon.common.rdb.BloomLayout;
 import io.pontoon.node.command.Binder;
 import io.pontoon.node.command.Execution;
+import io.pontoon.node.command.Work;
 import io.pontoon.node.command.bloom.BloomFilter.Added;
 import java.math.BigDecimal;
 import java.math.MathContext;
@@ -220,7 +221,7 @@ final class BloomCommands {
       return;
     }
     BloomLayout layout = filter.layout();
-    x.spend((long) layout.layers() * DEBUG_LINE_BYTES);
+    x.spend((long) layout.layers() * DEBUG_LINE_BYTES * Work.STEPS_OF_VISIT);
     x.reply.array(1 + layout.layers());
     x.reply.bulk("size:" + layout.items());
     for (int layer = 0; layer < layout.layers(); layer++) {

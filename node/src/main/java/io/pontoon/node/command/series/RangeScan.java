@@ -41,6 +41,11 @@ final class RangeScan {
   private long previousTime;
   private int count;
 
+  // The last two numbers that the scan has passed, by time. A gap mostly lies between them, and
+  // searching for its neighbors would decode two blocks.
+  private @Nullable Sample earlier;
+  private @Nullable Sample later;
+
   RangeScan(
       Execution x, Series series, RangeQuery query, boolean isReverse, long limit, Rows rows) {
     this.x = x;
@@ -69,7 +74,7 @@ final class RangeScan {
     series.meter(samples -> SeriesCall.afford(x, samples * values.length));
     boolean isComplete =
         (!isReverse || acceptLatest(latest))
-            && series.scan(query.firstKept(), query.lastKept(), isReverse, this::accept)
+            && series.scan(query.firstKept(), query.lastKept(), isReverse, this::visit)
             && (isReverse || acceptLatest(latest));
     if (isComplete && first >= 0) {
       finishBucket(beyond(previousTime, isReverse));
@@ -86,6 +91,19 @@ final class RangeScan {
         || latest.time() > query.to
         || !series.isNewest(latest.time())
         || accept(latest.time(), latest.value());
+  }
+
+  private boolean visit(long time, double value) {
+    if (interpolates && query.reportsEmpty && !Double.isNaN(value)) {
+      if (isReverse) {
+        later = earlier;
+        earlier = new Sample(time, value);
+      } else {
+        earlier = later;
+        later = new Sample(time, value);
+      }
+    }
+    return accept(time, value);
   }
 
   private boolean accept(long time, double value) {
@@ -197,6 +215,12 @@ final class RangeScan {
 
   /** For TWA: the nearest number before or after a time, whatever the filters are. */
   private @Nullable Sample beyond(long time, boolean isBefore) {
+    if (earlier != null && later != null && earlier.time() <= time && time <= later.time()) {
+      Sample known = isBefore ? earlier : later;
+      if (known.time() != time) {
+        return known;
+      }
+    }
     return interpolates && (isBefore || time < Long.MAX_VALUE)
         ? series.nearest(isBefore ? time - 1 : time + 1, isBefore, value -> !Double.isNaN(value))
         : null;

@@ -164,6 +164,9 @@ final class SimilarityQuery {
           nearest.offer(number, _ -> true);
         }
       } else {
+        if (!isExact) {
+          x.spend(stepsOfComparing(elements.size())); // The estimate was for a graph.
+        }
         for (int number = 0; number < elements.size(); number++) {
           nearest.offer(number, filter);
         }

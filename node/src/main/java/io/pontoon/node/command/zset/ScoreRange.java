@@ -71,6 +71,7 @@ final class ScoreRange {
     boolean exclusive = mark == '(';
     if (kind == Kind.SCORE) {
       int skipped = exclusive ? 1 : 0;
+      x.spend(length);
       double score = Doubles.parseBound(from, at + skipped, length - skipped);
       return Double.isNaN(score) ? null : new Bound(score, NONE, isBehind != exclusive);
     }

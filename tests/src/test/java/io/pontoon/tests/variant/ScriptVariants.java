@@ -37,7 +37,7 @@ final class ScriptVariants {
                   "",
                   10,
                   DIVERGED)
-              .and("received = null;", "if (received != null) received.rewind();")
+              .and("received = null;", "ordinal = 0; if (received != null) received.rewind();")
               .under("loss", 3),
           Variant.of(
                   "a plan is not validated",

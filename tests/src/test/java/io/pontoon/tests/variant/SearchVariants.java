@@ -41,8 +41,13 @@ final class SearchVariants {
           Variant.of(
                   "an edit of a page in place is not undone",
                   "node/src/main/java/io/pontoon/node/store/EntryWriter.java",
-                  "} else if (journal != null) {",
-                  "} else if (journal != null && slot < Slots.COUNT) {",
+                  "leaving(entry, placedSlot, placedHash, from, count);",
+                  """
+                  UndoJournal open = journal;
+                  journal = placedSlot < Slots.COUNT ? open : null;
+                  leaving(entry, placedSlot, placedHash, from, count);
+                  journal = open;
+                  """,
                   20,
                   "in the documents|only one filter")
               .under("none", 3),

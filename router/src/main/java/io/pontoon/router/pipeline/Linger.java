@@ -22,6 +22,7 @@ final class Linger {
 
   private static final int QUEUED_MAX = 128;
 
+  /** With up to so many groups on one lane, a second round costs less than a wait. */
   private static final int PACKED_GROUPS_MAX = 8;
 
   /** After a wait in vain, so many runs do not wait. */

@@ -26,6 +26,19 @@ final class BatchQueue {
     return size > 0 && get(0).serial <= serial || open != null && open.serial <= serial;
   }
 
+  /**
+   * Whether a batch with this or a lower serial has neither a reply nor an error yet. It looks at
+   * all batches, because {@link #insert} puts newer ones before older ones.
+   */
+  boolean owesReplyUpTo(long serial) {
+    for (int i = 0; i < size; i++) {
+      if (get(i).serial <= serial && !get(i).expired) {
+        return true;
+      }
+    }
+    return open != null && open.serial <= serial;
+  }
+
   Batch get(int i) {
     assert i < size;
     return ring[head + i & ring.length - 1];

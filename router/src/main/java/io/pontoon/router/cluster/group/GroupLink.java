@@ -50,6 +50,10 @@ public final class GroupLink {
 
   private long notBefore = Long.MIN_VALUE; // monotonic time may be negative
   private long lastHeard = Long.MIN_VALUE;
+
+  /** When the first ordered batch last had a reply. Replies to others do not count. */
+  private long lastProgress = Long.MIN_VALUE;
+
   private int gaps;
   private boolean busy;
 
@@ -234,7 +238,7 @@ public final class GroupLink {
   boolean hasPassed(long mark) {
     return waiting == 0
         && movedCommands.isEmpty()
-        && !ordered.hasUpTo(mark)
+        && !ordered.owesReplyUpTo(mark)
         && !reads.hasUpTo(mark);
   }
 
@@ -412,6 +416,9 @@ public final class GroupLink {
     }
     Batch batch = queue.get(at);
     lastHeard = now;
+    if (queue == ordered && at == 0) {
+      lastProgress = now;
+    }
     batch.jointRound = 0;
     if ((requestId & 0xffff) <= batch.outdated) {
       return; // some of these reads have been replied to since
@@ -619,6 +626,7 @@ public final class GroupLink {
   /** A replica's node was busy for so long, as it had announced: that time does not count. */
   public void postpone(long nanos, long now) {
     lastHeard = now;
+    lastProgress = now;
     reads.postpone(nanos);
     ordered.postpone(nanos);
   }
@@ -636,15 +644,19 @@ public final class GroupLink {
       movedCommands.resubmitAll(now);
     }
     Batch oldest = groupQueue.oldestInFlight();
-    if (oldest != null
-        && oldest.inFlight
-        && now - Math.max(lastHeard, oldest.sentAt)
-            > settings.silence(oldest.length()) << oldest.silences) {
+    if (oldest != null && isUnanswered(oldest, lastHeard, now)) {
       requestErrors.silent();
       groupQueue.takeBack();
       leaderCache.lost();
+    } else if (oldest != null && oldest.ordered && isUnanswered(oldest, lastProgress, now)) {
+      groupQueue.takeBackOrdered(0); // The leader answers other batches, so it stays the leader.
     }
     resubmitMoved(now);
     flush(now);
+  }
+
+  private boolean isUnanswered(Batch batch, long since, long now) {
+    return batch.inFlight
+        && now - Math.max(since, batch.sentAt) > settings.silence(batch.length()) << batch.silences;
   }
 }

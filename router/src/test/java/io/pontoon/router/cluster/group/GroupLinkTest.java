@@ -66,6 +66,38 @@ class GroupLinkTest {
     assertEquals("+r", world.answer("r"));
   }
 
+  @Test
+  void aLostWriteIsResentWhileTheLeaderAnswersOtherCommands() {
+    start();
+    world.add("lost", true, true);
+    world.flush();
+    world.requests.clear();
+    for (int i = 0; i < 50; i++) {
+      world.add("read" + i, false, false);
+      world.run();
+      world.pass(10);
+      assertEquals("+read" + i, world.answer("read" + i));
+    }
+    assertEquals("+lost", world.answer("lost"));
+    assertEquals(1, world.applied.get("lost"));
+  }
+
+  @Test
+  void aWriteThatHasTimedOutDoesNotHoldBackAMovedSlot() {
+    start();
+    world.add("w", true, true);
+    world.flush();
+    SlotBarrier barrier = new SlotBarrier();
+    barrier.begin(7, world.link);
+    world.pass(999);
+    barrier.release();
+    assertTrue(barrier.isHeld(7));
+    world.pass(2);
+    assertTrue(world.answer("w").startsWith("-INDETERMINATE "), world.answer("w"));
+    barrier.release();
+    assertFalse(barrier.isHeld(7));
+  }
+
   /** Perhaps it is the read that keeps these nodes busy. */
   @Test
   void aReadThatTwoLeadersLeaveWithoutAReplyIsSentToNoOther() {

@@ -79,7 +79,8 @@
     <!-- Tests tagged so run by `mvn verify -Plong` only, and of the broken variants one in so many runs in a build without it. -->
     <tests.left.out>long</tests.left.out>
     <tests.whole>integration</tests.whole>
-    <tests.of.units.left.out>false</tests.of.units.left.out>
+    <maven.test.skip>false</maven.test.skip>
+    <tests.of.units.left.out>${maven.test.skip}</tests.of.units.left.out>
     <lint.skip>false</lint.skip>
     <!-- Long parts that run the same classes for minutes set this to 4, which adds the optimizing compiler. -->
     <tests.jit.level>1</tests.jit.level>

@@ -12,6 +12,7 @@ from redisvl.query import (
     AggregateHybridQuery,
     CountQuery,
     FilterQuery,
+    HybridQuery,
     MultiVectorQuery,
     TextQuery,
     Vector,
@@ -50,6 +51,7 @@ class HashIndex(unittest.TestCase):
             {"name": "text", "type": "text"},
             {"name": "place", "type": "geo"},
             {"name": "graph", "type": "vector", "attrs": {**vector, "algorithm": "hnsw"}},
+            {"name": "svs", "type": "vector", "attrs": {**vector, "algorithm": "svs-vamana", "compression": "LVQ8"}},
             {"name": "flat", "type": "vector", "attrs": {**vector, "algorithm": "flat", "datatype": "float64"}},
         ]
         name = "items-" + self.storage
@@ -68,6 +70,7 @@ class HashIndex(unittest.TestCase):
             "text": "a medical doctor who treats lungs" if i == 23 else f"an engineer building bridge {i}",
             "place": f"{i},50",
             "graph": stored("float32"),
+            "svs": stored("float32"),
             "flat": stored("float64"),
             **({} if i == 5 else {"color": "dark-red" if i % 2 else "blue"}),
         }
@@ -90,6 +93,7 @@ class HashIndex(unittest.TestCase):
 
         blue = Tag("color") == "blue"
         self.assertEqual([20, 21, 19], nearest("graph", ef_runtime=50))
+        self.assertEqual([20, 21, 19], nearest("svs", search_window_size=50))
         self.assertEqual([20, 21, 19], nearest("flat", dtype="float64"))
         self.assertEqual([20, 22, 18], nearest("graph", filter_expression=blue, hybrid_policy="ADHOC_BF"))
         self.assertEqual([20, 22, 18], nearest("graph", filter_expression=blue, hybrid_policy="BATCHES", batch_size=5))
@@ -110,6 +114,20 @@ class HashIndex(unittest.TestCase):
             Vector(vector=embedding(20.4), field_name="flat", dtype="float64"),
         ]
         self.assertEqual([15, 16], numbers(self.index.query(MultiVectorQuery(vectors, ["number"], num_results=2))))
+
+    def test_hybrid_queries(self):
+        def fused(**options):
+            query = HybridQuery(
+                "doctor", "text", embedding(20.2), "graph", num_results=3, return_fields=["number"], stopwords=None, **options
+            )
+            return numbers(self.index.query(query))
+
+        # RedisVL makes the words optional, so all documents but the first tie in the text ranking.
+        self.assertEqual(23, fused()[0])
+        self.assertEqual(23, fused(combination_method="RRF", yield_combined_score_as="fused")[0])
+        self.assertEqual([23, 20, 21], fused(combination_method="LINEAR", vector_search_method="RANGE", range_radius=0.1))
+        red = Tag("color") == "dark-red"
+        self.assertEqual([23, 21, 19], fused(combination_method="LINEAR", vector_search_method="KNN", filter_expression=red))
 
     def test_management(self):
         self.assertEqual(60, self.index.info()["num_docs"])

@@ -1,5 +1,8 @@
 package apps;
 
+import com.redis.om.spring.annotations.AutoComplete;
+import com.redis.om.spring.annotations.CountMin;
+import com.redis.om.spring.annotations.Cuckoo;
 import com.redis.om.spring.annotations.Indexed;
 import com.redis.om.spring.annotations.Searchable;
 import org.springframework.data.annotation.Id;
@@ -9,8 +12,12 @@ import org.springframework.data.redis.core.RedisHash;
 @RedisHash
 public class Person {
   @Id private String id;
-  @Indexed private String email;
-  @Searchable private String name;
+
+  @Indexed
+  @Cuckoo(name = "emails", capacity = 1000)
+  private String email;
+
+  @Searchable @AutoComplete @CountMin private String name;
 
   public String getId() {
     return id;

@@ -1,10 +1,13 @@
 package apps;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.redis.om.spring.annotations.EnableRedisDocumentRepositories;
 import com.redis.om.spring.annotations.EnableRedisEnhancedRepositories;
 import com.redis.om.spring.annotations.ReducerFunction;
+import com.redis.om.spring.countmin.CountMinAspect;
 import com.redis.om.spring.search.stream.EntityStream;
 import com.redis.om.spring.search.stream.SearchStream;
 import java.net.URI;
@@ -25,6 +28,7 @@ import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.ComponentScan.Filter;
 import org.springframework.context.annotation.FilterType;
+import org.springframework.context.annotation.Import;
 import org.springframework.data.domain.PageRequest;
 import org.springframework.data.domain.Slice;
 import org.springframework.data.domain.Sort;
@@ -40,6 +44,7 @@ class RedisOmTest {
   @EnableRedisEnhancedRepositories(
       basePackages = "apps",
       excludeFilters = @Filter(type = FilterType.ASSIGNABLE_TYPE, classes = Companies.class))
+  @Import(CountMinAspect.class) // The library does not register this aspect itself.
   static class Application {}
 
   private static ConfigurableApplicationContext context;
@@ -117,6 +122,16 @@ class RedisOmTest {
             .highlight(Company$.NAME)
             .map(Company$.NAME)
             .collect(Collectors.toList()));
+  }
+
+  @Test
+  void streamsFuseTextAndVectorRankings() {
+    List<Company> found =
+        stream()
+            .hybridSearch("bridge", Company$.NAME, new float[] {20.2f, 0}, Company$.PROFILE, 0.5f)
+            .limit(2)
+            .collect(Collectors.toList());
+    assertEquals(Set.of(7, 20), numbers(found));
   }
 
   @Test
@@ -212,6 +227,10 @@ class RedisOmTest {
     assertEquals(
         "Ada Lovelace", people.findOneByEmail("user-8@example.com").orElseThrow().getName());
     assertEquals(5, people.findByName("lovelace").size());
+    assertTrue(people.existsByEmail("user-8@example.com"));
+    assertFalse(people.existsByEmail("nobody@example.com"));
+    assertEquals(15, people.countByName("Alan Turing"));
+    assertEquals("Ada Lovelace", people.autoCompleteName("ad").getFirst().getValue());
   }
 
   private static SearchStream<Company> stream() {

@@ -31,9 +31,7 @@ final class ReservationWatch {
   private final LogPayload.Reader reader = new LogPayload.Reader();
 
   /** The batches in the log. A repeated one needs no reservation. */
-  private final Set<Batch> logged = new HashSet<>();
-
-  private record Batch(long session, long seq) {}
+  private final Set<ReservedBatches.Id> logged = new HashSet<>();
 
   private long timeouts;
 
@@ -81,10 +79,12 @@ final class ReservationWatch {
   }
 
   private void check(Reservations reservations, long session, long seq) {
-    if (!logged.add(new Batch(session, seq))) {
+    ReservedBatches.Id id = new ReservedBatches.Id(session, seq);
+    if (!logged.add(id)) {
       return;
     }
-    long sentAfter = world.now() - deadline - Reservations.OPEN_NANOS;
+    long sentAfter =
+        world.reservedBatches().firstSent(id, world.now() - deadline) - Reservations.OPEN_NANOS;
     if (!reservations.covers(session, seq)
         && steadySince < sentAfter
         && !world.disruptions().overlap(sentAfter, world.now())) {

@@ -128,6 +128,8 @@ public final class SimConnection {
         int crc = frame.getInt(frame.readerIndex() + CRC_AT);
         if (bytes[KIND_AT] == Frame.RAFT && processRun.process() instanceof SimNode node) {
           world.promises().leaves(node, bytes);
+        } else if (bytes[KIND_AT] == Frame.CLIENT && processRun.process() instanceof SimRouter) {
+          world.reservedBatches().sent(frame.slice().skipBytes(Frame.HEADER), world.now());
         }
         network.leave(this, new Packet(bytes[KIND_AT], bytes, null, crc));
       }

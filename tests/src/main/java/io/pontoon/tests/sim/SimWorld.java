@@ -49,6 +49,7 @@ public final class SimWorld {
   private final Losses losses = new Losses();
   private final Coverage coverage = new Coverage(this);
   private final Disruptions disruptions = new Disruptions();
+  private final ReservedBatches reservedBatches = new ReservedBatches();
   private final Bursts bursts = new Bursts();
   private final List<String> undecided = new ArrayList<>();
 
@@ -218,6 +219,10 @@ public final class SimWorld {
 
   public Nemesis nemesis() {
     return nemesis;
+  }
+
+  ReservedBatches reservedBatches() {
+    return reservedBatches;
   }
 
   public Disruptions disruptions() {

@@ -23,9 +23,11 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** A release is archived, deleted with its volumes, and restored by the README's commands. */
 @Tag("kubernetes")
+@ResourceLock(Release.CLUSTER)
 final class ContinuousBackupTest {
   private static final int KEYS = 500;
 

@@ -21,6 +21,9 @@ import java.util.stream.IntStream;
 
 /** The chart, installed under a name of its own in a namespace of its own. */
 final class Release {
+  /** Test classes take this lock, because a small cluster cannot schedule the pods of two. */
+  static final String CLUSTER = "kubernetes";
+
   static final Duration PATIENCE = Duration.ofMinutes(8);
 
   /** So many that each of a few groups has some. */

@@ -45,12 +45,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
 
 /**
  * One release's life, from its installation to its return on old volumes, with an application at
  * work through the routers' service. Each step begins with what the one before has left.
  */
 @Tag("kubernetes")
+@ResourceLock(Release.CLUSTER)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ReleaseTest {
   private static final Set<String> THREE = Set.of("node1", "node2", "node3");

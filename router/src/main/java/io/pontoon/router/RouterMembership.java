@@ -156,6 +156,11 @@ final class RouterMembership {
     return membership == null ? List.of() : membership.members();
   }
 
+  /** See {@link Membership#hasMemberList}; false before it has joined. Any thread. */
+  boolean hasMemberList() {
+    return membership != null && membership.hasMemberList();
+  }
+
   long id() {
     return id;
   }

@@ -8,6 +8,7 @@ import io.pontoon.common.env.Clock;
 import io.pontoon.common.env.Randomness;
 import io.pontoon.common.env.WarmUp;
 import io.pontoon.common.membership.AtomixMembership;
+import io.pontoon.common.membership.Member;
 import io.pontoon.common.net.NettyLoops;
 import io.pontoon.common.net.NettyPeerNetwork;
 import io.pontoon.common.net.PeerNetwork;
@@ -24,6 +25,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -52,9 +54,9 @@ final class RouterWarmUp {
 
   private RouterWarmUp() {}
 
-  /** Blocks until the router is warm, real clients use it, or {@code isStopping}. */
+  /** Blocks until the router is warm, real clients use or need it, or {@code isStopping}. */
   static void run(RouterCore real, long maxMillis, BooleanSupplier isStopping) {
-    if (maxMillis == 0 || !isInUse(real)) {
+    if (maxMillis == 0 || isNeeded(real) || !isInUse(real)) {
       return;
     }
     log.info("warming up with a scratch cluster, for at most {} ms", maxMillis);
@@ -65,11 +67,29 @@ final class RouterWarmUp {
               () ->
                   warmUp.isWarm()
                       || isStopping.getAsBoolean()
+                      || isNeeded(real)
                       || commands(real) > REAL_COMMANDS_MAX);
       log.info("the warm-up has ended after {} rounds", rounds);
     } catch (IOException | StartupException | UncheckedIOException | CompletionException failed) {
       log.warn("the warm-up has failed, so the first commands are slower: {}", failed.toString());
     }
+  }
+
+  /**
+   * A load balancer sends no clients to a router that warms up. The oldest live router therefore
+   * does not, or an outage of all routers would last until a warm-up has ended.
+   */
+  private static boolean isNeeded(RouterCore real) {
+    RouterMembership membership = real.membership();
+    return membership.hasMemberList() && isOldest(membership.id(), membership.members());
+  }
+
+  static boolean isOldest(long router, List<Member> members) {
+    return members.stream()
+        .filter(each -> each.role() == Hello.Role.ROUTER && each.state() == Member.State.ALIVE)
+        .min(Comparator.comparingLong(each -> each.about().incarnation()))
+        .map(oldest -> oldest.id() == router)
+        .orElse(true);
   }
 
   private static long commands(RouterCore router) {

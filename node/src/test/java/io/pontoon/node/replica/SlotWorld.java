@@ -303,6 +303,9 @@ final class SlotWorld implements AutoCloseable {
         });
     group.cycle();
     group.cycle();
+    if (answers.isEmpty() && group.replica.slots().throttlesWrites()) {
+      group.tick(250); // A write that outruns a slot's copy waits for at most this long.
+    }
     if (answers.size() != 1) {
       throw new AssertionError(line + " is answered by " + answers);
     }

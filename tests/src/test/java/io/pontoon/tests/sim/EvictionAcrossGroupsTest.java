@@ -73,6 +73,39 @@ final class EvictionAcrossGroupsTest extends Scenario {
   }
 
   @Test
+  void aFewLargeVolatileValuesAreEvictedAtThePaceOfTheExcess() {
+    start(EvictionPolicy.VOLATILE_LRU);
+    check(
+        IntStream.range(0, 3000)
+            .mapToObj(i -> " {cold}small" + i + " v")
+            .collect(Collectors.joining("", "MSET", "")),
+        "+OK");
+    for (int i = 0; i < 40; i++) {
+      check("SET {cold}" + i + " " + VALUE.repeat(30) + " EX 3600", "+OK");
+    }
+    pass(SECOND);
+    long limit = usedMemory() - 3 * 600_000;
+    check("CONFIG SET maxmemory " + limit, "+OK");
+    pass(SECOND);
+    check("SET another value", "+OK");
+    pass(4 * SECOND);
+    long used = usedMemory();
+    assertTrue(used <= limit && used > limit * 0.9, used + " of " + limit);
+  }
+
+  @Test
+  void writesGetOomSoonIfAllVolatileKeysDoNotCoverTheExcess() {
+    start(EvictionPolicy.VOLATILE_LRU);
+    work(20, "");
+    work(5, " EX 3600");
+    check("CONFIG SET maxmemory " + usedMemory() / 4, "+OK");
+        pass(SECOND);
+    check("DBSIZE", ":" + (HOT + 400));
+    String reply = call("SET another value");
+    assertTrue(reply.startsWith("-OOM"), reply);
+  }
+
+  @Test
   void writesGoOnWhileOnlyAnotherNodeLeadsKeysThatMayBeEvicted() {
     start(EvictionPolicy.VOLATILE_LRU);
     work(20, " EX 3600");

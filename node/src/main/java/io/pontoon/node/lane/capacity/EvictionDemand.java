@@ -14,12 +14,15 @@ import org.jspecify.annotations.NullMarked;
  * @param wantsRanks whether the node is at its limit, or was a moment ago
  * @param cutoff the highest rank that may be evicted
  * @param billionths of the bytes up to the cutoff; 0: nothing
+ * @param multiple how many times the excess exceeds those bytes, rounded down; 0 from older builds.
+ *     The pace of eviction must follow the excess, also if few keys may be evicted or the samples
+ *     underestimate their size.
  */
 @NullMarked
-public record EvictionDemand(boolean wantsRanks, long cutoff, int billionths) {
-  @WhenAbsent public static final EvictionDemand NONE = new EvictionDemand(false, 0, 0);
+public record EvictionDemand(boolean wantsRanks, long cutoff, int billionths, int multiple) {
+  @WhenAbsent public static final EvictionDemand NONE = new EvictionDemand(false, 0, 0, 0);
 
-  static final EvictionDemand RANKS_ONLY = new EvictionDemand(true, 0, 0);
+  static final EvictionDemand RANKS_ONLY = new EvictionDemand(true, 0, 0, 0);
 
   private static final double BILLION = 1e9;
 
@@ -48,13 +51,18 @@ public record EvictionDemand(boolean wantsRanks, long cutoff, int billionths) {
     return bytes == 0
         ? RANKS_ONLY
         : new EvictionDemand(
-            true, cutoff, (int) Math.ceil(Math.min(1, excessBytes / bytes) * BILLION));
+            true,
+            cutoff,
+            (int) Math.ceil(Math.min(1, excessBytes / bytes) * BILLION),
+            (int) (excessBytes / bytes));
   }
 
   /** How many bytes a group with these ranks is to evict. */
   public double bytesOf(KeyRanks group) {
     return billionths == 0
         ? 0
-        : group.countUpTo(cutoff) * group.bytesOfSample() * billionths / BILLION;
+        : group.countUpTo(cutoff)
+            * group.bytesOfSample()
+            * Math.max(multiple, billionths / BILLION);
   }
 }

@@ -390,6 +390,15 @@ public final class ClusterClient implements NodeSender {
   }
 
   @Override
+  public boolean readThroughLog(int group, MovedCommand read, long now) {
+    GroupLink link = link(group);
+    if (link != null) {
+      link.addLockedRead(read, now);
+    }
+    return link != null;
+  }
+
+  @Override
   public void mapIsStale() {
     current.onStale();
   }

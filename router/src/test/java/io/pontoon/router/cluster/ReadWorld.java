@@ -43,6 +43,7 @@ public final class ReadWorld implements NodeSender {
   final List<Request> requests = new ArrayList<>();
   public final List<String> heard = new ArrayList<>();
   public final List<MovedCommand> sentOn = new ArrayList<>();
+  public final List<MovedCommand> throughLog = new ArrayList<>();
   public final boolean[] up = {false, true, true, true};
   ClusterMap map;
   public final FollowerReads reads;
@@ -102,6 +103,19 @@ public final class ReadWorld implements NodeSender {
   @Override
   public int leader(int group) {
     return leader;
+  }
+
+  @Override
+  public boolean readThroughLog(int group, MovedCommand read, long time) {
+    return throughLog.add(read);
+  }
+
+  /** Adds a returned read again, with its own deadline. */
+  public void resend(MovedCommand read) {
+    Args args = new Args();
+    read.args(args);
+    reads.add(
+        GROUP, read.mode(), 0, ReadTerms.NO_BOUND, 1, 0, args, read.sink(), now, read.deadline());
   }
 
   public long hedges() {

@@ -292,6 +292,12 @@ public final class GroupLink {
     return groupQueue.add(id, flags, ordered, null, args, sink, now, deadline);
   }
 
+  /** See {@link NodeSender#readThroughLog}. */
+  public void addLockedRead(MovedCommand read, long now) {
+    becomeBusy();
+    groupQueue.addFirst(read, nodeSender.epoch(), now);
+  }
+
   private void becomeBusy() {
     if (!busy) {
       busy = true;

@@ -40,6 +40,7 @@ final class GroupReads {
   private final ReadErrors errors;
   private final List<ReadBatch> underWay = new ArrayList<>();
   private final OpenReads open;
+  private final LockedReads locked;
   private boolean isRemoved;
 
   GroupReads(
@@ -60,6 +61,7 @@ final class GroupReads {
     this.slotArrivals = new SlotArrivals(map.slotsEpoch());
     this.errors = new ReadErrors(group, meters);
     this.open = new OpenReads(settings, meters.forwardedTo(group), underWay);
+    this.locked = new LockedReads(group, settings, nodeSender);
     follow(map);
   }
 
@@ -307,7 +309,9 @@ final class GroupReads {
 
           @Override
           public void needsOrder(MovedCommand command) {
-            sendLater(batch, command, now); // the replica will soon have seen the transaction's end
+            if (!locked.take(batch, command, now)) {
+              sendLater(batch, command, now);
+            }
           }
         });
     if (whole) {

@@ -42,6 +42,15 @@ public interface NodeSender {
   void moved(MovedCommand read, long now);
 
   /**
+   * Gives a read that was routed by the current map a place in the group's log.
+   *
+   * @return false, and nothing is done, if there is no link to the group's leader
+   */
+  default boolean readThroughLog(int group, MovedCommand read, long now) {
+    return false;
+  }
+
+  /**
    * A command waits at its group for a transaction.
    *
    * @param again whether it was sent more than once, so that its reply may have been lost already

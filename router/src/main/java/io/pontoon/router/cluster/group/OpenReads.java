@@ -22,6 +22,9 @@ final class OpenReads {
   /** Longest time that reads wait to share one confirmation. */
   private static final long SHARED_NANOS = 1_000_000;
 
+  /** Deadlines are compared in intervals of 67 ms. */
+  private static final int DEADLINE_BITS = 26;
+
   private final ClientSettings settings;
   private final IntConsumer forwarded;
   private final List<ReadBatch> underWay;
@@ -74,7 +77,9 @@ final class OpenReads {
     }
     int kind = lagMillis != ReadTerms.NO_BOUND ? BOUNDED : mode.ordinal();
     ReadBatch batch = open[kind];
-    if (batch != null && batch.commands.length() + bound > settings.batchBytes()) {
+    if (batch != null
+        && (batch.commands.length() + bound > settings.batchBytes()
+            || !sharesDeadline(batch, deadline))) {
       seal(kind);
       batch = null;
     }
@@ -92,6 +97,14 @@ final class OpenReads {
       seal(kind); // each has a log index of its own
     }
     return true;
+  }
+
+  /**
+   * A batch has the earliest deadline of its reads, and those that are sent again keep it. Fixed
+   * intervals bound the time that a read loses, however many batches it joins.
+   */
+  private static boolean sharesDeadline(ReadBatch batch, long deadline) {
+    return batch.commands.deadline >> DEADLINE_BITS == deadline >> DEADLINE_BITS;
   }
 
   /** The next read that is added gets a batch of its own; {@link #endAlone} must follow. */

@@ -36,6 +36,11 @@ public record MovedCommand(
     return new MovedCommand(bytes, ordered, deadline, sink, proof);
   }
 
+  /** The same command with another receiver of its reply. */
+  public MovedCommand to(ReplySink receiver) {
+    return new MovedCommand(bytes, ordered, deadline, receiver, mode, large);
+  }
+
   public int id() {
     return CommandCodec.id(bytes, 0);
   }

@@ -5,11 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.pontoon.common.command.wire.LockWait;
 import io.pontoon.common.protocol.ReadTerms;
 import io.pontoon.common.protocol.ReadTerms.Mode;
 import io.pontoon.common.protocol.ReplyBatch.Status;
 import io.pontoon.router.cluster.ReadWorld;
 import io.pontoon.router.cluster.ReadWorld.Request;
+import io.pontoon.router.cluster.reply.MovedCommand;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -41,6 +43,37 @@ class FollowerReadsTest {
     world.add(Mode.INDEX, "d");
     assertEquals(List.of(), world.flush());
     assertEquals(1, world.pass(1).size(), "but not for long");
+  }
+
+  @Test
+  void aNewReadDoesNotInheritTheDeadlineOfOneThatIsSentAgain() {
+    world.add(Mode.INDEX, "old");
+    world.answer(world.only(), new String[] {null});
+    world.pass(990);
+    world.resend(world.sentOn.getFirst());
+    world.add(Mode.INDEX, "new");
+    Request last = world.pass(2).getLast();
+    world.pass(20);
+    assertEquals(1, world.heard.size(), world.heard::toString);
+    world.answer(last, "+new");
+    assertEquals("+new", world.heard.getLast());
+  }
+
+  @Test
+  void aLockedReadAtAllGetsTheReplyOfTheLogOnlyAfterAllVotersHaveConfirmed() {
+    world.add(Mode.ALL, "key");
+    Request first = world.only();
+    world.now += 60_000_000;
+    world.answer(first, Status.OK, 0, 100, 0, LockWait.ORDER);
+    world.throughLog.getFirst().sink().onReply(new byte[] {':', '1', '\r', '\n'}, 0, 4);
+    world.pass(10);
+    assertEquals(List.of(), world.heard);
+
+    MovedCommand again = world.sentOn.getFirst();
+    assertEquals(Mode.ALL, again.mode());
+    world.resend(again);
+    world.answer(world.only(), Status.OK, 0, 101, 0, LockWait.ORDER);
+    assertEquals(List.of(":1"), world.heard);
   }
 
   @Test

@@ -1,0 +1,97 @@
+package io.pontoon.router.cluster.group;
+
+import io.pontoon.common.protocol.ReadTerms;
+import io.pontoon.router.cluster.reply.Failure;
+import io.pontoon.router.cluster.reply.MovedCommand;
+import io.pontoon.router.cluster.reply.ReplySink;
+import java.util.Arrays;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Handles the reads that a replica has returned because a transaction locks their keys. Most locks
+ * are short, so the replicas are polled at first. Polling never succeeds while transactions follow
+ * each other without a gap, so an older read queues for the lock through the leader's log.
+ */
+@NullMarked
+final class LockedReads {
+  private static final long POLL_NANOS = 50_000_000;
+
+  /** Held replies are not counted against the router's memory, so longer ones are read again. */
+  private static final int HELD_BYTES_MAX = 64 << 10;
+
+  private final int group;
+  private final ClientSettings settings;
+  private final NodeSender nodeSender;
+
+  LockedReads(int group, ClientSettings settings, NodeSender nodeSender) {
+    this.group = group;
+    this.settings = settings;
+    this.nodeSender = nodeSender;
+  }
+
+  /** Returns false, and does nothing, if the replicas should be polled again. */
+  boolean take(ReadBatch batch, MovedCommand read, long now) {
+    if (read.sink() instanceof AtAll held && held.release()) {
+      return true;
+    }
+    long arrival = read.deadline() - settings.deadline();
+    if (now - arrival < POLL_NANOS || batch.commands.epoch != nodeSender.epoch()) {
+      return false;
+    }
+    boolean needsVoters = batch.mode == ReadTerms.Mode.ALL;
+    return nodeSender.readThroughLog(
+        group, needsVoters ? read.to(new AtAll(read, now)) : read, now);
+  }
+
+  /**
+   * The log meets every level but ALL. So its reply is held while the read is sent once more at
+   * ALL. Even if the keys are locked again, that round proves that all voters have caught up.
+   */
+  private final class AtAll implements ReplySink {
+    private final MovedCommand read;
+    private final long queuedAt;
+    private byte @Nullable [] held;
+
+    AtAll(MovedCommand read, long queuedAt) {
+      this.read = read;
+      this.queuedAt = queuedAt;
+    }
+
+    /** Delivers the held reply; returns false if the log has not replied yet. */
+    boolean release() {
+      if (held == null) {
+        return false;
+      }
+      read.sink().onReply(held, 0, held.length);
+      return true;
+    }
+
+    @Override
+    public void onReply(byte[] from, int offset, int length) {
+      if (held != null) {
+        read.sink().onReply(from, offset, length);
+      } else if (length > HELD_BYTES_MAX) {
+        nodeSender.moved(read.by(ReadTerms.Mode.ALL), queuedAt);
+      } else {
+        held = Arrays.copyOfRange(from, offset, offset + length);
+        nodeSender.moved(read.to(this).by(ReadTerms.Mode.ALL), queuedAt);
+      }
+    }
+
+    @Override
+    public void onError(Failure failure) {
+      read.sink().onError(failure);
+    }
+
+    @Override
+    public void onMoved() {
+      read.sink().onMoved();
+    }
+
+    @Override
+    public boolean isForClient() {
+      return read.sink().isForClient();
+    }
+  }
+}

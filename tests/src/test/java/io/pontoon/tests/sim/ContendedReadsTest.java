@@ -1,0 +1,51 @@
+package io.pontoon.tests.sim;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.List;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** A read at any level gets its turn at a key that transactions lock without a gap. */
+@Tag("integration")
+final class ContendedReadsTest extends Scenario {
+  private static final int WRITERS = 6;
+
+  private int committed;
+
+  @Test
+  void noLevelStarves() {
+    start(1);
+    String first = key(1);
+    String second = key(2);
+    lag(router(1), leader(2), 20 * MILLI);
+
+    for (int i = 0; i < WRITERS; i++) {
+      repeat(client(), "MULTI; INCR " + first + "; INCR " + second + "; EXEC");
+    }
+    pass(SECOND);
+    for (String level : List.of("STRONG", "QUORUM", "ALL", "SESSION", "ANY MAXLAG 1")) {
+      int before = committed;
+      String reply = call("CONSISTENCY " + level + " GET " + first);
+      assertTrue(reply.startsWith("$"), level + ": " + reply);
+      boolean mayBeStale = level.equals("SESSION") || level.startsWith("ANY");
+      assertTrue(
+          mayBeStale || Integer.parseInt(reply.substring(1)) >= before, level + ": " + reply);
+    }
+    assertTrue(committed > WRITERS, "the writers have made progress");
+  }
+
+  private void repeat(SimClient client, String transaction) {
+    afterReply(send(client, router(1), transaction).getLast(), () -> repeat(client, transaction));
+  }
+
+  private void afterReply(Supplier<String> reply, Runnable then) {
+    if (reply.get() == null) {
+      world.after(MILLI, () -> afterReply(reply, then));
+    } else {
+      committed += reply.get().startsWith("-") ? 0 : 1;
+      then.run();
+    }
+  }
+}

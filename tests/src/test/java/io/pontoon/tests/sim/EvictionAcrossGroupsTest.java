@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pontoon.common.config.NodeConfig;
 import io.pontoon.common.config.choice.EvictionPolicy;
+import java.util.List;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -99,10 +101,30 @@ final class EvictionAcrossGroupsTest extends Scenario {
     work(20, "");
     work(5, " EX 3600");
     check("CONFIG SET maxmemory " + usedMemory() / 4, "+OK");
-        pass(SECOND);
+    pass(SECOND);
     check("DBSIZE", ":" + (HOT + 400));
     String reply = call("SET another value");
     assertTrue(reply.startsWith("-OOM"), reply);
+  }
+
+  @Test
+  void writesGetOomIfOnlyHashFieldsExpire() {
+    start(1, 12, config -> config.with(NodeConfig.MEMORY_POLICY, EvictionPolicy.VOLATILE_LRU));
+    List<String> writes =
+        IntStream.rangeClosed(1, 12).mapToObj(group -> "DEL " + key(group)).toList();
+
+    for (int group = 1; group <= 12; group++) {
+      check("HSETEX " + key(group) + " EX 3600 FIELDS 1 field " + VALUE.repeat(30), ":1");
+    }
+    pass(SECOND);
+    check("CONFIG SET maxmemory " + usedMemory() / 2, "+OK");
+    pass(SECOND);
+    writes.forEach(this::call); // These keep the groups from hibernating.
+    pass(200 * MILLI);
+    Supplier<String> reply = ask(router(2), "SET another value", null);
+    pass(200 * MILLI);
+    assertTrue(String.valueOf(reply.get()).startsWith("-OOM"), reply.get());
+    check("DBSIZE", ":12");
   }
 
   @Test

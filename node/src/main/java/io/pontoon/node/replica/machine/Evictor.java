@@ -49,6 +49,9 @@ final class Evictor {
   /** After so many ticks without being applied, a proposed eviction is taken to be lost. */
   private static final int LOST_TICKS = 40;
 
+  /** A sample without a candidate counts for so many ticks; a full node samples more often. */
+  private static final int EXHAUSTED_TICKS = 12;
+
   private record Candidate(long entry, long rank) {}
 
   private static final Comparator<Candidate> FIRST_TO_GO =
@@ -75,8 +78,13 @@ final class Evictor {
   /** The state's bytes at the last tick, less what was evicted since. */
   private long bytesBefore;
 
-  /** Whether the policy found nothing the last time. */
-  private boolean foundNothing;
+  /** The policy of the last sample, and how many keys it could have chosen from. */
+  private EvictionPolicy sampledBy = EvictionPolicy.NOEVICTION;
+
+  private long sampledKeys;
+
+  /** For so many more ticks it counts that the last sample had nothing to evict. */
+  private int exhaustedTicks;
 
   /** Ticks for which a proposed eviction is still waited for; 0: none is under way. */
   private int underWay;
@@ -92,6 +100,7 @@ final class Evictor {
     policy = eviction.policy();
     samples = eviction.samples();
     cutoff = eviction.cutoff();
+    exhaustedTicks = Math.max(0, exhaustedTicks - 1);
     long grown = Math.max(0, usedBytes - bytesBefore);
     underWay = eviction.part() == 0 ? 0 : Math.max(0, underWay - 1);
     if (eviction.part() == 0) {
@@ -107,9 +116,20 @@ final class Evictor {
 
   /** Whether the policy may have something to evict here. */
   boolean canEvict(EvictionPolicy by) {
-    return by.evicts()
-        && !(foundNothing && by == policy)
-        && (by.sparesLasting() ? keyspace.expiry().expiring() : keyspace.size()) > 0;
+    long keys = keysFor(by);
+    boolean isExhausted = exhaustedTicks > 0 && by == sampledBy && keys <= sampledKeys;
+    return by.evicts() && keys > 0 && !isExhausted;
+  }
+
+  /** An upper bound, which includes sessions and hashes of which only fields expire. */
+  private long keysFor(EvictionPolicy by) {
+    return by.sparesLasting() ? keyspace.expiry().expiring() : keyspace.size();
+  }
+
+  private void noteSample(boolean foundNothing) {
+    sampledBy = policy;
+    sampledKeys = keysFor(policy);
+    exhaustedTicks = foundNothing ? EXHAUSTED_TICKS : 0;
   }
 
   boolean isDue() {
@@ -134,7 +154,7 @@ final class Evictor {
     boolean spared = candidates.removeIf(each -> each.rank() > cutoff);
     int named = name(most);
     candidates.clear();
-    foundNothing = named == 0 && !spared;
+    noteSample(named == 0 && !spared);
     if (named == 0) {
       wanted = 0; // until the next tick says anew
       return;
@@ -151,7 +171,7 @@ final class Evictor {
    * Samples the ranks of the keys that this policy may evict; all keys share {@code indexBytes}.
    */
   KeyRanks ranks(EvictionPolicy by, long now, long indexBytes) {
-    long keys = by.sparesLasting() ? keyspace.expiry().expiring() : keyspace.size();
+    long keys = keysFor(by);
     if (keys == 0) {
       return KeyRanks.NONE;
     }
@@ -160,7 +180,7 @@ final class Evictor {
     long bytes = keys * (averageBytes() + indexBytes / Math.max(1, keyspace.size()));
     KeyRanks ranks = new KeyRanks(bytes, candidates.stream().mapToLong(Candidate::rank));
     candidates.clear();
-    foundNothing = ranks.size() == 0;
+    noteSample(ranks.size() == 0);
     return ranks;
   }
 

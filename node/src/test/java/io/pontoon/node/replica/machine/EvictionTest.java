@@ -172,6 +172,10 @@ class EvictionTest {
     assertEquals(KEYS, left("lasts", 0, KEYS));
     assertTrue(has("h"), "only a field of it expires");
     assertFalse(leader.canEvict(policy), "writes are refused now");
+    leader.evict(Eviction.NONE);
+    assertFalse(leader.canEvict(policy), "also after a tick without a demand");
+    write("set another v ex 1000");
+    assertTrue(leader.canEvict(policy));
   }
 
   /** The leader names keys before it has applied the writes that precede them in the log. */

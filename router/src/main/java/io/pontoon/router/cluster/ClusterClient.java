@@ -390,12 +390,8 @@ public final class ClusterClient implements NodeSender {
   }
 
   @Override
-  public boolean readThroughLog(int group, MovedCommand read, long now) {
-    GroupLink link = link(group);
-    if (link != null) {
-      link.addLockedRead(read, now);
-    }
-    return link != null;
+  public void readThroughLog(int group, List<MovedCommand> locked, long now) {
+    link(group).addLockedReads(locked, now);
   }
 
   @Override

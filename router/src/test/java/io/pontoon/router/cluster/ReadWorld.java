@@ -106,8 +106,8 @@ public final class ReadWorld implements NodeSender {
   }
 
   @Override
-  public boolean readThroughLog(int group, MovedCommand read, long time) {
-    return throughLog.add(read);
+  public void readThroughLog(int group, List<MovedCommand> locked, long time) {
+    throughLog.addAll(locked);
   }
 
   /** Adds a returned read again, with its own deadline. */

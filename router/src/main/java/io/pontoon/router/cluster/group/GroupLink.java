@@ -1,6 +1,7 @@
 package io.pontoon.router.cluster.group;
 
 import io.pontoon.common.codec.Varint;
+import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.env.Randomness;
 import io.pontoon.common.protocol.ClientBatch;
 import io.pontoon.common.protocol.LongReply;
@@ -9,10 +10,12 @@ import io.pontoon.common.protocol.ReadTerms;
 import io.pontoon.common.protocol.ReplyBatch.Status;
 import io.pontoon.common.protocol.ReserveRequest;
 import io.pontoon.common.resp.Args;
+import io.pontoon.router.cluster.reply.Failure;
 import io.pontoon.router.cluster.reply.GroupReply;
 import io.pontoon.router.cluster.reply.MovedCommand;
 import io.pontoon.router.cluster.reply.ReplySink;
 import java.util.Collection;
+import java.util.List;
 import java.util.function.IntPredicate;
 
 /**
@@ -292,10 +295,21 @@ public final class GroupLink {
     return groupQueue.add(id, flags, ordered, null, args, sink, now, deadline);
   }
 
-  /** See {@link NodeSender#readThroughLog}. */
-  public void addLockedRead(MovedCommand read, long now) {
-    becomeBusy();
-    groupQueue.addFirst(read, nodeSender.epoch(), now);
+  /**
+   * See {@link NodeSender#readThroughLog}. The reads get a batch of their own, so that no write
+   * shares their deadline.
+   */
+  public void addLockedReads(List<MovedCommand> reads, long now) {
+    groupQueue.sealOrdered();
+    Args args = new Args();
+    for (MovedCommand read : reads) {
+      read.args(args);
+      int flags = read.flags() | CommandCodec.ORDERED_READ;
+      if (!addMoved(read.id(), flags, true, args, read.sink(), now, read.deadline())) {
+        read.sink().onError(Failure.busy(group()));
+      }
+    }
+    groupQueue.sealOrdered();
   }
 
   private void becomeBusy() {

@@ -309,11 +309,12 @@ final class GroupReads {
 
           @Override
           public void needsOrder(MovedCommand command) {
-            if (!locked.take(batch, command, now)) {
+            if (isRemoved || !locked.take(batch, command, now)) {
               sendLater(batch, command, now);
             }
           }
         });
+    locked.flush(now);
     if (whole) {
       open.recycle(batch);
     } else {

@@ -4,7 +4,9 @@ import io.pontoon.common.protocol.ReadTerms;
 import io.pontoon.router.cluster.reply.Failure;
 import io.pontoon.router.cluster.reply.MovedCommand;
 import io.pontoon.router.cluster.reply.ReplySink;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +25,7 @@ final class LockedReads {
   private final int group;
   private final ClientSettings settings;
   private final NodeSender nodeSender;
+  private final List<MovedCommand> taken = new ArrayList<>();
 
   LockedReads(int group, ClientSettings settings, NodeSender nodeSender) {
     this.group = group;
@@ -30,35 +33,49 @@ final class LockedReads {
     this.nodeSender = nodeSender;
   }
 
-  /** Returns false, and does nothing, if the replicas should be polled again. */
+  /**
+   * Returns false, and does nothing, if the replicas should be polled again. {@link #flush} must
+   * follow the last read of the batch.
+   */
   boolean take(ReadBatch batch, MovedCommand read, long now) {
-    if (read.sink() instanceof AtAll held && held.release()) {
+    if (read.sink() instanceof Queued queued && queued.release()) {
       return true;
     }
     long arrival = read.deadline() - settings.deadline();
     if (now - arrival < POLL_NANOS || batch.commands.epoch != nodeSender.epoch()) {
       return false;
     }
-    boolean needsVoters = batch.mode == ReadTerms.Mode.ALL;
-    return nodeSender.readThroughLog(
-        group, needsVoters ? read.to(new AtAll(read, now)) : read, now);
+    taken.add(read.to(new Queued(read, batch.mode == ReadTerms.Mode.ALL, now)));
+    return true;
+  }
+
+  /** Sends the taken reads together, so that they keep their order. */
+  void flush(long now) {
+    if (!taken.isEmpty()) {
+      List<MovedCommand> reads = List.copyOf(taken);
+      taken.clear();
+      nodeSender.readThroughLog(group, reads, now);
+    }
   }
 
   /**
-   * The log meets every level but ALL. So its reply is held while the read is sent once more at
-   * ALL. Even if the keys are locked again, that round proves that all voters have caught up.
+   * Receives the reply from the log, which meets every level but ALL. At ALL it is held while the
+   * read is sent once more. Even if the keys are locked again, that round proves that all voters
+   * have caught up.
    */
-  private final class AtAll implements ReplySink {
+  private final class Queued implements ReplySink {
     private final MovedCommand read;
+    private final boolean needsAllVoters;
     private final long queuedAt;
     private byte @Nullable [] held;
 
-    AtAll(MovedCommand read, long queuedAt) {
+    Queued(MovedCommand read, boolean needsAllVoters, long queuedAt) {
       this.read = read;
+      this.needsAllVoters = needsAllVoters;
       this.queuedAt = queuedAt;
     }
 
-    /** Delivers the held reply; returns false if the log has not replied yet. */
+    /** Delivers the held reply; returns false if there is none. */
     boolean release() {
       if (held == null) {
         return false;
@@ -69,7 +86,7 @@ final class LockedReads {
 
     @Override
     public void onReply(byte[] from, int offset, int length) {
-      if (held != null) {
+      if (!needsAllVoters || held != null) {
         read.sink().onReply(from, offset, length);
       } else if (length > HELD_BYTES_MAX) {
         nodeSender.moved(read.by(ReadTerms.Mode.ALL), queuedAt);
@@ -81,12 +98,17 @@ final class LockedReads {
 
     @Override
     public void onError(Failure failure) {
-      read.sink().onError(failure);
+      read.sink().onError(failure.isIndeterminate() ? Failure.silent(group) : failure);
     }
 
     @Override
     public void onMoved() {
       read.sink().onMoved();
+    }
+
+    @Override
+    public boolean passesOn() {
+      return read.sink().passesOn();
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.pontoon.router.cluster.group;
 import io.pontoon.common.protocol.LongReply;
 import io.pontoon.router.cluster.reply.MovedCommand;
 import io.pontoon.router.cluster.reply.ReplySink;
+import java.util.List;
 
 /** Sends batches to nodes, for the links to groups. */
 public interface NodeSender {
@@ -41,13 +42,9 @@ public interface NodeSender {
   /** A replica does not have the slot of a read; it is sent again when the map has changed. */
   void moved(MovedCommand read, long now);
 
-  /**
-   * Gives a read that was routed by the current map a place in the group's log.
-   *
-   * @return false, and nothing is done, if there is no link to the group's leader
-   */
-  default boolean readThroughLog(int group, MovedCommand read, long now) {
-    return false;
+  /** Gives reads that were routed by the current map a place in the group's log, in this order. */
+  default void readThroughLog(int group, List<MovedCommand> reads, long now) {
+    throw new IllegalArgumentException("this sender has no links to leaders");
   }
 
   /**

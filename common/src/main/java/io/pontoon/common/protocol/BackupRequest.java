@@ -25,8 +25,8 @@ public record BackupRequest(long id, int group, long loop, long number, Kind kin
     END,
 
     /**
-     * Asks the leader to freeze no further slot for a short time. The reply is {@code DONE} when
-     * the group could take its snapshot now. It names no transaction. Needs cluster version 7.
+     * Asks a replica to freeze no further slot for a short time. The reply is {@code DONE} when the
+     * group could take its snapshot now. It names no transaction. Needs cluster version 7.
      */
     PAUSE_MOVES
   }

@@ -79,7 +79,7 @@ final class BackupSnapshots {
       case PAUSE_MOVES -> {
         // A new snapshot would cancel the one that is being written for another backup.
         boolean ready =
-            replica != null && !isWritingFor(request.group()) && replica.slots().pause(now);
+            replica != null && replica.slots().pause(now) && !isWritingFor(request.group());
         reply(from, request, ready ? Status.DONE : Status.LATER, NOTHING);
       }
       case TAKE -> {

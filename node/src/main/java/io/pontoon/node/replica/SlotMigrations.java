@@ -199,11 +199,12 @@ public final class SlotMigrations implements KeyChangeListener {
    * nothing is frozen.
    */
   public boolean pause(long now) {
+    pausedUntil = now + PAUSE_NANOS; // A follower keeps the pause if it becomes the leader.
     SlotStateMachine slots = slots();
     if (slots == null || !replica.leads()) {
       return false;
     }
-    pausedUntil = now + PAUSE_NANOS;
+
     return !slots.table().mustCheck(Long.MAX_VALUE) && !slots.rules().isDraining();
   }
 

@@ -3,6 +3,7 @@ package io.pontoon.router.transaction;
 import io.pontoon.common.protocol.BackupRequest;
 import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.router.cluster.ClusterClient;
+import io.pontoon.router.cluster.group.RouteTable;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.NullMarked;
 
@@ -82,13 +83,18 @@ public final class MigrationPauses {
     pauseAll(cluster);
   }
 
-  /** Asks the leaders of all groups to freeze no slot for two seconds. */
+  /**
+   * Asks all groups to freeze no slot for two seconds. Followers are asked too, because one may
+   * become the leader before the next request.
+   */
   public static void pauseAll(ClusterClient cluster) {
     for (int group : cluster.table().groups()) {
-      int leader = cluster.link(group) == null ? 0 : cluster.leader(group);
-      cluster
-          .admin()
-          .askForBackup(leader, group, 0, 0, BackupRequest.Kind.PAUSE_MOVES, 0, reply -> {});
+      cluster.link(group); // This has the router connect to the group's nodes.
+      for (int node : RouteTable.nodesOf(cluster.table().map().group(group))) {
+        cluster
+            .admin()
+            .askForBackup(node, group, 0, 0, BackupRequest.Kind.PAUSE_MOVES, 0, reply -> {});
+      }
     }
   }
 }

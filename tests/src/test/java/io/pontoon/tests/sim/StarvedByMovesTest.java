@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.pontoon.common.config.NodeConfig;
 import io.pontoon.node.replica.machine.KeyspaceStateMachine;
+import io.pontoon.router.request.RouterLoop;
+import io.pontoon.router.transaction.MigrationPauses;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -78,6 +80,25 @@ final class StarvedByMovesTest extends Scenario {
 
     await("the reply", () -> reply.get() != null);
     assertEquals(":8", reply.get());
+  }
+
+  @Test
+  void aNewLeaderKeepsThePause() {
+    start(1);
+    String key = key(1);
+    ask(router(1), "DEL " + key + "; DEL " + key(2), ":0");
+    judge();
+    RouterLoop loop = router(1).core().clientGateway().loops().getFirst();
+    loop.later(0, () -> MigrationPauses.pauseAll(loop.clusterClient()));
+    pass(100 * MILLI);
+    move(key);
+    SimNode before = leader(1);
+    int next = world.watch().map().group(1).replicaOn(before.id()).id() % 3 + 1;
+    before.core().lanes().transferLeadership(1, next);
+    await("a new leader", () -> leader(1) != null && leader(1) != before);
+    pass(SECOND);
+    assertEquals(1, groupOf(key));
+    await("the move", () -> groupOf(key) == 2);
   }
 
   /** The lock of all keys stays in the source for as long as the other group is delayed. */

@@ -207,7 +207,10 @@ final class Proposals {
       builder.undo(begin);
       return Status.BUSY; // the router retries, and finds a leader that has room
     }
-    if (host.eviction().isBehind() && !host.overMemory() && machine.grows(commands)) {
+    if (host.eviction().isBehind()
+        && !host.overMemory()
+        && machine.grows(commands)
+        && !replica.runs().mayLoseSession(batch)) {
       builder.undo(begin);
       return Status.BUSY; // routers try again until their deadline
     }

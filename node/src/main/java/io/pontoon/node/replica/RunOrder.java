@@ -138,9 +138,7 @@ public final class RunOrder {
     if (keys == null || reservations().awaitsRetry(request.session())) {
       return Status.BUSY;
     }
-    if (request.sessionIsOpen()
-        && !machine.keepsSession(
-            request.session(), replica.stampNow(), OPEN_MILLIS, config.sessionLimits())) {
+    if (request.sessionIsOpen() && !keeps(machine, request.session())) {
       return Status.NO_SESSION;
     }
 
@@ -253,6 +251,21 @@ public final class RunOrder {
         reservations.extend(batch.session(), replica.now());
       }
     }
+  }
+
+  /**
+   * Whether a refusal could cost the batch its reservation, which belongs to a session that the
+   * group may not have at the next retry.
+   */
+  boolean mayLoseSession(ClientBatch batch) {
+    KeyspaceStateMachine machine = machine();
+    return machine != null
+        && reservations().awaits(batch.session(), batch.seq())
+        && !keeps(machine, batch.session());
+  }
+
+  private boolean keeps(KeyspaceStateMachine machine, long session) {
+    return machine.keepsSession(session, replica.stampNow(), OPEN_MILLIS, config.sessionLimits());
   }
 
   private boolean isParked(long session) {

@@ -142,7 +142,7 @@ public final class LockTable {
         (mayHaveOtherDatabases && !locks.isEmpty()) || added.mayHaveOtherDatabases();
   }
 
-  boolean isEverythingHeld() {
+  public boolean isEverythingHeld() {
     return everythingHeld;
   }
 

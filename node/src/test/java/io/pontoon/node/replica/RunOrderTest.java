@@ -4,10 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pontoon.common.command.KeyHashes;
+import io.pontoon.common.config.choice.EvictionPolicy;
 import io.pontoon.common.protocol.ClientBatch;
 import io.pontoon.common.protocol.ReplyBatch.Status;
 import io.pontoon.common.protocol.ReserveRequest;
 import io.pontoon.common.ring.Slots;
+import io.pontoon.node.replica.machine.Eviction;
 import io.pontoon.node.run.Reservations;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -27,6 +29,7 @@ class RunOrderTest {
 
   private final List<String> replies = new ArrayList<>();
   private boolean isBusy;
+  private Eviction eviction = Eviction.NONE;
   private LoneLeader leader;
 
   @BeforeEach
@@ -37,6 +40,11 @@ class RunOrderTest {
               @Override
               public boolean admitsBatch(Replica replica, int bytes) {
                 return !isBusy;
+              }
+
+              @Override
+              public Eviction eviction() {
+                return eviction;
               }
             });
     leader.settle();
@@ -120,6 +128,17 @@ class RunOrderTest {
     set(RUNS, "run");
 
     assertEquals(List.of("run OK", "later OK"), replies);
+  }
+
+  @Test
+  void aReservedBatchWaitsForEvictionOnlyWhileTheGroupKeepsItsSession() {
+    eviction = new Eviction(EvictionPolicy.VOLATILE_LRU, 0.5, 5);
+    set(RUNS, "run");
+    set(OTHER, "plain");
+    reserve(2, "k");
+    leader.command(RUNS, 2, reply -> replies.add("next " + reply.status()), "set", "k", "next");
+    leader.settle();
+    assertEquals(List.of("run OK", "plain BUSY", "reserve OK", "next BUSY"), replies);
   }
 
   @Test

@@ -127,6 +127,30 @@ final class EvictionAcrossGroupsTest extends Scenario {
     check("DBSIZE", ":12");
   }
 
+  /** The transaction may itself be one of the writes that wait for eviction. */
+  @Test
+  void aLockedKeyDoesNotStopEviction() {
+    start(
+        1,
+        config ->
+            config
+                .with(NodeConfig.MEMORY_POLICY, EvictionPolicy.VOLATILE_TTL)
+                .with(NodeConfig.CLUSTER_REPLICAS, 1));
+    String locked = key(1);
+    check("SET " + locked + " " + VALUE.repeat(100) + " EX 100", "+OK");
+    ask(router(1), "DEL " + key(1) + "; DEL " + key(2), ":0");
+    judge();
+    String other = key(1);
+    check("SET " + other + " " + VALUE.repeat(100) + " EX 3600", "+OK");
+    delay(leader(2), router(1), 4 * SECOND);
+    ask(router(1), "MSET " + locked + " v " + key(2) + " v", "+OK");
+    pass(100 * MILLI);
+    check("CONFIG SET maxmemory 150000", "+OK");
+    pass(2 * SECOND);
+    check("EXISTS " + other, ":0");
+    judge();
+  }
+
   @Test
   void writesGoOnWhileOnlyAnotherNodeLeadsKeysThatMayBeEvicted() {
     start(EvictionPolicy.VOLATILE_LRU);

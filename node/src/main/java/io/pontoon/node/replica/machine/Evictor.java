@@ -8,6 +8,8 @@ import io.pontoon.node.command.Execution;
 import io.pontoon.node.replica.batch.LogPayload;
 import io.pontoon.node.store.Keyspace;
 import io.pontoon.node.store.index.ValueType;
+import io.pontoon.node.transaction.LockTable;
+import io.pontoon.node.transaction.Transactions;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -59,6 +61,7 @@ final class Evictor {
 
   private final Keyspace keyspace;
   private final IntPredicate held;
+  private final Transactions transactions;
   private final ByteWriter names = new ByteWriter(1024);
   private final List<Candidate> candidates = new ArrayList<>();
 
@@ -90,7 +93,8 @@ final class Evictor {
   private int underWay;
 
   /** {@code held}: the slots that the group holds. */
-  Evictor(Keyspace keyspace, IntPredicate held) {
+  Evictor(Keyspace keyspace, IntPredicate held, Transactions transactions) {
+    this.transactions = transactions;
     this.keyspace = keyspace;
     this.held = held;
   }
@@ -144,6 +148,10 @@ final class Evictor {
   /** Adds keys to evict to the next entry when there is need. */
   void propose(long now, LogPayload.Builder next) {
     if (!isUrgent()) {
+      return;
+    }
+    if (transactions.locks().isEverythingHeld()) {
+      wanted = 0; // The entry would evict nothing.
       return;
     }
     int keys = (int) Math.min(KEYS_MAX, 1 + wanted / averageBytes());
@@ -201,7 +209,24 @@ final class Evictor {
     if (missing > 0 && policy.sparesLasting()) {
       keyspace.expiry().sampleExpiring(missing, entry -> consider(entry, now));
     }
+    dropLocked();
     candidates.sort(FIRST_TO_GO);
+  }
+
+  /**
+   * A locked key cannot be evicted, and its transaction may be waiting for eviction. Under a lock
+   * of all keys the candidates stay, or each backup of a full cache would cause OOM errors.
+   */
+  private void dropLocked() {
+    LockTable locks = transactions.locks();
+    if (!locks.isIdle() && !locks.isEverythingHeld()) {
+      candidates.removeIf(
+          each -> {
+            byte[] key = new byte[keyspace.keyLength(each.entry())];
+            keyspace.readKey(each.entry(), key, 0);
+            return locks.isHeld(key, 0, key.length);
+          });
+    }
   }
 
   private void consider(long entry, long now) {

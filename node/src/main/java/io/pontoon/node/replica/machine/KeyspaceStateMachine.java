@@ -83,7 +83,7 @@ public final class KeyspaceStateMachine implements StateMachine {
     this.executor = new BatchExecutor(table, commands, limits, state);
     this.batchCheck = new BatchCheck(table);
     this.sweep = new ExpirySweep(keyspace, slots.table()::serves);
-    this.evictor = new Evictor(keyspace, slots.table()::serves);
+    this.evictor = new Evictor(keyspace, slots.table()::serves, transactions);
   }
 
   /** Whether its key counts need not wait for a lock, and fit a map with this slots epoch. */

@@ -32,6 +32,9 @@ public final class Sessions {
   /** Batches whose replies are kept for clients. */
   private static final int KEPT_MAX = 1_000;
 
+  /** {@link #keeps} allows for so many new sessions, or for half the limit if that is less. */
+  private static final int NEW_SESSIONS_EXPECTED = 64;
+
   /** Batches of one session that may be given up. */
   private static final int GIVEN_UP_MAX = 1_000;
 
@@ -186,15 +189,18 @@ public final class Sessions {
 
   /**
    * Whether a session exists, and {@link #expire} keeps it for so many ms, or half the expiry time
-   * if that is less. It leaves the order of use unchanged, because that is replicated.
+   * if that is less, even if new sessions are opened meanwhile. It leaves the order of use
+   * unchanged, because that is replicated.
    *
    * @param proposed the limits that the leader's next entry may bring
    */
   public boolean keeps(long id, long stamp, long millis, SessionLimits proposed) {
     long expiryMillis = Math.min(limits().expiryMillis(), proposed.expiryMillis());
     long until = stamp + Math.min(millis, expiryMillis / 2);
+    int max = Math.min(limits().max(), proposed.max());
+    int displaced = sessions.size() + Math.min(NEW_SESSIONS_EXPECTED, max / 2) - max;
     for (Map.Entry<Long, Session> oldest : sessions.entrySet()) {
-      if (oldest.getValue().usedAt + expiryMillis > until) {
+      if (displaced-- <= 0 && oldest.getValue().usedAt + expiryMillis > until) {
         break;
       } else if (oldest.getKey() == id) {
         return false;

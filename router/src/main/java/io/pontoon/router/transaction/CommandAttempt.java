@@ -89,7 +89,7 @@ final class CommandAttempt extends Attempt<ClientTransaction> implements Endings
 
   /** Asks again; the groups hold the keys. */
   private void ask(Stage next) {
-    ask(next, history.contended ? Order.ALREADY_LOCKED : Order.PARALLEL);
+    ask(next, Order.NO_WAIT);
   }
 
   private void ask(Stage next, Order order) {

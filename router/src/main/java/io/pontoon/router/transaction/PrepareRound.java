@@ -75,9 +75,10 @@ public final class PrepareRound {
     LEADERLESS_FIRST,
     /** One at a time, ascending; all may wait. */
     ASCENDING,
-    /** All at once, and all may wait. Only for parts whose keys are locked already. */
-    ALREADY_LOCKED,
-    /** All at once, and none may wait. For parts that need more keys than are locked. */
+    /**
+     * All at once, and none may wait. It is the order of every phase after keys were locked: a part
+     * may need more keys, or its group may have released them while the router was unreachable.
+     */
     NO_WAIT
   }
 
@@ -218,7 +219,7 @@ public final class PrepareRound {
         waves.add(groups.stream().filter(isSlow).toList());
         waves.add(groups.stream().filter(isSlow.negate()).toList());
       }
-      case PARALLEL, ALREADY_LOCKED, NO_WAIT -> waves.add(groups);
+      case PARALLEL, NO_WAIT -> waves.add(groups);
     }
     waves.removeIf(List::isEmpty);
     askNextWave();
@@ -238,7 +239,7 @@ public final class PrepareRound {
   private boolean mayWait(int group) {
     return switch (order) {
       case PARALLEL, LEADERLESS_FIRST -> group == known.lastKey();
-      case ASCENDING, ALREADY_LOCKED -> true;
+      case ASCENDING -> true;
       case NO_WAIT -> false;
     };
   }
@@ -256,6 +257,7 @@ public final class PrepareRound {
     }
     number = number == 0 ? endings.open() : number;
     asked.add(group);
+    assert !mayWait(group) || group == asked.last() : "a part may wait below a locked group";
     GroupLink link = context.link(group);
     if (link == null) {
       vetoed(group, new Veto.NoGroup());

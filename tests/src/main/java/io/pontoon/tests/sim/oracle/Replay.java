@@ -6,10 +6,10 @@ import io.pontoon.tests.sim.base.SimRandom;
 import io.pontoon.tests.sim.oracle.CallReplay.Context;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
-import org.jspecify.annotations.Nullable;
 
 /** Executes the operations of a round on the reference store, one after another. */
 @NullMarked
@@ -23,6 +23,15 @@ final class Replay {
    * @param removals deletions of the keys that may expire or be evicted now
    */
   record State(long hash, List<Call> removals) {}
+
+  /**
+   * Whether these commands fail for an existing key depends on {@code maxmemory-policy}. A world
+   * may change that at any time, so the reference store cannot predict it.
+   */
+  private static final Map<String, String> POLICY_ERRORS =
+      Map.of(
+          "object|idletime", "ERR An LFU maxmemory policy is selected",
+          "object|freq", "ERR An LFU maxmemory policy is not selected");
 
   private final ReferenceStore store;
   private final CallReplay calls;
@@ -96,17 +105,34 @@ final class Replay {
     return Replies.isNil(store.execute(operation.calls.getFirst()));
   }
 
-  /** Returns the error that has stopped a script, if any. */
-  private @Nullable Reply execute(Part part) {
+  private void execute(Part part) {
     for (Call call : part.calls()) {
       if (!call.is("select")) {
         Reply reply = store.execute(call);
         if (reply.isError() && part.kind() == Part.Kind.STOPPING_SCRIPT) {
-          return reply;
+          return;
         }
       }
     }
-    return null;
+  }
+
+  /** Executes a script up to its first error, and returns whether that is the observed one. */
+  private boolean stopsWith(Part script, Reply observed) {
+    for (Call call : script.calls()) {
+      if (call.is("select")) {
+        continue;
+      }
+      Reply reply = store.execute(call);
+      String policyError = POLICY_ERRORS.get(call.row().name());
+      if (policyError != null) {
+        if (!Replies.isNil(reply) && observed.text().startsWith(policyError)) {
+          return true;
+        }
+      } else if (reply.isError()) {
+        return observed.text().startsWith(reply.text()) || differs("the script ends with " + reply);
+      }
+    }
+    return differs("the script does not fail with that error");
   }
 
   /** Executes an operation, and returns whether the cluster's reply matches. */
@@ -137,9 +163,7 @@ final class Replay {
     } else if (part.kind() == Part.Kind.COMMAND) {
       return matches(part.calls().getFirst(), context, observed);
     } else if (part.kind() == Part.Kind.STOPPING_SCRIPT && observed.isError()) {
-      Reply error = execute(part);
-      return (error != null && observed.text().startsWith(error.text()))
-          || differs("the script ends with " + error);
+      return stopsWith(part, observed);
     } else if (!hasElements(observed, part.calls().size())) {
       return differs("the script returns a reply for each call");
     }

@@ -11,6 +11,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The oracle's verdicts on written histories. Times are in arbitrary units. */
 final class OracleTest {
@@ -46,6 +48,10 @@ final class OracleTest {
             .toList();
     Operation operation =
         parts.size() == 1 ? Operation.of(parts.getFirst()) : Operation.transaction(parts);
+    return add(connection, from, to, operation, reply);
+  }
+
+  private Operation add(int connection, int from, int to, Operation operation, Reply reply) {
     operation.connection = connection;
     operation.number = history.size();
     operation.sentAt = from;
@@ -53,6 +59,12 @@ final class OracleTest {
     operation.reply = reply;
     history.add(operation);
     return operation;
+  }
+
+  /** A script that ends at the first of these commands that fails. */
+  private static Operation script(String... lines) {
+    List<Call> calls = Stream.of(lines).map(line -> Call.of(0, line.split(" ", -1))).toList();
+    return Operation.of(new Part(Part.Kind.STOPPING_SCRIPT, calls, List.of("eval", "", "0")));
   }
 
   private String verdict() {
@@ -135,6 +147,28 @@ final class OracleTest {
     assertEquals(INVALID, verdict());
     evicts = true;
     assertEquals(VALID, verdict());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"idletime, selected", "freq, not selected"})
+  void theEvictionPolicyMayStopAScriptAtAnExistingKey(String subcommand, String lfu) {
+    Reply policyError = error("ERR An LFU maxmemory policy is " + lfu);
+    Operation write = add(1, 0, 1, "set a 1", OK);
+    Operation script =
+        add(1, 2, 3, script("object " + subcommand + " a", "set b x", "incr b"), policyError);
+    Operation read = add(1, 4, 5, "get b", NIL);
+    assertEquals(VALID, verdict());
+    read.reply = bulk("x");
+    assertEquals(INVALID, verdict());
+
+    script.reply = error("ERR value is not an integer or out of range");
+    assertEquals(VALID, verdict());
+    read.reply = NIL;
+    assertEquals(INVALID, verdict());
+
+    script.reply = policyError;
+    write.reply = error("BUSY try again");
+    assertEquals(INVALID, verdict());
   }
 
   @Test

@@ -64,12 +64,21 @@ public final class ExecRouting {
       return null;
     }
     int group = group(keys, !scripts.isEmpty(), context.routes());
-    // Such a group returns a queued SPUBLISH, but would post a later one of a script at once.
-    boolean mayReorder = !scripts.isEmpty() && group != context.routes().groupOf(ChannelKind.SLOT);
+    // A script's SPUBLISH is posted at once, so it would overtake a queued one that is returned.
+    boolean mayReorder = !scripts.isEmpty() && mayReturnQueuedMessages(group, context);
     if (group == ROUTER || (mayReorder && hasShardMessage(exec))) {
       return null;
     }
     return request(exec, scripts, keys, group, context);
+  }
+
+  /**
+   * A group without slot 0 returns queued messages to the router. Below cluster version 9 that
+   * includes a group that loses the slot while the transaction is in flight.
+   */
+  private static boolean mayReturnQueuedMessages(int group, ScriptContext context) {
+    return context.version() < ClusterVersion.REDIS_8
+        || group != context.routes().groupOf(ChannelKind.SLOT);
   }
 
   /** Whether a transaction has queued an SPUBLISH. */

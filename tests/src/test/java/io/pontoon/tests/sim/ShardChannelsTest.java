@@ -151,6 +151,30 @@ final class ShardChannelsTest extends Scenario {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {7, 8, 9})
+  void aTransactionsShardMessagesKeepTheirOrderWhenSlotZeroLeavesTheirGroup(int version) {
+    start(1, config -> config.with(NodeConfig.CLUSTER_VERSION, version));
+    int home = groupOf("");
+    String channel = key(home);
+    subscribe(channel);
+    String line =
+        "MULTI; SPUBLISH %s a; EVAL redis.call('spublish',KEYS[1],'b') 1 %s; EXEC"
+            .formatted(channel, channel);
+    SimClient client = client();
+    client.depth(Integer.MAX_VALUE);
+
+    world.nemesis().request(new MapChange.Depart(0, home, home % 2 + 1));
+    int rounds = 50;
+    for (int round = 0; round < rounds; round++) {
+      send(client, router(2), line);
+      pass(MILLI);
+    }
+
+    expect("ab".repeat(rounds).split(""));
+    assertNotEquals(home, groupOf(""));
+  }
+
   @Test
   void aTransactionsManyMessagesPrecedeTheNextCommands() {
     start(1);

@@ -73,11 +73,12 @@ public final class ExecRouting {
   }
 
   /**
-   * A group without slot 0 returns queued messages to the router. Below cluster version 9 that
-   * includes a group that loses the slot while the transaction is in flight.
+   * A group without slot 0 returns queued messages to the router. At cluster versions 7 and 8 that
+   * includes a group that loses the slot while the transaction is in flight, yet keeps the channel.
    */
   private static boolean mayReturnQueuedMessages(int group, ScriptContext context) {
-    return context.version() < ClusterVersion.REDIS_8
+    int version = context.version();
+    return (version >= ClusterVersion.SHARD_SLOTS && version < ClusterVersion.REDIS_8)
         || group != context.routes().groupOf(ChannelKind.SLOT);
   }
 

@@ -152,7 +152,7 @@ final class ShardChannelsTest extends Scenario {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {7, 8, 9})
+  @ValueSource(ints = {6, 7, 8, 9})
   void aTransactionsShardMessagesKeepTheirOrderWhenSlotZeroLeavesTheirGroup(int version) {
     start(1, config -> config.with(NodeConfig.CLUSTER_VERSION, version));
     int home = groupOf("");

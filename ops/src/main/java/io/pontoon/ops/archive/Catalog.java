@@ -77,6 +77,23 @@ public final class Catalog {
     return read(timeline);
   }
 
+  /**
+   * As {@link #readNewest(Timeline)}, but lists again while the log ends before a sequence number
+   * that was seen earlier. An archiver that continued an incomplete listing would create a {@link
+   * Branch}. The tries are bounded, because the objects may really be lost.
+   */
+  public static Catalog readNewest(Timeline timeline, long seenSequence) throws IOException {
+    Catalog catalog = readNewest(timeline);
+    for (int tries = 1; tries < TRIES && catalog.lastSequence() < seenSequence; tries++) {
+      catalog = readNewest(timeline);
+    }
+    return catalog;
+  }
+
+  private long lastSequence() {
+    return ranges.isEmpty() ? 0 : ranges.getLast().logs().getLast().sequence();
+  }
+
   private void readMarker() throws IOException {
     try {
       marker = timeline.marker();
@@ -249,9 +266,7 @@ public final class Catalog {
 
   /** Null unless the end of the log is missing. */
   public @Nullable ArchiveException missingEnd() {
-    if (marked == null
-        || ranges.isEmpty()
-        || marked.sequence() <= ranges.getLast().logs().getLast().sequence()) {
+    if (marked == null || ranges.isEmpty() || marked.sequence() <= lastSequence()) {
       return null;
     }
     return ArchiveException.damaged(

@@ -98,9 +98,10 @@ public final class Archiver {
     ClusterPort cluster = ports.cluster().get();
     try {
       String known = info(cluster, "archive_timeline");
+      RunState.Head seen = null;
       for (Timeline timeline : Timeline.all(ports.store(), ports.sealer())) {
         if (timeline.id().equals(known)) {
-          head(Catalog.readNewest(timeline));
+          seen = head(Catalog.readNewest(timeline));
         }
       }
       Timeline.checkWritable(ports.store(), ports.sealer());
@@ -113,7 +114,8 @@ public final class Archiver {
       RunState state =
           new RunState(
               timeline, begun.get(1).utf8(), map, Math.min(CUTS_MAX, MARKS_MAX / groups), ports);
-      resume(state, Catalog.readNewest(timeline));
+      long end = seen != null && timeline.id().equals(known) ? seen.name().sequence() : 0;
+      resume(state, Catalog.readNewest(timeline, end));
       return new Archiver(state, ports);
     } finally {
       cluster.close();

@@ -11,6 +11,7 @@ import io.pontoon.common.protocol.archive.LogMark;
 import io.pontoon.ops.archive.ArchiveException;
 import io.pontoon.ops.archive.Catalog;
 import io.pontoon.ops.archive.Listing;
+import io.pontoon.ops.archive.LogName;
 import io.pontoon.ops.archive.Pruning;
 import io.pontoon.ops.archive.Range;
 import io.pontoon.ops.archive.Retention;
@@ -226,6 +227,32 @@ final class ArchiveNeverLiesTest extends ArchivedScenario {
     store();
     base();
     forEachPage(what -> lies.addAll(restores(latest(), what) ? List.of(what) : List.of()));
+  }
+
+  @Test
+  void noPageMakesARestartedArchiverReuseASequenceNumber() throws IOException {
+    startWithKeys(1);
+    String marker = "markers/" + archiver.timeline().id();
+    byte[] lagging = objects.get(marker);
+    for (int i = 0; i < 3; i++) {
+      write();
+    }
+    objects.put(marker, lagging);
+    NavigableMap<String, byte[]> intact = new TreeMap<>(objects.objects);
+    long last = catalog().ranges().getLast().logs().getLast().sequence();
+
+    forEachPage(
+        what -> {
+          assertDoesNotThrow(() -> startRun(this::connect));
+          assertDoesNotThrow(this::store);
+          objects.objects.keySet().removeAll(intact.keySet());
+          String first = objects.objects.firstKey();
+          if (!first.contains(LogName.prefix(last + 1))) {
+            lies.add(what + ": object " + last + " is followed by " + first);
+          }
+          objects.objects.clear();
+          objects.objects.putAll(intact);
+        });
   }
 
   @Test

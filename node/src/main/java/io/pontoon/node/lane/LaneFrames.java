@@ -74,6 +74,9 @@ public final class LaneFrames {
    * @throws IllegalArgumentException when it is damaged, or not for lanes
    */
   public void take(byte kind, ByteBuf body, ReplyOutbox.Router router) {
+    if (lane.isClosed()) {
+      return; // A stopping node still reads its connections after it has freed its replicas.
+    }
     switch (kind) {
       case Frame.CLIENT -> {
         if (router == null) {

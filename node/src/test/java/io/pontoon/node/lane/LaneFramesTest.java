@@ -9,6 +9,7 @@ import io.pontoon.common.protocol.ClientBatch;
 import io.pontoon.common.protocol.Frame;
 import io.pontoon.common.protocol.ReplyBatch;
 import io.pontoon.node.lane.wire.RaftWire;
+import io.pontoon.node.lane.wire.ReplyOutbox;
 import io.pontoon.node.raft.Entry;
 import io.pontoon.node.raft.Message;
 import io.pontoon.node.server.HandTurnedNode;
@@ -92,6 +93,20 @@ class LaneFramesTest {
     lane.close();
     assertEquals(0, own.refCnt());
     assertEquals(0, arrived.refCnt());
+  }
+
+  /** The memory of its replicas is freed, but its event loop still reads the connections. */
+  @Test
+  void aClosedLaneReadsNoKindOfFrame() {
+    Lane lane = node.lane(EVEN);
+    ReplyOutbox.Router router = lane.replies().router(node.router(EVEN));
+    lane.close();
+
+    for (int kind = Byte.MIN_VALUE; kind <= Byte.MAX_VALUE; kind++) {
+      ByteBuf body = Unpooled.buffer().writeInt(2).writeZero(16);
+      lane.frames().take((byte) kind, body, router);
+      assertEquals(0, body.readerIndex(), "kind " + kind);
+    }
   }
 
   /** Lanes close one after the other, and one that still runs may hand a frame over. */

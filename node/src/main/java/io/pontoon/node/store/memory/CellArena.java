@@ -224,6 +224,9 @@ public final class CellArena {
       NativeMemory.free(chunks[chunk]);
     }
     chunkCount = 1;
+    // A later access then throws, instead of reading memory that may belong to another keyspace.
+    chunks = new long[0];
+    largeAddress = new long[0];
   }
 
   /**

@@ -1,6 +1,7 @@
 package io.pontoon.node.store.memory;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
@@ -22,6 +23,18 @@ class CellArenaProperties {
     assertTrue(SizeClasses.bytes(its) % 8 == 0);
     assertTrue(
         SizeClasses.bytes(its) - bytes < Math.max(8, bytes / 8 + 1), "wastes more than an eighth");
+  }
+
+  @Test
+  void aClosedArenaHasNoAddresses() {
+    CellArena arena = new CellArena();
+    long small = arena.allocate(8);
+    long large = arena.allocate(SizeClasses.MAX + 1L);
+    arena.close();
+    arena.close();
+
+    assertThrows(IndexOutOfBoundsException.class, () -> arena.address(small));
+    assertThrows(IndexOutOfBoundsException.class, () -> arena.address(large));
   }
 
   @Property(tries = 40)

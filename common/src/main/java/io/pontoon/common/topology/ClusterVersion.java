@@ -197,6 +197,9 @@ public final class ClusterVersion {
   /** From here on keys can hold suggestions, and the search catalog word lists and shapes. */
   public static final int SEARCH_FEATURES = 9;
 
+  /** From here on the reply of a transaction in doubt ages from its commit, not its prepare. */
+  public static final int RETENTION_FROM_COMMIT = 9;
+
   private ClusterVersion() {}
 
   /** What a build says of itself: its own version, then the highest that it knows. */

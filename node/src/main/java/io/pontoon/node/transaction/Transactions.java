@@ -400,26 +400,26 @@ public final class Transactions {
    * ask later.
    *
    * @param reply of its commands in this group
+   * @param since the log time from which its retention counts
    */
-  public void keepReply(Id id, byte[] reply) {
+  public void keepReply(Id id, byte[] reply, long since) {
     Outcome outcome = outcomes.get(id);
     boolean fits = replies + reply.length <= REPLIES_MAX;
-    put(id, outcome, true, fits ? reply : NO_REPLY);
+    put(id, outcome, fits ? reply : NO_REPLY, since);
   }
 
   /** As {@link #keepReply}, whatever is kept of it already. */
   public void keep(Id id) {
     Outcome outcome = outcomes.get(id);
     if (outcome != null && outcome.committed() && !outcome.asked()) {
-      put(id, outcome, true, outcome.reply());
+      put(id, outcome, outcome.reply(), outcome.stamp());
     }
   }
 
-  private void put(Id id, Outcome outcome, boolean asked, byte[] reply) {
+  private void put(Id id, Outcome outcome, byte[] reply, long since) {
     replies += reply.length - outcome.reply().length;
-    outcomes.put(
-        id, Outcome.commit(outcome.stamp(), outcome.index(), outcome.groups(), asked, reply));
-    expireAt = asked ? Math.min(expireAt, outcome.stamp() + ABORTED_MILLIS) : expireAt;
+    outcomes.put(id, Outcome.commit(since, outcome.index(), outcome.groups(), true, reply));
+    expireAt = Math.min(expireAt, since + ABORTED_MILLIS);
   }
 
   /** What {@link #keepReply} has kept; empty when there is nothing. */

@@ -13,6 +13,8 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What a group says of writes of which a router has lost track. */
 class OutcomeCommandsTest {
@@ -83,6 +85,23 @@ class OutcomeCommandsTest {
     assertEquals("+DONE *2 :1 $1 1", askPart(1, 9));
     assertEquals("+NEVER", askPart(2, 9));
     assertEquals("ENDED", group.write(prepare(2, 0, "incr k")));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"8, +DONE", "9, +DONE *1 :1"})
+  void aReplyIsKeptForTenMinutesAfterALateCommitFromVersion9On(int version, String outcome) {
+    group.clusterVersion(version);
+    group.write(prepare(1, 0, "incr k"));
+    group.now += 3_600_000;
+    group.end(1, TransactionEnd.COMMIT);
+    group.restore();
+
+    group.now += 590_000;
+    group.write("get k");
+    assertEquals(outcome, askPart(1, 9));
+    group.now += 10_000;
+    group.write("get k");
+    assertEquals("+DONE", askPart(1, 9));
   }
 
   @Test

@@ -75,7 +75,7 @@ class TransactionsTest {
   @Test
   void aCommitOfWhichAClientMayAskIsRememberedForTenMinutes() {
     transactions.end(put(1, "k", "set"), true);
-    transactions.keepReply(id(1), bytes("*0"));
+    transactions.keepReply(id(1), bytes("*0"), 1_000);
     transactions.settled(LOOP, 9);
     transactions.forget(id(1));
     byte[] written = transactions.write();

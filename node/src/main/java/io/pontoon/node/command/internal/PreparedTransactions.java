@@ -9,6 +9,7 @@ import io.pontoon.common.command.wire.PartHeader;
 import io.pontoon.common.command.wire.Refusal;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.ring.Database;
+import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.node.blocked.BlockedCommands;
 import io.pontoon.node.command.Binder;
 import io.pontoon.node.command.Execution;
@@ -320,7 +321,10 @@ public final class PreparedTransactions {
   public void commit(Execution x, Id id) {
     Part part = x.transactions.part(id);
     if (part != null) {
-      x.transactions.keepReply(id, commit(x, part, true));
+      // An outage or a clock jump since the prepare must not use up the reply's retention.
+      boolean fromCommit = x.settings().entryVersion() >= ClusterVersion.RETENTION_FROM_COMMIT;
+      long since = fromCommit ? x.now : part.stamp();
+      x.transactions.keepReply(id, commit(x, part, true), since);
     }
   }
 

@@ -75,10 +75,13 @@ public final class ExecRouting {
   /**
    * A group without slot 0 returns queued messages to the router. At cluster versions 7 and 8 that
    * includes a group that loses the slot while the transaction is in flight, yet keeps the channel.
+   * With one group, atomicity matters more than that race, which needs a split in the same moment.
    */
   private static boolean mayReturnQueuedMessages(int group, ScriptContext context) {
     int version = context.version();
-    return (version >= ClusterVersion.SHARD_SLOTS && version < ClusterVersion.REDIS_8)
+    boolean returnsAfterMove =
+        version >= ClusterVersion.SHARD_SLOTS && version < ClusterVersion.REDIS_8;
+    return (returnsAfterMove && context.routes().groups().length > 1)
         || group != context.routes().groupOf(ChannelKind.SLOT);
   }
 

@@ -175,6 +175,24 @@ final class ShardChannelsTest extends Scenario {
     assertNotEquals(home, groupOf(""));
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {7, 8, 9})
+  void theOnlyGroupPostsATransactionsShardMessagesWithoutItsRouter(int version) {
+    start(1, 1, config -> config.with(NodeConfig.CLUSTER_VERSION, version));
+    subscribe("c");
+    String line = "MULTI; SPUBLISH c a; EVAL redis.call('spublish',KEYS[1],'b') 1 c; EXEC";
+    SimClient client = client();
+    var first = ask(client, router(2), line, null, false);
+    await("the router's session", () -> first.get() != null);
+    expect("a", "b");
+
+    world.nodes().forEach(node -> delay(node, router(2), SECOND));
+    send(client, router(2), line);
+    pass(SECOND / 2);
+
+    assertEquals(List.of("a", "b"), received);
+  }
+
   @Test
   void aTransactionsManyMessagesPrecedeTheNextCommands() {
     start(1);

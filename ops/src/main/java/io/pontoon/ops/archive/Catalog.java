@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -345,6 +346,13 @@ public final class Catalog {
   /** Passes the flushes that can be undone to {@code then}, the oldest first. */
   public void flushes(Range range, Consumer<Flush> then, Consumer<IOException> onDamage)
       throws IOException {
+    flushesWithBases(range, (flush, _) -> then.accept(flush), onDamage);
+  }
+
+  /** As {@link #flushes}, with the result of {@link Range#basesFor} for each. */
+  public void flushesWithBases(
+      Range range, BiConsumer<Flush, List<Base>> then, Consumer<IOException> onDamage)
+      throws IOException {
     if (range.bases().isEmpty()) {
       return;
     }
@@ -355,8 +363,9 @@ public final class Catalog {
       for (LogName name : names) {
         try {
           for (Flush flush : timeline.log(name, reads).header().flushes()) {
-            if (seen.add(flush.id()) && range.baseFor(flush).isPresent()) {
-              then.accept(flush);
+            List<Base> bases = range.basesFor(flush, name);
+            if (seen.add(flush.id()) && !bases.isEmpty()) {
+              then.accept(flush, bases);
             }
           }
         } catch (IOException failed) {

@@ -1,9 +1,9 @@
 package io.pontoon.ops.archive;
 
 import io.pontoon.common.protocol.archive.Cut;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -38,22 +38,20 @@ public record Range(List<LogName> logs, List<Base> bases) {
   }
 
   /**
-   * The newest base from which the point before this flush can be replayed. If a base lacks one of
-   * the flush's groups, only its time tells whether that group had been removed.
+   * The bases from which the point before a flush can be replayed, the newest first. A base that
+   * has none of the flush's groups may be from after their removal, which only its time shows. The
+   * flush's own time is not compared, because it comes from a leader's clock.
+   *
+   * @param listedIn the log object that lists the flush
    */
-  public Optional<Base> baseFor(Flush flush) {
-    return basesFor(flush).stream().findFirst();
-  }
-
-  /** All such bases, the newest first. */
-  public List<Base> basesFor(Flush flush) {
+  public List<Base> basesFor(Flush flush, LogName listedIn) {
     Cut cut = flush.cut();
     return bases.reversed().stream()
-        .filter(base -> base.precedes(cut))
+        .filter(base -> base.name().sequence() < listedIn.sequence() && base.precedes(cut))
         .filter(
             base ->
-                base.name().time() <= cut.time()
-                    || base.cut().indexes().keySet().containsAll(cut.indexes().keySet()))
+                base.name().time() <= listedIn.time()
+                    || !Collections.disjoint(base.cut().indexes().keySet(), cut.indexes().keySet()))
         .toList();
   }
 

@@ -25,9 +25,16 @@ final class BaseForFlushTest {
         new Manifest("c", "", new byte[0], 0, new byte[0], ReplaySettings.NONE, List.of(part)));
   }
 
-  private static Flush flush(int group, long index) {
-    return new Flush(
-        "id", "FLUSHALL", new Cut(5_000, true, List.of(new LogMark(group, index))), 1, 1, 0);
+  /** The flush happens at 5 s, while its leader's clock is behind, right or ahead. */
+  private static void assertOnlyFirstBaseFits(Range range, int group) {
+    LogName listedIn = new LogName(5, 5_000, RUN, 1, true);
+    for (long time : new long[] {0, 5_000, 60_000}) {
+      Cut before = new Cut(time, true, List.of(new LogMark(group, 20)));
+      assertEquals(
+          List.of(range.bases().getFirst()),
+          range.basesFor(new Flush("id", "FLUSHALL", before, 1, 1, 0), listedIn),
+          "leader's time " + time);
+    }
   }
 
   private static Range range(Base... bases) {
@@ -37,13 +44,20 @@ final class BaseForFlushTest {
   @Test
   void aLaterBaseWithoutTheGroupOfTheFlushIsNotChosen() {
     Range range = range(base(1, 1, 10), base(9, 2, 500));
-    assertEquals(1, range.baseFor(flush(1, 20)).orElseThrow().name().sequence());
+    assertOnlyFirstBaseFits(range, 1);
   }
 
   @Test
   void aGroupThatWasAddedAfterTheBaseIsReplayedFromIt() {
     Range range = range(base(1, 1, 10));
-    assertEquals(1, range.baseFor(flush(2, 20)).orElseThrow().name().sequence());
+    assertOnlyFirstBaseFits(range, 2);
+  }
+
+  /** Group 2 is added, flushed and removed while the object that lists the flush is not stored. */
+  @Test
+  void aLaterBaseWithAnEarlierAnchorIsNotChosen() {
+    Base later = new Base(new BaseName(4, 9_000, RUN), base(4, 1, 500).manifest());
+    assertOnlyFirstBaseFits(range(base(1, 1, 10), later), 2);
   }
 
   /** Group 2 is flushed at a node's port at 5 s, and merged into group 1 before the base at 9 s. */
@@ -60,6 +74,6 @@ final class BaseForFlushTest {
 
     Range range = range(first, base(9, 1, 500));
 
-    assertEquals(1, range.baseFor(flush(2, 20)).orElseThrow().name().sequence());
+    assertOnlyFirstBaseFits(range, 2);
   }
 }

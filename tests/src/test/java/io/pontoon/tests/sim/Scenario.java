@@ -266,6 +266,10 @@ public abstract class Scenario {
     world.routers().forEach(router -> router.wallOffset(nanos));
   }
 
+  public final void offsetNodeClocks(long nanos) {
+    world.nodes().forEach(node -> node.wallOffset(nanos));
+  }
+
   public final long unixMillis() {
     return (SimWorld.EPOCH_NANOS + world.time()) / MILLI;
   }

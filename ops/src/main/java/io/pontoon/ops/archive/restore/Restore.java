@@ -206,13 +206,19 @@ public final class Restore {
     List<IOException> damage = new ArrayList<>(catalog.problems());
     for (Range range : catalog.ranges()) {
       List<Flush> found = new ArrayList<>();
+      List<Base> bases = new ArrayList<>();
       progress.accept("searching for the flush");
-      catalog.flushes(
+      catalog.flushesWithBases(
           range,
-          flush -> found.addAll(flush.id().equals(id) ? List.of(flush) : List.of()),
+          (flush, itsBases) -> {
+            if (flush.id().equals(id)) {
+              found.add(flush);
+              bases.addAll(itsBases);
+            }
+          },
           damage::add);
       if (!found.isEmpty()) {
-        return Optional.of(before(found.getFirst(), range));
+        return Optional.of(before(found.getFirst(), bases, range));
       }
     }
     for (int i = 1; i < catalog.ranges().size(); i++) {
@@ -229,8 +235,8 @@ public final class Restore {
     return Optional.empty();
   }
 
-  private Replay before(Flush flush, Range range) throws IOException {
-    Spool spool = firstReadable(range.basesFor(flush), LATEST);
+  private Replay before(Flush flush, List<Base> bases, Range range) throws IOException {
+    Spool spool = firstReadable(bases, LATEST);
     Base base = spool.base();
     Choice earlier = new Choice(base, LATEST);
     download(

@@ -50,8 +50,10 @@ final class FlushIndex {
   private final Args args = new Args();
   private final Map<Transactions.Id, Flush.Pending> pending = new LinkedHashMap<>();
   private final List<Flush> found = new ArrayList<>();
+  private long lastCutTime;
 
-  FlushIndex(List<Flush.Pending> before) {
+  FlushIndex(List<Flush.Pending> before, long lastCutTime) {
+    this.lastCutTime = lastCutTime;
     before.forEach(each -> pending.put(new Transactions.Id(each.loop(), each.number()), each));
   }
 
@@ -122,8 +124,9 @@ final class FlushIndex {
     return command;
   }
 
+  /** An entry is not older than the cut before it, even if its leader's clock is behind. */
   private long time() {
-    return reader.stamp() + reader.unixAhead();
+    return Math.max(lastCutTime, reader.stamp() + reader.unixAhead());
   }
 
   /** The only group of a cluster executes a flush without a transaction. */
@@ -182,6 +185,7 @@ final class FlushIndex {
    * which another has still holds its lock, so its index in the cut will do.
    */
   void onCut(Cut cut) {
+    lastCutTime = cut.time();
     SortedMap<Integer, Long> indexes = cut.indexes();
     for (Flush.Pending flush : pending.values()) {
       if (!flush.beforeCommit().isEmpty()

@@ -40,7 +40,7 @@ final class LogBuffer {
   private final List<Pause> pauses = new ArrayList<>();
   private final ArrayDeque<Finished> finished = new ArrayDeque<>();
   private final ByteWriter fragments = new ByteWriter(1 << 10);
-  private FlushIndex flushes = new FlushIndex(List.of());
+  private FlushIndex flushes = new FlushIndex(List.of(), 0);
   private @Nullable LogName previous;
   private byte[] previousHash = {};
   private int range;
@@ -67,7 +67,7 @@ final class LogBuffer {
       isResumed = true;
       loggedBytes = head.header().loggedBytes();
       head.header().positions().forEach(position -> positions.put(position.group(), position));
-      flushes = new FlushIndex(head.header().pending());
+      flushes = new FlushIndex(head.header().pending(), cutTime);
     }
   }
 
@@ -80,7 +80,7 @@ final class LogBuffer {
     range++;
     cut.marks()
         .forEach(mark -> positions.put(mark.group(), new Position(mark.group(), mark.index(), 0)));
-    flushes = new FlushIndex(List.of());
+    flushes = new FlushIndex(List.of(), cut.time());
     point = cut;
     add(cut);
     finish();

@@ -83,6 +83,22 @@ final class ArchiveAndMergesTest extends ArchivedScenario {
   }
 
   @Test
+  void aFlushAfterASplitCanBeUndoneIfTheLeadersClocksAreBehind() throws IOException {
+    String key = startWithSmallGroup();
+    offsetNodeClocks(-3_600 * SECOND);
+    pass(SECOND);
+    check("SET " + key + " v", "+OK");
+    long pointBefore = cut();
+    check("FLUSHALL", "+OK");
+    store();
+
+    assertEquals(1, flushes().size());
+    assertEquals(pointBefore, flushes().getFirst().cut().time());
+    assertEquals(
+        Map.of(key, "v"), strings(restore().beforeFlush(flushes().getFirst().id()).orElseThrow()));
+  }
+
+  @Test
   void aFlushCanBeUndoneAfterItsOnlyGroupIsGone() throws IOException {
     startArchived(1);
     check("SET a 1", "+OK");

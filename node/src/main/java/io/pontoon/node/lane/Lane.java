@@ -684,8 +684,8 @@ public final class Lane implements ReplicaHost {
   }
 
   @Override
-  public Eviction eviction() {
-    return laneTicker.memory().eviction();
+  public boolean awaitsEviction() {
+    return laneTicker.memory().awaitsEviction();
   }
 
   @Override

@@ -13,6 +13,9 @@ import io.pontoon.node.lane.wire.PeerLinks;
 import io.pontoon.node.replica.Replica;
 import io.pontoon.node.replica.machine.Eviction;
 import io.pontoon.node.replica.machine.KeyRanks;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.Set;
 
 /**
  * What a lane does while a node holds more data than it may: its leaders sample their keys for the
@@ -43,6 +46,8 @@ final class LaneMemory {
 
   private static final long PAUSE_NANOS = 1_000_000_000;
 
+  private record GroupLock(int group, long number) {}
+
   private final MemoryLimit limit;
   private final EvictionBoard board;
   private final LaneReplicas replicas;
@@ -64,6 +69,9 @@ final class LaneMemory {
 
   private Eviction eviction = Eviction.NONE;
   private boolean full;
+
+  /** The locks of all keys at the last tick; empty unless eviction was due. */
+  private Set<GroupLock> groupLocks = Set.of();
 
   /** Whether copies take too much, which no eviction frees. */
   private boolean hopeless;
@@ -105,8 +113,25 @@ final class LaneMemory {
     if (!board.isIdle() && limit.policy().evicts()) {
       sample();
     }
+    findBlockingLocks();
     measure();
     board.plan((long) Math.ceil(eviction.part() * limit.settledBytes()), eviction.samples(), now);
+  }
+
+  /**
+   * Only a lock that lasts from one tick to the next counts, so short ones keep writes throttled.
+   */
+  private void findBlockingLocks() {
+    Set<GroupLock> held = new HashSet<>();
+    for (int i = 0; eviction.part() > 0 && i < replicas.size(); i++) {
+      Replica replica = replicas.at(i);
+      long lock = replica.machine().lockOfAllKeys();
+      if (lock >= 0 && expectsEviction(replica)) {
+        held.add(new GroupLock(replica.group(), lock));
+      }
+    }
+    limit.evictionBlocked(!Collections.disjoint(held, groupLocks), this);
+    groupLocks = held;
   }
 
   private void sample() {
@@ -139,7 +164,7 @@ final class LaneMemory {
     limit.canEvict(evicts && limit.max() > 0 && canEvict(), this);
     full = evicts ? excess > 0 && !limit.canEvict() : limit.excess() > 0;
     // While eviction is behind, as after a burst or a lowered bound, writes wait for it.
-    hopeless = limit.exceeds(WITH_COPIES_MAX, 0) && !eviction.isBehind();
+    hopeless = limit.exceeds(WITH_COPIES_MAX, 0) && !awaitsEviction();
   }
 
   private MemoryLimit.Use useWithoutCopies(long used) {
@@ -176,20 +201,26 @@ final class LaneMemory {
     }
   }
 
+  private boolean expectsEviction(Replica replica) {
+    return replica.leads() || board.expectsEviction(replica.group(), now);
+  }
+
   private boolean canEvict() {
     for (int i = 0; i < replicas.size(); i++) {
       Replica replica = replicas.at(i);
-      if (replica.machine().canEvict(limit.policy())
-          && (replica.leads() || board.expectsEviction(replica.group(), now))) {
+      if (replica.machine().canEvict(limit.policy()) && expectsEviction(replica)) {
         return true;
       }
     }
     return false;
   }
 
-  /** What this node holds too much. */
-  Eviction eviction() {
-    return eviction;
+  /**
+   * Whether writes must wait for eviction. They must not while a lock blocks it, because a router
+   * sends in order, and the commit that ends the lock may be behind a waiting write.
+   */
+  boolean awaitsEviction() {
+    return eviction.isBehind() && !limit.isEvictionBlocked();
   }
 
   /** Whether any node that shares a group with this one is at its limit. */

@@ -221,9 +221,9 @@ public interface ReplicaHost {
     return SizeLimits.NONE;
   }
 
-  /** What a leader is to evict, as of this tick. */
-  default Eviction eviction() {
-    return Eviction.NONE;
+  /** Whether writes that need memory must wait until keys are evicted. */
+  default boolean awaitsEviction() {
+    return false;
   }
 
   /** The leases between this node and the others. */
@@ -233,7 +233,7 @@ public interface ReplicaHost {
 
   /** The share of the eviction that falls to the group of a replica that leads. */
   default Eviction evictionOf(Replica replica) {
-    return eviction();
+    return Eviction.NONE;
   }
 
   /** Whether this node refuses writes, and is handing the group to a node that accepts them. */

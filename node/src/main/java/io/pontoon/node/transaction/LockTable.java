@@ -75,6 +75,7 @@ public final class LockTable {
   private long now;
 
   private boolean everythingHeld;
+  private long releasesOfEverything;
   private boolean mayHaveOtherDatabases;
   private long orders;
 
@@ -144,6 +145,11 @@ public final class LockTable {
 
   public boolean isEverythingHeld() {
     return everythingHeld;
+  }
+
+  /** Tells one lock of all keys from the next, on this replica only; -1 if there is none. */
+  public long lockOfAllKeys() {
+    return everythingHeld ? releasesOfEverything : -1;
   }
 
   /**
@@ -277,6 +283,7 @@ public final class LockTable {
     holders.remove(number);
     if (request.isEverything() || (hashed != null || implied != null) && request.hasJournal()) {
       everythingHeld = false;
+      releasesOfEverything++;
       hashed = null;
       implied = null;
       allFreed();

@@ -4,12 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pontoon.common.command.KeyHashes;
-import io.pontoon.common.config.choice.EvictionPolicy;
 import io.pontoon.common.protocol.ClientBatch;
 import io.pontoon.common.protocol.ReplyBatch.Status;
 import io.pontoon.common.protocol.ReserveRequest;
 import io.pontoon.common.ring.Slots;
-import io.pontoon.node.replica.machine.Eviction;
 import io.pontoon.node.run.Reservations;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -29,7 +27,7 @@ class RunOrderTest {
 
   private final List<String> replies = new ArrayList<>();
   private boolean isBusy;
-  private Eviction eviction = Eviction.NONE;
+  private boolean awaitsEviction;
   private LoneLeader leader;
 
   @BeforeEach
@@ -43,8 +41,8 @@ class RunOrderTest {
               }
 
               @Override
-              public Eviction eviction() {
-                return eviction;
+              public boolean awaitsEviction() {
+                return awaitsEviction;
               }
             });
     leader.settle();
@@ -132,7 +130,7 @@ class RunOrderTest {
 
   @Test
   void aReservedBatchWaitsForEvictionOnlyWhileTheGroupKeepsItsSession() {
-    eviction = new Eviction(EvictionPolicy.VOLATILE_LRU, 0.5, 5);
+    awaitsEviction = true;
     set(RUNS, "run");
     set(OTHER, "plain");
     reserve(2, "k");

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Eviction takes the coldest keys of a node, whichever group has them and whoever leads it. */
 @Tag("integration")
@@ -149,6 +150,34 @@ final class EvictionAcrossGroupsTest extends Scenario {
     pass(2 * SECOND);
     check("EXISTS " + other, ":0");
     judge();
+  }
+
+  /** The router sends the commit after the write, and only the commit lets eviction continue. */
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void aLockOfAllKeysEndsAlthoughEvictionIsBehind(int lanes) {
+    start(
+        1,
+        config ->
+            config
+                .with(NodeConfig.MEMORY_POLICY, EvictionPolicy.ALLKEYS_LRU)
+                .with(NodeConfig.LANES, lanes));
+    work(20, "");
+    ask(router(1), "DEL " + key(1) + "; DEL " + key(2), ":0");
+    judge();
+    pass(SECOND);
+    long limit = usedMemory() - 3 * 200_000;
+
+    world.nodes().forEach(node -> delay(node, router(1), 600 * MILLI));
+    ask(router(1), "SWAPDB 1 2", "+OK");
+    pass(50 * MILLI);
+    check("CONFIG SET maxmemory " + limit, "+OK");
+    pass(400 * MILLI);
+    ask(router(1), "SET " + key(1) + " v", "+OK");
+    ask(router(1), "SET " + key(2) + " v", "+OK");
+    judge();
+
+    await("the eviction", () -> usedMemory() <= limit);
   }
 
   @Test

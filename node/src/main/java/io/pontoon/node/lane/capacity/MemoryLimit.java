@@ -42,6 +42,7 @@ public final class MemoryLimit {
   private final EvictionBoard board = new EvictionBoard();
   private final Map<Object, Use> uses = new ConcurrentHashMap<>();
   private final Map<Object, Boolean> evicting = new ConcurrentHashMap<>();
+  private final Map<Object, Boolean> blocked = new ConcurrentHashMap<>();
 
   /** {@code max} in bytes, 0 for none; {@code samples}: see {@link Eviction}. */
   public MemoryLimit(int node, long max, EvictionPolicy policy, int samples) {
@@ -168,6 +169,15 @@ public final class MemoryLimit {
   /** Whether any lane has something to evict. */
   public boolean canEvict() {
     return evicting.containsValue(true);
+  }
+
+  /** Records whether a lock keeps one of a lane's groups from evicting. */
+  public void evictionBlocked(boolean isBlocked, Object lane) {
+    blocked.put(lane, isBlocked);
+  }
+
+  public boolean isEvictionBlocked() {
+    return blocked.containsValue(true);
   }
 
   public long usedBytes() {

@@ -418,6 +418,11 @@ public final class KeyspaceStateMachine implements StateMachine {
   }
 
   @Override
+  public long lockOfAllKeys() {
+    return transactions.locks().lockOfAllKeys();
+  }
+
+  @Override
   public boolean isUrgent() {
     return evictor.isUrgent() || keyspace.expiry().hasMetDueKeys();
   }

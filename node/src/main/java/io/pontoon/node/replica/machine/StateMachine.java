@@ -130,6 +130,11 @@ public interface StateMachine {
     return false;
   }
 
+  /** Identifies the lock of all keys, under which nothing is evicted; -1 if there is none. */
+  default long lockOfAllKeys() {
+    return -1;
+  }
+
   /** Whether {@link #housekeeping} should not wait for the next tick. */
   default boolean isUrgent() {
     return false;

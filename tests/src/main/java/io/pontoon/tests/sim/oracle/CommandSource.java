@@ -123,7 +123,8 @@ final class CommandSource {
       types.add(sorts && types.size() == 3 ? "hash" : kinds.get(types.size() % 2));
     }
     String sharedTag = random.chance(0.1) ? random.pick(RoundKeys.TAGS) : "";
-    keys = new RoundKeys(sharedTag + "r" + ++rounds + ":", tags, types, databases);
+    // A SORT pattern reads any key with this prefix, so no other workload may use it.
+    keys = new RoundKeys(sharedTag + "r" + ++rounds + "/", tags, types, databases);
     return keys;
   }
 

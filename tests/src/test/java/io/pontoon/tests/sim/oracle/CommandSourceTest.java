@@ -1,6 +1,7 @@
 package io.pontoon.tests.sim.oracle;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandSpec.Argument;
@@ -43,6 +44,16 @@ final class CommandSourceTest {
       }
     }
     assertEquals(Set.of(), missing, "commands and options that never succeeded");
+  }
+
+  /** Other workloads name their keys like {@code r4:1}, and the reference store lacks those. */
+  @Test
+  void sortPatternsReachNoKeyOfAnotherWorkload() {
+    CommandSource source = new CommandSource(new SimRandom(1), false);
+    for (int round = 0; round < 20; round++) {
+      String reached = source.beginRound(Scope.KEYS, List.of(0, 1)).prefix() + "1";
+      assertFalse(reached.matches("[a-z]+\\d+:\\d+"), reached);
+    }
   }
 
   private static void addOptions(CommandSpec row, List<Argument> arguments, Set<String> to) {

@@ -269,6 +269,40 @@ class BlockedClientTest {
   }
 
   @Test
+  void aLostReplyIsFetchedAfterTheLeaderWasSilentPastTheDeadline() {
+    client.send("BRPOPLPUSH {a}s {a}d 3600\r\n");
+    world.internal((_, _, _) -> null);
+    world.pass(10);
+
+    world.internal(
+        (group, name, args) -> {
+          if (!name.equals("late")) {
+            return answer(group, name, args);
+          }
+          RespWriter late = new RespWriter(64);
+          late.array(1);
+          late.bulk(ByteBuffer.allocate(15).put(args.bytes(1)).put(bytes("$1\r\nx\r\n")).array());
+          return late.toBytes();
+        });
+    world.pass(10);
+
+    assertEquals("$1|x|", client.replies());
+  }
+
+  @Test
+  void aReplyAfterTheDeadlineShowsThatItsNodeStillLeads() {
+    int group = world.loop().clusterClient().table().groupOf(bytes("a"));
+    world.answering(false);
+    client.send("CONSISTENCY STRONG GET a\r\n");
+    world.pass(10);
+    assertEquals(0, world.loop().clusterClient().leader(group));
+
+    world.answering(true);
+
+    assertEquals(1, world.loop().clusterClient().leader(group));
+  }
+
+  @Test
   void whoCannotBeginToWaitIsToldSoAtTheDeadline() {
     world.answering(false);
     client.send("BLPOP a b c d e f 3600\r\n");

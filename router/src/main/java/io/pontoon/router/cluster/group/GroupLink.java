@@ -432,7 +432,11 @@ public final class GroupLink {
     BatchQueue queue = at >= 0 ? ordered : reads;
     at = at >= 0 ? at : reads.find(serial);
     if (at < 0) {
-      return; // another transmission of the batch was replied to before
+      // The batch has expired, or another transmission of it was replied to before.
+      if (reply.status() == Status.OK || reply.status() == Status.BUSY) {
+        ledBy(node, now); // An idle link would otherwise never find a slow leader again.
+      }
+      return;
     }
     Batch batch = queue.get(at);
     lastHeard = now;

@@ -33,7 +33,7 @@ import java.util.TreeSet;
  */
 public final class LateCommands implements LateReplies {
   private static final long ASK_NANOS = 20_000_000_000L;
-  private static final long ORPHAN_NANOS = 2_000_000_000L;
+  private static final long ASK_SOON_NANOS = 2_000_000_000L;
   private static final long RETRY_NANOS = 50_000_000;
   private static final int EXTRA_DEADLINES = 2;
 
@@ -75,6 +75,10 @@ public final class LateCommands implements LateReplies {
 
     /** Whether it has sent a reply that no command expects, and may still keep it. */
     private boolean mayKeepOrphan;
+
+    Group(long now) {
+      askedAt = now;
+    }
   }
 
   private final RouterLoop loop;
@@ -142,7 +146,7 @@ public final class LateCommands implements LateReplies {
   }
 
   private Group of(int group) {
-    return groups.computeIfAbsent(group, none -> new Group());
+    return groups.computeIfAbsent(group, none -> new Group(loop.now()));
   }
 
   /** The group may forget the command, or its reply. */
@@ -349,9 +353,10 @@ public final class LateCommands implements LateReplies {
         loop.wake();
       }
       long connection = cluster.connectionToLeader(each.getKey());
-      long interval = group.mayKeepOrphan ? ORPHAN_NANOS : ASK_NANOS;
+      // Only a request finds a leader again that was silent, since no election announces it.
+      long interval = group.mayKeepOrphan || connection == 0 ? ASK_SOON_NANOS : ASK_NANOS;
       group.mayKeepOrphan &= !isRemoved(each.getKey());
-      if (connection != 0 && (connection != group.askedBy || now - group.askedAt > interval)) {
+      if ((connection != 0 && connection != group.askedBy) || now - group.askedAt > interval) {
         ask(each.getKey(), group, connection, now);
       }
     }
@@ -392,7 +397,7 @@ public final class LateCommands implements LateReplies {
 
   private void ask(int number, Group group, long connection, long now) {
     GroupLink link = loop.clusterClient().link(number);
-    if (link == null || (group.waiting.isEmpty() && !group.mayKeepOrphan)) {
+    if (link == null || isRemoved(number) || (group.waiting.isEmpty() && !group.mayKeepOrphan)) {
       return;
     }
     ByteBuffer bytes = ByteBuffer.allocate(Long.BYTES * (1 + group.waiting.size())).putLong(self);
@@ -403,7 +408,7 @@ public final class LateCommands implements LateReplies {
     if (add(link, late, false, args, new Told(number, group))) {
       group.askedBy = connection;
       group.askedAt = now;
-      group.mayKeepOrphan = false;
+      group.mayKeepOrphan &= connection == 0; // Without a leader the request may well fail.
     }
   }
 

@@ -22,6 +22,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
@@ -417,7 +418,11 @@ public final class LateCommands implements LateReplies {
     private final int number;
     private final Group group;
 
+    /** The ids in the request. A client may since have got a token for the outcome of one. */
+    private final Set<Long> named;
+
     Told(int number, Group group) {
+      this.named = new LinkedHashSet<>(group.waiting.keySet());
       this.number = number;
       this.group = group;
     }
@@ -448,6 +453,7 @@ public final class LateCommands implements LateReplies {
     private boolean isOrphan(long id) {
       GroupLink link = loop.clusterClient().link(number);
       return !expected.containsKey(id)
+          && !named.contains(id)
           && !keptOutcomes.isCancelling(id)
           && link != null
           && link.idle();

@@ -95,18 +95,15 @@ final class RequestErrors {
    * The disks of the group's leader or of most of its replicas are full. Fails the batch's writes.
    * Its reads are sent again as plain reads, unless a write is in front of them.
    *
-   * @return false, and nothing is done, when the batch may have been executed before
+   * @return false, and nothing is done, when the batch may have been executed before, or has
+   *     expired: CLIENT OUTCOME would take an empty batch with its number for the executed write
    */
   boolean diskFull(Batch batch, int at, long now) {
-    if (!batch.ordered || !batch.surelyNotDone()) {
+    if (!batch.ordered || batch.expired || !batch.surelyNotDone()) {
       return false;
     }
     groupQueue.takeBackOrdered(at);
-    if (!batch.expired) {
-      failWrites(batch, groupQueue.isEmptyBefore(at), now);
-    } else {
-      fail(batch, diskFull());
-    }
+    failWrites(batch, groupQueue.isEmptyBefore(at), now);
     groupQueue.expire(batch);
     return true;
   }

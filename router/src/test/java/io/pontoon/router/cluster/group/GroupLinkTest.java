@@ -369,6 +369,28 @@ class GroupLinkTest {
     judge(world);
   }
 
+  /** CLIENT OUTCOME reports a write as executed once the group has applied its sequence number. */
+  @Test
+  void aFullDiskDoesNotEmptyABatchWhoseClientGotIndeterminate() {
+    start();
+    world.add("w", true, true);
+    world.flush();
+    world.refuseAll = Status.DISK_FULL;
+    world.pass(1_001);
+    assertTrue(world.answer("w").startsWith("-INDETERMINATE"), world.answer("w"));
+    for (int i = 0; i < 5; i++) {
+      world.run();
+      world.pass(10);
+    }
+
+    world.refuseAll = null;
+    world.add("next", true, true);
+    world.settle();
+
+    assertEquals("+next", world.answer("next"));
+    assertEquals(1, world.applied.get("w"));
+  }
+
   @Test
   void aFullDiskRefusesWritesAndNotTheReadsBehindThem() {
     start();

@@ -80,7 +80,10 @@ final class ReservationWatch {
 
   private void check(Reservations reservations, long session, long seq) {
     ReservedBatches.Id id = new ReservedBatches.Id(session, seq);
-    if (!logged.add(id)) {
+    // A joint round that is refused after its deadline is resent without a reservation. Its
+    // clients got INDETERMINATE, so its writes have no place in the order.
+    if (!logged.add(id)
+        || world.reservedBatches().wasSentJointlyBefore(id, world.now() - deadline)) {
       return;
     }
     long sentAfter =

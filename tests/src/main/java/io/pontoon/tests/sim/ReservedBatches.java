@@ -4,7 +4,9 @@ import io.netty.buffer.ByteBuf;
 import io.pontoon.common.protocol.ClientBatch;
 import io.pontoon.router.cluster.group.GroupLink;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -17,16 +19,29 @@ final class ReservedBatches {
   record Id(long session, long seq) {}
 
   private final Map<Id, Long> firstSent = new HashMap<>();
+  private final Set<Id> joint = new HashSet<>();
   private final ClientBatch batch = new ClientBatch();
 
   /** Takes the body of a frame with commands. */
   void sent(ByteBuf body, long now) {
+    int leftOfRound = 0;
     while (batch.next(body)) {
+      if (batch.seq() == 0 && batch.session() == ClientBatch.JOINT) {
+        leftOfRound = body.getInt(body.readerIndex() + Integer.BYTES);
+      } else if (batch.seq() > 0 && leftOfRound > 0) {
+        leftOfRound--;
+        joint.add(new Id(batch.session(), batch.seq()));
+      }
       if (batch.seq() > 0 && GroupLink.isOfReservedRuns(batch.requestId())) {
         firstSent.putIfAbsent(new Id(batch.session(), batch.seq()), now);
       }
       body.skipBytes(batch.length());
     }
+  }
+
+  /** Whether the batch was first sent in a joint round, before this time. */
+  boolean wasSentJointlyBefore(Id id, long time) {
+    return joint.contains(id) && firstSent(id, time) < time;
   }
 
   /** The time of the batch's first transmission, or {@code latest} if that is earlier. */

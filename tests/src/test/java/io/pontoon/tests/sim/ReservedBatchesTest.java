@@ -1,32 +1,32 @@
 package io.pontoon.tests.sim;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.pontoon.common.protocol.ClientBatch;
+import java.nio.ByteBuffer;
 import org.junit.jupiter.api.Test;
 
+/** Only an overdue batch of a joint round may enter the log without its reservation. */
 final class ReservedBatchesTest {
-  private static final long SESSION = 77;
-  private static final long RESERVED_REQUEST = 0x1000_0000_0003_0001L;
-
-  private final ReservedBatches batches = new ReservedBatches();
-
-  private void send(long now, long... seqs) {
-    ByteBuf body = Unpooled.buffer();
-    for (long seq : seqs) {
-      ClientBatch.write(body, 1, RESERVED_REQUEST, 1, SESSION, seq, 0, 1, new byte[8], 8);
-    }
-    batches.sent(body, now);
-    body.release();
-  }
+  private static final long RESERVED_REQUEST = 0x1000_0000_0001_0001L;
 
   @Test
-  void aResentBatchKeepsItsFirstTimeAndDoesNotPassItOn() {
-    send(10, 1);
-    send(900, 1, 2);
-    assertEquals(10, batches.firstSent(new ReservedBatches.Id(SESSION, 1), 800));
-    assertEquals(800, batches.firstSent(new ReservedBatches.Id(SESSION, 2), 800));
+  void aJointRoundEndsWithTheBatchesThatItsHeaderCounts() {
+    ByteBuf frame = Unpooled.buffer();
+    byte[] counts = ByteBuffer.allocate(2 * Integer.BYTES).putInt(0).putInt(1).array();
+    ClientBatch.write(frame, 1, 1, 1, ClientBatch.JOINT, 0, 0, 0, counts, counts.length);
+    for (long seq = 1; seq <= 2; seq++) {
+      ClientBatch.write(frame, 1, RESERVED_REQUEST, 1, 7, seq, 0, 0, new byte[0], 0);
+    }
+    ReservedBatches batches = new ReservedBatches();
+
+    batches.sent(frame, 100);
+
+    assertTrue(batches.wasSentJointlyBefore(new ReservedBatches.Id(7, 1), 101));
+    assertFalse(batches.wasSentJointlyBefore(new ReservedBatches.Id(7, 1), 100));
+    assertFalse(batches.wasSentJointlyBefore(new ReservedBatches.Id(7, 2), 101));
   }
 }

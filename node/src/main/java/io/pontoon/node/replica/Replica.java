@@ -515,12 +515,14 @@ public final class Replica {
       proposals.propose();
     }
     while (raft.hasReady()) {
-      carryOut(raft.takeReady());
+      Ready ready = raft.takeReady();
+      carryOut(ready);
       runs.advance();
       reads.step();
       slots.advance();
       rules.advance();
-      if (machine.isUrgent()) {
+      // After a refusal the next entry would be refused too, and this loop would never end.
+      if (machine.isUrgent() && ready.refused().isEmpty()) {
         housekeeping();
       }
       if (proposals.isDue() && proposals.mayPropose()) {

@@ -16,11 +16,13 @@ import io.pontoon.node.replica.batch.BatchReply;
 import io.pontoon.node.replica.batch.SessionLimits;
 import io.pontoon.node.replica.machine.Commands;
 import io.pontoon.node.replica.machine.KeyspaceStateMachine;
+import io.pontoon.node.replica.machine.StateMachine;
 import io.pontoon.node.snapshot.SnapshotStore;
 import io.pontoon.node.store.Keyspace;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.function.UnaryOperator;
 
 /** The only replica of a group, elected, and driven without a lane. */
 final class LoneLeader {
@@ -34,6 +36,10 @@ final class LoneLeader {
   private long nanos;
 
   LoneLeader(QuietHost host) throws IOException {
+    this(host, machine -> machine);
+  }
+
+  LoneLeader(QuietHost host, UnaryOperator<StateMachine> wrapper) throws IOException {
     this.host = host;
     GroupInfo info = new GroupInfo(1, List.of(new GroupInfo.ReplicaInfo(1, 1)), 1);
     ReplicaConfig config =
@@ -54,7 +60,7 @@ final class LoneLeader {
             TABLE, new Commands(TABLE), new Keyspace(1), Limits.STANDARD, 100, 3_600_000, true);
     replica =
         new ReplicaFactory(SnapshotStore.open(new SimDisk(), 7), config)
-            .begin(info, host, raft, machine, () -> 1);
+            .begin(info, host, raft, wrapper.apply(machine), () -> 1);
     for (int i = 0; i < 100 && !replica.leads(); i++) {
       replica.time(++nanos, wall);
       replica.onTick();

@@ -302,6 +302,28 @@ class BlockedClientTest {
     assertEquals(1, world.loop().clusterClient().leader(group));
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aTimeoutGivesNoNilBeforeEveryGroupHasFoundItsKeysEmpty(boolean recovers) {
+    int[] silent = {world.loop().clusterClient().table().groupOf(bytes("a"))};
+    world.internal(
+        (group, name, args) -> {
+          if (!name.equals("block")) {
+            return answer(group, name, args);
+          }
+          return group == silent[0] ? null : Blocked.reply(200, null, NIL, 0, NIL.length);
+        });
+    client.send("BLPOP a b c d e f 0.2\r\n");
+    world.passMillis(500);
+    assertEquals("", client.replies());
+
+    silent[0] = recovers ? 0 : silent[0];
+    world.pass(6);
+
+    String reply = client.replies();
+    assertTrue(reply.startsWith(recovers ? "*-1|" : "-INDETERMINATE"), reply);
+  }
+
   @Test
   void whoCannotBeginToWaitIsToldSoAtTheDeadline() {
     world.answering(false);

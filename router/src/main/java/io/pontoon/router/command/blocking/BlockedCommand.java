@@ -129,6 +129,12 @@ final class BlockedCommand implements BlockedClient.Waiting, StartQueue.Starter 
   /** Whether a group has stored a part, so that the client's timeout runs. */
   private boolean hasBlocked;
 
+  /** Whether all its groups have stored their parts, and so have found its keys empty. */
+  private boolean hasBlockedEverywhere;
+
+  /** Whether its timeout passed before it had blocked everywhere. */
+  private boolean isTimeoutDeferred;
+
   /** The client waits no longer: unless it gets something after all, it gets the error or nil. */
   private boolean ending;
 
@@ -287,7 +293,7 @@ final class BlockedCommand implements BlockedClient.Waiting, StartQueue.Starter 
 
   /** Until it waits at a group it has the deadline of any command, and from then on its timeout. */
   private boolean hasTime() {
-    return hasBlocked
+    return (hasBlocked && !isTimeoutDeferred)
         || loop.now() - pendingReply.since < loop.clusterClient().deadline()
         || isInBurst();
   }
@@ -656,7 +662,7 @@ final class BlockedCommand implements BlockedClient.Waiting, StartQueue.Starter 
   /** A group has stored a part, and has parsed the client's timeout; 0 is none. */
   void onBlocked(long timeoutMillis, byte[] itsNil) {
     if (!hasBlocked && timeoutMillis > 0) {
-      blocking.afterTimeout(pendingReply.since, timeoutMillis, () -> !isOver(), () -> end(null));
+      blocking.afterTimeout(pendingReply.since, timeoutMillis, () -> !isOver(), this::onTimeout);
     }
     if (!hasBlocked && !isDirect) {
       endUsage = loop.usage().observeBlocked(spec, command);
@@ -673,6 +679,19 @@ final class BlockedCommand implements BlockedClient.Waiting, StartQueue.Starter 
       }
     } else if (parts.stream().allMatch(BlockedPart::hasBlocked)) {
       blocking.startQueue().remove(this);
+      hasBlockedEverywhere = true;
+      if (isTimeoutDeferred && !ending) {
+        end(null);
+      }
+    }
+  }
+
+  /** A look misses an acknowledged transaction whose commit is in flight, so it proves no nil. */
+  private void onTimeout() {
+    if (looks > 0 && !hasBlockedEverywhere && phase == Phase.WAIT) {
+      isTimeoutDeferred = true;
+    } else {
+      end(null);
     }
   }
 

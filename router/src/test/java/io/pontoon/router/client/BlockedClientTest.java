@@ -324,6 +324,33 @@ class BlockedClientTest {
     assertTrue(reply.startsWith(recovers ? "*-1|" : "-INDETERMINATE"), reply);
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aTimeoutDuringAnAttemptToPopAlsoWaitsForEveryGroup(boolean attemptEnds) {
+    int first = world.loop().clusterClient().table().groupOf(bytes("a"));
+    byte[][] turn = {bytes("$1\r\na\r\n")};
+    world.internal(
+        (group, name, args) -> {
+          if (!name.equals("block")) {
+            return answer(group, name, args);
+          }
+          return group == first ? turn[0] : Blocked.reply(200, null, NIL, 0, NIL.length);
+        });
+    world.answering(false);
+    client.send("BLPOP a b c d e f 0.2\r\n");
+    world.answerOnce();
+    world.answerOnce();
+    turn[0] = null;
+    world.passMillis(500);
+
+    world.answering(attemptEnds);
+    assertEquals("", client.replies());
+
+    world.pass(6);
+    String reply = client.replies();
+    assertTrue(reply.startsWith("-INDETERMINATE"), reply);
+  }
+
   @Test
   void whoCannotBeginToWaitIsToldSoAtTheDeadline() {
     world.answering(false);

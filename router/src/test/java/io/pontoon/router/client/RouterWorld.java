@@ -454,6 +454,9 @@ final class RouterWorld implements Clock, Scheduler, PeerNetwork {
       case "expire" -> {
         return ":1\r\n";
       }
+      case "blpop" -> {
+        return "*-1\r\n";
+      }
       case "get" -> {
         String value = keys.get(key);
         return value == null ? "$-1\r\n" : "$" + value.length() + "\r\n" + value + "\r\n";

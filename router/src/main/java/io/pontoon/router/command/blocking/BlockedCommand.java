@@ -126,14 +126,7 @@ final class BlockedCommand implements BlockedClient.Waiting, StartQueue.Starter 
   /** Puts back the elements that it holds in {@link Phase#DELIVER}. */
   private Runnable putBack = () -> {};
 
-  /** Whether a group has stored a part, so that the client's timeout runs. */
-  private boolean hasBlocked;
-
-  /** Whether all its groups have stored their parts, and so have found its keys empty. */
-  private boolean hasBlockedEverywhere;
-
-  /** Whether its timeout passed before it had blocked everywhere. */
-  private boolean isTimeoutDeferred;
+  private final ClientTimeout timeout = new ClientTimeout();
 
   /** The client waits no longer: unless it gets something after all, it gets the error or nil. */
   private boolean ending;
@@ -293,7 +286,7 @@ final class BlockedCommand implements BlockedClient.Waiting, StartQueue.Starter 
 
   /** Until it waits at a group it has the deadline of any command, and from then on its timeout. */
   private boolean hasTime() {
-    return (hasBlocked && !isTimeoutDeferred)
+    return timeout.isRunning()
         || loop.now() - pendingReply.since < loop.clusterClient().deadline()
         || isInBurst();
   }
@@ -376,16 +369,16 @@ final class BlockedCommand implements BlockedClient.Waiting, StartQueue.Starter 
             case OutcomeToken.OfTransaction several -> several.groups().getFirst();
           };
       overdue = blocking.late().cancelledError(group, client.state().resp3);
-      if (!isOver() && (ending || (!hasBlocked && !isInBurst()))) {
+      if (!isOver() && (ending || (!timeout.isRunning() && !isInBurst()))) {
         fail(overdue);
-      } else if (!hasBlocked) {
+      } else if (!timeout.isRunning()) {
         later(blocking.startQueue().patienceLeft(pendingReply.since), this::failIfTaking);
       }
       return this;
     }
 
     private void failIfTaking() {
-      if (equals(taking) && !hasBlocked && overdue != null) {
+      if (equals(taking) && !timeout.isRunning() && overdue != null) {
         fail(overdue);
       }
     }
@@ -409,7 +402,7 @@ final class BlockedCommand implements BlockedClient.Waiting, StartQueue.Starter 
       boolean mayRetry =
           failure.is(Failure.Kind.BUSY)
               || (overdue != null && !unknown)
-              || (failure.is(Failure.Kind.CLUSTERDOWN) && (hasBlocked || isInBurst()));
+              || (failure.is(Failure.Kind.CLUSTERDOWN) && (timeout.hasStarted() || isInBurst()));
       if (isOver()) {
         return;
       }
@@ -661,16 +654,16 @@ final class BlockedCommand implements BlockedClient.Waiting, StartQueue.Starter 
 
   /** A group has stored a part, and has parsed the client's timeout; 0 is none. */
   void onBlocked(long timeoutMillis, byte[] itsNil) {
-    if (!hasBlocked && timeoutMillis > 0) {
+    if (!timeout.hasStarted() && timeoutMillis > 0) {
       blocking.afterTimeout(pendingReply.since, timeoutMillis, () -> !isOver(), this::onTimeout);
     }
-    if (!hasBlocked && !isDirect) {
+    if (!timeout.hasStarted() && !isDirect) {
       endUsage = loop.usage().observeBlocked(spec, command);
     }
     if (move == null && spec.across() == Across.MOVE_ELEMENT) {
       move = loop.clients().blockedMoves().add(command, !isDirect); // see MoveChains
     }
-    hasBlocked = true;
+    timeout.start();
     client.blocked().foundNothing(true);
     if (isDirect) {
       nil = itsNil;
@@ -679,18 +672,15 @@ final class BlockedCommand implements BlockedClient.Waiting, StartQueue.Starter 
       }
     } else if (parts.stream().allMatch(BlockedPart::hasBlocked)) {
       blocking.startQueue().remove(this);
-      hasBlockedEverywhere = true;
-      if (isTimeoutDeferred && !ending) {
+      if (timeout.onBlockedEverywhere() && !ending) {
         end(null);
       }
     }
   }
 
-  /** A look misses an acknowledged transaction whose commit is in flight, so it proves no nil. */
   private void onTimeout() {
-    if (looks > 0 && !hasBlockedEverywhere && phase == Phase.WAIT) {
-      isTimeoutDeferred = true;
-    } else {
+    boolean isOverdue = taking != null && taking.overdue != null;
+    if (looks == 0 || isOverdue || !timeout.defer()) {
       end(null);
     }
   }
@@ -726,7 +716,7 @@ final class BlockedCommand implements BlockedClient.Waiting, StartQueue.Starter 
 
   @Override
   public boolean hasBlocked() {
-    return hasBlocked && phase != Phase.DELIVER;
+    return timeout.hasStarted() && phase != Phase.DELIVER;
   }
 
   @Override

@@ -515,6 +515,7 @@ public final class GroupLink {
       case DISK_FULL -> {
         ledBy(node, now);
         if (!requestErrors.diskFull(batch, at, now)) {
+          groupSession.abandonIfBlockedBy(batch);
           holdBack(batch, at, now); // it may have been executed: only the group knows
         }
       }

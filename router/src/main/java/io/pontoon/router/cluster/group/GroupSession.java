@@ -101,6 +101,17 @@ final class GroupSession {
   }
 
   /**
+   * Gives up the session if its oldest batch has expired unexecuted and a full disk refuses it. The
+   * deletions that would free the disk cannot pass that batch.
+   */
+  void abandonIfBlockedBy(Batch refused) {
+    boolean isOldest = refused.ordered && ordered.get(0).seq == refused.seq;
+    if (isOldest && refused.expired && refused.count() > 0 && refused.surelyNotDone()) {
+      forgotten();
+    }
+  }
+
+  /**
    * Whether the group may have refused this batch only because the one that opens the session has
    * not reached it. The reply to that first batch tells whether the session is forgotten.
    */

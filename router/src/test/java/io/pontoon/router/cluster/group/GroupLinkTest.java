@@ -2,6 +2,7 @@ package io.pontoon.router.cluster.group;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pontoon.common.command.wire.LockWait;
@@ -371,10 +372,11 @@ class GroupLinkTest {
 
   /** CLIENT OUTCOME reports a write as executed once the group has applied its sequence number. */
   @Test
-  void aFullDiskDoesNotEmptyABatchWhoseClientGotIndeterminate() {
+  void anExpiredWriteThatAFullDiskRefusesNeitherUsesItsNumberNorBlocksLaterOnes() {
     start();
     world.add("w", true, true);
     world.flush();
+    long session = world.requests.peek().session();
     world.refuseAll = Status.DISK_FULL;
     world.pass(1_001);
     assertTrue(world.answer("w").startsWith("-INDETERMINATE"), world.answer("w"));
@@ -384,11 +386,14 @@ class GroupLinkTest {
     }
 
     world.refuseAll = null;
+    assertTrue(world.link.idle());
     world.add("next", true, true);
+    world.flush();
+    assertNotEquals(session, world.requests.peek().session());
     world.settle();
 
     assertEquals("+next", world.answer("next"));
-    assertEquals(1, world.applied.get("w"));
+    assertEquals(0, world.applied.getOrDefault("w", 0));
   }
 
   @Test

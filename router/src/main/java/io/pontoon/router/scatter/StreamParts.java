@@ -8,9 +8,13 @@ import io.pontoon.common.resp.RespWriter;
 import io.pontoon.common.ring.Database;
 import io.pontoon.router.cluster.group.RouteTable;
 import io.pontoon.router.cluster.reply.ReplyScan;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 
 /** XREAD and XREADGROUP with streams in several groups: what each is asked, and the whole reply. */
@@ -73,6 +77,25 @@ public final class StreamParts {
     return IntStream.range(0, split.parts())
         .mapToObj(part -> only(args, split.partOfKey(), part))
         .toList();
+  }
+
+  /** Returns the command with the ids of its parts, in which the groups have resolved {@code $}. */
+  public static Args withIdsOf(CommandSpec spec, Args args, List<Args> parts) {
+    Map<ByteBuffer, ArrayDeque<byte[]>> ids = new HashMap<>();
+    for (Args part : parts) {
+      int streams = count(spec, part);
+      for (int i = part.count() - streams; i < part.count(); i++) {
+        ids.computeIfAbsent(ByteBuffer.wrap(part.bytes(i - streams)), _ -> new ArrayDeque<>())
+            .add(part.bytes(i));
+      }
+    }
+    int count = count(spec, args);
+    List<byte[]> words = new ArrayList<>();
+    for (int i = 0; i < args.count(); i++) {
+      boolean isId = i >= args.count() - count;
+      words.add(isId ? ids.get(ByteBuffer.wrap(args.bytes(i - count))).remove() : args.bytes(i));
+    }
+    return Args.of(words);
   }
 
   /** The command once for each of its streams, in their order. */

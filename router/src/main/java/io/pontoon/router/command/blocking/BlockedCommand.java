@@ -111,6 +111,9 @@ final class BlockedCommand implements BlockedClient.Waiting, StartQueue.Starter 
   /** The XREAD of each group, in which its part replaces {@code $} by the id that it stood for. */
   private List<Args> streams;
 
+  /** The reply of the group that has woken an XREAD; null until then. */
+  private byte @Nullable [] wokenWith;
+
   private Phase phase = Phase.NEW;
   private boolean isDirect;
 
@@ -324,6 +327,11 @@ final class BlockedCommand implements BlockedClient.Waiting, StartQueue.Starter 
     taking = new Taken();
     if (numbered != null) {
       numbered.accept(wanted, taking);
+    } else if (wokenWith != null) {
+      ClientSession strong = client.session(Consistency.STRONG);
+      Args resolved = StreamParts.withIdsOf(spec, command, streams);
+      routing.byKeys(
+          new Request(client, strong, spec, resolved, client.partOf(pendingReply, taking)));
     } else if (isRead() || (key != null && !routing.isAcross(spec, wanted))) {
       routing.byKeys(request.part(spec, wanted, taking));
     } else {
@@ -349,10 +357,12 @@ final class BlockedCommand implements BlockedClient.Waiting, StartQueue.Starter 
         if (pop != null) {
           pop.undo(from, offset);
         }
-      } else if (ReplyScan.isNil(from, offset)) {
-        foundNothing();
-      } else {
+      } else if (!ReplyScan.isNil(from, offset)) {
         deliver(pop, from, offset, length);
+      } else if (wokenWith != null) {
+        deliver(null, wokenWith, 0, wokenWith.length); // The entries were deleted since.
+      } else {
+        foundNothing();
       }
     }
 
@@ -406,7 +416,9 @@ final class BlockedCommand implements BlockedClient.Waiting, StartQueue.Starter 
       if (isOver()) {
         return;
       }
-      if (mayRetry && ending) {
+      if (mayRetry && wokenWith != null) {
+        deliver(null, wokenWith, 0, wokenWith.length); // A retry with $ would miss these entries.
+      } else if (mayRetry && ending) {
         gotNothing();
       } else if (mayRetry && hasTime() && ++refusals <= REFUSALS_MAX) {
         later(PAUSE_NANOS, () -> take(tried)); // whoever waits has time
@@ -613,8 +625,13 @@ final class BlockedCommand implements BlockedClient.Waiting, StartQueue.Starter 
     } else if (isBusy && hasTime() && ++refusals <= REFUSALS_MAX) {
       abandonParts();
       later(PAUSE_NANOS, isRead() ? this::await : this::wakened);
-    } else if (isRead() || failed) {
+    } else if (failed) {
       deliver(null, from, offset, length);
+    } else if (isRead()) {
+      // One group's reply may show half a transaction, so all streams are read again.
+      wokenWith = Arrays.copyOfRange(from, offset, offset + length);
+      abandonParts();
+      take(FIRST);
     } else {
       abandonParts();
       queueToTake();

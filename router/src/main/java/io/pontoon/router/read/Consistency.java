@@ -42,6 +42,11 @@ public record Consistency(Level level, int maxLagMillis) {
     return all;
   }
 
+  /** Returns this level, or STRONG if a lagging replica may serve this level. */
+  public Consistency atLeastCurrent() {
+    return level == Level.SESSION || level == Level.ANY ? STRONG : this;
+  }
+
   public boolean isBounded() {
     return maxLagMillis != NO_BOUND;
   }

@@ -408,7 +408,8 @@ public final class ClientContext {
   }
 
   private Consistency served(Consistency asked) {
-    return tracking() == null ? asked : ClientTracking.atLeastCurrent(asked);
+    // A lagging replica could give a tracking client a value that is already invalidated.
+    return tracking() == null ? asked : asked.atLeastCurrent();
   }
 
   public ClientState state() {

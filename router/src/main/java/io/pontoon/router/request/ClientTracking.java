@@ -9,8 +9,6 @@ import io.pontoon.common.resp.RespWriter;
 import io.pontoon.common.ring.Database;
 import io.pontoon.router.message.TrackingOptions;
 import io.pontoon.router.message.TrackingTable;
-import io.pontoon.router.read.Consistency;
-import io.pontoon.router.read.Level;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -103,16 +101,6 @@ public final class ClientTracking implements TrackingTable.Tracker {
         queued.clear();
       }
     }
-  }
-
-  /**
-   * The level at which its reads are served: a replica that lags could return what was invalidated
-   * already.
-   */
-  static Consistency atLeastCurrent(Consistency asked) {
-    return asked.level() == Level.SESSION || asked.level() == Level.ANY
-        ? Consistency.STRONG
-        : asked;
   }
 
   /** Whether {@code CLIENT CACHING} with YES, or with NO, fits the mode. */

@@ -8,13 +8,9 @@ import io.pontoon.common.resp.RespWriter;
 import io.pontoon.common.ring.Database;
 import io.pontoon.router.cluster.group.RouteTable;
 import io.pontoon.router.cluster.reply.ReplyScan;
-import java.nio.ByteBuffer;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.IntStream;
 
 /** XREAD and XREADGROUP with streams in several groups: what each is asked, and the whole reply. */
@@ -45,7 +41,7 @@ public final class StreamParts {
   }
 
   /** How many streams are named; the last arguments are their names, and then an id for each. */
-  private static int count(CommandSpec spec, Args args) {
+  static int count(CommandSpec spec, Args args) {
     KeyCursor keys = new KeyCursor();
     int count = 0;
     for (keys.reset(spec, args); keys.next(); ) {
@@ -77,25 +73,6 @@ public final class StreamParts {
     return IntStream.range(0, split.parts())
         .mapToObj(part -> only(args, split.partOfKey(), part))
         .toList();
-  }
-
-  /** Returns the command with the ids of its parts, in which the groups have resolved {@code $}. */
-  public static Args withIdsOf(CommandSpec spec, Args args, List<Args> parts) {
-    Map<ByteBuffer, ArrayDeque<byte[]>> ids = new HashMap<>();
-    for (Args part : parts) {
-      int streams = count(spec, part);
-      for (int i = part.count() - streams; i < part.count(); i++) {
-        ids.computeIfAbsent(ByteBuffer.wrap(part.bytes(i - streams)), _ -> new ArrayDeque<>())
-            .add(part.bytes(i));
-      }
-    }
-    int count = count(spec, args);
-    List<byte[]> words = new ArrayList<>();
-    for (int i = 0; i < args.count(); i++) {
-      boolean isId = i >= args.count() - count;
-      words.add(isId ? ids.get(ByteBuffer.wrap(args.bytes(i - count))).remove() : args.bytes(i));
-    }
-    return Args.of(words);
   }
 
   /** The command once for each of its streams, in their order. */
@@ -154,7 +131,7 @@ public final class StreamParts {
   }
 
   /** Whether what is answered at {@code at} is of this stream. */
-  private static boolean isOf(byte[] stream, byte[] reply, int at) {
+  static boolean isOf(byte[] stream, byte[] reply, int at) {
     int name = reply[at] == '*' ? ReplyScan.afterLine(reply, at) : at;
     int from = ReplyScan.afterLine(reply, name);
     int prefix = Database.prefixLength(stream, 0, stream.length);

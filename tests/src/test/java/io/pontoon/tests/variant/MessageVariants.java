@@ -63,9 +63,9 @@ final class MessageVariants {
               .under("clog,slow-node", 6),
           Variant.of(
                   "tracked keys are read at any replica",
-                  ROUTER + "request/ClientTracking.java",
-                  "asked.level() == Level.ANY",
-                  "asked.level() == null",
+                  ROUTER + "read/Consistency.java",
+                  "level == Level.ANY ? STRONG",
+                  "level == null ? STRONG",
                   60,
                   "^(a stale cache):")
               .under("slow-disk,slow-node", 6));

@@ -22,6 +22,7 @@ import io.pontoon.router.request.RouterLoop;
 import io.pontoon.router.request.Routing;
 import io.pontoon.router.scatter.ScatterGather;
 import io.pontoon.router.scatter.StreamParts;
+import io.pontoon.router.scatter.WokenStreams;
 import io.pontoon.router.transaction.transfer.ElementPlan;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -328,10 +329,10 @@ final class BlockedCommand implements BlockedClient.Waiting, StartQueue.Starter 
     if (numbered != null) {
       numbered.accept(wanted, taking);
     } else if (wokenWith != null) {
-      ClientSession strong = client.session(Consistency.STRONG);
-      Args resolved = StreamParts.withIdsOf(spec, command, streams);
+      ClientSession current = client.session(session.consistency().atLeastCurrent());
+      Args resolved = WokenStreams.read(spec, command, streams, wokenWith);
       routing.byKeys(
-          new Request(client, strong, spec, resolved, client.partOf(pendingReply, taking)));
+          new Request(client, current, spec, resolved, client.partOf(pendingReply, taking)));
     } else if (isRead() || (key != null && !routing.isAcross(spec, wanted))) {
       routing.byKeys(request.part(spec, wanted, taking));
     } else {
@@ -416,7 +417,7 @@ final class BlockedCommand implements BlockedClient.Waiting, StartQueue.Starter 
       if (isOver()) {
         return;
       }
-      if (mayRetry && wokenWith != null) {
+      if (wokenWith != null && !failure.is(Failure.Kind.WRONGTYPE)) {
         deliver(null, wokenWith, 0, wokenWith.length); // A retry with $ would miss these entries.
       } else if (mayRetry && ending) {
         gotNothing();
@@ -630,6 +631,7 @@ final class BlockedCommand implements BlockedClient.Waiting, StartQueue.Starter 
     } else if (isRead()) {
       // One group's reply may show half a transaction, so all streams are read again.
       wokenWith = Arrays.copyOfRange(from, offset, offset + length);
+      session.answered(); // The client gets this reply if that read fails.
       abandonParts();
       take(FIRST);
     } else {

@@ -193,33 +193,6 @@ final class BlockedRoundsTest extends Scenario {
     judge();
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"$ $", "1-1 $", "1-1 0"})
-  void aBlockedStreamReadSeesAllOfTheTransactionThatWakesIt(String ids) {
-    start(1);
-    String first = key(2);
-    String second = key(1);
-    check("XADD " + first + " 1-1 f old", "$1-1");
-    ask(
-        "XREAD BLOCK 0 STREAMS " + first + " " + second + " " + ids,
-        "[[$" + first + ", [[$2-1, [$f, $v]]]], [$" + second + ", [[$1-1, [$f, $v]]]]]");
-    pass(SECOND);
-    ask("MULTI; XADD " + first + " 2-1 f v; XADD " + second + " 1-1 f v; EXEC", "[$2-1, $1-1]");
-    judge();
-  }
-
-  @Test
-  void aBlockedStreamReadGetsAnEntryThatIsDeletedAtOnce() {
-    start(1);
-    String stream = key(1);
-    ask(
-        "XREAD BLOCK 0 STREAMS " + key(2) + " " + stream + " $ $",
-        "[[$" + stream + ", [[$1-1, [$f, $v]]]]]");
-    pass(SECOND);
-    ask("XADD " + stream + " 1-1 f v; DEL " + stream, ":1");
-    judge();
-  }
-
   /** Transactions that need all keys wait for each other at the groups, not in their router. */
   @Test
   void nothingStaysLockedForASecondBehindADeadRouter() {

@@ -144,6 +144,19 @@ final class ReferenceStore implements AutoCloseable {
     watches.trimTo(0);
   }
 
+  /**
+   * Frees the pages of deleted values, as a node's housekeeping does. All commands here have the
+   * same seed, so each new value would otherwise probe the page ids of all earlier ones.
+   */
+  void freePages() {
+    keyspace.memory().freePages(Integer.MAX_VALUE, _ -> true);
+  }
+
+  /** The bytes that keys and pages take, including the pages of deleted values. */
+  long storedBytes() {
+    return keyspace.memory().cellBytes();
+  }
+
   int hashOfWatches() {
     return Arrays.hashCode(watches.write());
   }

@@ -59,6 +59,7 @@ final class Replay {
   void reset() {
     store.endWatches();
     keys.forEach(key -> store.run(key.delete));
+    store.freePages();
   }
 
   void remove(Call removal) {

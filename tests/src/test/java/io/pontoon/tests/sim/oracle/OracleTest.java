@@ -79,6 +79,22 @@ final class OracleTest {
   }
 
   @Test
+  void aStepBackLeavesNoPagesOfDeletedValues() {
+    try (ReferenceStore store = new ReferenceStore()) {
+      store.clusterVersion(ClusterVersion.CURRENT);
+      Replay replay = new Replay(store, KEYS, _ -> false);
+      assertEquals(Replies.integer(1), store.execute(0, "bf.add", "a", "x"));
+      replay.reset();
+      long empty = store.storedBytes();
+      for (int i = 0; i < 100; i++) {
+        assertEquals(Replies.integer(1), store.execute(0, "bf.add", "a", "x"));
+        replay.reset();
+      }
+      assertEquals(empty, store.storedBytes());
+    }
+  }
+
+  @Test
   void aReadMayMissAWriteOnlyWhileBothAreInFlight() {
     Operation write = add(1, 0, 10, "set a 1", OK);
     add(2, 5, 6, "get a", NIL);

@@ -200,6 +200,9 @@ public final class ClusterVersion {
   /** From here on the reply of a transaction in doubt ages from its commit, not its prepare. */
   public static final int RETENTION_FROM_COMMIT = 9;
 
+  /** From here on an XREADGROUP over several groups gets a turn, and keeps its place meanwhile. */
+  public static final int CONSUMER_TURNS = 9;
+
   private ClusterVersion() {}
 
   /** What a build says of itself: its own version, then the highest that it knows. */

@@ -207,7 +207,7 @@ public final class BlockedCommands {
       return arrival;
     }
 
-    boolean hasTurn() {
+    public boolean hasTurn() {
       return turn != null;
     }
 

@@ -131,6 +131,11 @@ public final class GroupSettings {
     return entryVersion >= ClusterVersion.UNBROKEN_RUNS;
   }
 
+  /** See {@link ClusterVersion#CONSUMER_TURNS}. */
+  public boolean givesConsumersTurns() {
+    return entryVersion >= ClusterVersion.CONSUMER_TURNS;
+  }
+
   /** The limits for a stream's first idempotent producer; empty until one of them is set. */
   public Optional<StreamProducers.State> streamLimits() {
     return streamLimits;

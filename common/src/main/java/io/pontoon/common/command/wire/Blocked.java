@@ -72,6 +72,11 @@ public final class Blocked {
     return reply[offset] == MARK || reply[offset] == MARK_CHANGED;
   }
 
+  /** Whether the reply of a wait for a turn is the key at which the turn has come. */
+  public static boolean isTurn(byte[] reply, int offset) {
+    return reply[offset] == '$';
+  }
+
   /** Whether the reply is one of {@link #AGAIN} and {@link #ENDED}. */
   public static boolean is(byte[] sign, byte[] reply, int offset, int length) {
     return (length == 1 || length == HEAD) && reply[offset] == sign[0];

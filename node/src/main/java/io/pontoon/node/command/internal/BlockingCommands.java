@@ -227,6 +227,9 @@ public final class BlockingCommands {
     x.blocked.visitReaders(
         key,
         command -> {
+          if (command.hasTurn()) {
+            return false; // The later consumers of its group get what it leaves.
+          }
           if (WaitQueue.isLocked(command, x.transactions.locks())
               || x.blocked.defers(command, key, x.now)) {
             return true;
@@ -237,7 +240,7 @@ public final class BlockingCommands {
             return false;
           }
           // If a consumer finds nothing, neither will the others of its group.
-          return carryOut(x, command, key, place[0]++) || !ofGroup;
+          return (carryOut(x, command, key, place[0]++) && !command.hasTurn()) || !ofGroup;
         });
     return place[0];
   }
@@ -252,7 +255,7 @@ public final class BlockingCommands {
     return x.blocked.next(key, kind, size(x, entry), x.transactions.locks());
   }
 
-  /** Returns whether it waits no longer. */
+  /** Returns whether it has got its reply or its turn. */
   private boolean carryOut(
       Execution x, BlockedCommands.Command command, ByteBuffer key, int place) {
     byte[] encoded = command.encoded();
@@ -271,10 +274,11 @@ public final class BlockingCommands {
     if (held.result.isRefusedForRoom() && x.blocked.sendAgain(command, x.now)) {
       return true;
     }
-    if (held.spec().isInternal() && !isReader) {
-      x.blocked.turn(command, x.reply.toBytes());
+    byte[] told = x.reply.toBytes();
+    if (held.spec().isInternal() && (!isReader || Blocked.isTurn(told, 0))) {
+      x.blocked.turn(command, told);
     } else {
-      x.blocked.reply(command, x.reply.toBytes(), x.now);
+      x.blocked.reply(command, told, x.now);
     }
     return true;
   }

@@ -95,6 +95,11 @@ public final class StreamReads {
       if (served < 0) {
         return;
       }
+      if (served > 0 && onlyLooks && x.settings().givesConsumersTurns()) {
+        x.reply.truncate(begin);
+        x.reply.bulk(args.bytes(part.key));
+        return;
+      }
       written += served;
     }
     if (byGroup && !onlyLooks) {
@@ -278,28 +283,31 @@ public final class StreamReads {
    */
   private Args withIds(List<Part> parts) {
     boolean hasEnd = false;
-    StringBuilder ids = new StringBuilder();
+    List<String> waitsBehind = new ArrayList<>();
     for (Part part : parts) {
-      hasEnd |= args.is(part.key + parts.size(), "$") || args.is(part.key + parts.size(), "+");
-      ids.append(part.behind);
+      boolean wantsLast = args.is(part.key + parts.size(), "+");
+      // A woken + gets only the last of several new entries, so it must stay unresolved.
+      boolean stays = wantsLast && x.settings().followsRedis8();
+      hasEnd |= args.is(part.key + parts.size(), "$") || (wantsLast && !stays);
+      waitsBehind.add(stays ? "+" : part.behind.toString());
     }
     if (!hasEnd) {
       return null;
     }
+    String ids = String.join("", waitsBehind);
     Args own = args.copy();
     int end = own.offset(own.count() - 1) + own.length(own.count() - 1);
     byte[] all = java.util.Arrays.copyOf(own.array(), end + ids.length());
-    byte[] added = ids.toString().getBytes(StandardCharsets.US_ASCII);
+    byte[] added = ids.getBytes(StandardCharsets.US_ASCII);
     System.arraycopy(added, 0, all, end, added.length);
     Args changed = new Args();
     changed.reset(all);
     for (int i = 0; i < streams + parts.size(); i++) {
       changed.add(own.offset(i), own.length(i));
     }
-    for (Part part : parts) {
-      int length = part.behind.toString().length();
-      changed.add(end, length);
-      end += length;
+    for (String id : waitsBehind) {
+      changed.add(end, id.length());
+      end += id.length();
     }
     return changed;
   }

@@ -422,6 +422,9 @@ final class BlockedCommand implements BlockedClient.Waiting, StartQueue.Starter 
       } else if (mayRetry && ending) {
         gotNothing();
       } else if (mayRetry && hasTime() && ++refusals <= REFUSALS_MAX) {
+        if (isStream()) {
+          abandonParts(); // Its turns hold up all later consumers.
+        }
         later(PAUSE_NANOS, () -> take(tried)); // whoever waits has time
       } else {
         fail(failure);

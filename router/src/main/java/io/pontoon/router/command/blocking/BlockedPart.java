@@ -115,7 +115,7 @@ final class BlockedPart implements GroupWait.Owner {
         && request.spec().group().equals("list")
         && ReplyScan.isNil(from, offset)) {
       owner.resend(this); // before cluster version 6, a push to its destination ends a move's wait
-    } else if (request.spec().equals(blocking.await) && from[offset] == '$') {
+    } else if (blocking.awaitsTurn(request.spec()) && Blocked.isTurn(from, offset)) {
       turn(from, offset, length);
     } else {
       owner.onReply(Objects.requireNonNull(wait).pop(), from, offset, length);

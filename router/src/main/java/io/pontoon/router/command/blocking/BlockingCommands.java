@@ -195,7 +195,7 @@ public final class BlockingCommands {
   GroupWait newWait(Request request, GroupWait.Owner owner) {
     CommandSpec spec = request.spec();
     PopForm form = PopForm.of(spec, request.args(), request.session().database());
-    GroupWait.Effect effect = spec == await ? GroupWait.Effect.TURN : GroupWait.Effect.NONE;
+    GroupWait.Effect effect = awaitsTurn(spec) ? GroupWait.Effect.TURN : GroupWait.Effect.NONE;
     if (form != null) {
       effect = GroupWait.Effect.POP;
     } else if (spec.isWrite()) {
@@ -204,6 +204,11 @@ public final class BlockingCommands {
     boolean resp3 = request.client().state().resp3;
     return new GroupWait(
         loop, late, randomness.nextLong(), resp3, effect, putBacks.track(form), owner);
+  }
+
+  /** Whether this is a wait for the client's turn, after which the router takes what is there. */
+  boolean awaitsTurn(CommandSpec spec) {
+    return spec.equals(await) || spec.equals(awaitGroup);
   }
 
   /** Sends a command whose keys are in one group, wrapped so that the group can store it. */

@@ -24,7 +24,7 @@ final class GroupWait implements PendingReply.Follower, LateCommands.Receiver {
 
   /** What the command does when it is served. */
   enum Effect {
-    /** It only reports at which key it is the client's turn, and goes on waiting. */
+    /** It reports at which key it is the client's turn and goes on waiting, unless it fails. */
     TURN,
     /** It only reads. */
     NONE,
@@ -147,7 +147,8 @@ final class GroupWait implements PendingReply.Follower, LateCommands.Receiver {
 
   /** Another client has taken the element of this one's turn: it goes on waiting. */
   void waitOn() {
-    if (isOpen() && isBlocked() && !late.waitOn(group, id, new WaitOn())) {
+    // The turn may have overtaken the reply that names the group.
+    if (isOpen() && !(isBlocked() && late.waitOn(group, id, new WaitOn()))) {
       loop.later(RETRY_NANOS, this::waitOn);
     }
   }
@@ -211,7 +212,7 @@ final class GroupWait implements PendingReply.Follower, LateCommands.Receiver {
     if (again && unblockInFlight) {
       return false; // the group may have removed it with an element, which that reply brings
     }
-    if (effect == Effect.TURN && !again) {
+    if (effect == Effect.TURN && Blocked.isTurn(from, offset)) {
       if (owner != null) {
         owner.turn(from, offset, length);
       }

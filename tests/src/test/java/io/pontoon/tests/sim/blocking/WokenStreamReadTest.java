@@ -29,6 +29,15 @@ final class WokenStreamReadTest extends Scenario {
     judge();
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"STREAMS %2$s +", "COUNT 1 STREAMS %2$s +", "STREAMS %s %s $ +"})
+  void aPlusGetsOnlyTheLastOfTheEntriesThatWakeIt(String rest) {
+    ask("XREAD BLOCK 0 " + rest.formatted(first, second), "[" + entry(second, "2-1") + "]");
+    pass(SECOND);
+    call("MULTI; XADD " + second + " 1-1 f v; XADD " + second + " 2-1 f v; EXEC");
+    judge();
+  }
+
   @Test
   void itGetsAnEntryThatIsDeletedAtOnce() {
     block("$ $", entry(second, "1-1"));

@@ -269,6 +269,7 @@ public final class BlockedCommands {
   private final LinkedHashMap<ByteBuffer, WaitQueue> waiting = new LinkedHashMap<>();
 
   private final LinkedKeys linked = new LinkedKeys();
+  private final ConsumerTurns consumerTurns = new ConsumerTurns();
   private int bytes;
   private long allowed = Long.MAX_VALUE;
   private long arrivals;
@@ -437,6 +438,11 @@ public final class BlockedCommands {
     return !deferred.isEmpty() && loops.values().stream().noneMatch(loop -> loop.isBehind(now));
   }
 
+  /** Whether any commands need nothing but a log entry to be tried again. */
+  public boolean needsEntry(long now) {
+    return isDeferralOver(now) || consumerTurns.isAnyDue(now);
+  }
+
   private void resumeDeferred() {
     while (!deferred.isEmpty()) {
       ByteBuffer key = deferred.removeFirst();
@@ -456,6 +462,7 @@ public final class BlockedCommands {
   private void passOn(Command command) {
     if (command.turn != null) {
       command.turn = null;
+      consumerTurns.remove(command);
       reindex(command);
       command.keys.forEach(key -> changed(key.array(), 0, key.limit()));
     }
@@ -478,6 +485,17 @@ public final class BlockedCommands {
     command.turn = told;
     reindex(command);
     replied.add(command);
+  }
+
+  /** As {@link #turn} for a stream consumer, for which the later ones of its group wait. */
+  public void consumerTurn(Command command, byte[] told, long now) {
+    turn(command, told);
+    consumerTurns.add(command, now + ConsumerTurns.TURN_MILLIS);
+  }
+
+  /** Whether a stream consumer has had its turn for so long that nobody waits for it. */
+  public boolean hasExpiredTurn(Command command) {
+    return command.hasTurn() && consumerTurns.deadline(command) == ConsumerTurns.EXPIRED;
   }
 
   /** Somebody else has taken what the command was told of: it waits on, in its place. */
@@ -691,6 +709,9 @@ public final class BlockedCommands {
     if (isDeferralOver(now)) {
       resumeDeferred();
     }
+    for (Command slow; (slow = consumerTurns.expireNext(now)) != null; ) {
+      slow.keys.forEach(key -> changed(key.array(), 0, key.limit()));
+    }
     if (now < expireAt) {
       return;
     }
@@ -753,6 +774,9 @@ public final class BlockedCommands {
       to.putByte(command.reply != null ? REPLIED : command.turn != null ? TURN : WAITS);
       if (command.reply == null && command.turn != null) {
         to.putSized(command.turn, 0, command.turn.length);
+        if (command.kind == WaitKind.STREAM) {
+          to.putVarint(consumerTurns.deadline(command));
+        }
       }
       if (command.reply != null) {
         int length = replies || !command.waitsForLock() ? command.reply.length : 0;
@@ -798,6 +822,9 @@ public final class BlockedCommands {
       }
       if (state == TURN) {
         command.turn = from.nextSized();
+        if (command.kind == WaitKind.STREAM) {
+          consumerTurns.add(command, from.nextVarint());
+        }
       } else if (state == REPLIED) {
         command.reply = from.nextSized();
         command.charge = command.waitsForLock() ? (int) from.nextVarint() : command.reply.length;

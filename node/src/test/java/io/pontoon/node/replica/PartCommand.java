@@ -98,8 +98,12 @@ final class PartCommand {
 
   /** A blocking command that waits if its keys are empty. */
   static byte[] block(long id, String line) {
+    return block(id, CommandLine.encode(line));
+  }
+
+  static byte[] block(long id, byte[] command) {
     byte[] ids = ByteBuffer.allocate(CompoundCommand.BLOCK_ID).putLong(id).putLong(LOOP).array();
-    return holding(COMPOUND.block(), ids, List.of(), List.of(CommandLine.encode(line)));
+    return holding(COMPOUND.block(), ids, List.of(), List.of(command));
   }
 
   /** A trial of one command at a time of the log, when Unix time was so many ms ahead. */

@@ -224,11 +224,14 @@ public final class BlockingCommands {
    */
   private int wakeReaders(Execution x, ByteBuffer key, int first) {
     int[] place = {first};
+    // After one expired turn all are woken, since the next consumers may be just as slow.
+    boolean[] wakesAll = {false};
     x.blocked.visitReaders(
         key,
         command -> {
           if (command.hasTurn()) {
-            return false; // The later consumers of its group get what it leaves.
+            wakesAll[0] |= x.blocked.hasExpiredTurn(command);
+            return wakesAll[0]; // Otherwise the later consumers of its group get what it leaves.
           }
           if (WaitQueue.isLocked(command, x.transactions.locks())
               || x.blocked.defers(command, key, x.now)) {
@@ -240,7 +243,8 @@ public final class BlockingCommands {
             return false;
           }
           // If a consumer finds nothing, neither will the others of its group.
-          return (carryOut(x, command, key, place[0]++) && !command.hasTurn()) || !ofGroup;
+          boolean found = carryOut(x, command, key, place[0]++);
+          return (found && (wakesAll[0] || !command.hasTurn())) || !ofGroup;
         });
     return place[0];
   }
@@ -275,8 +279,10 @@ public final class BlockingCommands {
       return true;
     }
     byte[] told = x.reply.toBytes();
-    if (held.spec().isInternal() && (!isReader || Blocked.isTurn(told, 0))) {
+    if (held.spec().isInternal() && !isReader) {
       x.blocked.turn(command, told);
+    } else if (held.spec().isInternal() && Blocked.isTurn(told, 0)) {
+      x.blocked.consumerTurn(command, told, x.now);
     } else {
       x.blocked.reply(command, told, x.now);
     }

@@ -59,7 +59,7 @@ public final class LateReplies {
   /** Whether the group keeps something for a router loop that is gone: it must not rest then. */
   public boolean isAnyOverdue(long now) {
     return !blocked.isEmpty()
-        && (blocked.isDeferralOver(now)
+        && (blocked.needsEntry(now)
             || blocked.loops().stream().anyMatch(loop -> loop.isOverdue(now) || loop.isLost(now)));
   }
 
@@ -72,7 +72,7 @@ public final class LateReplies {
         }
       }
     }
-    return blocked.isDeferralOver(now);
+    return blocked.needsEntry(now);
   }
 
   /** The router loops that the leader cannot reach any more, or can again, as the log has them. */

@@ -422,9 +422,6 @@ final class BlockedCommand implements BlockedClient.Waiting, StartQueue.Starter 
       } else if (mayRetry && ending) {
         gotNothing();
       } else if (mayRetry && hasTime() && ++refusals <= REFUSALS_MAX) {
-        if (isStream()) {
-          abandonParts(); // Its turns hold up all later consumers.
-        }
         later(PAUSE_NANOS, () -> take(tried)); // whoever waits has time
       } else {
         fail(failure);
@@ -623,6 +620,8 @@ final class BlockedCommand implements BlockedClient.Waiting, StartQueue.Starter 
     boolean isBusy = failed && Failure.ofReply(from, offset).is(Failure.Kind.BUSY);
     if (isDirect) {
       deliver(pop, from, offset, length);
+    } else if (phase == Phase.TAKE && popForm == null) {
+      abandonParts(); // The attempt in flight cannot be undone, so its result is the reply.
     } else if (failed && !isStream() && isInBurst()) {
       abandonParts();
       later(PAUSE_NANOS, this::lookAgain);

@@ -86,6 +86,29 @@ final class ConsumerOrderTest extends Scenario {
   }
 
   @Test
+  void theConsumersOfASilentRouterDelayALaterOneOnlyOnce() {
+    for (int i = 0; i < 6; i++) {
+      block(1, both, null);
+    }
+    Supplier<String> later = block(2, second + " >", null);
+    world.nodes().forEach(node -> delay(router(1), node, 60 * SECOND));
+    add(second, 1);
+    pass(SECOND / 4);
+    assertNull(later.get());
+    pass(SECOND);
+    assertEquals(entry(second, 1), later.get());
+  }
+
+  @Test
+  void anErrorForOneStreamDoesNotHideAReadInFlight() {
+    block(1, both, entry(second, 1));
+    world.nodes().forEach(node -> delay(router(1), node, 300 * MILLI));
+    add(second, 1);
+    check("XGROUP DESTROY " + first + " g; XGROUP CREATE " + first + " g $", "+OK");
+    judge();
+  }
+
+  @Test
   void allConsumersHearThatTheirStreamIsGone() {
     String gone =
         "-NOGROUP No such key '"

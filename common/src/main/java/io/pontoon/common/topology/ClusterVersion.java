@@ -203,6 +203,9 @@ public final class ClusterVersion {
   /** From here on an XREADGROUP over several groups gets a turn, and keeps its place meanwhile. */
   public static final int CONSUMER_TURNS = 9;
 
+  /** From here on a cancellation that was redirected says nothing about its command's outcome. */
+  public static final int REDIRECTED_CANCELLATIONS = 9;
+
   private ClusterVersion() {}
 
   /** What a build says of itself: its own version, then the highest that it knows. */

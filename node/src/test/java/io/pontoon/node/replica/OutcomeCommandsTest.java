@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.wire.CommandTrace;
+import io.pontoon.common.ring.Slots;
+import io.pontoon.node.migration.SlotChange;
 import io.pontoon.node.replica.machine.TransactionEnd;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -73,6 +75,42 @@ class OutcomeCommandsTest {
     final long session = group.session();
     group.write(commit(1));
     assertEquals("+DONE :2", ask(session, 0, false));
+  }
+
+  /** Returns the session of a cancellation that follows a write for a slot that has left. */
+  private long redirectedCancellation(long waiting) {
+    group.change(new SlotChange.Freeze(Slots.plain(bytes("gone")), 2, 1));
+    assertEquals(TwoReplicas.MOVED, group.write("incr gone"));
+    byte[] id = ByteBuffer.allocate(Long.BYTES).putLong(waiting).array();
+    byte[] unblock = PartCommand.encode(TABLE.internal("unblock"), id);
+    assertEquals(TwoReplicas.MOVED, group.write(group.session(), 2, 0, unblock));
+    return group.session();
+  }
+
+  private String askCancellation(long session, long waiting) {
+    CommandTrace trace = new CommandTrace(session, 2, 0, Long.MAX_VALUE, waiting, true);
+    return group.write(PartCommand.encode(TABLE.internal("outcome"), trace.encode()));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"8, +NEVER", "9, +DONE :2"})
+  void aRedirectedCancellationHidesNoWriteFromVersion9On(int version, String outcome) {
+    group.clusterVersion(version);
+    group.write(prepare(1, 0, "incr k"));
+    group.write("incr k");
+    long session = redirectedCancellation(group.waiting);
+    group.write(commit(1));
+    assertEquals(outcome, askCancellation(session, group.waiting));
+  }
+
+  @Test
+  void aQuestionEndsTheWaitThatARedirectedCancellationHasLeft() {
+    group.clusterVersion(9);
+    group.write(prepare(1, 0, "incr k"));
+    group.write("incr k");
+    assertEquals("+NEVER", askCancellation(redirectedCancellation(group.waiting), group.waiting));
+    group.write(commit(1));
+    assertEquals("$1 1", group.read("get k"));
   }
 
   @Test

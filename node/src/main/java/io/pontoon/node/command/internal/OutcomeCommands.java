@@ -8,6 +8,7 @@ import io.pontoon.common.command.wire.LockWait;
 import io.pontoon.common.command.wire.Outcome;
 import io.pontoon.common.command.wire.ScriptRefusal;
 import io.pontoon.common.resp.Args;
+import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.node.blocked.BlockedCommands;
 import io.pontoon.node.command.BatchOutcomes;
 import io.pontoon.node.command.Binder;
@@ -48,6 +49,11 @@ public final class OutcomeCommands {
     } else if (LockWait.is(reply, 0, reply.length)) {
       waiting(x, LockWait.id(reply, 0));
     } else if (Blocked.is(reply, 0) || Blocked.is(Blocked.AGAIN, reply, 0, reply.length)) {
+      waiting(x, trace.waiting());
+    } else if (trace.ends()
+        && x.outcomes().isTurnedAway(reply)
+        && x.settings().entryVersion() >= ClusterVersion.REDIRECTED_CANCELLATIONS) {
+      // Only the cancellation was redirected, so the command may have been executed since.
       waiting(x, trace.waiting());
     } else {
       done(x, reply);

@@ -2,7 +2,7 @@ package io.pontoon.node.blocked;
 
 import io.pontoon.node.blocked.BlockedCommands.Command;
 import java.util.Comparator;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.TreeSet;
@@ -22,7 +22,7 @@ final class ConsumerTurns {
 
   private record Turn(Command command, long deadline) {}
 
-  private final Map<Command, Turn> byCommand = new HashMap<>();
+  private final Map<Command, Turn> byCommand = new LinkedHashMap<>();
 
   /** This order is the same on a replica that was loaded from a snapshot. */
   private final NavigableSet<Turn> byDeadline =

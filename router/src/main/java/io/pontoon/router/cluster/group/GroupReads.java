@@ -400,6 +400,9 @@ final class GroupReads {
       if (batch.isAsked()) {
         long last = batch.isHedged() ? batch.secondSentAt : batch.firstSentAt;
         if (now - last > settings.silence() << batch.commands.silences) {
+          // A query has several steps within one deadline, and each would wait for it again.
+          replicaSelector.avoid(batch.firstNode, now + settings.deadline());
+          replicaSelector.avoid(batch.secondNode, now + settings.deadline());
           if (!batch.isAlone && ++batch.commands.silences >= ClientSettings.SILENCES_MAX) {
             end(batch, i, errors.late(batch));
             continue;

@@ -87,11 +87,11 @@ final class ReplicaSelector {
     }
   }
 
-  /** Avoids a node that refused a read. */
+  /** Avoids a node that refused a read or did not answer it. */
   void avoid(int node, long until) {
     int place = place(node);
     if (place >= 0) {
-      avoidedUntil[place] = until;
+      avoidedUntil[place] = Math.max(avoidedUntil[place], until);
     }
   }
 

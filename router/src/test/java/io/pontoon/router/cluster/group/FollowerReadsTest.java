@@ -214,6 +214,23 @@ class FollowerReadsTest {
     assertTrue(later.stream().anyMatch(request -> request.node() != second.node()), "" + later);
   }
 
+  @Test
+  void aSilentReplicaIsAvoidedForOneDeadline() {
+    ReadWorld near = new ReadWorld(new ReadSettings(0, "b", 0));
+    near.add(Mode.LOCAL, "a");
+    assertEquals(2, near.only().node());
+    near.answer(near.pass(600).getLast(), "+a");
+
+    near.add(Mode.LOCAL, "b");
+    Request next = near.only();
+    assertNotEquals(2, next.node());
+    near.answer(next, "+b");
+
+    near.pass(1_000);
+    near.add(Mode.LOCAL, "c");
+    assertEquals(2, near.only().node());
+  }
+
   /** What it says of its age is counted from its own question, not from the one that followed. */
   @Test
   void whoWasGivenUpAndAnswersAfterAllIsAsOldAsItsQuestion() {

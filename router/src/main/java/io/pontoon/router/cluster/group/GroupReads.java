@@ -236,6 +236,7 @@ final class GroupReads {
    * @throws IllegalArgumentException when the replies are not as many as the commands
    */
   void onReply(int node, GroupReply reply, ReplySource replySource, long now) {
+    replicaSelector.replied(node);
     long requestId = reply.requestId();
     int at = find((requestId & ~MARK) >>> TRANSMISSION_BITS);
     if (at < 0) {
@@ -401,8 +402,8 @@ final class GroupReads {
         long last = batch.isHedged() ? batch.secondSentAt : batch.firstSentAt;
         if (now - last > settings.silence() << batch.commands.silences) {
           // A query has several steps within one deadline, and each would wait for it again.
-          replicaSelector.avoid(batch.firstNode, now + settings.deadline());
-          replicaSelector.avoid(batch.secondNode, now + settings.deadline());
+          replicaSelector.silent(batch.firstNode, now + settings.deadline());
+          replicaSelector.silent(batch.secondNode, now + settings.deadline());
           if (!batch.isAlone && ++batch.commands.silences >= ClientSettings.SILENCES_MAX) {
             end(batch, i, errors.late(batch));
             continue;

@@ -25,6 +25,7 @@ final class ReplicaSelector {
   private int[] distance = {};
   private int[] load = {};
   private long[] avoidedUntil = {};
+  private long[] silentUntil = {};
   private int next;
 
   ReplicaSelector(ReadSettings reading) {
@@ -52,6 +53,7 @@ final class ReplicaSelector {
       load = new int[wanted.length];
       avoidedUntil = new long[wanted.length];
       Arrays.fill(avoidedUntil, Long.MIN_VALUE);
+      silentUntil = avoidedUntil.clone();
     }
   }
 
@@ -87,12 +89,25 @@ final class ReplicaSelector {
     }
   }
 
-  /** Avoids a node that refused a read or did not answer it. */
+  /** Avoids a node that refused a read. */
   void avoid(int node, long until) {
     int place = place(node);
     if (place >= 0) {
-      avoidedUntil[place] = Math.max(avoidedUntil[place], until);
+      avoidedUntil[place] = until;
     }
+  }
+
+  /** Avoids a node that did not answer a read, until the given time or its next reply. */
+  void silent(int node, long until) {
+    int place = place(node);
+    if (place >= 0) {
+      silentUntil[place] = until;
+    }
+  }
+
+  /** A reply shows that the node is reachable; it may only have waited for a quorum. */
+  void replied(int node) {
+    silent(node, Long.MIN_VALUE);
   }
 
   /**
@@ -116,7 +131,7 @@ final class ReplicaSelector {
         continue;
       }
       long score =
-          (now < avoidedUntil[place] ? 1L << 50 : 0)
+          (now < Math.max(avoidedUntil[place], silentUntil[place]) ? 1L << 50 : 0)
               + ((late & 1L << place) != 0 ? 1L << 45 : 0)
               + ((long) distance[place] << 40)
               + (leader != 0 && (nodes[place] == leader) == isFew ? DETOUR : 0)

@@ -231,6 +231,19 @@ class FollowerReadsTest {
     assertEquals(2, near.only().node());
   }
 
+  @Test
+  void aLateRefusalEndsTheAvoidanceOfASilentReplica() {
+    ReadWorld near = new ReadWorld(new ReadSettings(0, "b", 0));
+    near.add(Mode.INDEX, "a");
+    Request withoutQuorum = near.only();
+    assertEquals(2, withoutQuorum.node());
+    near.answer(near.pass(600).getLast(), "+a");
+    near.refuse(withoutQuorum, Status.NOT_LEADER, 0);
+
+    near.add(Mode.LOCAL, "b");
+    assertEquals(2, near.only().node());
+  }
+
   /** What it says of its age is counted from its own question, not from the one that followed. */
   @Test
   void whoWasGivenUpAndAnswersAfterAllIsAsOldAsItsQuestion() {

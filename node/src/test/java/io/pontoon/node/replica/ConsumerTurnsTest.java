@@ -20,12 +20,16 @@ final class ConsumerTurnsTest {
     group.close();
   }
 
+  private void awaitTurn(long id, String read) {
+    byte[][] words = Stream.of(read.split(" ", -1)).map(PartCommand::bytes).toArray(byte[][]::new);
+    byte[] await = PartCommand.encode(CommandTable.standard().internal("await_group"), words);
+    group.write(PartCommand.block(id, await));
+  }
+
   private void blockBothAndAdd(int version) {
     group.clusterVersion(version);
     group.write("xgroup create s g $ MKSTREAM");
-    byte[][] words = Stream.of(READ.split(" ", -1)).map(PartCommand::bytes).toArray(byte[][]::new);
-    byte[] await = PartCommand.encode(CommandTable.standard().internal("await_group"), words);
-    group.write(PartCommand.block(1, await));
+    awaitTurn(1, READ);
     group.write(PartCommand.block(2, "xreadgroup " + READ));
     group.write("xadd s 1-1 f v");
   }
@@ -46,6 +50,20 @@ final class ConsumerTurnsTest {
     group.write(PartCommand.block(3, "xreadgroup " + READ));
     group.write("xadd s 1-2 f v");
     assertEquals(List.of(ENTRY.replace("1-1", "1-2")), group.late());
+  }
+
+  @Test
+  void anExpiredTurnKeepsTheOrderOfOtherConsumerGroups() {
+    blockBothAndAdd(9);
+    group.now += 500;
+    group.write("xgroup create s other $");
+    assertEquals(List.of("$1 s", ENTRY), group.late());
+
+    String read = READ.replace("GROUP g", "GROUP other");
+    awaitTurn(3, read);
+    group.write(PartCommand.block(4, "xreadgroup " + read));
+    group.write("xadd s 1-2 f v");
+    assertEquals(List.of("$1 s"), group.late());
   }
 
   @Test

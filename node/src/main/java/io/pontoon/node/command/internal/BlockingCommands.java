@@ -17,7 +17,9 @@ import io.pontoon.node.store.index.ValueType;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 
 /**
  * Has commands wait until there is something for them, and carries them out then: in the order in
@@ -224,14 +226,17 @@ public final class BlockingCommands {
    */
   private int wakeReaders(Execution x, ByteBuffer key, int first) {
     int[] place = {first};
-    // After one expired turn all are woken, since the next consumers may be just as slow.
-    boolean[] wakesAll = {false};
+    // An expired turn wakes its whole consumer group, since the next consumers may be just as slow.
+    Set<ByteBuffer> overdueGroups = new LinkedHashSet<>();
     x.blocked.visitReaders(
         key,
         command -> {
           if (command.hasTurn()) {
-            wakesAll[0] |= x.blocked.hasExpiredTurn(command);
-            return wakesAll[0]; // Otherwise the later consumers of its group get what it leaves.
+            if (x.blocked.hasExpiredTurn(command)) {
+              overdueGroups.add(command.consumerGroup());
+            }
+            // During a turn, the later consumers of the group wait for what it leaves.
+            return overdueGroups.contains(command.consumerGroup());
           }
           if (WaitQueue.isLocked(command, x.transactions.locks())
               || x.blocked.defers(command, key, x.now)) {
@@ -244,7 +249,8 @@ public final class BlockingCommands {
           }
           // If a consumer finds nothing, neither will the others of its group.
           boolean found = carryOut(x, command, key, place[0]++);
-          return (found && (wakesAll[0] || !command.hasTurn())) || !ofGroup;
+          return !ofGroup
+              || (found && (!command.hasTurn() || overdueGroups.contains(command.consumerGroup())));
         });
     return place[0];
   }

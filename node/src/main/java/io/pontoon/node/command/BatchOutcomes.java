@@ -18,6 +18,11 @@ public interface BatchOutcomes {
         }
 
         @Override
+        public boolean isSkipped(byte[] reply) {
+          return false;
+        }
+
+        @Override
         public void keep(long session, long batch) {
           // there are none
         }
@@ -46,6 +51,9 @@ public interface BatchOutcomes {
 
   /** Whether the reply says that the command was not for this group any more. */
   boolean isTurnedAway(byte[] reply);
+
+  /** Whether the command was turned away because of an earlier one, and not for its own keys. */
+  boolean isSkipped(byte[] reply);
 
   /** Somebody may ask for the replies of this batch: they are kept though the router has them. */
   void keep(long session, long batch);

@@ -81,10 +81,13 @@ class OutcomeCommandsTest {
   private long redirectedCancellation(long waiting) {
     group.change(new SlotChange.Freeze(Slots.plain(bytes("gone")), 2, 1));
     assertEquals(TwoReplicas.MOVED, group.write("incr gone"));
-    byte[] id = ByteBuffer.allocate(Long.BYTES).putLong(waiting).array();
-    byte[] unblock = PartCommand.encode(TABLE.internal("unblock"), id);
-    assertEquals(TwoReplicas.MOVED, group.write(group.session(), 2, 0, unblock));
+    assertEquals(TwoReplicas.MOVED, group.write(group.session(), 2, 0, cancellation(waiting)));
     return group.session();
+  }
+
+  private static byte[] cancellation(long waiting) {
+    byte[] id = ByteBuffer.allocate(Long.BYTES).putLong(waiting).array();
+    return PartCommand.encode(TABLE.internal("unblock"), id);
   }
 
   private String askCancellation(long session, long waiting) {
@@ -111,6 +114,18 @@ class OutcomeCommandsTest {
     assertEquals("+NEVER", askCancellation(redirectedCancellation(group.waiting), group.waiting));
     group.write(commit(1));
     assertEquals("$1 1", group.read("get k"));
+  }
+
+  @Test
+  void aCancellationThatReturnsTheRedirectionOfItsWriteMeansNever() {
+    group.clusterVersion(9);
+    group.write(prepare(1, 0, "incr k"));
+    assertEquals(TwoReplicas.WAITS, group.write("mset k 1 gone 1"));
+    long waiting = group.waiting;
+    group.change(new SlotChange.Freeze(Slots.plain(bytes("gone")), 2, 1));
+    group.write(commit(1));
+    assertEquals(TwoReplicas.MOVED, group.write(900, 1, 0, cancellation(waiting)));
+    assertEquals("+NEVER", ask(900, waiting, true));
   }
 
   @Test

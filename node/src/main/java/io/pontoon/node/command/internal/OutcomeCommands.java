@@ -51,7 +51,7 @@ public final class OutcomeCommands {
     } else if (Blocked.is(reply, 0) || Blocked.is(Blocked.AGAIN, reply, 0, reply.length)) {
       waiting(x, trace.waiting());
     } else if (trace.ends()
-        && x.outcomes().isTurnedAway(reply)
+        && x.outcomes().isSkipped(reply)
         && x.settings().entryVersion() >= ClusterVersion.REDIRECTED_CANCELLATIONS) {
       // Only the cancellation was redirected, so the command may have been executed since.
       waiting(x, trace.waiting());

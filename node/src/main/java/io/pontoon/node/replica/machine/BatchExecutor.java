@@ -41,6 +41,7 @@ import io.pontoon.node.store.KeyPrefetch;
 import io.pontoon.node.store.Keyspace;
 import io.pontoon.node.transaction.Transactions;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.NullMarked;
@@ -165,6 +166,12 @@ final class BatchExecutor {
     @Override
     public boolean isTurnedAway(byte[] reply) {
       return Moved.is(reply, 0, reply.length) || RunReply.isNotTried(reply, 0, reply.length);
+    }
+
+    @Override
+    public boolean isSkipped(byte[] reply) {
+      return Arrays.equals(reply, Moved.reply(Moved.FOLLOWS))
+          || RunReply.isNotTried(reply, 0, reply.length);
     }
 
     @Override

@@ -330,19 +330,29 @@ public final class ArchiveWork {
   }
 
   /**
-   * A restore to a time is not later than that, and not older than any cut of its range before it.
-   * Routers with different clocks may stamp ranges that overlap.
+   * The range that a restore to this time must use. Routers with different clocks may stamp ranges
+   * that overlap. The newest one counts, unless its clock jumped over the time and another has it.
    */
-  private void checkTime(Catalog catalog, long time) throws IOException {
-    Range range =
-        catalog.ranges().reversed().stream()
+  static Range rangeAt(List<Range> ranges, long time) {
+    List<Range> spanning =
+        ranges.reversed().stream()
             .filter(
                 each ->
                     !each.bases().isEmpty()
                         && each.bases().getFirst().name().time() <= time
                         && time <= each.end())
-            .findFirst()
-            .orElseThrow();
+            .toList();
+    return spanning.stream()
+        .filter(each -> !each.leapsOver(time))
+        .findFirst()
+        .orElse(spanning.getFirst());
+  }
+
+  /**
+   * A restore to a time is not later than that, and not older than any cut of its range before it.
+   */
+  private void checkTime(Catalog catalog, long time) throws IOException {
+    Range range = rangeAt(catalog.ranges(), time);
     List<SimPort.Taken> stored = storedCuts(catalog, range);
     Replay replay;
     try {

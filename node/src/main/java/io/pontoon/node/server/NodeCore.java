@@ -115,7 +115,7 @@ public final class NodeCore {
     NodeFiles files = new NodeFiles(ports.disk());
     ClusterMap first = NodeSettings.firstMap(config);
     maps = new CurrentMap(files, ports.files(), first, this::fail);
-    nodeIdentity = identity(files);
+    nodeIdentity = identity(files, first);
     boolean forked = Fork.claim(files, config.get(NodeConfig.CLUSTER_FORK));
     refill = new Refill(id(), files, forked, maps, leaderBroadcast, ports.files(), this::fail);
     membership = new NodeMembership(config, ports, metrics, nodeIdentity::isListenedTo);
@@ -173,11 +173,12 @@ public final class NodeCore {
     return new OldCopyCheck(id(), nodeIdentity.store(), runId, files, maps, wal, refill);
   }
 
-  private NodeIdentity identity(NodeFiles files) throws IOException {
+  private NodeIdentity identity(NodeFiles files, ClusterMap first) throws IOException {
     String cluster = config.get(NodeConfig.CLUSTER_NAME);
     return new NodeIdentity(
         cluster,
         id(),
+        first.nodes(),
         files,
         files.claim(cluster, id(), ports.randomness()),
         maps,

@@ -88,11 +88,13 @@ final class NodeIdentity implements NodeMessageHandler {
   private volatile boolean stopped;
 
   /**
+   * @param founders the nodes that the settings name as the first ones; none if this node joins
    * @throws IOException when this directory is not its node any more
    */
   NodeIdentity(
       String cluster,
       int self,
+      List<NodeInfo> founders,
       NodeFiles files,
       NodeFiles.Identity identity,
       CurrentMap maps,
@@ -114,10 +116,10 @@ final class NodeIdentity implements NodeMessageHandler {
     this.noted = new NotedStores(files);
     this.announced = maps.map();
     this.pendingMapUpdates = new PendingMapUpdates(maps, this::request);
-    this.identityVotes =
-        new IdentityVotes(
-            maps.map().nodes().stream().map(NodeInfo::id).filter(id -> id != self).toList());
-    if (maps.map().node(self) == null) {
+    // The stored map may have more nodes, whose majority need not overlap that of the founders.
+    List<Integer> voters = founders.stream().map(NodeInfo::id).toList();
+    this.identityVotes = new IdentityVotes(voters.stream().filter(id -> id != self).toList());
+    if (!voters.contains(self) || maps.map().node(self) == null) {
       identityVotes.taken(); // only the map can take in who was not there when all began
     }
     this.frames = new IdentityMessages(this, thread);
@@ -166,6 +168,10 @@ final class NodeIdentity implements NodeMessageHandler {
   /** Whether this node is at work on the data directory that the map has of it. */
   boolean isThere(NodeInfo node) {
     return connectedNodes.isThere(node.id(), node.store(), clock.monotonicNanos());
+  }
+
+  IdentityVotes votes() {
+    return identityVotes;
   }
 
   MapFeed feed() {

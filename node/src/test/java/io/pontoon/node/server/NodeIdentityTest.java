@@ -2,6 +2,7 @@ package io.pontoon.node.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import io.netty.buffer.ByteBuf;
@@ -61,6 +62,9 @@ class NodeIdentityTest {
 
   private final String cluster = NodeConfig.defaults().get(NodeConfig.CLUSTER_NAME);
 
+  /** The nodes that the stored map has besides the founders. */
+  private final List<NodeInfo> joined = new ArrayList<>();
+
   /** Another node's end, which remembers what it was sent. */
   private static final class Peer implements PeerChannel {
     final List<Byte> kinds = new ArrayList<>();
@@ -118,12 +122,14 @@ class NodeIdentityTest {
     ClusterMap first = NodeSettings.firstMap(config());
     List<NodeInfo> nodes = new ArrayList<>(first.nodes());
     nodes.set(1, nodes.get(1).with(second));
+    nodes.addAll(joined);
     NodeFiles files = new NodeFiles(new SimDisk());
     files.saveMap(MessageCodec.encode(first.next(nodes, first.groups())));
     CurrentMap maps = new CurrentMap(files, AT_ONCE, first, NodeIdentityTest::broken);
     return new NodeIdentity(
         cluster,
         self,
+        first.nodes(),
         files,
         files.save(new NodeFiles.Identity(cluster, self, store, member)),
         maps,
@@ -166,6 +172,19 @@ class NodeIdentityTest {
   @Test
   void whomTheMapKnowsIsToldTheMapAlone() throws IOException {
     assertEquals(List.of(Frame.MAP), answerToWhoIsNoMember(NEW));
+  }
+
+  /** Nodes that joined later have not seen the founder's first directory, if it had one. */
+  @Test
+  void onlyFoundersCanRegisterAFounder() throws IOException {
+    for (int id = 4; id <= 6; id++) {
+      joined.add(new NodeInfo(id, "127.0.0.1", 7000 + id, "").with(10L + id));
+    }
+    NodeIdentity nodeIdentity = registrar(2, NEW, false, NodeInfo.UNKNOWN);
+    List.of(1, 4, 5, 6).forEach(nodeIdentity.votes()::noted);
+    assertFalse(nodeIdentity.votes().isComplete());
+    nodeIdentity.votes().noted(3);
+    assertTrue(nodeIdentity.votes().isComplete());
   }
 
   @Test

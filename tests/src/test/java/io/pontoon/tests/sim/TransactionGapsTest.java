@@ -164,6 +164,26 @@ final class TransactionGapsTest extends Scenario {
     judge();
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "MULTI; SET #temp v; RENAME #temp @final; EXEC",
+        "MULTI; FLUSHALL; SET #temp v; RENAME #temp @final; EXEC",
+        "MULTI; RPUSH #temp v; LMOVE #temp @final LEFT LEFT; EXEC",
+        "MULTI; SADD #temp v; SUNIONSTORE @final #temp; DEL #temp; EXEC",
+        "EVAL redis.call('SET',KEYS[1],1);redis.call('RENAME',KEYS[1],KEYS[2]) 2 #temp @final"
+      })
+  void aWatchSeesAKeyThatOneTransactionCreatesAndRemoves(String transaction) {
+    SimClient watcher = client();
+    ask(watcher, router(1), tagged("WATCH #temp; GET #temp"), "$null", false);
+    judge();
+    call(tagged(transaction));
+    expect("EXISTS #temp @final", ":1");
+
+    ask(watcher, router(1), tagged("MULTI; SET #data v; EXEC"), NIL, true);
+    judge();
+  }
+
   @Test
   void withoutActiveExpiryAReadRemovesTheKeysAndFieldsThatItMeets() {
     expect("DEBUG SET-ACTIVE-EXPIRE 0", "+OK");

@@ -50,6 +50,12 @@ public final class ValueCommands {
    */
   private static final byte STAGED = 127;
 
+  /**
+   * In place of a value: the command has created the key and removed it again, which WATCH must
+   * see. Older nodes would take it for a damaged value, so it needs cluster version 9.
+   */
+  private static final byte[] TEMPORARY = {0};
+
   private static final String DAMAGED = "ERR a damaged value";
 
   private final CommandRunner commands;
@@ -141,12 +147,16 @@ public final class ValueCommands {
 
   private static void assign(Execution x) {
     Args args = x.args;
-    if (!isSound(args, 1)) {
+    boolean isTemporary = args.length(1) == TEMPORARY.length;
+    if (!isTemporary && !isSound(args, 1)) {
       x.result.fail(DAMAGED);
       return;
     }
     KeyspaceEvents.expire(x, args.bytes(0), 0);
-    if (args.length(1) == 0) {
+    if (isTemporary) {
+      x.keyspace.remove(args.array(), args.offset(0), args.length(0));
+      x.changes.changed(0);
+    } else if (args.length(1) == 0) {
       x.changes.remove(0);
     } else {
       put(x, args.array(), args.offset(0), args.length(0), args, 1);
@@ -244,6 +254,9 @@ public final class ValueCommands {
       if (watches.keys(i).isEmpty()) {
         long entry = on.keyspace.find(args.array(), args.offset(i), args.length(i), on.now);
         value.clear();
+        if (entry == ABSENT && args.length(i + 1) == 0 && x.settings().followsRedis8()) {
+          value.putByte(TEMPORARY[0]);
+        }
         if (!write(on, entry, GatheredCommand.BYTES_MAX, value) || !x.result.fits(value.length())) {
           return;
         }

@@ -119,7 +119,9 @@ final class NodeIdentity implements NodeMessageHandler {
     // The stored map may have more nodes, whose majority need not overlap that of the founders.
     List<Integer> voters = founders.stream().map(NodeInfo::id).toList();
     this.identityVotes = new IdentityVotes(voters.stream().filter(id -> id != self).toList());
-    if (!voters.contains(self) || maps.map().node(self) == null) {
+    // Settings without cluster.nodes name only this node, which must not admit itself to a cluster.
+    boolean lacksVoters = voters.size() == 1 && maps.map().nodes().size() > 1;
+    if (lacksVoters || !voters.contains(self) || maps.map().node(self) == null) {
       identityVotes.taken(); // only the map can take in who was not there when all began
     }
     this.frames = new IdentityMessages(this, thread);

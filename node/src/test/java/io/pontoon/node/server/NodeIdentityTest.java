@@ -65,6 +65,9 @@ class NodeIdentityTest {
   /** The nodes that the stored map has besides the founders. */
   private final List<NodeInfo> joined = new ArrayList<>();
 
+  /** The founders that the settings name. */
+  private List<Integer> configured = List.of(1, 2, 3);
+
   /** Another node's end, which remembers what it was sent. */
   private static final class Peer implements PeerChannel {
     final List<Byte> kinds = new ArrayList<>();
@@ -129,7 +132,7 @@ class NodeIdentityTest {
     return new NodeIdentity(
         cluster,
         self,
-        first.nodes(),
+        first.nodes().stream().filter(node -> configured.contains(node.id())).toList(),
         files,
         files.save(new NodeFiles.Identity(cluster, self, store, member)),
         maps,
@@ -185,6 +188,12 @@ class NodeIdentityTest {
     assertFalse(nodeIdentity.votes().isComplete());
     nodeIdentity.votes().noted(3);
     assertTrue(nodeIdentity.votes().isComplete());
+  }
+
+  @Test
+  void aNodeWhoseSettingsHaveLostTheOtherFoundersDoesNotAdmitItself() throws IOException {
+    configured = List.of(2);
+    assertFalse(registrar(2, NEW, false, NodeInfo.UNKNOWN).isMember());
   }
 
   @Test

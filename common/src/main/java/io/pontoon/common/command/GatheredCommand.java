@@ -14,6 +14,12 @@ public final class GatheredCommand {
   /** The most that all of it may take. */
   public static final int BYTES_MAX = 16 << 20;
 
+  /**
+   * An assigned value of this length, which no real value has, marks a temporary key: one that the
+   * command has created and removed again. WATCH must see that as a change.
+   */
+  public static final int TEMPORARY_LENGTH = 1;
+
   public static final String TOO_LARGE =
       "ERR the values are larger than 16 MiB together, the most that is gathered from several shard"
           + " groups; give their keys one hash tag, as in {tag}key";

@@ -206,6 +206,9 @@ public final class ClusterVersion {
   /** From here on a cancellation that was redirected says nothing about its command's outcome. */
   public static final int REDIRECTED_CANCELLATIONS = 9;
 
+  /** From here on a key that a transaction over groups creates and removes counts as changed. */
+  public static final int TEMPORARY_KEYS = 9;
+
   private ClusterVersion() {}
 
   /** What a build says of itself: its own version, then the highest that it knows. */

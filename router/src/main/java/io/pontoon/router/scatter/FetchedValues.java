@@ -2,9 +2,11 @@ package io.pontoon.router.scatter;
 
 import io.pontoon.common.command.Across;
 import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.command.GatheredCommand;
 import io.pontoon.common.message.EventOrder;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.ring.Database;
+import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.router.cluster.reply.ReplyScan;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -16,6 +18,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Transfers values for a command that needs in one group what another holds: the parts first fetch
@@ -82,10 +85,11 @@ public record FetchedValues(TransactionParts parts) {
     int reply = ReplyScan.afterLine(evaluated, 0);
     int end = ReplyScan.after(evaluated, reply);
     boolean ofAllKeys = !parts.ofAllKeys.isEmpty();
-    SortedMap<ByteBuffer, ByteBuffer> changed = ofAllKeys ? values() : new TreeMap<>();
+    SortedMap<ByteBuffer, ByteBuffer> fetched = values();
+    SortedMap<ByteBuffer, ByteBuffer> changed = ofAllKeys ? fetched : new TreeMap<>();
     List<ByteBuffer> words = ReplyScan.strings(evaluated, end);
     for (int i = 0; i < words.size(); i += 2) {
-      changed.put(words.get(i), words.get(i + 1));
+      changed.put(words.get(i), assigned(fetched.get(words.get(i)), words.get(i + 1)));
     }
     parts.clearCommands();
     if (ofAllKeys) {
@@ -97,6 +101,14 @@ public record FetchedValues(TransactionParts parts) {
       addEvents(ReplyScan.strings(evaluated, ReplyScan.after(evaluated, end)), notify);
     }
     return Arrays.copyOfRange(evaluated, reply, end);
+  }
+
+  /** Removing an absent key would report no change, so a temporary key gets a marker. */
+  private ByteBuffer assigned(@Nullable ByteBuffer before, ByteBuffer after) {
+    boolean isTemporary = before != null && !before.hasRemaining() && !after.hasRemaining();
+    return isTemporary && parts.clusterVersion() >= ClusterVersion.TEMPORARY_KEYS
+        ? ByteBuffer.allocate(GatheredCommand.TEMPORARY_LENGTH)
+        : after;
   }
 
   private void addByKey(CommandSpec spec, Args args) {

@@ -50,12 +50,6 @@ public final class ValueCommands {
    */
   private static final byte STAGED = 127;
 
-  /**
-   * In place of a value: the command has created the key and removed it again, which WATCH must
-   * see. Older nodes would take it for a damaged value, so it needs cluster version 9.
-   */
-  private static final byte[] TEMPORARY = {0};
-
   private static final String DAMAGED = "ERR a damaged value";
 
   private final CommandRunner commands;
@@ -147,7 +141,7 @@ public final class ValueCommands {
 
   private static void assign(Execution x) {
     Args args = x.args;
-    boolean isTemporary = args.length(1) == TEMPORARY.length;
+    boolean isTemporary = args.length(1) == GatheredCommand.TEMPORARY_LENGTH;
     if (!isTemporary && !isSound(args, 1)) {
       x.result.fail(DAMAGED);
       return;
@@ -254,9 +248,6 @@ public final class ValueCommands {
       if (watches.keys(i).isEmpty()) {
         long entry = on.keyspace.find(args.array(), args.offset(i), args.length(i), on.now);
         value.clear();
-        if (entry == ABSENT && args.length(i + 1) == 0 && x.settings().followsRedis8()) {
-          value.putByte(TEMPORARY[0]);
-        }
         if (!write(on, entry, GatheredCommand.BYTES_MAX, value) || !x.result.fits(value.length())) {
           return;
         }

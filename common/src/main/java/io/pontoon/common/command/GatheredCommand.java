@@ -15,10 +15,10 @@ public final class GatheredCommand {
   public static final int BYTES_MAX = 16 << 20;
 
   /**
-   * An assigned value of this length, which no real value has, marks a temporary key: one that the
-   * command has created and removed again. WATCH must see that as a change.
+   * Assigned to a key that the command has created and removed again, which WATCH must see as a
+   * change. Every real value is longer.
    */
-  public static final int TEMPORARY_LENGTH = 1;
+  public static final String TEMPORARY = "temporary";
 
   public static final String TOO_LARGE =
       "ERR the values are larger than 16 MiB together, the most that is gathered from several shard"

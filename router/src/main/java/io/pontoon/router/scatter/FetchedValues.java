@@ -9,6 +9,7 @@ import io.pontoon.common.ring.Database;
 import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.router.cluster.reply.ReplyScan;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -107,7 +108,7 @@ public record FetchedValues(TransactionParts parts) {
   private ByteBuffer assigned(@Nullable ByteBuffer before, ByteBuffer after) {
     boolean isTemporary = before != null && !before.hasRemaining() && !after.hasRemaining();
     return isTemporary && parts.clusterVersion() >= ClusterVersion.TEMPORARY_KEYS
-        ? ByteBuffer.allocate(GatheredCommand.TEMPORARY_LENGTH)
+        ? StandardCharsets.US_ASCII.encode(GatheredCommand.TEMPORARY)
         : after;
   }
 

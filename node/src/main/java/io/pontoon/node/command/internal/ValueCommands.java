@@ -50,6 +50,9 @@ public final class ValueCommands {
    */
   private static final byte STAGED = 127;
 
+  private static final byte[] TEMPORARY =
+      GatheredCommand.TEMPORARY.getBytes(StandardCharsets.US_ASCII);
+
   private static final String DAMAGED = "ERR a damaged value";
 
   private final CommandRunner commands;
@@ -141,7 +144,8 @@ public final class ValueCommands {
 
   private static void assign(Execution x) {
     Args args = x.args;
-    boolean isTemporary = args.length(1) == GatheredCommand.TEMPORARY_LENGTH;
+    boolean isTemporary =
+        args.length(1) == TEMPORARY.length && Arrays.equals(args.bytes(1), TEMPORARY);
     if (!isTemporary && !isSound(args, 1)) {
       x.result.fail(DAMAGED);
       return;

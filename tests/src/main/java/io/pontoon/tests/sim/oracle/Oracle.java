@@ -1,7 +1,9 @@
 package io.pontoon.tests.sim.oracle;
 
 import io.pontoon.common.command.Across;
+import io.pontoon.common.command.GatheredCommand;
 import io.pontoon.common.command.RedisVersion;
+import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.tests.sim.base.Reply;
 import io.pontoon.tests.sim.base.SimFailure;
 import io.pontoon.tests.sim.oracle.CallReplay.Context;
@@ -57,7 +59,7 @@ final class Oracle {
    */
   void check(CommandCounts counts, int clusterVersion, RedisVersion announced) {
     for (Operation operation : operations) {
-      Count obstacle = obstacle(operation);
+      Count obstacle = obstacle(operation, clusterVersion);
       if (obstacle != null) {
         counts.add(obstacle);
         return;
@@ -84,7 +86,11 @@ final class Oracle {
   }
 
   /** Why the operation's effect cannot be replayed; null if it can. */
-  private static @Nullable Count obstacle(Operation operation) {
+  private static @Nullable Count obstacle(Operation operation, int clusterVersion) {
+    Reply reply = operation.reply;
+    if (clusterVersion < ClusterVersion.REDIS_8 && reply != null && refusesExpiringFields(reply)) {
+      return Count.ROUNDS_SKIPPED_FOR_A_LIMIT_OF_AN_OLDER_VERSION;
+    }
     if (operation.outcome() == Outcome.UNKNOWN) {
       if (operation.mayBlock() && operation.calls.getFirst().row().across() == Across.POP) {
         return Count.ROUNDS_SKIPPED_FOR_A_POSSIBLE_PUT_BACK;
@@ -93,6 +99,14 @@ final class Oracle {
       }
     }
     return mayFailInPart(operation) ? Count.ROUNDS_SKIPPED_FOR_A_PARTLY_FAILED_XREADGROUP : null;
+  }
+
+  /** The reference store has no groups, so it cannot tell which command meets this limit. */
+  private static boolean refusesExpiringFields(Reply reply) {
+    if (reply.elements() != null) {
+      return reply.elements().stream().anyMatch(Oracle::refusesExpiringFields);
+    }
+    return reply.isError() && reply.text().startsWith(GatheredCommand.FIELDS_EXPIRE);
   }
 
   /** In a transaction, an {@code XREADGROUP} that fails still reads other groups' streams. */

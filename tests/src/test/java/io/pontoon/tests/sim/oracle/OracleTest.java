@@ -2,6 +2,7 @@ package io.pontoon.tests.sim.oracle;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.pontoon.common.command.GatheredCommand;
 import io.pontoon.common.command.RedisVersion;
 import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.tests.sim.base.Reply;
@@ -27,6 +28,7 @@ final class OracleTest {
   private final List<Operation> history = new ArrayList<>();
   private boolean isDisrupted;
   private boolean evicts;
+  private int clusterVersion = ClusterVersion.CURRENT;
 
   private static Reply bulk(String text) {
     return new Reply('$', text, null);
@@ -71,7 +73,7 @@ final class OracleTest {
     CommandCounts counts = new CommandCounts();
     try {
       new Oracle(KEYS, history, _ -> isDisrupted, _ -> evicts)
-          .check(counts, ClusterVersion.CURRENT, RedisVersion.V8_8);
+          .check(counts, clusterVersion, RedisVersion.V8_8);
     } catch (SimFailure failure) {
       return failure.kind();
     }
@@ -184,6 +186,18 @@ final class OracleTest {
 
     script.reply = policyError;
     write.reply = error("BUSY try again");
+    assertEquals(INVALID, verdict());
+  }
+
+  @Test
+  void onlyAnOlderVersionMayRefuseToCopyAHashWithExpiringFields() {
+    add(1, 0, 1, "hset a f 1", Replies.integer(1));
+    Operation copy =
+        add(1, 2, 3, "set c 1; copy a b", array(OK, error(GatheredCommand.FIELDS_EXPIRE)));
+    assertEquals(INVALID, verdict());
+    clusterVersion = ClusterVersion.REDIS_8 - 1;
+    assertEquals("skipped", verdict());
+    copy.reply = array(OK, error("ERR a damaged value"));
     assertEquals(INVALID, verdict());
   }
 

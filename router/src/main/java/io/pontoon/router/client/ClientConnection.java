@@ -473,7 +473,8 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
     input.close();
     if (output.isDiscarded()) {
       loop.later(0, this::leave);
-    } else {
+    } else if (!dirty) {
+      // Otherwise this tick's flush closes it, since a reply may be the only copy of an element.
       context.close();
     }
   }
@@ -526,7 +527,9 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
         pause();
       }
     }
-    if (closing && replies.size() == 0 && !output.hasBacklog()) {
+    if (dropped) {
+      context.close();
+    } else if (closing && replies.size() == 0 && !output.hasBacklog()) {
       context.writeAndFlush(context.alloc().buffer(0)).addListener(written -> linger());
     }
   }

@@ -24,7 +24,7 @@ public interface ClientTransport {
   /** Stops reading, and closes when the replies so far have been written. */
   void closeWhenWritten();
 
-  /** Closes at once and drops unexecuted commands. */
+  /** Closes within this tick, and drops unexecuted commands. */
   void closeNow();
 
   /** Whether it is closing or closed: no further command is dispatched. */

@@ -145,6 +145,26 @@ class BlockedClientTest {
   }
 
   @Test
+  void aClientThatIsKilledInTheTickOfItsReplyGetsTheElement() {
+    List<String> putBack = fillLists();
+    String id = client.send("CLIENT ID\r\n").replies().replaceAll("\\D", "");
+    FrontClient admin = world.client();
+    FrontClient other = world.client();
+    world.answering(false);
+    client.send("BRPOP a 0\r\nRPUSH a later\r\n");
+
+    // The loop runs the tick of the PING, the group's reply, the kill, and then the next tick.
+    world.execute(() -> admin.write("CLIENT KILL ID " + id + "\r\n"));
+    other.write("PING\r\n");
+    world.execute(() -> world.answering(true));
+
+    assertEquals(":1|", admin.replies());
+    assertEquals("*2|$1|a|$3|job|", client.replies());
+    assertFalse(client.isOpen());
+    assertEquals(List.of(), putBack);
+  }
+
+  @Test
   void aClientThatHalfClosesRightBehindItsPopGetsWhatIsThere() {
     List<String> putBack = fillLists();
     world.answering(false);

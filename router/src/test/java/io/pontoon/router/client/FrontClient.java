@@ -66,6 +66,11 @@ final class FrontClient {
     return this;
   }
 
+  /** The router reads the text, but does not yet run the tasks that follow from it. */
+  void write(String text) {
+    socket.writeInbound(Unpooled.copiedBuffer(text, StandardCharsets.ISO_8859_1));
+  }
+
   /** Whether it reads its replies; at first it does. */
   FrontClient reading(boolean reads) {
     reading = reads;

@@ -382,7 +382,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
 
   @Override
   public boolean isConnected() {
-    return !closed && context.channel().isActive();
+    return !closed && !dropped && context.channel().isActive();
   }
 
   /**

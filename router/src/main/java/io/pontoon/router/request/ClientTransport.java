@@ -30,7 +30,7 @@ public interface ClientTransport {
   /** Whether it is closing or closed: no further command is dispatched. */
   boolean isClosing();
 
-  /** Whether replies can still be written. */
+  /** Whether a new reply can still reach the client. */
   boolean isConnected();
 
   /** Whether the client has closed its output; it may still read. */

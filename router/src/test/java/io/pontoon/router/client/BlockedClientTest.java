@@ -165,6 +165,30 @@ class BlockedClientTest {
   }
 
   @Test
+  void anElementThatArrivesBetweenADisconnectAndItsFlushIsOnlyPutBack() {
+    List<String> putBack = fillLists();
+    String id = client.send("CLIENT ID\r\n").replies().replaceAll("\\D", "");
+    FrontClient admin = world.client();
+    FrontClient other = world.client();
+    world.answering(false);
+    client.send("BRPOP a 0\r\n");
+
+    // The loop runs the tick of the PING, flushSoon, the kill, the group's reply and the next tick.
+    world.execute(
+        () -> {
+          world.execute(client.connection()::flushSoon);
+          admin.write("CLIENT KILL ID " + id + "\r\n");
+          world.execute(() -> world.answering(true));
+        });
+    other.write("PING\r\n");
+
+    assertEquals(":1|", admin.replies());
+    assertEquals("", client.replies());
+    assertFalse(client.isOpen());
+    assertEquals(List.of("rpush a job"), putBack);
+  }
+
+  @Test
   void aClientThatHalfClosesRightBehindItsPopGetsWhatIsThere() {
     List<String> putBack = fillLists();
     world.answering(false);

@@ -71,6 +71,10 @@ final class FrontClient {
     socket.writeInbound(Unpooled.copiedBuffer(text, StandardCharsets.ISO_8859_1));
   }
 
+  ClientConnection connection() {
+    return socket.pipeline().get(ClientConnection.class);
+  }
+
   /** Whether it reads its replies; at first it does. */
   FrontClient reading(boolean reads) {
     reading = reads;

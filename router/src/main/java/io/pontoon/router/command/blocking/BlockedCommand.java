@@ -566,6 +566,7 @@ final class BlockedCommand implements BlockedClient.Waiting, StartQueue.Starter 
     finish(Phase.ENDED);
     if (pop != null && popped && !connected) {
       pop.undo(from, offset);
+      pendingReply.silent = true; // A connection that is being closed still flushes its replies.
     }
     if (spec.isWrite()) {
       loop.cachedReads().wrote(spec, command);

@@ -203,7 +203,10 @@ public final class Pages {
   /** An id that no value of the slot has. */
   public long freeId(int slot, long chance) {
     long id = chance;
-    while (find(slot, id, 0) != Keyspace.ABSENT || find(slot, id, DETACHED) != Keyspace.ABSENT) {
+    // Commands of one entry can have the same seed, and a new list has page 1 but no page 0.
+    while (find(slot, id, 0) != Keyspace.ABSENT
+        || find(slot, id, 1) != Keyspace.ABSENT
+        || find(slot, id, DETACHED) != Keyspace.ABSENT) {
       id = KeyHash.mix(id + 1);
     }
     return id;

@@ -9,6 +9,7 @@ import io.pontoon.tests.sim.base.Reply;
 import io.pontoon.tests.sim.base.SimFailure;
 import io.pontoon.tests.sim.oracle.CommandCounts.Count;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -93,6 +94,24 @@ final class OracleTest {
         replay.reset();
       }
       assertEquals(empty, store.storedBytes());
+    }
+  }
+
+  /** All commands of the reference store have one seed, as do those that one commit unlocks. */
+  @ParameterizedTest
+  @CsvSource({"copy {k}a {k}b, 2", "rpush {k}b LONG LONG, 2", "rpush {k}b LONG LONG LONG, 3"})
+  void listsThatAreCreatedWithOneSeedShareNoPages(String line, int length) {
+    String element = "x".repeat(600);
+    try (ReferenceStore store = new ReferenceStore()) {
+      store.clusterVersion(ClusterVersion.CURRENT);
+      store.execute(0, "rpush", "{k}a", element, element);
+      store.execute(0, line.replace("LONG", element).split(" ", -1));
+      store.execute(0, "rpop", "{k}a");
+      store.execute(0, "del", "{k}a");
+      store.freePages();
+      assertEquals(
+          Replies.array(Collections.nCopies(length, bulk(element))),
+          store.execute(0, "lrange", "{k}b", "0", "-1"));
     }
   }
 

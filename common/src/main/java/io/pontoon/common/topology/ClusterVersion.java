@@ -209,6 +209,9 @@ public final class ClusterVersion {
   /** From here on a key that a transaction over groups creates and removes counts as changed. */
   public static final int TEMPORARY_KEYS = 9;
 
+  /** From here on each command that has waited for a lock or a key gets its own random seed. */
+  public static final int DISTINCT_SEEDS = 9;
+
   private ClusterVersion() {}
 
   /** What a build says of itself: its own version, then the highest that it knows. */

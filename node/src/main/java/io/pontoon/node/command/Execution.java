@@ -4,10 +4,12 @@ import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
+import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.node.blocked.BlockedCommands;
 import io.pontoon.node.message.EventBuffer;
 import io.pontoon.node.store.Keyspace;
 import io.pontoon.node.store.index.ValueType;
+import io.pontoon.node.store.memory.KeyHash;
 import io.pontoon.node.transaction.Transactions;
 
 /**
@@ -143,6 +145,21 @@ public final class Execution {
       reply.truncate(0);
       reset(now, seed, 0);
     }
+  }
+
+  /**
+   * Gives a command that has waited under this ID its own seed; call it after {@link #begin}. Seeds
+   * choose page IDs, so commands that resume together must not share one.
+   */
+  public void reseedAfterWait(long id) {
+    if (settings.entryVersion() >= ClusterVersion.DISTINCT_SEEDS) {
+      seed = derivedSeed(id);
+    }
+  }
+
+  /** Returns a seed that is independent of the command's, and of those for other numbers. */
+  public long derivedSeed(long number) {
+    return KeyHash.mix(seed ^ KeyHash.mix(~number));
   }
 
   /** See {@link GroupSettings#hasConstantCharges}. */

@@ -200,10 +200,13 @@ public final class Pages {
     }
   }
 
-  /** An id that no value of the slot has. */
+  /**
+   * Returns an ID that no value of the slot has. A list or stream can lose its first pages, and is
+   * then not found here, so a seed must not be reused after such a value was trimmed or copied.
+   */
   public long freeId(int slot, long chance) {
     long id = chance;
-    // Commands of one entry can have the same seed, and a new list has page 1 but no page 0.
+    // Commands can share a seed before cluster version 9, and a new list has only page 1.
     while (find(slot, id, 0) != Keyspace.ABSENT
         || find(slot, id, 1) != Keyspace.ABSENT
         || find(slot, id, DETACHED) != Keyspace.ABSENT) {

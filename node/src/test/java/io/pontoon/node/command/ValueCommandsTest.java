@@ -147,6 +147,28 @@ class ValueCommandsTest {
     assertEquals(0, other.keyspace.size());
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"rpush {k}KEY VALUE", "xadd {k}KEY * field VALUE"})
+  void fetchedValuesThatLackTheirFirstPagesStaySeparate(String add) {
+    boolean isList = add.startsWith("rpush");
+    for (String key : List.of("a", "b")) {
+      for (int i = 0; i < 12; i++) {
+        owner.run(add.replace("KEY", key).replace("VALUE", key.repeat(1500)).split(" ", -1));
+      }
+      owner.run(
+          (isList ? "ltrim {k}%s -2 -1" : "xtrim {k}%s maxlen 2").formatted(key).split(" ", -1));
+    }
+    String line = isList ? "lmove {k}a {k}b left right" : "xread streams {k}a {k}b 0 0";
+    byte[] answer = runElsewhere(line);
+    byte[] expected =
+        owner.runRaw(
+            Arrays.stream(line.split(" ", -1))
+                .map(ValueCommandsTest::bytes)
+                .toArray(byte[][]::new));
+    int reply = line(answer, 0);
+    assertArrayEquals(expected, Arrays.copyOfRange(answer, reply, reply + expected.length));
+  }
+
   @Test
   void aLargeHashTravelsWithTheDeadlinesOfItsFields() {
     Random random = new Random(5);

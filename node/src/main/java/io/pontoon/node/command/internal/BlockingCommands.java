@@ -274,6 +274,7 @@ public final class BlockingCommands {
     x.result.replaceFrom(0);
     x.reply.protocol((CommandCodec.flags(encoded, 0) & CommandCodec.RESP3) != 0);
     held.beginWithin(x, compound.command(encoded, 0), place);
+    held.reseedAfterWait(command.id());
     held.result.limit(x.blocked.room());
     held.blocking.wokenBy(key);
     commands.run(held);

@@ -337,6 +337,7 @@ public final class LockedKeys {
     if (moved == null) {
       x.database(flags >>> CommandCodec.DATABASE_SHIFT);
       x.begin(spec, now, seed);
+      x.reseedAfterWait(command.id());
       x.result.limit(x.blocked.room());
       commands.run(x);
     } else {

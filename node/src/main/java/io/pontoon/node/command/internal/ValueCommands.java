@@ -180,13 +180,13 @@ public final class ValueCommands {
       on.settings().streamLimits(x.settings().streamLimits());
       on.settings().redisVersion(x.settings().redisVersion());
       on.now = x.now;
-      on.seed = x.seed;
       for (int i = 1; i + 1 < args.count(); i += 2) {
         if (!isSound(args, i + 1)) {
           x.result.fail(DAMAGED);
           return;
         }
         if (args.length(i + 1) > 0) {
+          on.seed = x.derivedSeed(i);
           put(on, args.array(), args.offset(i), args.length(i), args, i + 1);
         }
         fetched.add(args.bytes(i));

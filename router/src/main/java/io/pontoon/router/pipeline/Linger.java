@@ -40,6 +40,7 @@ final class Linger {
   private long sentAt;
   private long runNanos;
   private int expected;
+  private boolean countsCallers;
   private boolean isWaiting;
   private long waits;
   private int paused;
@@ -66,7 +67,8 @@ final class Linger {
     paused = Math.max(0, paused - 1);
     boolean pays = queuedAtStart == run && run >= RUN_MIN && queued <= QUEUED_MAX;
 
-    expected = isShared && pays && paused == 0 && !isCheap(ended) ? queued - run / 8 : 0;
+    countsCallers = isShared && pays && paused == 0 && !isCheap(ended);
+    expected = countsCallers ? queued - run / 8 : 0;
     queuedAtStart = 0;
     runNanos = loop.now() - sentAt;
   }
@@ -78,6 +80,16 @@ final class Linger {
     RouteTable routes = loop.clusterClient().table();
     return (ended.isJoint || (ended.isTransaction && routes.hasPackedLeaders()))
         && routes.owners().length <= PACKED_GROUPS_MAX;
+  }
+
+  /** Whether the run in flight has waited for its callers. Late ones must be read to be counted. */
+  boolean countsCallers() {
+    return countsCallers;
+  }
+
+  /** The number of steps that the next run waits for. */
+  int expected() {
+    return expected;
   }
 
   /** Whether the next run will wait for the callers of the one that has just ended. */

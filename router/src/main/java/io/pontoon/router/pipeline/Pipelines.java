@@ -96,7 +96,7 @@ public final class Pipelines {
   private void start(Pipeline pipeline) {
     pipeline.scheduled = false;
     if (pipeline.isReady()
-        && !pipeline.linger.waits(pipeline.steps.size())
+        && !pipeline.awaitsCommands()
         && !pipeline.failOverdue(cluster, loop.now())) {
       coordinator.endings().sendCommits();
       begin(pipeline, loop.now());

@@ -15,6 +15,9 @@ public interface ClientTransport {
   /** Replies or pushes are ready: write them at the end of this tick. */
   void flushSoon();
 
+  /** A hint to leave further commands unread for a moment, so that one read gets many. */
+  default void pauseReads(boolean paused) {}
+
   /** The client is no longer held: dispatch its waiting commands if there is room. */
   void resume();
 

@@ -1,0 +1,77 @@
+package io.pontoon.router.pipeline;
+
+import io.pontoon.router.request.ClientContext;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Leaves the commands of a shared connection in its socket while they cannot be sent. Libraries
+ * write each caller's command separately, and waking the loop for a command costs more than routing
+ * it.
+ */
+@NullMarked
+final class ReadPause {
+  /** A stalled run must not hide later commands, because their deadlines start when read. */
+  private static final long NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(10);
+
+  /** A pause takes two system calls and a turn of the loop, which fewer commands do not repay. */
+  private static final int STEPS_MIN = 8;
+
+  /** A bulk load already has large reads, and its parsing should overlap the run in flight. */
+  private static final int STEPS_MAX = 128;
+
+  private static final int BYTES_MAX = 128 << 10;
+
+  /** A fast client needs about this long to handle a reply and write its next command. */
+  private static final long CALLER_NANOS = TimeUnit.MICROSECONDS.toNanos(20);
+
+  private static final long CALLERS_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(1);
+
+  private final ClientContext client;
+  private boolean isPaused;
+  private boolean hasBoundTimer;
+
+  ReadPause(ClientContext client) {
+    this.client = client;
+  }
+
+  /** A command has arrived behind a run. Its pipeline now has so many steps and bytes. */
+  void behind(Run run, int steps, long bytes) {
+    if (isPaused || run.count < STEPS_MIN || steps > STEPS_MAX || bytes > BYTES_MAX) {
+      return;
+    }
+    set(true);
+    // One timer bounds all pauses until it fires, since a timer for each would wake the loop.
+    if (!hasBoundTimer) {
+      hasBoundTimer = true;
+      client.loop().later(NANOS_MAX, this::onBound);
+    }
+  }
+
+  private void onBound() {
+    hasBoundTimer = false;
+    end();
+  }
+
+  /** The next run waits for the commands of so many more callers. */
+  void forCallers(int callers) {
+    if (!isPaused && callers >= STEPS_MIN) {
+      set(true);
+      client.loop().later(Math.min(callers * CALLER_NANOS, CALLERS_NANOS_MAX), this::end);
+    }
+  }
+
+  /** Reads the socket again from the loop's next turn on. Returns whether it was paused. */
+  boolean end() {
+    if (!isPaused) {
+      return false;
+    }
+    set(false);
+    return true;
+  }
+
+  private void set(boolean paused) {
+    isPaused = paused;
+    client.transport().pauseReads(paused);
+  }
+}

@@ -43,6 +43,7 @@ final class Linger {
   private boolean countsCallers;
   private boolean isWaiting;
   private long waits;
+  private long waitEnds;
   private int paused;
 
   Linger(RouterLoop loop, Runnable timedOut) {
@@ -105,9 +106,15 @@ final class Linger {
     } else if (!isWaiting) {
       isWaiting = true;
       long wait = ++waits;
-      loop.later(Math.clamp(runNanos, NANOS_MIN, NANOS_MAX), () -> expire(wait));
+      waitEnds = loop.now() + Math.clamp(runNanos, NANOS_MIN, NANOS_MAX);
+      loop.later(nanosLeft(), () -> expire(wait));
     }
     return isWaiting;
+  }
+
+  /** How long the current wait may still last. */
+  long nanosLeft() {
+    return waitEnds - loop.now();
   }
 
   private void expire(long wait) {

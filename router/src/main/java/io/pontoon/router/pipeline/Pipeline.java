@@ -134,7 +134,7 @@ final class Pipeline implements CommandQueue {
     if (!linger.waits(steps.size())) {
       return false;
     }
-    readPause.forCallers(linger.expected() - steps.size());
+    readPause.forCallers(linger.expected() - steps.size(), linger.nanosLeft());
     return true;
   }
 

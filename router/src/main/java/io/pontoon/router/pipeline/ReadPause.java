@@ -53,12 +53,19 @@ final class ReadPause {
     end();
   }
 
-  /** The next run waits for the commands of so many more callers. */
-  void forCallers(int callers) {
-    if (!isPaused && callers >= STEPS_MIN) {
+  /** The next run waits for the commands of so many more callers, for at most so long. */
+  void forCallers(int callers, long nanosLeft) {
+    long nanos = nanosFor(callers, nanosLeft);
+    if (!isPaused && nanos > 0) {
       set(true);
-      client.loop().later(Math.min(callers * CALLER_NANOS, CALLERS_NANOS_MAX), this::end);
+      client.loop().later(nanos, this::end);
     }
+  }
+
+  /** A pause ends well before the wait does, or callers that are in time would count as late. */
+  static long nanosFor(int callers, long nanosLeft) {
+    long nanos = Math.min(callers * CALLER_NANOS, Math.min(CALLERS_NANOS_MAX, nanosLeft / 2));
+    return nanos < STEPS_MIN * CALLER_NANOS ? 0 : nanos;
   }
 
   /** Reads the socket again from the loop's next turn on. Returns whether it was paused. */

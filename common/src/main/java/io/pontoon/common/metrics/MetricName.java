@@ -68,7 +68,8 @@ public enum MetricName {
       "pontoon_archive_gaps_total",
       Kind.COUNT,
       "",
-      "Gaps: log was truncated before it was archived"),
+      "Gaps: log was truncated before it was archived, the store lost or damaged an object, or a"
+          + " clock was set back"),
   ARCHIVE_STORE_ERRORS(
       Of.NODE,
       "pontoon_archive_store_errors_total",
@@ -244,7 +245,7 @@ public enum MetricName {
       Kind.GAUGE,
       "",
       "1 while this node gives up its leaderships: its disk or memory is full, its disk is very"
-          + " slow, or it is far behind"),
+          + " slow, it is far behind, or it is rebuilding its search indexes"),
   NODE_PROGRESS(
       Of.NODE,
       "pontoon_node_progress_ratio",

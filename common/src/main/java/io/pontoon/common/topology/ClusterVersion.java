@@ -20,7 +20,8 @@ package io.pontoon.common.topology;
  * 8  outages do not count as a router's silence, blocked commands wake in an order that snapshots
  *    preserve, long strings move by changed ranges, nodes share maxmemory by need, leaders are
  *    packed
- * 9  leaders log the limits of sessions, and counted work follows the cost of a command
+ * 9  leaders log the limits of sessions, counted work follows the cost of a command, and the types,
+ *    options and results are those of Redis 8.8
  * </pre>
  *
  * <p>A command that needs a number says so in its row of the command table.

@@ -8,6 +8,8 @@ import io.pontoon.ops.client.RespConnection;
 import io.pontoon.tests.harness.Await;
 import io.pontoon.tests.harness.Processes;
 import io.pontoon.tests.harness.SteadyLoad;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -166,7 +168,14 @@ class ImageTest {
     Map<String, String> old =
         names.stream().collect(Collectors.toMap(name -> name, cluster::address));
     names.parallelStream().forEach(cluster::kill);
-    names.reversed().forEach(cluster::startAgain);
+    Await.until(
+        "the engine has released all addresses",
+        Await.PATIENCE,
+        () -> names.stream().allMatch(name -> cluster.address(name).isEmpty()));
+    // Docker assigns the lowest free address, so in this order each container gets another's.
+    names.sort(Comparator.comparing(old::get));
+    Collections.rotate(names, -1);
+    names.forEach(cluster::startAgain);
     names.forEach(name -> assertNotEquals(old.get(name), cluster.address(name), name));
     cluster.awaitWritable();
     assertEquals("yes", cluster.say("router2", "GET", "before"));

@@ -113,6 +113,7 @@ class AdmissionTest {
     assertFalse(much.isOpen());
     assertTrue(little.isOpen() && reader.isOpen());
     assertEquals(1, reached("address,output"));
+    little.close();
   }
 
   @ParameterizedTest

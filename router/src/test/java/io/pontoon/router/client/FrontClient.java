@@ -50,6 +50,11 @@ final class FrontClient {
         super.doWrite(out);
       }
     }
+
+    @Override
+    protected void handleOutboundMessage(Object message) {
+      super.handleOutboundMessage(RouterWorld.untracked((ByteBuf) message));
+    }
   }
 
   /** {@code from}: null for no address of a network. */

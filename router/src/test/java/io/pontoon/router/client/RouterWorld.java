@@ -2,6 +2,7 @@ package io.pontoon.router.client;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.pontoon.common.codec.MessageCodec;
@@ -339,10 +340,11 @@ final class RouterWorld implements Clock, Scheduler, PeerNetwork {
       if (kind == Frame.MAP_REQUEST) {
         execute(RouterWorld.this::sayMap);
       } else if (kind == Frame.CLIENT && answering) {
-        execute(() -> carryOut(frame));
+        ByteBuf batches = untracked(frame);
+        execute(() -> carryOut(batches));
         return true;
       } else if (kind == Frame.CLIENT) {
-        unanswered.add(frame);
+        unanswered.add(untracked(frame));
         return true;
       }
       if (kind == Frame.BACKUP_REQUEST) {
@@ -364,6 +366,13 @@ final class RouterWorld implements Clock, Scheduler, PeerNetwork {
 
     @Override
     public void close() {}
+  }
+
+  /** Releases a buffer and returns a copy, which is no leak if the test ends without reading it. */
+  static ByteBuf untracked(ByteBuf buffer) {
+    byte[] bytes = ByteBufUtil.getBytes(buffer);
+    buffer.release();
+    return Unpooled.wrappedBuffer(bytes);
   }
 
   private void sayMap() {

@@ -262,8 +262,9 @@
           <version>${surefire-plugin.version}</version>
           <configuration>
             <!-- The quick compiler alone: most of what runs here is over before the other one's work pays. That includes the simulations.
-                 The serial collector saves a sixth of their processor time. The code cache is as large as with both compilers: each variant loads all classes anew. -->
-            <argLine>${jvm.flags} ${test.seed.flag} -ea -Xms1g -Xmx1g -XX:+UseSerialGC ${tests.pages} -XX:TieredStopAtLevel=${tests.jit.level} -XX:ReservedCodeCacheSize=240m -Dio.netty.leakDetection.level=paranoid</argLine>
+                 The serial collector saves a sixth of their processor time. The code cache is as large as with both compilers: each variant loads all classes anew.
+                 Netty tracks every buffer for leaks, but takes no stack trace at each read and write, because that slows tests with sockets. -->
+            <argLine>${jvm.flags} ${test.seed.flag} -ea -Xms1g -Xmx1g -XX:+UseSerialGC ${tests.pages} -XX:TieredStopAtLevel=${tests.jit.level} -XX:ReservedCodeCacheSize=240m -Dio.netty.leakDetection.level=paranoid -Dio.netty.leakDetection.acquireAndReleaseOnly=true</argLine>
             <!-- Surefire's defaults would leave out the property tests. -->
             <includes><include>**/*Test.java</include><include>**/*Properties.java</include></includes>
             <trimStackTrace>false</trimStackTrace>

@@ -22,6 +22,7 @@ package io.pontoon.common.topology;
  *    packed
  * 9  leaders log the limits of sessions, counted work follows the cost of a command, and the types,
  *    options and results are those of Redis 8.8
+ * 10 page IDs are unique by construction, and the seeds of commands are independent
  * </pre>
  *
  * <p>A command that needs a number says so in its row of the command table.
@@ -38,7 +39,7 @@ public final class ClusterVersion {
   public static final int FLOOR = 5;
 
   /** The highest that this build knows. */
-  public static final int CURRENT = 9;
+  public static final int CURRENT = 10;
 
   /** From here on a script travels with its router's time, see {@code ScriptRequest.TIMED}. */
   public static final int TIMED_SCRIPTS = 6;

@@ -214,6 +214,12 @@ public final class ClusterVersion {
   /** From here on each command that has waited for a lock or a key gets its own random seed. */
   public static final int DISTINCT_SEEDS = 9;
 
+  /**
+   * From here on no page ID is handed out while it is in use, whatever the seeds, and the random
+   * choices of different commands are independent.
+   */
+  public static final int UNIQUE_PAGE_IDS = 10;
+
   private ClusterVersion() {}
 
   /** What a build says of itself: its own version, then the highest that it knows. */

@@ -148,8 +148,8 @@ public final class Execution {
   }
 
   /**
-   * Gives a command that has waited under this ID its own seed; call it after {@link #begin}. Seeds
-   * choose page IDs, so commands that resume together must not share one.
+   * Gives a command that has waited under this ID its own seed; call it after {@link #begin}.
+   * Commands that resume together would otherwise make the same random choices.
    */
   public void reseedAfterWait(long id) {
     if (settings.entryVersion() >= ClusterVersion.DISTINCT_SEEDS) {
@@ -160,6 +160,11 @@ public final class Execution {
   /** Returns a seed that is independent of the command's, and of those for other numbers. */
   public long derivedSeed(long number) {
     return KeyHash.mix(seed ^ KeyHash.mix(~number));
+  }
+
+  /** Returns the random number for one of several picks of this command, which may repeat. */
+  public long random(long pick) {
+    return settings.followsVersion10() ? derivedSeed(pick) : seed + pick * 0x9e3779b97f4a7c15L;
   }
 
   /** See {@link GroupSettings#hasConstantCharges}. */
@@ -310,7 +315,11 @@ public final class Execution {
 
   /** As {@link #begin}, for command number {@code place} of those that {@code outer} holds. */
   public void beginWithin(Execution outer, CommandSpec held, int place) {
-    begin(held, outer.now, outer.seed + place * 0xd1342543de82ef95L);
+    long own =
+        settings.followsVersion10()
+            ? outer.derivedSeed(place)
+            : outer.seed + place * 0xd1342543de82ef95L;
+    begin(held, outer.now, own);
     unixAhead = outer.unixAhead;
     lookedAt = outer.lookedAt;
     ownLookedAt = outer.ownLookedAt;

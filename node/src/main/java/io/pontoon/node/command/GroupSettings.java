@@ -40,6 +40,7 @@ public final class GroupSettings {
   private boolean extendedCommands = true;
   private boolean moduleTypes = true;
   private boolean followsRedis8 = true;
+  private boolean followsVersion10 = true;
 
   public GroupSettings(Keyspace keyspace) {
     this.keyspace = keyspace;
@@ -82,6 +83,7 @@ public final class GroupSettings {
     extendedCommands = version >= ClusterVersion.EXTENDED_COMMANDS;
     moduleTypes = version >= ClusterVersion.MODULE_TYPES;
     followsRedis8 = version >= ClusterVersion.REDIS_8;
+    followsVersion10(version >= ClusterVersion.UNIQUE_PAGE_IDS);
   }
 
   /**
@@ -116,6 +118,16 @@ public final class GroupSettings {
 
   public void followsRedis8(boolean follows) {
     followsRedis8 = follows;
+  }
+
+  /** As {@link #followsRedis8}, for the rules of cluster version 10. */
+  public boolean followsVersion10() {
+    return followsVersion10;
+  }
+
+  public void followsVersion10(boolean follows) {
+    followsVersion10 = follows;
+    keyspace.uniquePageIds(follows);
   }
 
   /**

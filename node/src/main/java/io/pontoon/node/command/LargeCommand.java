@@ -30,6 +30,9 @@ public final class LargeCommand {
   /** Marks a prepared part that was tried with {@code GroupSettings.followsRedis8}. */
   public static final int TRIED_AS_REDIS_8 = CommandCodec.NO_TOUCH;
 
+  /** Marks a prepared part that was tried with {@code GroupSettings.followsVersion10}. */
+  public static final int TRIED_AT_VERSION_10 = CommandCodec.FOLLOWS;
+
   /** A key must fit one block of a snapshot. */
   private static final int KEY_MAX = 15 << 20;
 
@@ -279,7 +282,7 @@ public final class LargeCommand {
     if (waiting == 0 && (flags & TRIED_WITH_MODULES) != 0) {
       Args words = new Args();
       CommandCodec.readArgs(reference, 0, reference.length, words);
-      int marks = flags & (TRIED_WITH_MODULES | TRIED_AS_REDIS_8);
+      int marks = flags & (TRIED_WITH_MODULES | TRIED_AS_REDIS_8 | TRIED_AT_VERSION_10);
       reference = copy(run, CommandCodec.flags(reference, 0) | marks, words);
     }
     upload.reference = reference;

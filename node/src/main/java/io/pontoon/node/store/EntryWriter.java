@@ -137,6 +137,7 @@ public final class EntryWriter {
   /** Frees what lies outside the arena. */
   void close() {
     indexes.close();
+    pages.ids().close();
   }
 
   Traffic traffic() {
@@ -210,6 +211,9 @@ public final class EntryWriter {
     if (before == Keyspace.ABSENT) {
       index.insert(slot, hash, entry, expireAt);
       databases.changed(cell, slot, 1);
+      if (slot >= Slots.COUNT) {
+        pages.ids().add(slot - Slots.COUNT, Pages.id(key, keyOffset));
+      }
       if (journal != null) {
         journal.made(cell, hash);
       }
@@ -375,9 +379,13 @@ public final class EntryWriter {
   void remove(long entry) {
     long cell = arena.address(entry);
     locate(entry);
-    if (Cell.type(cell) == ValueType.LAZY_FREE.code) {
+    if (placedSlot >= Slots.COUNT) {
       NativeMemory.copyOut(Cell.keyAt(cell), keyScratch, 0, Pages.NAME);
-      pages.removed(keyScratch, 0);
+      boolean retains = journal != null && journal.spansEntries();
+      pages.ids().remove(placedSlot - Slots.COUNT, Pages.id(keyScratch, 0), retains);
+      if (Cell.type(cell) == ValueType.LAZY_FREE.code) {
+        pages.removed(keyScratch, 0);
+      }
     }
     indexes.remove(cell);
     if (observer != null && placedSlot < Slots.COUNT) {

@@ -492,7 +492,7 @@ public final class Hashes {
     long value = keyspace.valueAddress(paged);
     NativeMemory.putByte(value, PAGED);
     NativeMemory.putLong(value + ID, id);
-    NativeMemory.putLong(value + SEED, id);
+    NativeMemory.putLong(value + SEED, keyspace.writer().pages().hashSeed(id, chance));
     NativeMemory.putInt(value + PAGES, 1);
     return paged;
   }
@@ -566,7 +566,7 @@ public final class Hashes {
     long value = keyspace.valueAddress(paged);
     NativeMemory.putByte(value, PAGED);
     NativeMemory.putLong(value + ID, id);
-    NativeMemory.putLong(value + SEED, id);
+    NativeMemory.putLong(value + SEED, keyspace.writer().pages().hashSeed(id, chance));
     NativeMemory.putLong(value + PAGED_FIELDS, size);
     NativeMemory.putInt(value + PAGES, pages);
     NativeMemory.putLong(value + LOAD, load);

@@ -7,10 +7,10 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class Journals {
   private final Keyspace keyspace;
-  private final UndoJournal journal = new UndoJournal();
+  private final UndoJournal journal = new UndoJournal(false);
 
   /** For changes that stay undoable over several log entries; see {@link #resume}. */
-  private final UndoJournal openJournal = new UndoJournal();
+  private final UndoJournal openJournal = new UndoJournal(true);
 
   private boolean isUndoable;
 
@@ -77,6 +77,7 @@ public final class Journals {
       openJournal.undo(keyspace);
     }
     openJournal.clear();
+    keyspace.writer().pages().ids().releaseRetained();
   }
 
   /** Databases are about to be swapped. */

@@ -90,6 +90,7 @@ public final class Keyspace implements AutoCloseable {
   private final KeyExpiry expiry;
   private long time = Long.MIN_VALUE;
   private EncodingLimits encodings = EncodingLimits.DEFAULTS;
+  private boolean uniquePageIds = true;
 
   public Keyspace() {
     this(0x2545F4914F6CDD1DL);
@@ -147,6 +148,12 @@ public final class Keyspace implements AutoCloseable {
     hashes.clock(expiry.expiryTime(time));
   }
 
+  /** Sets how {@link Pages#freeId} chooses; false for entries before cluster version 10. */
+  public void uniquePageIds(boolean unique) {
+    uniquePageIds = unique;
+    writer.pages().uniqueIds(unique);
+  }
+
   /** The prefix rules by which keys are stored in slots. */
   public PrefixRules rules() {
     return rules;
@@ -162,6 +169,7 @@ public final class Keyspace implements AutoCloseable {
     Keyspace scratch = new Keyspace();
     scratch.encodings = encodings;
     scratch.rules = rules;
+    scratch.uniquePageIds(uniquePageIds);
     scratch.effort.onProgress(effort::report);
     scratch.expiry.pauseLike(expiry);
     return scratch;
@@ -176,6 +184,7 @@ public final class Keyspace implements AutoCloseable {
     writer = new EntryWriter(arena, index, use, this::rules, effort);
     writer.toldTo(listener);
     writer.observedBy(observer);
+    writer.pages().uniqueIds(uniquePageIds);
     views.begin(arena, index, writer);
   }
 

@@ -27,6 +27,7 @@ public final class KeyspaceMemory {
   public long usedBytes() {
     return keyspace.arena().usedBytes()
         + keyspace.index().heapBytes()
+        + keyspace.writer().pages().ids().bytes()
         + keyspace.writer().indexes().bytes();
   }
 

@@ -65,6 +65,9 @@ public final class Pages {
   /** Values whose keys are gone, in an order that is the same on all replicas. */
   private final TreeSet<Value> detached = new TreeSet<>();
 
+  private final PageIds ids = new PageIds();
+  private boolean uniqueIds;
+
   Pages(CellArena arena, KeyIndex index, EntryWriter writer) {
     this.arena = arena;
     this.index = index;
@@ -95,7 +98,7 @@ public final class Pages {
     }
   }
 
-  private static long id(byte[] name, int offset) {
+  static long id(byte[] name, int offset) {
     long id = 0;
     for (int i = 2; i < 10; i++) {
       id = id << 8 | name[offset + i] & 0xff;
@@ -201,10 +204,47 @@ public final class Pages {
   }
 
   /**
-   * Returns an ID that no value of the slot has. A list or stream can lose its first pages, and is
-   * then not found here, so a seed must not be reused after such a value was trimmed or copied.
+   * Returns an ID under which the slot has no entry. It is in use from its first entry on, so a
+   * value must always keep one. The ID depends on other values of the slot, which may change
+   * between a trial and its commit, so no reply may depend on it.
+   *
+   * @param chance where the search begins; any number will do
    */
   public long freeId(int slot, long chance) {
+    if (!uniqueIds) {
+      return freeIdBeforeVersion10(slot, chance);
+    }
+    long id = chance;
+    for (long attempt = 1; ids.isUsed(slot, id); attempt++) {
+      id = KeyHash.mix(chance + attempt);
+    }
+    return id;
+  }
+
+  /** The seed of the field hashes of a value that got this ID from {@link #freeId}. */
+  long hashSeed(long id, long chance) {
+    return uniqueIds ? chance : id;
+  }
+
+  public boolean hasUniqueIds() {
+    return uniqueIds;
+  }
+
+  void uniqueIds(boolean unique) {
+    uniqueIds = unique;
+  }
+
+  /** Whether the slot may have an entry under this ID. */
+  public boolean isUsed(int slot, long id) {
+    return ids.isUsed(slot, id);
+  }
+
+  PageIds ids() {
+    return ids;
+  }
+
+  /** Old log entries replay with this search, which misses a value without its first pages. */
+  private long freeIdBeforeVersion10(int slot, long chance) {
     long id = chance;
     // Commands can share a seed before cluster version 9, and a new list has only page 1.
     while (find(slot, id, 0) != Keyspace.ABSENT

@@ -69,6 +69,17 @@ final class UndoJournal {
   /** The databases before the first swap; null without one. */
   private @Nullable DatabaseMap databases;
 
+  private final boolean spansEntries;
+
+  UndoJournal(boolean spansEntries) {
+    this.spansEntries = spansEntries;
+  }
+
+  /** Whether other commands execute between a change and its undo. */
+  boolean spansEntries() {
+    return spansEntries;
+  }
+
   /** Two databases are about to be swapped. */
   void swapping(DatabaseMap before) {
     databases = databases == null ? before : databases;

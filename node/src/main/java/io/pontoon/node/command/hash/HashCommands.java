@@ -351,7 +351,7 @@ public final class HashCommands {
     if (count < 0) {
       boolean more = true;
       for (long i = 0; i < wanted && more; i++) {
-        hashes.pick(hash, x.seed + i * 0x9e3779b97f4a7c15L);
+        hashes.pick(hash, x.random(i));
         more = writing.visit(hashes);
       }
     } else if (wanted > 0) {

@@ -282,6 +282,7 @@ public final class PreparedTransactions {
     flags |= x.settings().extendedCommands() ? TRIED_EXTENDED : 0;
     flags |= x.settings().moduleTypes() ? LargeCommand.TRIED_WITH_MODULES : 0;
     flags |= x.settings().followsRedis8() ? LargeCommand.TRIED_AS_REDIS_8 : 0;
+    flags |= x.settings().followsVersion10() ? LargeCommand.TRIED_AT_VERSION_10 : 0;
     return x.large().encode(x.spec(), flags, x.args, 0);
   }
 
@@ -354,6 +355,10 @@ public final class PreparedTransactions {
         .moduleTypes((CommandCodec.flags(command, 0) & LargeCommand.TRIED_WITH_MODULES) != 0);
     boolean followsRedis8 = x.settings().followsRedis8();
     x.settings().followsRedis8(CommandCodec.isNoTouch(command, 0)); // the bit of TRIED_AS_REDIS_8
+    boolean followsVersion10 = x.settings().followsVersion10();
+    x.settings()
+        .followsVersion10(
+            (CommandCodec.runFlags(command, 0) & LargeCommand.TRIED_AT_VERSION_10) != 0);
 
     if (compound.isPlanned(x.args)) {
       planned.commit(x, part.id());
@@ -363,6 +368,7 @@ public final class PreparedTransactions {
     x.settings().extendedCommands(extended);
     x.settings().moduleTypes(modules);
     x.settings().followsRedis8(followsRedis8);
+    x.settings().followsVersion10(followsVersion10);
     x.events.invalidateInTrial(false);
     boolean same = wanted && x.result.isAlike();
     final byte[] replies =

@@ -114,8 +114,13 @@ public final class StagingCommands {
       return;
     }
     long id = firstId(x.args, ByteBuffer.wrap(x.args.bytes(2)).getInt());
-    new StagedValues(x.keyspace)
-        .append(x.keyspace.rules().slot(x.args.bytes(1)), id, piece, Integer.BYTES);
+    int slot = x.keyspace.rules().slot(x.args.bytes(1));
+    StagedValues values = new StagedValues(x.keyspace);
+    if (!values.reserve(slot, id, x.args.bytes(0))) {
+      x.reply.raw(Refusal.ENDED.reply());
+      return;
+    }
+    values.append(slot, id, piece, Integer.BYTES);
     x.reply.ok();
   }
 

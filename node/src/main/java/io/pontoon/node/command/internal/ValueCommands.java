@@ -176,6 +176,7 @@ public final class ValueCommands {
       on.settings().extendedCommands(x.settings().extendedCommands());
       on.settings().moduleTypes(x.settings().moduleTypes());
       on.settings().followsRedis8(x.settings().followsRedis8());
+      on.settings().followsVersion10(x.settings().followsVersion10());
       on.events(EventBuffer.recording(x.settings().current()));
       on.settings().streamLimits(x.settings().streamLimits());
       on.settings().redisVersion(x.settings().redisVersion());

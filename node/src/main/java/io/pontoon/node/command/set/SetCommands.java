@@ -270,7 +270,7 @@ public final class SetCommands {
     if (count < 0) {
       boolean more = true;
       for (long i = 0; i < wanted && more; i++) {
-        sets.pick(set, x.seed + i * 0x9e3779b97f4a7c15L);
+        sets.pick(set, x.random(i));
         more = x.result.member(sets);
       }
     } else if (wanted > 0) {

@@ -284,7 +284,7 @@ public final class SortedSetCommands {
     if (count < 0) {
       boolean more = true;
       for (long i = 0; i < wanted && more; i++) {
-        pick(x, set, x.seed + i * 0x9e3779b97f4a7c15L);
+        pick(x, set, x.random(i));
         more = writing.getAsBoolean();
       }
     } else if (wanted > 0) {

@@ -86,6 +86,9 @@ public final class LogPayload {
   /** The entry was proposed at cluster version 9 or later. */
   private static final byte VERSION_9 = 16;
 
+  /** The entry was proposed at cluster version 10 or later. */
+  private static final byte VERSION_10 = 32;
+
   private static final byte VERSION = 1;
   private static final VarHandle LONG =
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
@@ -314,7 +317,8 @@ public final class LogPayload {
           (byte)
               ((version >= ClusterVersion.EXTENDED_COMMANDS ? EXTENDED_COMMANDS : 0)
                   | (version >= ClusterVersion.STABLE_WAITS ? STABLE_WAITS : 0)
-                  | (version >= ClusterVersion.LOGGED_SESSION_LIMITS ? VERSION_9 : 0));
+                  | (version >= ClusterVersion.LOGGED_SESSION_LIMITS ? VERSION_9 : 0)
+                  | (version >= ClusterVersion.UNIQUE_PAGE_IDS ? VERSION_10 : 0));
     }
 
     /** Removes the section just added, which began at {@code begin}. */
@@ -399,7 +403,9 @@ public final class LogPayload {
 
     /** The cluster version whose rules apply. Version 7 has the rules of 6, and reads as 6. */
     public int clusterVersion() {
-      if ((payload[1] & VERSION_9) != 0) {
+      if ((payload[1] & VERSION_10) != 0) {
+        return ClusterVersion.UNIQUE_PAGE_IDS;
+      } else if ((payload[1] & VERSION_9) != 0) {
         return ClusterVersion.LOGGED_SESSION_LIMITS;
       } else if ((payload[1] & STABLE_WAITS) != 0) {
         return ClusterVersion.STABLE_WAITS;

@@ -39,6 +39,7 @@ import io.pontoon.node.replica.batch.Replies;
 import io.pontoon.node.replica.batch.Sessions;
 import io.pontoon.node.store.KeyPrefetch;
 import io.pontoon.node.store.Keyspace;
+import io.pontoon.node.store.memory.KeyHash;
 import io.pontoon.node.transaction.Transactions;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -76,6 +77,9 @@ final class BatchExecutor {
 
   /** Prefetching does not pay for fewer commands, or longer keys. */
   private static final int PREFETCHED_MIN = 4;
+
+  /** How much of a batch of plain reads goes into its seed. */
+  private static final int READ_SEED_BYTES = 64;
 
   private static final int PREFETCHED_KEY_MAX = 128;
 
@@ -131,6 +135,9 @@ final class BatchExecutor {
    * The random seed of the current plain reads, which have no entry to bring one. Not replicated.
    */
   private long readSeed;
+
+  /** The seed of the last applied batch, which differs between groups. */
+  private long entrySeed;
 
   /** {@link BatchOrigin#since} of the current batch. */
   private long since = -1;
@@ -318,6 +325,7 @@ final class BatchExecutor {
 
   /** Applies the reader's current section; {@code batchOrigin}: null if no router waits here. */
   void apply(LogPayload.Reader reader, int section, @Nullable BatchOrigin batchOrigin) {
+    entrySeed = reader.seed();
     boolean inSession = reader.seq() != 0;
     if (inSession) {
       Status status = sessions.check(reader.session(), reader.seq(), reader.acked());
@@ -423,7 +431,7 @@ final class BatchExecutor {
       int began = at;
       at = CommandCodec.readArgs(bytes, at, batch.to(), execution.args());
       if (large.isReference(spec) && !redirected && session != 0) {
-        runUpload(flags, now, seed + i * 0x9e3779b97f4a7c15L, overMemory, i);
+        runUpload(flags, now, commandSeed(seed, i), overMemory, i);
         stopped = true;
         continue;
       }
@@ -445,13 +453,22 @@ final class BatchExecutor {
         continue;
       }
       execution.database(flags >>> CommandCodec.DATABASE_SHIFT);
-      execute(spec, at - began, now, seed + i * 0x9e3779b97f4a7c15L, overMemory);
+      execute(spec, at - began, now, commandSeed(seed, i), overMemory);
       // The reply to a read may differ between replicas, so it must not decide what follows.
       stopped = spec.isWrite() && ScriptRefusal.of(reply.array(), 0, reply.length()) != null;
       stopped |= spec.isWrite() && CommandErrors.followsLinks(reply.array(), 0, reply.length());
       afterCommand(now, seed + i);
     }
     endLarge();
+  }
+
+  /**
+   * The seed of a batch's command. Entries before cluster version 10 step it by the increment of
+   * {@code SplittableRandom}, so that neighbouring commands draw the same numbers, shifted by one.
+   */
+  private long commandSeed(long batchSeed, int place) {
+    long stepped = batchSeed + place * 0x9e3779b97f4a7c15L;
+    return session == 0 || state.settings.followsVersion10() ? mix(stepped) : stepped;
   }
 
   /** Prefetches the first arguments of the next commands, which are mostly their keys. */
@@ -675,7 +692,9 @@ final class BatchExecutor {
     session = 0;
     accounting.beginBatch(true, 0);
     asLeader = strong;
-    readSeed = mix(readSeed + now);
+    // Groups that are read at the same times must not make the same random choices.
+    int hashed = Math.min(batch.to() - batch.from(), READ_SEED_BYTES);
+    readSeed = KeyHash.of(batch.bytes(), batch.from(), hashed, mix(readSeed + now + entrySeed));
     // The keys of an open transaction no longer have their committed values.
     boolean waits = locks || transactions.open() != null;
     keyspace.expiry().beginLazyExpiry();

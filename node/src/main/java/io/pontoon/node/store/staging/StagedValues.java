@@ -31,6 +31,9 @@ public final class StagedValues {
   private static final int TIMES = 1;
   private static final int ENTRY = 2;
 
+  /** The page of a value's entry that names the transaction for which its IDs are reserved. */
+  private static final int OWNER = 2;
+
   /** What a page counts for beside its bytes, also one that is not there. */
   private static final int PAGE_COST = 16;
 
@@ -117,6 +120,30 @@ public final class StagedValues {
   }
 
   /**
+   * Reserves the IDs of a value for a transaction, unless it has them already. Returns false if one
+   * is in use: the IDs follow from the transaction's, so only another attempt can get other ones.
+   */
+  public boolean reserve(int slot, long id, byte[] transaction) {
+    if (!pages().hasUniqueIds()) {
+      return true;
+    }
+    long owner = pages().find(slot, id + ENTRY, OWNER);
+    if (owner != Keyspace.ABSENT) {
+      return pages().isDetached(slot, id + ENTRY) && Arrays.equals(bytes(owner), transaction);
+    }
+    for (int series = PAGES; series < IDS; series++) {
+      if (pages().isUsed(slot, id + series)) {
+        return false;
+      }
+    }
+    pages().put(slot, id + ENTRY, OWNER, transaction, transaction.length);
+    for (int series = PAGES; series < IDS; series++) {
+      pages().detach(slot, id + series, series == ENTRY ? OWNER + 1 : 0);
+    }
+    return true;
+  }
+
+  /**
    * Adds the next piece, which begins at {@code offset}, to the value with this first id.
    *
    * @throws IllegalArgumentException when the piece ends within a record
@@ -131,7 +158,9 @@ public final class StagedValues {
       long begun = pages().find(slot, series, page);
       if (begun == Keyspace.ABSENT) {
         pages().put(slot, series, page, Arrays.copyOfRange(piece, at, at + count), count);
-        pages().detach(slot, series, page + 1);
+        if (series != id + ENTRY || pages().find(slot, series, OWNER) == Keyspace.ABSENT) {
+          pages().detach(slot, series, page + 1);
+        }
       } else {
         int had = keyspace.valueLength(begun);
         keyspace.writeValue(keyspace.growString(begun, had + count), had, piece, at, count);

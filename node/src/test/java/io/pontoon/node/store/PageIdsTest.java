@@ -1,0 +1,100 @@
+package io.pontoon.node.store;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.pontoon.node.store.staging.StagedValues;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** A page ID is in use exactly while its slot has an entry under it, or an undo can restore one. */
+class PageIdsTest {
+  private static final int SLOT = 7;
+  private static final long ID = 1 << 16;
+
+  private final Keyspace keyspace = new Keyspace();
+  private final Pages pages = keyspace.writer().pages();
+
+  @AfterEach
+  void close() {
+    keyspace.close();
+  }
+
+  private void put(long id, int page) {
+    pages.put(SLOT, id, page, new byte[1], 1);
+  }
+
+  @Test
+  void theCountsFollowAModelWhileTablesGrowAndShrink() {
+    SplittableRandom random = new SplittableRandom(1);
+    PageIds ids = new PageIds();
+    Map<Long, Integer> model = new HashMap<>();
+    for (int step = 0; step < 400_000; step++) {
+      long id = random.nextInt(20_000);
+      assertEquals(model.containsKey(id), ids.isUsed(SLOT, id));
+      if (step < 100_000 && random.nextBoolean()) {
+        ids.add(SLOT, id);
+        model.merge(id, 1, Integer::sum);
+      } else if (model.containsKey(id)) {
+        ids.remove(SLOT, id, false);
+        model.computeIfPresent(id, (_, count) -> count == 1 ? null : count - 1);
+      }
+    }
+    model.forEach(
+        (id, count) -> {
+          for (int i = 0; i < count; i++) {
+            ids.remove(SLOT, id, false);
+          }
+        });
+    assertEquals(0, ids.bytes());
+  }
+
+  @Test
+  void anyPageKeepsItsIdInUseWhicheverVersionHasMadeIt() {
+    keyspace.uniquePageIds(false);
+    put(ID, 1000);
+    assertEquals(ID, pages.freeId(SLOT, ID));
+    keyspace.uniquePageIds(true);
+    assertNotEquals(ID, pages.freeId(SLOT, ID));
+    assertEquals(ID, pages.freeId(SLOT + 1, ID));
+    keyspace.removeEntry(pages.find(SLOT, ID, 1000));
+    assertEquals(ID, pages.freeId(SLOT, ID));
+  }
+
+  @Test
+  void anIdStaysInUseWhileAnOpenTransactionCanRestoreItsPages() {
+    put(ID, 5);
+    for (boolean keep : new boolean[] {false, true}) {
+      keyspace.journals().resume();
+      keyspace.removeEntry(pages.find(SLOT, ID, 5));
+      keyspace.journals().suspend();
+      assertNotEquals(ID, pages.freeId(SLOT, ID));
+      keyspace.journals().endSuspended(keep);
+      assertEquals(keep, pages.freeId(SLOT, ID) == ID);
+    }
+  }
+
+  @Test
+  void aStagedValueGetsOnlyIdsThatNobodyElseHas() {
+    StagedValues staged = new StagedValues(keyspace);
+    byte[] transaction = "first".getBytes(US_ASCII);
+    put(ID + 1, 9);
+    assertFalse(staged.reserve(SLOT, ID, transaction));
+    keyspace.removeEntry(pages.find(SLOT, ID + 1, 9));
+
+    assertTrue(staged.reserve(SLOT, ID, transaction));
+    assertTrue(staged.reserve(SLOT, ID, transaction));
+    assertFalse(staged.reserve(SLOT, ID, "second".getBytes(US_ASCII)));
+    for (int series = 0; series < StagedValues.IDS; series++) {
+      assertNotEquals(ID + series, pages.freeId(SLOT, ID + series));
+    }
+    keyspace.memory().freePages(Integer.MAX_VALUE, _ -> true);
+    assertEquals(0, keyspace.memory().cellBytes());
+  }
+}

@@ -3,6 +3,7 @@ package io.pontoon.common.rdb;
 import java.nio.charset.StandardCharsets;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /**
@@ -26,6 +27,9 @@ public final class RdbWriter {
 
   /** Names the field with the value of the search catalog's key, in Base64. */
   public static final String SEARCH_CATALOG = "pontoon-search-catalog";
+
+  /** Precedes the name of a CONFIG option in the name of the field with its value. */
+  public static final String OPTION = "pontoon-option-";
 
   private static final int AUX = 250;
   private static final int EXPIRE_MILLIS = 252;
@@ -64,6 +68,11 @@ public final class RdbWriter {
       byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
       string(bytes, 0, bytes.length);
     }
+  }
+
+  /** Writes the cluster's CONFIG options, by name. */
+  public void options(Map<String, String> options) {
+    options.forEach((name, value) -> about(OPTION + name, value));
   }
 
   /** The keys that follow are in this numbered database. */

@@ -133,6 +133,11 @@ public enum SearchSetting {
     return initial;
   }
 
+  /** Under Redis 7.4 a query fails at its timeout by default, as in release 0.5.0. */
+  public String initial(boolean announcesRedis8) {
+    return this == ON_TIMEOUT && announcesRedis8 ? "return" : initial();
+  }
+
   public String description() {
     return description;
   }

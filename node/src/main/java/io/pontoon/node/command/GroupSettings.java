@@ -169,6 +169,18 @@ public final class GroupSettings {
     return indexes;
   }
 
+  /** The newest settings in the log. */
+  public ClusterSettings newest() {
+    return newest;
+  }
+
+  /** The newest settings among those that {@link #write} has written. */
+  public static ClusterSettings newestOf(byte[] bytes) {
+    return bytes.length == 0
+        ? ClusterSettings.DEFAULTS
+        : MessageCodec.decode(Encoded.class, bytes).newest;
+  }
+
   /** Of the newest settings in the log. */
   public long revision() {
     return newest.revision();

@@ -1,5 +1,7 @@
 package io.pontoon.node.recover;
 
+import io.pontoon.common.command.option.BackupOptions;
+import io.pontoon.common.command.option.ClusterSettings;
 import io.pontoon.common.config.NodeConfig;
 import io.pontoon.common.env.Disk;
 import io.pontoon.common.rdb.RdbWriter;
@@ -64,18 +66,21 @@ public final class Survivors implements AutoCloseable {
     return new RecoveryPlan(map(), groups);
   }
 
-  /** Writes the keys that the plan takes; returns how many. */
+  /** Writes the keys that the plan takes, and the options; returns the number of keys. */
   public long export(RecoveryPlan plan, RdbWriter to) throws IOException {
     long keys = 0;
+    ClusterSettings ofGroups = map().settings().ofGroups();
     for (SurvivingGroup surviving : plan.groups()) {
       GroupInfo group = map().group(surviving.id());
       try (OfflineReplica replica = empty(group)) {
         newest(group.id()).load(group, replica);
         replica.commit(plan.transactions()::get);
         replica.commit(plan.rules());
+        ofGroups = ofGroups.newer(replica.settings());
         keys += replica.export(plan.slots(group.id()), to);
       }
     }
+    to.options(BackupOptions.at(BackupOptions.carried(map().settings()), ofGroups));
     return keys;
   }
 

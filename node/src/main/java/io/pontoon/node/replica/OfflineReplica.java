@@ -1,5 +1,6 @@
 package io.pontoon.node.replica;
 
+import io.pontoon.common.command.option.ClusterSettings;
 import io.pontoon.common.rdb.RdbWriter;
 import io.pontoon.common.ring.Slots;
 import io.pontoon.common.topology.ClusterRules;
@@ -168,6 +169,11 @@ public final class OfflineReplica implements AutoCloseable {
     if (!entry.isEmpty()) {
       machine.apply(++index, entry.take(false, machine.stamp(), 0), null);
     }
+  }
+
+  /** The groups' part of the cluster's settings, as of the last applied entry. */
+  public ClusterSettings settings() {
+    return machine.clusterSettings();
   }
 
   /** The prefix rules that it has switched to. */

@@ -1,5 +1,6 @@
 package io.pontoon.ops.archive;
 
+import io.pontoon.common.command.option.ClusterSettings;
 import io.pontoon.common.protocol.archive.Cut;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
@@ -16,6 +17,7 @@ import org.jspecify.annotations.NullMarked;
  * @param pending lets another archiver continue the index of flushes
  * @param recordsPauses false in the objects of release 0.5.0
  * @param pauses those that end at one of the cuts
+ * @param options those in force at its beginning, and each change; none before release 0.7.0
  */
 @NullMarked
 @SuppressWarnings("ArrayRecordComponent") // These records are never compared.
@@ -28,7 +30,11 @@ public record LogHeader(
     List<Flush> flushes,
     List<Flush.Pending> pending,
     boolean recordsPauses,
-    List<Pause> pauses) {
+    List<Pause> pauses,
+    List<Options> options) {
+  /** The CONFIG options that the router knew from the cut with this time on. */
+  public record Options(long time, ClusterSettings settings) {}
+
   /** The last consistent cut; one without marks, at the given time, if this object has none. */
   public Cut lastPoint(long time) {
     return cuts.reversed().stream()

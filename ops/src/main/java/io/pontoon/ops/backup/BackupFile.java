@@ -1,6 +1,8 @@
 package io.pontoon.ops.backup;
 
 import io.pontoon.common.codec.MessageCodec;
+import io.pontoon.common.command.option.BackupOptions;
+import io.pontoon.common.command.option.ClusterSettings;
 import io.pontoon.common.env.Disk;
 import io.pontoon.common.protocol.BackupPart;
 import io.pontoon.common.protocol.BackupReply;
@@ -164,13 +166,20 @@ public final class BackupFile {
       SnapshotStore store = SnapshotStore.open(disk, NodeFiles.clusterId(clusterName));
       long keys =
           new DumpFile(file, clusterName, time, parts.size(), server)
-              .save(to -> write(name, parts, store, to));
+              .save(to -> write(name, parts, optionsOf(begun), store, to));
       saved = true;
       return new Saved(keys, Files.size(file), parts.size(), begun.parts().get(2).number());
     } finally {
       done.countDown();
       end(cluster, name, saved);
     }
+  }
+
+  /** A router before release 0.7.0 sends none, and only those of the groups are saved. */
+  private static ClusterSettings optionsOf(Reply begun) {
+    return begun.parts().size() > 4
+        ? MessageCodec.decode(ClusterSettings.class, begun.parts().get(4).bytes())
+        : ClusterSettings.DEFAULTS;
   }
 
   private static void end(RespConnection cluster, String name, boolean saved) {
@@ -198,9 +207,15 @@ public final class BackupFile {
     }
   }
 
-  private long write(String name, List<BackupPart> parts, SnapshotStore store, RdbWriter to)
+  private long write(
+      String name,
+      List<BackupPart> parts,
+      ClusterSettings ofRouter,
+      SnapshotStore store,
+      RdbWriter to)
       throws IOException {
     long keys = 0;
+    ClusterSettings ofGroups = ClusterSettings.DEFAULTS;
     ArrayDeque<Future<?>> fetches = new ArrayDeque<>();
     Iterator<BackupPart> unfetched = parts.iterator();
     try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
@@ -215,6 +230,8 @@ public final class BackupFile {
           progress = "writing the keys of group " + part.group();
           SnapshotId id = new SnapshotId(part.group(), part.index(), part.term());
           try (SnapshotReader snapshot = store.open(id)) {
+            ofGroups = ofGroups.newer(SnapshotExport.settings(snapshot));
+            snapshot.again();
             keys += SnapshotExport.write(snapshot, part, to);
           }
           store.deleteBefore(part.group(), Long.MAX_VALUE);
@@ -223,6 +240,7 @@ public final class BackupFile {
         threads.shutdownNow();
       }
     }
+    to.options(BackupOptions.at(ofRouter, ofGroups));
     warnings = to.warnings();
     progress = "reading it again";
     return keys;

@@ -4,6 +4,7 @@ import io.pontoon.common.config.ArchiveConfig;
 import io.pontoon.common.config.StartupException;
 import io.pontoon.common.env.Clock;
 import io.pontoon.ops.backup.BackupSummary;
+import io.pontoon.ops.backup.OptionRestore;
 import io.pontoon.ops.backup.S3Dump;
 import io.pontoon.ops.backup.Scratch;
 import io.pontoon.ops.backup.TargetFit;
@@ -39,7 +40,8 @@ import picocli.CommandLine.Spec;
     name = "restore",
     description = {
       "Restore a dump, or a point of an archive, into an empty cluster of any size.",
-      "The backup is verified first: nothing is written if it is damaged."
+      "The backup is verified first: nothing is written if it is damaged.",
+      "Its CONFIG options are set too, except those that the cluster has set itself."
     },
     mixinStandardHelpOptions = true,
     sortOptions = false,
@@ -55,6 +57,10 @@ import picocli.CommandLine.Spec;
 final class RestoreCommand implements Callable<Integer> {
   private static final long RETRY_NANOS = 1_000_000_000;
   private static final String AGAIN = "run FLUSHALL there and restore again";
+  private static final String NO_OPTIONS =
+      "note: this backup is from release 0.6.0 or earlier, and has no CONFIG options; set them"
+          + " again. If its cluster ran 0.5.0 or earlier, or announced 7.4.0, run CONFIG SET"
+          + " redis-version 7.4.0";
 
   @Spec private CommandSpec spec;
 
@@ -253,7 +259,7 @@ final class RestoreCommand implements Callable<Integer> {
       Path file = scratch.resolve("dump.rdb");
       out.println("the point has " + TransferReport.shown(replay(scratch, file, out)) + " keys");
       checkEmpty(router); // The replay may have taken minutes.
-      load(file, router, report, out);
+      load(file, BackupSummary.read(file), router, report, out);
     }
   }
 
@@ -265,21 +271,29 @@ final class RestoreCommand implements Callable<Integer> {
       if (!Files.exists(file)) {
         throw new IOException(source + ": no such file or archive; check the path");
       }
-      out.println("the file is intact: " + BackupSummary.read(file));
-      load(file, router, report, out);
+      BackupSummary summary = BackupSummary.read(file);
+      out.println("the file is intact: " + summary);
+      load(file, summary, router, report, out);
     }
   }
 
-  private void load(Path file, Endpoint router, TransferReport report, PrintWriter out)
+  private void load(
+      Path file, BackupSummary summary, Endpoint router, TransferReport report, PrintWriter out)
       throws IOException {
     out.flush();
     progress = () -> "checking that the cluster can take the keys";
     TargetFit.require(file, router);
+    OptionRestore config = new OptionRestore(summary.options(), router, out::println);
+    if (summary.lacksVersion()) {
+      out.println(NO_OPTIONS);
+    }
+    config.beforeKeys();
     FileImport reading = new FileImport(file, report);
     progress = () -> reworded(reading.progress());
     ImportOptions options =
         ImportOptions.of().withTempDirectory(TempDirectory.choose(tempDirectory));
     reading.run(new Destination(router, connections), options, line -> {});
+    config.afterKeys(report.isWhole());
   }
 
   private Path download(S3Dump remote) throws IOException {

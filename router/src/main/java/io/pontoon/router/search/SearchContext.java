@@ -80,10 +80,9 @@ public final class SearchContext {
     return RedisVersion.of(loop.clusterClient().table().map().settings()) == RedisVersion.V8_8;
   }
 
-  /** An option's value. Under Redis 7.4 a query fails at its timeout by default, as in 0.5.0. */
+  /** An option's value, or its default. */
   String setting(SearchSetting option, SearchCatalog in) {
-    boolean returns = option == SearchSetting.ON_TIMEOUT && announcesRedis8();
-    return in.settings().getOrDefault(option.name(), returns ? "return" : option.initial());
+    return in.settings().getOrDefault(option.name(), option.initial(announcesRedis8()));
   }
 
   void requireFeatures(String what) {

@@ -6,6 +6,7 @@ import io.pontoon.ops.archive.Catalog;
 import io.pontoon.ops.archive.Flush;
 import io.pontoon.ops.archive.Timeline;
 import io.pontoon.ops.archive.restore.Restore;
+import io.pontoon.ops.backup.BackupSummary;
 import io.pontoon.ops.backup.DumpFile;
 import io.pontoon.ops.objectstore.DirectoryStore;
 import java.nio.file.Files;
@@ -26,13 +27,23 @@ final class ArchiveFormatTest {
     assertEquals("rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(file)));
   }
 
+  private static Catalog firstFormat() throws Exception {
+    Path root = Path.of(ArchiveFormatTest.class.getResource("/archives/0.5.0").toURI());
+    return Catalog.read(
+        Timeline.only(Timeline.named(new DirectoryStore(root), SteppedArchive.sealer('a'), null)));
+  }
+
+  @Test
+  void anArchiveOfTheFirstFormatAnnouncesTheVersionOfItsRelease(@TempDir Path directory)
+      throws Exception {
+    Path file = directory.resolve("point.rdb");
+    SteppedArchive.save(SteppedArchive.restore(firstFormat()).at(Restore.LATEST, false), file);
+    assertEquals(Map.of("redis-version", "7.4.0"), BackupSummary.read(file).options());
+  }
+
   @Test
   void anArchiveOfTheFirstFormatIsRestored() throws Exception {
-    Path root = Path.of(ArchiveFormatTest.class.getResource("/archives/0.5.0").toURI());
-    Catalog catalog =
-        Catalog.read(
-            Timeline.only(
-                Timeline.named(new DirectoryStore(root), SteppedArchive.sealer('a'), null)));
+    Catalog catalog = firstFormat();
     List<Flush> flushes = new ArrayList<>();
     catalog.flushes(catalog.ranges().getLast(), flushes::add, _ -> {});
 

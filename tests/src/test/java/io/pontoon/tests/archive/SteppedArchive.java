@@ -20,6 +20,7 @@ import io.pontoon.ops.archive.restore.Verification;
 import io.pontoon.ops.archive.run.Archiver;
 import io.pontoon.ops.archive.run.RouterPort;
 import io.pontoon.ops.archive.run.Schedule;
+import io.pontoon.ops.backup.DumpFile;
 import io.pontoon.ops.client.Access;
 import io.pontoon.ops.client.Endpoint;
 import io.pontoon.ops.client.RespConnection;
@@ -166,6 +167,12 @@ final class SteppedArchive implements AutoCloseable {
     RdbReader.read(dump(replay, 0), new StringsOfDump(strings));
     strings.remove("");
     return strings;
+  }
+
+  static void save(Replay replay, Path file) throws IOException {
+    try (replay) {
+      new DumpFile(file, replay.cluster(), replay.cut().time(), 1).save(to -> replay.export(to, 0));
+    }
   }
 
   static RdbInput dump(Replay replay, long shiftMillis) throws IOException {

@@ -64,6 +64,31 @@ public record ClusterSettings(long revision, List<Value> values) {
     return new ClusterSettings(part.stream().mapToLong(Value::revision).max().orElse(0), part);
   }
 
+  /**
+   * Whether an option still has a value that nobody chose, because the founders give it to new
+   * clusters. The version is their first change; the controller's first is the outcome key.
+   */
+  public boolean isFoundingDefault(String name) {
+    return switch (name) {
+      case "redis-version" -> revisionOf(name) == 1;
+      case "auto-shards" -> text(name).equals("yes") && revisionOf(name) <= revisionOf(OUTCOME_KEY);
+      default -> false;
+    };
+  }
+
+  private long revisionOf(String name) {
+    return values.stream()
+        .filter(value -> value.name.equals(name))
+        .mapToLong(Value::revision)
+        .findFirst()
+        .orElse(Long.MAX_VALUE);
+  }
+
+  /** These or the others, whichever have the later revision. */
+  public ClusterSettings newer(ClusterSettings others) {
+    return others.revision > revision ? others : this;
+  }
+
   /** What an option was set to; empty when it never was. */
   public Optional<String> find(String name) {
     return values.stream().filter(value -> value.name.equals(name)).map(Value::text).findFirst();

@@ -33,6 +33,8 @@ public final class KeyspaceSnapshot implements StateMachine.SnapshotSource {
    */
   private static final int VERSION_MAX = 11;
 
+  static final int SETTINGS_PART = 4;
+
   /** The number of the part that holds the prefix rules. */
   static final int RULES_PART = 8;
 

@@ -199,7 +199,7 @@ final class KeyspaceState {
     } else {
       transactions.clear();
     }
-    settings.read(loader.part(4));
+    settings.read(loader.part(KeyspaceSnapshot.SETTINGS_PART));
     mailboxes.read(loader.part(5));
     scripts.read(loader.part(6));
     scriptClock.read(loader.part(7));

@@ -95,6 +95,11 @@ public final class KeyspaceStateMachine implements StateMachine {
     return keyspace;
   }
 
+  /** The newest of the cluster's settings that the log has brought. */
+  public ClusterSettings clusterSettings() {
+    return state.settings.newest();
+  }
+
   public ReplaySettings replaySettings() {
     return new ReplaySettings(sessionMax, sessionExpiryMillis, keyspace.use().counts());
   }

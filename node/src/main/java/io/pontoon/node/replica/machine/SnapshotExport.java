@@ -1,9 +1,11 @@
 package io.pontoon.node.replica.machine;
 
+import io.pontoon.common.command.option.ClusterSettings;
 import io.pontoon.common.protocol.BackupPart;
 import io.pontoon.common.rdb.RdbWriter;
 import io.pontoon.common.ring.PrefixRules;
 import io.pontoon.common.ring.Slots;
+import io.pontoon.node.command.GroupSettings;
 import io.pontoon.node.migration.GroupRules;
 import io.pontoon.node.snapshot.SnapshotReader;
 import io.pontoon.node.store.Keyspace;
@@ -77,6 +79,19 @@ public final class SnapshotExport {
       from = end;
     }
     return export.keys.count();
+  }
+
+  /** The groups' part of the cluster's settings in a snapshot; it reads only the header. */
+  public static ClusterSettings settings(SnapshotReader snapshot) throws IOException {
+    try (Keyspace unused = new Keyspace()) {
+      KeyspaceSnapshot.Loader head = new KeyspaceSnapshot.Loader();
+      for (byte[] block = snapshot.nextBlock(); block != null; block = snapshot.nextBlock()) {
+        if (head.block(block, unused)) {
+          return GroupSettings.newestOf(head.part(KeyspaceSnapshot.SETTINGS_PART));
+        }
+      }
+    }
+    return ClusterSettings.DEFAULTS;
   }
 
   private Keyspace scratch() {

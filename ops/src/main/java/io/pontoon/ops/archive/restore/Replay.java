@@ -1,6 +1,8 @@
 package io.pontoon.ops.archive.restore;
 
 import io.pontoon.common.codec.MessageCodec;
+import io.pontoon.common.command.option.BackupOptions;
+import io.pontoon.common.command.option.ClusterSettings;
 import io.pontoon.common.protocol.archive.Cut;
 import io.pontoon.common.protocol.archive.LogMark;
 import io.pontoon.common.rdb.RdbWriter;
@@ -91,21 +93,27 @@ public final class Replay implements AutoCloseable {
     return plan;
   }
 
-  /** Writes the keys, with their deadlines later by {@code shiftMillis}; returns how many. */
+  /**
+   * Writes the options, and the keys with deadlines later by {@code shiftMillis}; returns their
+   * number.
+   */
   public long export(RdbWriter to, long shiftMillis) throws IOException {
     RecoveryPlan decided = plan();
     Transactions.Id dropped =
         flush == null ? null : new Transactions.Id(flush.loop(), flush.number());
     long keys = 0;
+    ClusterSettings ofGroups = ClusterSettings.DEFAULTS;
     for (LogMark mark : cut.marks().reversed()) {
       try (OfflineReplica replica = kept != null ? kept : load(mark, "replaying again")) {
         kept = null;
         progress.accept("writing the keys of group " + mark.group());
         replica.commit(id -> !id.equals(dropped) && decided.transactions().getOrDefault(id, false));
         replica.commit(decided.rules());
+        ofGroups = ofGroups.newer(replica.settings());
         keys += replica.export(decided.slots(mark.group()), to, shiftMillis);
       }
     }
+    to.options(BackupOptions.at(spool.optionsAt(cut.time()), ofGroups));
     progress.accept("verifying the dump");
     return keys;
   }

@@ -296,6 +296,7 @@ public final class Restore {
     try (Reads reads = catalog.download(logs)) {
       LogObject previous = read(logs.getFirst(), reads);
       LogReader.checkAnchor(timeline, spool.base(), previous);
+      spool.addOptions(previous.header());
       LogReader reader = new LogReader(timeline, previous);
       boolean more = true;
       for (int i = 1; more && i < logs.size(); i++) {
@@ -304,6 +305,7 @@ public final class Restore {
                 Locale.ROOT, "downloading the log: %,d of %,d objects", i, logs.size() - 1));
         LogObject object = read(logs.get(i), reads);
         reader.read(object, spool::add);
+        spool.addOptions(object.header());
         more = goesOn.test(object, previous);
         previous = object;
         spool.write();

@@ -1,6 +1,7 @@
 package io.pontoon.ops.archive.restore;
 
 import io.pontoon.common.codec.ByteWriter;
+import io.pontoon.common.command.option.ClusterSettings;
 import io.pontoon.common.env.Disk;
 import io.pontoon.common.env.DiskFile;
 import io.pontoon.node.server.directory.NodeFiles;
@@ -10,6 +11,7 @@ import io.pontoon.node.snapshot.SnapshotReceiver;
 import io.pontoon.node.snapshot.SnapshotStore;
 import io.pontoon.ops.archive.Base;
 import io.pontoon.ops.archive.LogEntry;
+import io.pontoon.ops.archive.LogHeader;
 import io.pontoon.ops.archive.Manifest;
 import io.pontoon.ops.archive.Timeline;
 import io.pontoon.ops.objectstore.ObjectStore.Reads;
@@ -38,6 +40,9 @@ final class Spool {
   private final Map<Integer, Long> baseIndexes;
   private final Map<Integer, ByteWriter> unwritten = new TreeMap<>();
 
+  /** The changes of the router's options, by time. */
+  private final TreeMap<Long, ClusterSettings> options = new TreeMap<>();
+
   /** Downloads the base into an empty directory. */
   Spool(Timeline timeline, Base base, Disk disk, Consumer<String> progress) throws IOException {
     this.disk = disk;
@@ -47,6 +52,20 @@ final class Spool {
     try (Reads pieces = timeline.pieces(base)) {
       download(timeline, pieces, progress);
     }
+  }
+
+  /** Takes the options of the next log object. */
+  void addOptions(LogHeader header) {
+    for (LogHeader.Options change : header.options()) {
+      if (!change.settings().equals(optionsAt(change.time()))) {
+        options.put(change.time(), change.settings());
+      }
+    }
+  }
+
+  ClusterSettings optionsAt(long time) {
+    Map.Entry<Long, ClusterSettings> last = options.floorEntry(time);
+    return last == null ? ClusterSettings.DEFAULTS : last.getValue();
   }
 
   private void download(Timeline timeline, Reads pieces, Consumer<String> progress)

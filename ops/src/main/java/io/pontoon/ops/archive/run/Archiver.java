@@ -155,7 +155,16 @@ public final class Archiver {
           name,
           new byte[0],
           new LogHeader(
-              "", new byte[0], 0, List.of(), List.of(), List.of(), List.of(), true, List.of()));
+              "",
+              new byte[0],
+              0,
+              List.of(),
+              List.of(),
+              List.of(),
+              List.of(),
+              true,
+              List.of(),
+              List.of()));
     }
   }
 

@@ -1,6 +1,7 @@
 package io.pontoon.ops.archive.run;
 
 import io.pontoon.common.codec.MessageCodec;
+import io.pontoon.common.command.option.ClusterSettings;
 import io.pontoon.common.protocol.archive.Cut;
 import io.pontoon.common.protocol.archive.ReplaySettings;
 import io.pontoon.ops.client.Reply;
@@ -24,6 +25,7 @@ final class Cutter implements Task {
 
   private final RunState state;
   private final ClusterPort cluster;
+  private ClusterSettings options = ClusterSettings.DEFAULTS;
   private long dueAt;
   private long succeededAt;
 
@@ -69,7 +71,12 @@ final class Cutter implements Task {
     } else {
       onVoid("no cut can be taken: " + reply.get(2).utf8());
     }
-    Cut queued = new Cut(time.getAsLong(), cut.consistent(), cut.marks());
+    if (reply.size() > 4) { // A router before release 0.7.0 sends no options.
+      ClusterSettings sent = MessageCodec.decode(ClusterSettings.class, reply.get(4).bytes());
+      options = sent.equals(options) ? options : sent; // Waiting cuts share one copy.
+    }
+    RunState.Taken queued =
+        new RunState.Taken(new Cut(time.getAsLong(), cut.consistent(), cut.marks()), options);
     while (!state.cuts.offer(queued)) {
       state.cuts.poll();
     }

@@ -1,6 +1,7 @@
 package io.pontoon.ops.archive.run;
 
 import io.pontoon.common.codec.ByteWriter;
+import io.pontoon.common.command.option.ClusterSettings;
 import io.pontoon.common.protocol.archive.Cut;
 import io.pontoon.common.protocol.archive.EntryFragment;
 import io.pontoon.common.protocol.archive.LogMark;
@@ -27,6 +28,9 @@ final class LogBuffer {
   /** Keeps a header far below the limit of a message. */
   private static final int MARKS_MAX = 30_000;
 
+  /** Bounds the copies of the options in a header, for the same reason. */
+  private static final int OPTION_CHANGES_MAX = 16;
+
   /** A cut that is later than this beyond two intervals ends a pause. */
   private static final long PAUSE_MILLIS = 1_000;
 
@@ -38,6 +42,8 @@ final class LogBuffer {
   private final SortedMap<Integer, Position> positions = new TreeMap<>();
   private final List<Cut> cuts = new ArrayList<>();
   private final List<Pause> pauses = new ArrayList<>();
+  private final List<LogHeader.Options> optionChanges = new ArrayList<>();
+  private ClusterSettings options = ClusterSettings.DEFAULTS;
   private final ArrayDeque<Finished> finished = new ArrayDeque<>();
   private final ByteWriter fragments = new ByteWriter(1 << 10);
   private FlushIndex flushes = new FlushIndex(List.of(), 0);
@@ -65,6 +71,7 @@ final class LogBuffer {
       cutTime = head.name().time();
       point = head.header().lastPoint(cutTime);
       isResumed = true;
+      head.header().options().reversed().stream().limit(1).forEach(optionChanges::add);
       loggedBytes = head.header().loggedBytes();
       head.header().positions().forEach(position -> positions.put(position.group(), position));
       flushes = new FlushIndex(head.header().pending(), cutTime);
@@ -78,6 +85,7 @@ final class LogBuffer {
 
   void beginRange(Cut cut) {
     range++;
+    optionChanges.clear();
     cut.marks()
         .forEach(mark -> positions.put(mark.group(), new Position(mark.group(), mark.index(), 0)));
     flushes = new FlushIndex(List.of(), cut.time());
@@ -153,8 +161,18 @@ final class LogBuffer {
     flushes.scan(entry);
   }
 
+  /** Sets the options of the cuts that follow; returns whether they have changed. */
+  boolean useOptions(ClusterSettings next) {
+    boolean changed = !next.equals(options);
+    options = next;
+    return changed;
+  }
+
   /** Adds a cut whose entries have all been added. */
   void add(Cut cut) {
+    if (optionChanges.isEmpty() || !optionChanges.getLast().settings().equals(options)) {
+      optionChanges.add(new LogHeader.Options(cut.time(), options));
+    }
     cuts.add(cut);
     cutMarks += cut.marks().size() + 1;
     if (cut.consistent()) {
@@ -162,7 +180,7 @@ final class LogBuffer {
       positions.keySet().retainAll(cut.indexes().keySet());
       flushes.onCut(cut);
     }
-    if (cutMarks + flushes.marks() > MARKS_MAX) {
+    if (cutMarks + flushes.marks() > MARKS_MAX || optionChanges.size() == OPTION_CHANGES_MAX) {
       finish();
     }
   }
@@ -183,7 +201,8 @@ final class LogBuffer {
             flushes.take(),
             flushes.pending(),
             true,
-            List.copyOf(pauses));
+            List.copyOf(pauses),
+            List.copyOf(optionChanges));
     byte[] content = Timeline.content(state.facts.clusterVersion(), header, fragments);
     previous =
         new LogName(
@@ -196,6 +215,7 @@ final class LogBuffer {
     finished.add(new Finished(new RunState.Head(previous, previousHash, header), content));
     cuts.clear();
     pauses.clear();
+    optionChanges.subList(0, Math.max(0, optionChanges.size() - 1)).clear();
     cutMarks = 0;
     fragments.clear();
   }

@@ -37,7 +37,7 @@ final class LogWriter implements Task {
   /** The groups whose last archived entry must be compared with the cluster's. */
   private final Set<Integer> unverified = new TreeSet<>();
 
-  private @Nullable Cut current;
+  private RunState.@Nullable Taken current;
 
   /** The last cut of an idle period that was stored; null after a change. */
   private @Nullable Cut idleCut;
@@ -70,19 +70,23 @@ final class LogWriter implements Task {
   @Override
   public long step() throws IOException {
     store();
-    Cut cut = current != null ? current : state.cuts.poll();
-    if (cut == null) {
+    RunState.Taken taken = current != null ? current : state.cuts.poll();
+    if (taken == null) {
       return POLL_MILLIS;
     }
     RunState.Head head = state.head;
     if (head != null && head.name().sequence() <= state.lostUpTo) {
       keepNextCut();
     }
-    current = cut;
+    current = taken;
+    if (buffer.useOptions(taken.options())) {
+      skipped = null;
+      keepNextCut();
+    }
     if (state.disturbed.getAndSet(false)) {
       unverified.addAll(buffer.groups());
     }
-    if (follow(cut)) {
+    if (follow(taken.cut())) {
       current = null;
       if (state.cuts.isEmpty() && !buffer.isEmpty()) {
         finishObject();

@@ -1,6 +1,7 @@
 package io.pontoon.ops.archive.run;
 
 import io.pontoon.common.codec.MessageCodec;
+import io.pontoon.common.command.option.ClusterSettings;
 import io.pontoon.common.protocol.archive.ArchiveReport;
 import io.pontoon.common.protocol.archive.Cut;
 import io.pontoon.common.protocol.archive.LogMark;
@@ -37,6 +38,9 @@ final class RunState {
   /** What the latest cut has told about the cluster. */
   record Facts(int clusterVersion, ReplaySettings settings) {}
 
+  /** A cut, and the options that the router knew then. */
+  record Taken(Cut cut, ClusterSettings options) {}
+
   final Timeline timeline;
   final String run;
   final byte[] map;
@@ -46,7 +50,7 @@ final class RunState {
   final MarkerWriter marker;
 
   /** The cuts that wait for the log writer. */
-  final BlockingQueue<Cut> cuts;
+  final BlockingQueue<Taken> cuts;
 
   /** Whether the cluster may have been replaced since the log writer last compared it. */
   final AtomicBoolean disturbed = new AtomicBoolean(true);

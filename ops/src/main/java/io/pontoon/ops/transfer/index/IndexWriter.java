@@ -5,6 +5,7 @@ import io.pontoon.common.resp.RespWriter;
 import io.pontoon.common.search.DefinitionInfo;
 import io.pontoon.common.search.IndexDefinition;
 import io.pontoon.common.search.SearchException;
+import io.pontoon.common.search.SearchSetting;
 import io.pontoon.common.search.catalog.IndexEntry;
 import io.pontoon.common.search.catalog.SearchCatalog;
 import io.pontoon.ops.client.Reply;
@@ -49,16 +50,36 @@ public final class IndexWriter {
       create(words, index.aliases().stream().map(index::qualified).toList(), true);
     }
     catalog.lists().forEach(list -> addWords(WordListCommands.of(list)));
-    catalog
-        .settings()
-        .forEach(
-            (name, value) -> {
-              Reply reply = call("FT.CONFIG", List.of("SET", name, value));
-              if (reply.isError()) {
-                report.note(
-                    "FT.CONFIG SET " + name + " " + value + " was refused: " + reply.utf8());
-              }
-            });
+    catalog.settings().forEach(this::restoreOption);
+  }
+
+  private void restoreOption(String name, String value) {
+    Optional<String> own = replaces ? Optional.empty() : chosenValue(name);
+    if (own.isPresent() && !own.get().equals(value)) {
+      report.note(
+          "option not set: FT.CONFIG %s %s, because the cluster has set it to %s itself"
+              .formatted(name, value, own.get()));
+      return;
+    }
+    Reply reply = call("FT.CONFIG", List.of("SET", name, value));
+    report.note(
+        reply.isError()
+            ? "FT.CONFIG SET " + name + " " + value + " was refused: " + reply.utf8()
+            : "option set: FT.CONFIG " + name + " " + value);
+  }
+
+  /** The cluster's value of a search option, unless that is the default. */
+  private Optional<String> chosenValue(String name) {
+    List<Reply> found = call("FT.CONFIG", List.of("GET", name)).parts();
+    if (found == null || found.isEmpty()) {
+      return Optional.empty();
+    }
+    String current = found.getFirst().parts().getLast().utf8();
+    boolean isRedis8 = !call("INFO", List.of("server")).utf8().contains("redis_version:7.");
+    return Stream.of(SearchSetting.values())
+        .filter(each -> each.name().equals(name) && !each.initial(isRedis8).equals(current))
+        .map(_ -> current)
+        .findFirst();
   }
 
   /** Takes the value of {@link SpellingDictionaries#ABOUT}. */

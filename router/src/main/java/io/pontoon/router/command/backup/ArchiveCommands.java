@@ -2,6 +2,7 @@ package io.pontoon.router.command.backup;
 
 import io.pontoon.common.acl.Users;
 import io.pontoon.common.codec.MessageCodec;
+import io.pontoon.common.command.option.BackupOptions;
 import io.pontoon.common.command.option.ClusterSettings;
 import io.pontoon.common.env.Clock;
 import io.pontoon.common.env.Randomness;
@@ -157,11 +158,12 @@ public final class ArchiveCommands {
               reply(
                   sink,
                   to -> {
-                    to.array(4);
+                    to.array(5);
                     to.bulk(MessageCodec.encode(result.cut()));
                     to.bulk(MessageCodec.encode(result.settings()));
                     to.bulk(result.failure());
                     to.integer(map().version());
+                    to.bulk(MessageCodec.encode(BackupOptions.carried(map().settings())));
                   });
             })
         .begin();

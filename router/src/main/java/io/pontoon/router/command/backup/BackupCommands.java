@@ -3,6 +3,7 @@ package io.pontoon.router.command.backup;
 import io.pontoon.common.codec.MessageCodec;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
+import io.pontoon.common.command.option.BackupOptions;
 import io.pontoon.common.protocol.BackupPart;
 import io.pontoon.common.protocol.BackupReply;
 import io.pontoon.common.protocol.BackupRequest.Kind;
@@ -96,13 +97,15 @@ public final class BackupCommands {
     sink.onReply(reply.array(), 0, reply.length());
   }
 
-  /** Its reply: the backup's name, the cluster's, how long clients waited, the parts. */
+  /**
+   * Its reply: the backup's name, the cluster's, how long clients waited, the parts, the options.
+   */
   private record Begun(ClusterMap map, BackupMeters meters, ReplySink sink)
       implements BackupCut.Receiver {
     @Override
     public void taken(BackupCut.Cut taken) {
       RespWriter to = new RespWriter(4096);
-      to.array(4);
+      to.array(5);
       to.bulk(String.format("%016x%016x", taken.loop(), taken.number()));
       to.bulk(map.cluster());
       to.integer(taken.heldNanos() / 1_000);
@@ -110,6 +113,7 @@ public final class BackupCommands {
       for (BackupPart part : taken.parts()) {
         to.bulk(MessageCodec.encode(part));
       }
+      to.bulk(MessageCodec.encode(BackupOptions.carried(map.settings())));
       reply(to, sink);
     }
 

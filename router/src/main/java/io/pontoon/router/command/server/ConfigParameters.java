@@ -2,6 +2,7 @@ package io.pontoon.router.command.server;
 
 import io.pontoon.common.acl.User;
 import io.pontoon.common.command.Glob;
+import io.pontoon.common.command.option.ClusterSettings;
 import io.pontoon.common.command.option.ConfigOption;
 import io.pontoon.common.config.AuthConfig;
 import io.pontoon.common.config.LogConfig;
@@ -18,6 +19,7 @@ import io.pontoon.router.read.Consistency;
 import io.pontoon.router.request.ClientContext;
 import io.pontoon.router.status.RouterFacts;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
@@ -103,6 +105,26 @@ final class ConfigParameters {
   private boolean hasPassword() {
     return facts.access().users().current().find(User.DEFAULT) instanceof Account account
         && !account.user().passwords().isEmpty();
+  }
+
+  /**
+   * The cluster-wide options that the operator has chosen, with CONFIG SET or with a setting of the
+   * processes. A restore leaves them alone.
+   */
+  List<String> chosen() {
+    ClusterSettings settings = facts.settings().get();
+    return ConfigOption.all().values().stream()
+        .distinct()
+        .filter(option -> option.scope().isOfCluster())
+        .filter(
+            option ->
+                settings.find(option.name()).isPresent()
+                    ? !settings.isFoundingDefault(option.name())
+                    : option.name().equals("auto-shards") // The founders had a fixed number.
+                        || !ownValue(option).toString().equals(option.defaultValue()))
+        .map(ConfigOption::name)
+        .sorted()
+        .toList();
   }
 
   void get(Args args, RespWriter to) {

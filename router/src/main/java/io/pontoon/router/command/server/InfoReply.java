@@ -148,6 +148,11 @@ final class InfoReply {
     section(text, sections, "node", to -> lines(to, new StatsReply(facts).node(cluster)));
     section(text, sections, "storage", to -> lines(to, new StatsReply(facts).storage(cluster)));
     section(text, sections, "migration", to -> lines(to, fields.apply("migration")));
+    section(
+        text,
+        sections,
+        "options",
+        to -> line(to, "chosen", String.join(",", new ConfigParameters(facts).chosen())));
     boolean showsArchive = sections.containsAll(DEFAULT) && ArchiveView.isEnabled(cluster);
     section(
         text,

@@ -1,0 +1,42 @@
+package io.pontoon.ops.backup;
+
+import io.pontoon.common.search.IndexDefinition;
+import io.pontoon.common.search.SearchException;
+import io.pontoon.common.search.catalog.SearchCatalog;
+import java.time.Instant;
+import java.util.Base64;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+
+/** Dumps before release 0.7.0 name neither their release nor their options. */
+@NullMarked
+final class OldDumps {
+  private static final Instant RELEASE_0_6_0 = Instant.parse("2027-01-02T00:00:00Z");
+
+  private OldDumps() {}
+
+  /**
+   * Whether such a dump shows that its cluster announced Redis 7.4.0: it is older than release
+   * 0.6.0, or it has indexes on JSON and all of them were created under that version.
+   *
+   * @param catalog the value of its search catalog's field; empty if it has none
+   */
+  static boolean announcedRedis7(long time, String catalog) {
+    if (time > 0 && time < RELEASE_0_6_0.toEpochMilli()) {
+      return true;
+    } else if (catalog.isEmpty()) {
+      return false;
+    }
+    try {
+      List<IndexDefinition> onJson =
+          SearchCatalog.decode(Base64.getDecoder().decode(catalog)).indexes().stream()
+              .map(index -> IndexDefinition.parse(index.words()))
+              .filter(IndexDefinition::json)
+              .toList();
+      return !onJson.isEmpty()
+          && onJson.stream().noneMatch(each -> each.has(IndexDefinition.Option._STRICT_ARRAYS));
+    } catch (IllegalArgumentException | SearchException damaged) {
+      return false; // The restore reports it when it creates the indexes.
+    }
+  }
+}

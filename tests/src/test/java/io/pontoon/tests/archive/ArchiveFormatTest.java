@@ -17,6 +17,8 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A failure here means that an existing archive cannot be restored. Never rewrite the records. */
 final class ArchiveFormatTest {
@@ -27,8 +29,8 @@ final class ArchiveFormatTest {
     assertEquals("rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(file)));
   }
 
-  private static Catalog firstFormat() throws Exception {
-    Path root = Path.of(ArchiveFormatTest.class.getResource("/archives/0.5.0").toURI());
+  private static Catalog archiveOf(String release) throws Exception {
+    Path root = Path.of(ArchiveFormatTest.class.getResource("/archives/" + release).toURI());
     return Catalog.read(
         Timeline.only(Timeline.named(new DirectoryStore(root), SteppedArchive.sealer('a'), null)));
   }
@@ -37,13 +39,14 @@ final class ArchiveFormatTest {
   void anArchiveOfTheFirstFormatAnnouncesTheVersionOfItsRelease(@TempDir Path directory)
       throws Exception {
     Path file = directory.resolve("point.rdb");
-    SteppedArchive.save(SteppedArchive.restore(firstFormat()).at(Restore.LATEST, false), file);
+    SteppedArchive.save(SteppedArchive.restore(archiveOf("0.5.0")).at(Restore.LATEST, false), file);
     assertEquals(Map.of("redis-version", "7.4.0"), BackupSummary.read(file).options());
   }
 
-  @Test
-  void anArchiveOfTheFirstFormatIsRestored() throws Exception {
-    Catalog catalog = firstFormat();
+  @ParameterizedTest
+  @ValueSource(strings = {"0.5.0", "0.6.0"})
+  void anEncryptedArchiveOfEachReleaseIsRestored(String release) throws Exception {
+    Catalog catalog = archiveOf(release);
     List<Flush> flushes = new ArrayList<>();
     catalog.flushes(catalog.ranges().getLast(), flushes::add, _ -> {});
 

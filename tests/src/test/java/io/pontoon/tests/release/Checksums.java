@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * Replays a stopped node's data directory and takes each group's state checksum after its snapshot
@@ -26,8 +27,13 @@ import java.util.List;
 final class Checksums {
   private Checksums() {}
 
-  @SuppressWarnings("EnumOrdinal") // the log stores the ordinal of an entry kind
   static List<String> replay(Path directory) throws IOException {
+    return replay(directory, _ -> {});
+  }
+
+  /** Also shows each group's state machine to {@code atEnd}, after its last entry. */
+  @SuppressWarnings("EnumOrdinal") // the log stores the ordinal of an entry kind
+  static List<String> replay(Path directory, Consumer<StateMachine> atEnd) throws IOException {
     try (Disk disk = Disk.readOnly(directory)) {
       NodeFiles files = new NodeFiles(disk);
       long cluster = files.identity().clusterId();
@@ -54,6 +60,7 @@ final class Checksums {
               lines.add(group + " entry " + entry.index() + " " + checksum(machine));
             }
           }
+          atEnd.accept(machine);
         } finally {
           machine.close();
         }

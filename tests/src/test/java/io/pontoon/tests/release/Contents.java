@@ -1,6 +1,7 @@
 package io.pontoon.tests.release;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.pontoon.ops.client.Reply;
 import io.pontoon.ops.client.RespConnection;
@@ -14,6 +15,9 @@ import java.util.zip.CRC32;
 
 /** What a client reads from a cluster that {@link FixtureWorkload} has filled, as lines of text. */
 final class Contents {
+  /** Two Chinese words without a space, as UTF-8: "folding" and "bicycle". */
+  static final String CHINESE_TEXT = utf8("折叠自行车");
+
   private static final int VALUE_CHARS_MAX = 160;
 
   private static final List<String> OPTIONS =
@@ -51,6 +55,9 @@ final class Contents {
     }
     call("SELECT", "0");
     indexes().forEach(index -> lines.add("index " + index + " " + search(index)));
+    indexes().stream()
+        .filter(index -> index.endsWith("-features"))
+        .forEach(index -> lines.add("features " + index + " " + searchFeatures(index)));
     sorted(call("ACL", "LIST")).forEach(lines::add);
     for (Reply library : call("FUNCTION", "LIST", "WITHCODE").parts()) {
       lines.add("library " + text(library));
@@ -94,6 +101,24 @@ final class Contents {
                 "2"));
   }
 
+  /** The dictionary has the name of the index. */
+  private List<String> searchFeatures(String index) {
+    String shape =
+        "FT.SEARCH;" + index + ";@area:[CONTAINS $p];PARAMS;2;p;POINT(1.2 1.2);DIALECT;2;NOCONTENT";
+    return Stream.of(
+            call(shape.split(";", -1)),
+            call("FT.SEARCH", index, utf8("自行车"), "NOCONTENT", "SORTBY", "price"),
+            call("FT.SEARCH", index, "crease", "NOCONTENT", "SORTBY", "price"),
+            call("FT.SYNDUMP", index),
+            call("FT.DICTDUMP", index))
+        .map(Contents::text)
+        .toList();
+  }
+
+  private static String utf8(String text) {
+    return new String(text.getBytes(UTF_8), ISO_8859_1);
+  }
+
   private String describe(String key) {
     String type = call("TYPE", key).text();
     String value =
@@ -109,6 +134,8 @@ final class Contents {
               text(call("DUMP", key));
           case "TSDB-TYPE" -> series(key);
           case "vectorset" -> vectorSet(key);
+          case "trietype0" ->
+              text(call("FT.SUGGET", key, "fo", "MAX", "999", "WITHSCORES", "WITHPAYLOADS"));
           default -> throw new IllegalStateException(key + " has the unknown type " + type);
         };
     String encoding = call("OBJECT", "ENCODING", key).text();

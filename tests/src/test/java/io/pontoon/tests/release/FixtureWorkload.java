@@ -21,6 +21,7 @@ final class FixtureWorkload implements AutoCloseable {
 
   private static final long HOUR_MILLIS = 3_600_000;
   private static final int LARGE = 150;
+  private static final int PAGED = 1_500;
 
   /** A command with a value of this length enters the log in pieces. */
   private static final int PIECED_BYTES = 17 << 20;
@@ -75,7 +76,10 @@ final class FixtureWorkload implements AutoCloseable {
     timeSeries(p);
     sketches(p);
     arraysAndVectorSets(p);
+    smallValues(p);
+    pagedValues(p);
     indexes(p);
+    searchFeatures(p);
     startWaits(p);
   }
 
@@ -300,6 +304,62 @@ final class FixtureWorkload implements AutoCloseable {
     run("VADD %s:vectors:bits VALUES 3 1 -2 4 e BIN", p);
     String dump = "redis.call('SET', KEYS[2], redis.call('DUMP', KEYS[1]))";
     call("EVAL", dump, "2", p + ":vectors:q8", "{" + p + ":vectors:q8}:dump");
+  }
+
+  /** Small values of the types that the other methods only make large. */
+  private void smallValues(String p) {
+    run("BF.RESERVE %s:small:bloom 0.1 4", p);
+    run("BF.ADD %s:small:bloom a", p);
+    run("CF.INSERT %s:small:cuckoo CAPACITY 4 ITEMS a", p);
+    run("CMS.INITBYDIM %s:small:cms 4 2", p);
+    run("CMS.INCRBY %s:small:cms a 3", p);
+    run("TOPK.RESERVE %s:small:topk 2 4 2 1", p);
+    run("TOPK.ADD %s:small:topk a b a", p);
+    run("TDIGEST.CREATE %s:small:digest COMPRESSION 2", p);
+    run("TDIGEST.ADD %s:small:digest 1 2.5", p);
+    run("FT.SUGADD %s:small:suggestions Folding 3 PAYLOAD bike", p);
+    run("FT.SUGADD %s:small:suggestions Foldable 1", p);
+  }
+
+  /** Values of several pages, from which something is removed again where the type allows it. */
+  private void pagedValues(String p) {
+    many("HSET", p + ":paged:hash", PAGED, i -> "f" + i + " v" + i);
+    many("SADD", p + ":paged:set", PAGED, i -> "m" + i);
+    many("ZADD", p + ":paged:zset", PAGED, i -> i + " m" + i);
+    many("BF.INSERT", p + ":paged:bloom CAPACITY 9000 ITEMS", LARGE, i -> "e" + i);
+    many("CF.INSERT", p + ":paged:cuckoo CAPACITY 9000 ITEMS", LARGE, i -> "e" + i);
+    run("CMS.INITBYDIM %s:paged:cms 900 3", p);
+    many("CMS.INCRBY", p + ":paged:cms", LARGE, i -> "e" + i + " 2");
+    run("TOPK.RESERVE %s:paged:topk 90 400 2 1", p);
+    many("TOPK.INCRBY", p + ":paged:topk", LARGE, i -> "e" + i + " " + (1 + i));
+    run("TDIGEST.CREATE %s:paged:digest", p);
+    many("TDIGEST.ADD", p + ":paged:digest", PAGED, i -> i + ".5");
+    run("MULTI");
+    for (int i = 0; i < 2 * LARGE; i++) {
+      run("FT.SUGADD %s:paged:suggestions Folding-%s %s PAYLOAD bike:%s", p, i, 1 + i % 7, i);
+      run("XADD %s:paged:stream %s-1 n %s", p, i + 1, "x".repeat(40));
+    }
+    run("EXEC");
+    run("XTRIM %s:paged:stream MINID 9", p);
+    run("FT.SUGDEL %s:paged:suggestions Folding-7", p);
+  }
+
+  /** Shapes, Chinese, SVS-VAMANA, a temporary index, synonyms and a dictionary. */
+  private void searchFeatures(String p) {
+    run(
+        "FT.CREATE %s-features PREFIX 1 %s:zone: LANGUAGE chinese TEMPORARY 2000000000 SCHEMA title"
+            + " TEXT price NUMERIC area GEOSHAPE FLAT shape VECTOR SVS-VAMANA 6 TYPE FLOAT32 DIM 2"
+            + " DISTANCE_METRIC L2",
+        p, p);
+    for (int i = 0; i < 4; i++) {
+      String key = p + ":zone:" + i;
+      String title = i % 2 == 0 ? "fold" : Contents.CHINESE_TEXT;
+      run("HSET %s title %s price %s shape AAAAAA%sA", key, title, i * 10, i);
+      call("HSET", key, "area", "POLYGON((0 0, 0 %s, %s 0, 0 0))".formatted(i + 1, i + 1));
+    }
+    run("FT.SYNUPDATE %s-features bends fold crease", p);
+    run("FT.DICTADD %s-features brompton moulton dahon", p);
+    run("FT.DICTDEL %s-features dahon", p);
   }
 
   /** Indexes with every type of field, one that is altered and aliased, and one that is dropped. */

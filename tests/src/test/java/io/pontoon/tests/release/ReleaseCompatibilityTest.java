@@ -18,7 +18,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.function.ThrowingConsumer;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,10 +30,7 @@ final class ReleaseCompatibilityTest {
   @TempDir private Path data;
 
   static List<ReleaseRecord> releases() throws Exception {
-    Path root = Path.of(ReleaseCompatibilityTest.class.getResource("/releases").toURI());
-    try (Stream<Path> directories = Files.list(root)) {
-      return directories.sorted().map(ReleaseRecord::new).toList();
-    }
+    return ReleaseRecord.all();
   }
 
   static List<ReleaseRecord> archives() throws Exception {

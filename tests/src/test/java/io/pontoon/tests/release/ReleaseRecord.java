@@ -1,16 +1,38 @@
 package io.pontoon.tests.release;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.URI;
+import java.net.URISyntaxException;
 import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
 /** The files that are stored for one release. */
 record ReleaseRecord(Path directory) {
+  static List<ReleaseRecord> all() throws IOException, URISyntaxException {
+    Path root = Path.of(ReleaseRecord.class.getResource("/releases").toURI());
+    try (Stream<Path> directories = Files.list(root)) {
+      return directories.sorted().map(ReleaseRecord::new).toList();
+    }
+  }
+
+  /** The names of the commands that clients could send, as the command table has them. */
+  List<String> rows() {
+    try (Stream<String> names = Files.lines(surface())) {
+      return names
+          .filter(name -> name.startsWith("command "))
+          .map(name -> name.split(" ", -1)[1])
+          .toList();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
   Path surface() {
     return directory.resolve("surface.txt");
   }

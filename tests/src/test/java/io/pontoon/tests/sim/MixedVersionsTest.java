@@ -26,7 +26,13 @@ import org.junit.jupiter.params.provider.ValueSource;
  * left who would not understand the others.
  */
 @ParameterizedClass
-@ValueSource(ints = {ClusterVersion.FLOOR, ClusterVersion.FLOOR + 1, ClusterVersion.CURRENT - 1})
+@ValueSource(
+    ints = {
+      ClusterVersion.FLOOR,
+      ClusterVersion.FLOOR + 1,
+      ClusterVersion.REDIS_8 - 1,
+      ClusterVersion.CURRENT - 1
+    })
 @Tag("integration")
 final class MixedVersionsTest {
   private static final long SECOND = 1_000_000_000;

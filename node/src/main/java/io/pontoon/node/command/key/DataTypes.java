@@ -71,8 +71,12 @@ public final class DataTypes {
     return modules().stream().filter(type -> type.module() == module).findFirst().orElseThrow();
   }
 
+  public static List<DataType> all() {
+    return Stream.<DataType>concat(ALL.values().stream(), SketchType.ALL.stream()).toList();
+  }
+
   public static List<ModuleDataType> modules() {
-    return Stream.concat(ALL.values().stream(), SketchType.ALL.stream())
+    return all().stream()
         .filter(ModuleDataType.class::isInstance)
         .map(ModuleDataType.class::cast)
         .toList();

@@ -31,10 +31,10 @@ public final class FieldExpiry {
   private static final int KEY_EXPIRY = 8;
 
   private static final int PAGED_EXPIRY = KEY_EXPIRY + 8;
-  private static final int TIMES = Hashes.PAGED_HEAD + KEY_EXPIRY;
+  static final int TIMES = Hashes.PAGED_HEAD + KEY_EXPIRY;
 
   /** In the root of the times: how many there are. */
-  private static final int COUNT = Pages.ID + 8;
+  static final int COUNT = Pages.ID + 8;
 
   private static final byte[] NONE = {};
 

@@ -35,16 +35,16 @@ public final class Hashes {
   static final int HASHTABLE = 1;
   private static final int PAGED = Pages.PAGED;
 
-  private static final int FIELDS = 1;
+  static final int FIELDS = 1;
   static final int HEAD = 3;
 
   private static final byte[] EMPTY = new byte[HEAD];
 
   private static final int ID = Pages.ID;
-  private static final int PAGED_FIELDS = 9;
-  private static final int PAGES = 17;
-  private static final int LOAD = 21;
-  private static final int SEED = 29;
+  static final int PAGED_FIELDS = 9;
+  static final int PAGES = 17;
+  static final int LOAD = 21;
+  static final int SEED = 29;
   static final int PAGED_HEAD = 37;
 
   /** A hashtable longer than this goes to pages, and comes back when it is half as long. */
@@ -280,7 +280,7 @@ public final class Hashes {
   }
 
   /** The page of a field's hash among so many. */
-  private static int pageOf(long hash, int pages) {
+  static int pageOf(long hash, int pages) {
     int half = Integer.highestOneBit(pages);
     int page = (int) hash & 2 * half - 1;
     return page < pages ? page : page & half - 1;
@@ -438,7 +438,7 @@ public final class Hashes {
   }
 
   /** What a field counts for its page: one that is longer than a page would not be split. */
-  private static long load(long bytes) {
+  static long load(long bytes) {
     return Math.min(bytes, PAGE_BYTES);
   }
 

@@ -29,20 +29,20 @@ public final class Lists {
   /** The counted work of comparing an element in its page with an argument. */
   public static final int STEPS_OF_COMPARISON = 2;
 
-  private static final int IN_CELL = 0;
+  static final int IN_CELL = 0;
   private static final int PAGED = Pages.PAGED;
 
-  private static final int ELEMENTS = 1;
-  private static final int HEAD = 5;
+  static final int ELEMENTS = 1;
+  static final int HEAD = 5;
   private static final byte[] EMPTY = new byte[HEAD];
 
   private static final int ID = Pages.ID;
-  private static final int PAGED_ELEMENTS = 9;
-  private static final int PAGES = 17;
+  static final int PAGED_ELEMENTS = 9;
+  static final int PAGES = 17;
   private static final int BOUND = 21;
   private static final int NEXT = 25;
-  private static final int HEIGHT = 29;
-  private static final int ROOT = 30;
+  static final int HEIGHT = 29;
+  static final int ROOT = 30;
 
   private static final int ENTRY = 4 + 8;
 
@@ -50,7 +50,7 @@ public final class Lists {
   private static final int FAN_OUT = 64;
 
   /** Enough for more elements than memory holds. */
-  private static final int HEIGHT_MAX = 12;
+  static final int HEIGHT_MAX = 12;
 
   /** A list longer than this goes to pages, and comes back when it is half as long. */
   private static final int CELL_BYTES = 1024;

@@ -23,10 +23,10 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public final class OrderedRecords {
-  private static final int SIZE = Pages.HEAD;
-  private static final int LAST = SIZE + Long.BYTES;
+  static final int SIZE = Pages.HEAD;
+  static final int LAST = SIZE + Long.BYTES;
   private static final int TAG = LAST + Long.BYTES;
-  private static final int HEAD = TAG + Long.BYTES;
+  static final int HEAD = TAG + Long.BYTES;
   private static final int CELL_BYTES_MAX = 1024;
   private static final byte[] EMPTY = new byte[HEAD];
 

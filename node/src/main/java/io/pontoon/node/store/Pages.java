@@ -118,6 +118,12 @@ public final class Pages {
     return entry;
   }
 
+  /** As {@link #find}, but it counts as no work and leaves no trace. */
+  long peek(int slot, long id, int page) {
+    name(slot, id, page);
+    return index.find(part(slot), index.hash(name, 0, NAME), name, 0, NAME);
+  }
+
   /** Lets the current command change a page in place; returns its entry, which may be a new one. */
   public long writable(long page) {
     return writer.writable(page);
@@ -356,6 +362,20 @@ public final class Pages {
     detached.remove(new Value(slot(name, offset), id(name, offset)));
   }
 
+  /** The pages below this number remain to be freed for an entry that marks them. */
+  int detachedBound(long mark) {
+    return Integer.reverseBytes(NativeMemory.getInt(Cell.valueAt(arena.address(mark))));
+  }
+
+  /** Whether {@link #free} knows of the mark with this name. */
+  boolean isQueued(byte[] mark) {
+    return detached.contains(new Value(slot(mark, 0), id(mark, 0)));
+  }
+
+  int queued() {
+    return detached.size();
+  }
+
   /** Whether {@link #free} would find anything. */
   boolean hasDetached(IntPredicate slots, LongPredicate spared) {
     return next(slots, spared) != null;
@@ -367,7 +387,7 @@ public final class Pages {
     Value value = next(slots, spared);
     for (; value != null && left > 0; value = next(slots, spared)) {
       long entry = find(value.slot, value.id, DETACHED);
-      int pages = Integer.reverseBytes(NativeMemory.getInt(Cell.valueAt(arena.address(entry))));
+      int pages = detachedBound(entry);
       for (; pages > 0 && left > 0; left--) {
         long page = find(value.slot, value.id, --pages);
         if (page != Keyspace.ABSENT) {

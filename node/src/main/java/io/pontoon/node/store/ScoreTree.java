@@ -27,11 +27,11 @@ import java.util.function.BooleanSupplier;
  */
 final class ScoreTree {
   // From where the tree's part of the value begins.
-  private static final int PAGES = 0;
-  private static final int BOUND = PAGES + 4;
+  static final int PAGES = 0;
+  static final int BOUND = PAGES + 4;
   private static final int NEXT = BOUND + 4;
-  private static final int HEIGHT = NEXT + 4;
-  private static final int ROOT = HEIGHT + 1;
+  static final int HEIGHT = NEXT + 4;
+  static final int ROOT = HEIGHT + 1;
 
   private static final int ELEMENTS = 4;
   private static final int KEY = ELEMENTS + 8;
@@ -46,7 +46,7 @@ final class ScoreTree {
   private static final int MEMBER_OVERHEAD = Scores.BYTES_MAX + 5;
 
   /** Enough for more members than memory holds. */
-  private static final int HEIGHT_MAX = 24;
+  static final int HEIGHT_MAX = 24;
 
   private final Keyspace keyspace;
   private final ScoredMembers members;

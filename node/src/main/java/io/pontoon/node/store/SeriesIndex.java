@@ -28,7 +28,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class SeriesIndex implements TypeIndex {
   public static final int LINKS_LENGTH = Pages.HEAD;
-  private static final int LABEL_COUNT = LINKS_LENGTH + Integer.BYTES;
+  public static final int LABEL_COUNT = LINKS_LENGTH + Integer.BYTES;
   public static final int LABELS_LENGTH = LABEL_COUNT + Integer.BYTES;
   public static final int LABELS = LABELS_LENGTH + Integer.BYTES;
 
@@ -90,8 +90,7 @@ public final class SeriesIndex implements TypeIndex {
       return;
     }
     byte[] key = key(cell);
-    byte[] content = new byte[end - LINKS_LENGTH];
-    NativeMemory.copyOut(Cell.valueAt(cell) + LINKS_LENGTH, content, 0, content.length);
+    byte[] content = content(cell);
     int id = keys.find(key);
     if (id == Dictionary.ABSENT || !Arrays.equals(content, memory.load(indexed.get(id)))) {
       remove(cell);
@@ -99,6 +98,22 @@ public final class SeriesIndex implements TypeIndex {
         add(key, content);
       }
     }
+  }
+
+  private static byte[] content(long cell) {
+    int end = LABELS + NativeMemory.getInt(Cell.valueAt(cell) + LABELS_LENGTH);
+    byte[] content = new byte[end - LINKS_LENGTH];
+    NativeMemory.copyOut(Cell.valueAt(cell) + LINKS_LENGTH, content, 0, content.length);
+    return content;
+  }
+
+  @Override
+  public boolean describes(long cell) {
+    byte[] content = content(cell);
+    int id = keys.find(key(cell));
+    return id == Dictionary.ABSENT
+        ? content.length == LABELS - LINKS_LENGTH && !isOfLinked(content)
+        : Arrays.equals(content, memory.load(indexed.get(id)));
   }
 
   private void add(byte[] key, byte[] content) {

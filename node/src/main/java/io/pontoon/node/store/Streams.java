@@ -34,20 +34,20 @@ public final class Streams {
   /** The counted work of decoding an entry in its page. */
   private static final int STEPS_OF_ENTRY = 10;
 
-  private static final int IN_CELL = 0;
+  static final int IN_CELL = 0;
   private static final int PAGED = Pages.PAGED;
 
   private static final int ID = Pages.ID;
-  private static final int LENGTH = 9;
-  private static final int LAST_ID = 17;
+  static final int LENGTH = 9;
+  static final int LAST_ID = 17;
   private static final int DELETED_ID = 33;
   private static final int ADDED = 49;
-  private static final int NEXT_GROUP = 57;
-  private static final int ENTRY_BYTES = 61;
-  private static final int LAST_PAGE = ENTRY_BYTES;
-  private static final int HEAD = 65;
+  static final int NEXT_GROUP = 57;
+  static final int ENTRY_BYTES = 61;
+  static final int LAST_PAGE = ENTRY_BYTES;
+  static final int HEAD = 65;
 
-  private static final int PAGES = HEAD;
+  static final int PAGES = HEAD;
   private static final int BOUND = 69;
   private static final int NEXT = 73;
   static final int PAGED_HEAD = 77;

@@ -25,6 +25,9 @@ public interface TypeIndex {
     return false;
   }
 
+  /** Whether the index agrees with a key's value, for the structural check. */
+  boolean describes(long cell);
+
   /** The bytes derived from one key, in constant time and the same on all replicas. */
   long estimatedBytes(long cell);
 

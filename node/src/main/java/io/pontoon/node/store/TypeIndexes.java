@@ -101,6 +101,11 @@ public final class TypeIndexes {
     return false;
   }
 
+  boolean describes(long cell) {
+    TypeIndex index = ofCell(cell);
+    return index == null ? !isIndexed(Cell.type(cell)) : index.describes(cell);
+  }
+
   long estimatedBytes(long cell) {
     TypeIndex index = ofCell(cell);
     return index == null ? 0 : index.estimatedBytes(cell);

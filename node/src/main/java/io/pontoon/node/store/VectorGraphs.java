@@ -96,6 +96,12 @@ public final class VectorGraphs implements TypeIndex {
   @Override
   public void remove(long cell) {}
 
+  /** Graphs follow their sets with a delay, and the keeper compares their digests. */
+  @Override
+  public boolean describes(long cell) {
+    return true;
+  }
+
   /** The keeper counts the graphs as search indexes. */
   @Override
   public long bytes() {

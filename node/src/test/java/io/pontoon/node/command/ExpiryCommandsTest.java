@@ -5,10 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.charset.StandardCharsets;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 class ExpiryCommandsTest {
-  private final Store store = new Store();
+  @AutoClose private final Store store = new Store();
 
   @Test
   void aKeyIsGoneOnceItsTimeIsOver() {

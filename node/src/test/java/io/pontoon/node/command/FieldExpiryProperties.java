@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pontoon.common.codec.ByteWriter;
 import io.pontoon.node.store.Keyspace;
+import io.pontoon.node.store.KeyspaceChecks;
 import io.pontoon.node.store.SnapshotCursor;
 import io.pontoon.node.store.index.Digest;
 import java.util.ArrayList;
@@ -15,6 +16,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.lifecycle.AfterTry;
 
 /** Hashes whose fields expire beside maps that hold the same, small ones and large ones. */
 class FieldExpiryProperties {
@@ -32,6 +34,11 @@ class FieldExpiryProperties {
 
   private static String text(String reply) {
     return reply.startsWith("$-1") ? null : reply.substring(reply.indexOf(' ') + 1);
+  }
+
+  @AfterTry
+  void isSound() {
+    KeyspaceChecks.assertSound(store.keyspace);
   }
 
   @Property(tries = 12)

@@ -4,10 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 class SlotCommandsTest {
-  private final Store store = new Store();
+  @AutoClose private final Store store = new Store();
 
   @Test
   void keysOfOneSlotAreCountedAndNamed() {

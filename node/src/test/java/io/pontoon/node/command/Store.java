@@ -11,6 +11,7 @@ import io.pontoon.node.blocked.BlockedCommands;
 import io.pontoon.node.message.EventBuffer;
 import io.pontoon.node.replica.machine.Commands;
 import io.pontoon.node.store.Keyspace;
+import io.pontoon.node.store.KeyspaceChecks;
 import io.pontoon.node.transaction.Transactions;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
@@ -170,9 +171,10 @@ public final class Store implements AutoCloseable {
     }
   }
 
+  /** Every test that closes its store ends with the structural check. */
   @Override
   public void close() {
-    keyspace.close();
+    KeyspaceChecks.checkAndClose(keyspace);
   }
 
   /** Everything the keyspace holds, to compare. */

@@ -17,6 +17,7 @@ import java.util.Set;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Tag;
+import net.jqwik.api.lifecycle.AfterTry;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -89,6 +90,11 @@ class HashesProperties {
     return "x".repeat(random.nextInt(most)) + random.nextInt(10);
   }
 
+  @AfterTry
+  void isSound() {
+    KeyspaceChecks.assertSound(keyspace);
+  }
+
   @Property(tries = 100)
   void holdsWhatAMapHolds(@ForAll long seed) {
     Random random = new Random(seed);
@@ -147,6 +153,8 @@ class HashesProperties {
           keyspace.memory().freePages(random.nextInt(5), slot -> true);
         }
         loaded.loader().loadEnded();
+        KeyspaceChecks.assertSound(loaded);
+        KeyspaceChecks.assertSound(keyspace);
         assertEquals(then, all(loaded, KEY));
         assertEquals(digest, loaded.digest());
       }

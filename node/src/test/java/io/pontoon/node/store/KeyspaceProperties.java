@@ -180,7 +180,7 @@ class KeyspaceProperties {
     }
     assertEquals(0, pair.keyspace.size());
     assertEquals(0, pair.keyspace.memory().cellBytes(), "a cell was lost");
-    pair.keyspace.close();
+    KeyspaceChecks.checkAndClose(pair.keyspace);
   }
 
   @Property(tries = 60)
@@ -222,7 +222,7 @@ class KeyspaceProperties {
       cursor.close();
       assertSame(pair.model, pair.keyspace);
     }
-    pair.keyspace.close();
+    KeyspaceChecks.checkAndClose(pair.keyspace);
   }
 
   @Property(tries = 60)
@@ -274,7 +274,7 @@ class KeyspaceProperties {
     DigestWalk last = pair.keyspace.views().digestWalk();
     last.go(Long.MAX_VALUE);
     assertEquals(pair.keyspace.digest(), last.digest());
-    pair.keyspace.close();
+    KeyspaceChecks.checkAndClose(pair.keyspace);
   }
 
   @Property(tries = 30)
@@ -303,7 +303,7 @@ class KeyspaceProperties {
     } while (cursor != 0);
     seen.retainAll(stay);
     assertEquals(stay, seen);
-    pair.keyspace.close();
+    KeyspaceChecks.checkAndClose(pair.keyspace);
   }
 
   @Property(tries = 30)
@@ -325,7 +325,7 @@ class KeyspaceProperties {
     straight.expiry().setExpireAt(entry, 12345);
     assertNotEquals(straight.digest(), pair.keyspace.digest());
     straight.close();
-    pair.keyspace.close();
+    KeyspaceChecks.checkAndClose(pair.keyspace);
   }
 
   @Property(tries = 30)
@@ -362,6 +362,6 @@ class KeyspaceProperties {
               .anyMatch(held -> held.expireAt != Keyspace.NO_EXPIRY && held.expireAt <= time));
     }
     assertSame(pair.model, pair.keyspace);
-    pair.keyspace.close();
+    KeyspaceChecks.checkAndClose(pair.keyspace);
   }
 }

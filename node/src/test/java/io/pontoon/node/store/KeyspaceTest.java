@@ -22,7 +22,7 @@ class KeyspaceTest {
 
   @AfterEach
   void free() {
-    keyspace.close();
+    KeyspaceChecks.checkAndClose(keyspace);
   }
 
   private static byte[] bytes(String text) {

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Random;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.lifecycle.AfterTry;
 
 /** A list beside one of the JDK that holds the same. */
 class ListsProperties {
@@ -116,6 +117,11 @@ class ListsProperties {
     }
   }
 
+  @AfterTry
+  void isSound() {
+    KeyspaceChecks.assertSound(keyspace);
+  }
+
   @Property(tries = 150)
   void holdsWhatAnotherListHolds(@ForAll long seed) {
     model.clear();
@@ -178,6 +184,8 @@ class ListsProperties {
           keyspace.memory().freePages(random.nextInt(5), slot -> true);
         }
         loaded.loader().loadEnded();
+        KeyspaceChecks.assertSound(loaded);
+        KeyspaceChecks.assertSound(keyspace);
         assertEquals(then, all(loaded, KEY));
         assertEquals(digest, loaded.digest());
       }

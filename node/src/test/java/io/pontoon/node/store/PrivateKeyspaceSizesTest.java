@@ -15,7 +15,7 @@ class PrivateKeyspaceSizesTest {
 
   @AfterEach
   void close() {
-    keyspace.close();
+    KeyspaceChecks.checkAndClose(keyspace);
   }
 
   private byte[] put(int database, String key, int bytes) {

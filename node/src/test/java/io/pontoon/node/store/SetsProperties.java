@@ -12,6 +12,7 @@ import java.util.Random;
 import java.util.TreeSet;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.lifecycle.AfterTry;
 
 /** A set beside one of java.util that holds the same: numbers, texts, few and many. */
 class SetsProperties {
@@ -62,6 +63,11 @@ class SetsProperties {
   private void remove(String member) {
     byte[] name = bytes(member);
     assertEquals(sets.remove(find(keyspace), name, 0, name.length), find(keyspace));
+  }
+
+  @AfterTry
+  void isSound() {
+    KeyspaceChecks.assertSound(keyspace);
   }
 
   @Property(tries = 100)
@@ -134,6 +140,8 @@ class SetsProperties {
         }
       }
       loaded.loader().loadEnded();
+      KeyspaceChecks.assertSound(loaded);
+      KeyspaceChecks.assertSound(keyspace);
       assertEquals(then, all(loaded));
       assertEquals(digest, loaded.digest());
     }

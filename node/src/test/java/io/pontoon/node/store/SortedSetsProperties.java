@@ -18,6 +18,7 @@ import java.util.TreeSet;
 import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.lifecycle.AfterTry;
 
 /** A sorted set beside a map of scores and a tree of members, of every size. */
 class SortedSetsProperties {
@@ -114,6 +115,11 @@ class SortedSetsProperties {
     int number = random.nextInt(names);
     String padding = number % 100 == 7 ? "x".repeat(2_000) : number % 10 == 3 ? "y".repeat(90) : "";
     return padding + number;
+  }
+
+  @AfterTry
+  void isSound() {
+    KeyspaceChecks.assertSound(keyspace);
   }
 
   @Property(tries = 150)
@@ -230,6 +236,8 @@ class SortedSetsProperties {
         }
       }
       loaded.loader().loadEnded();
+      KeyspaceChecks.assertSound(loaded);
+      KeyspaceChecks.assertSound(keyspace);
       assertEquals(then, all(loaded));
       assertEquals(digest, loaded.digest());
     }

@@ -18,6 +18,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.lifecycle.AfterTry;
 
 /** A stream beside a map of its entries and one of what is pending, of every size. */
 class StreamsProperties {
@@ -195,6 +196,11 @@ class StreamsProperties {
     return ids;
   }
 
+  @AfterTry
+  void isSound() {
+    KeyspaceChecks.assertSound(keyspace);
+  }
+
   @Property(tries = 100)
   void holdsWhatAModelHolds(@ForAll long seed) {
     begin();
@@ -244,6 +250,8 @@ class StreamsProperties {
         }
       }
       loaded.loader().loadEnded();
+      KeyspaceChecks.assertSound(loaded);
+      KeyspaceChecks.assertSound(keyspace);
       assertEquals(then, entries(loaded));
       assertEquals(thenPending, pending(loaded));
       assertEquals(digest, loaded.digest());

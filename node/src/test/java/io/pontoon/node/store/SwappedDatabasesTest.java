@@ -108,6 +108,8 @@ final class SwappedDatabasesTest {
       cursor.close();
       loaded.loader().loadEnded();
       check(loaded);
+      KeyspaceChecks.assertSound(keyspace);
+      KeyspaceChecks.assertSound(loaded);
       assertEquals(keyspace.digest(), loaded.digest());
     }
   }

@@ -27,6 +27,7 @@ class UndoJournalTest {
       journal.undo(keyspace);
       journal.close();
       assertEquals(before, keyspace.digest());
+      KeyspaceChecks.assertSound(keyspace);
       return bytes;
     }
   }

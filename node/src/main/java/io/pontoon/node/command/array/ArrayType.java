@@ -6,6 +6,7 @@ import io.pontoon.node.command.Execution;
 import io.pontoon.node.command.collection.Rejection;
 import io.pontoon.node.command.type.DataType;
 import io.pontoon.node.command.type.DumpOutput;
+import io.pontoon.node.store.StoredValue;
 import org.jspecify.annotations.NullMarked;
 
 /** Arrays, for the commands that accept any type. */
@@ -73,5 +74,10 @@ public final class ArrayType implements DataType {
     SparseArray array = new SparseArray(x.keyspace, draft);
     array.set(x, index, value, 0, value.length);
     return array.entry();
+  }
+
+  @Override
+  public void check(StoredValue value) {
+    SparseArray.check(value);
   }
 }

@@ -1,11 +1,14 @@
 package io.pontoon.node.command.array;
 
 import static io.pontoon.node.store.Keyspace.ABSENT;
+import static io.pontoon.node.store.encoding.DamagedValueException.require;
 
 import io.pontoon.node.command.Execution;
 import io.pontoon.node.command.collection.Rejection;
 import io.pontoon.node.store.Keyspace;
 import io.pontoon.node.store.OrderedRecords;
+import io.pontoon.node.store.StoredValue;
+import io.pontoon.node.store.TreeCheck;
 import io.pontoon.node.store.encoding.ScoredMembers;
 import io.pontoon.node.store.index.ValueType;
 import io.pontoon.node.store.memory.NativeMemory;
@@ -47,6 +50,23 @@ final class SparseArray {
   /** An array that the key in argument 0 can be given later. */
   static SparseArray draft(Execution x) {
     return new SparseArray(x.keyspace, x.keyspace.records().draft(x.args.bytes(0), x.seed));
+  }
+
+  static void check(StoredValue array) {
+    require(!array.isPaged() || !array.page(0).hasRemaining(), "its page 0 is not empty");
+    long[] previous = {0};
+    long[] count = {0};
+    TreeCheck.records(
+        array,
+        (score, bytes, from, length) -> {
+          long number = (long) score;
+          require(number <= HUGE && length >= keyBytes(number), "an index is malformed");
+          long index = number == HUGE ? ByteBuffer.wrap(bytes).getLong(from) : number;
+          require(
+              number(index) == number && (count[0]++ == 0 || Indexes.isBelow(previous[0], index)),
+              "its indexes are out of order");
+          previous[0] = index;
+        });
   }
 
   long entry() {

@@ -1,5 +1,7 @@
 package io.pontoon.node.command.bloom;
 
+import static io.pontoon.node.store.encoding.DamagedValueException.require;
+
 import io.pontoon.common.rdb.BloomLayout;
 import io.pontoon.common.resp.Args;
 import io.pontoon.node.command.Execution;
@@ -8,8 +10,11 @@ import io.pontoon.node.command.string.MurmurHash;
 import io.pontoon.node.command.type.SparsePages;
 import io.pontoon.node.store.Keyspace;
 import io.pontoon.node.store.Pages;
+import io.pontoon.node.store.StoredValue;
 import io.pontoon.node.store.index.ValueType;
 import io.pontoon.node.store.memory.NativeMemory;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -91,6 +96,25 @@ final class BloomFilter {
       keyspace.writeValue(entry, Pages.HEAD, header, 0, header.length);
     } else {
       putCell(x, id, layout, keyspace.expiry().dueAt(entry));
+    }
+  }
+
+  /** Only page 0 must exist, and any bits may be set, since BF.LOADCHUNK accepts all. */
+  static void check(StoredValue filter) {
+    ByteBuffer cell = filter.cell();
+    BloomLayout layout =
+        new BloomLayout(Arrays.copyOfRange(StoredValue.bytes(cell), Pages.HEAD, cell.limit()));
+    require(
+        layout.isValid() && cell.getInt(Pages.BOUND) == firstPage(layout, layout.layers()),
+        "its head is malformed");
+    for (int layer = 0, page = 0; layer < layout.layers(); layer++) {
+      long bytes = layout.bytes(layer);
+      for (int at = 0; at < bytes; at += PAGE_BYTES, page++) {
+        if (page == 0 || filter.hasPage(page)) {
+          int length = filter.page(page).limit();
+          require(length == SparsePages.pageLength(bytes, at), "a page has the wrong length");
+        }
+      }
     }
   }
 

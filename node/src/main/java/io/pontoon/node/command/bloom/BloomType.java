@@ -9,6 +9,7 @@ import io.pontoon.node.command.Binder;
 import io.pontoon.node.command.Execution;
 import io.pontoon.node.command.type.DumpOutput;
 import io.pontoon.node.command.type.ModuleDataType;
+import io.pontoon.node.store.StoredValue;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
@@ -66,5 +67,10 @@ public final class BloomType implements ModuleDataType {
         filter.write(layer, 0, bits.get(layer), 0, bits.get(layer).length);
       }
     };
+  }
+
+  @Override
+  public void check(StoredValue value) {
+    BloomFilter.check(value);
   }
 }

@@ -5,8 +5,10 @@ import io.pontoon.common.rdb.ValueWriter;
 import io.pontoon.node.command.Execution;
 import io.pontoon.node.command.type.DataType;
 import io.pontoon.node.command.type.DumpOutput;
+import io.pontoon.node.store.HashCheck;
 import io.pontoon.node.store.Hashes;
 import io.pontoon.node.store.Keyspace;
+import io.pontoon.node.store.StoredValue;
 import org.jspecify.annotations.NullMarked;
 
 /** Hashes. Those with expiring fields are dumped in the format of Redis 7.4. */
@@ -64,5 +66,10 @@ public final class HashType implements DataType {
       writer.endField(expireAt);
     }
     return true;
+  }
+
+  @Override
+  public void check(StoredValue value) {
+    HashCheck.hash(value);
   }
 }

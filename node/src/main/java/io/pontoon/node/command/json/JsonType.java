@@ -9,6 +9,8 @@ import io.pontoon.node.command.Execution;
 import io.pontoon.node.command.type.DumpOutput;
 import io.pontoon.node.command.type.ModuleDataType;
 import io.pontoon.node.store.Keyspace;
+import io.pontoon.node.store.StoredValue;
+import io.pontoon.node.store.json.DocumentCheck;
 import io.pontoon.node.store.json.JsonDocument;
 import io.pontoon.node.store.json.JsonNode;
 import io.pontoon.node.store.json.text.CborDecoder;
@@ -108,5 +110,10 @@ public final class JsonType implements ModuleDataType {
 
   private static RdbException damaged(JsonException cause) {
     return new RdbException("a JSON document cannot be read: " + cause.reply());
+  }
+
+  @Override
+  public void check(StoredValue value) {
+    DocumentCheck.run(value);
   }
 }

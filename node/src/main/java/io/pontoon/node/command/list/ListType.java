@@ -5,7 +5,9 @@ import io.pontoon.common.rdb.ValueWriter;
 import io.pontoon.node.command.Execution;
 import io.pontoon.node.command.type.DataType;
 import io.pontoon.node.command.type.DumpOutput;
+import io.pontoon.node.store.ListCheck;
 import io.pontoon.node.store.Lists;
+import io.pontoon.node.store.StoredValue;
 import org.jspecify.annotations.NullMarked;
 
 /** Lists. */
@@ -41,5 +43,10 @@ public final class ListType implements DataType {
     element.read(writer.array(), at);
     writer.shorten(at, element.length());
     return true;
+  }
+
+  @Override
+  public void check(StoredValue value) {
+    ListCheck.run(value);
   }
 }

@@ -22,6 +22,7 @@ import io.pontoon.node.command.Binder;
 import io.pontoon.node.command.Execution;
 import io.pontoon.node.command.type.DumpOutput;
 import io.pontoon.node.command.type.ModuleDataType;
+import io.pontoon.node.store.StoredValue;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
@@ -165,5 +166,10 @@ public final class SeriesType implements ModuleDataType {
         }
       }
     }
+  }
+
+  @Override
+  public void check(StoredValue value) {
+    new SeriesCheck(value).run();
   }
 }

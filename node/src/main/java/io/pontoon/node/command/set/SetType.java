@@ -5,7 +5,9 @@ import io.pontoon.common.rdb.ValueWriter;
 import io.pontoon.node.command.Execution;
 import io.pontoon.node.command.type.DataType;
 import io.pontoon.node.command.type.DumpOutput;
+import io.pontoon.node.store.HashCheck;
 import io.pontoon.node.store.Sets;
+import io.pontoon.node.store.StoredValue;
 import org.jspecify.annotations.NullMarked;
 
 /** Sets. */
@@ -41,5 +43,10 @@ public final class SetType implements DataType {
     member.read(writer.array(), at);
     writer.shorten(at, member.length());
     return true;
+  }
+
+  @Override
+  public void check(StoredValue value) {
+    HashCheck.set(value);
   }
 }

@@ -1,5 +1,7 @@
 package io.pontoon.node.command.sketch;
 
+import static io.pontoon.node.store.encoding.DamagedValueException.require;
+
 import io.pontoon.common.rdb.ModuleInput;
 import io.pontoon.common.rdb.ModuleOutput;
 import io.pontoon.common.resp.Args;
@@ -48,6 +50,12 @@ final class CountMin {
 
   private static double bytes(long width, long depth) {
     return (double) width * (double) depth * Integer.BYTES;
+  }
+
+  /** Returns the length of the body. */
+  static long check(SketchCheck sketch) {
+    require(sketch.field(WIDTH) > 0 && sketch.field(DEPTH) > 0, "its head is malformed");
+    return (long) bytes(sketch.field(WIDTH), sketch.field(DEPTH));
   }
 
   static Runnable restore(Execution x, ModuleInput in) {

@@ -1,5 +1,7 @@
 package io.pontoon.node.command.sketch;
 
+import static io.pontoon.node.store.encoding.DamagedValueException.require;
+
 import io.pontoon.common.rdb.CuckooHeader;
 import io.pontoon.common.rdb.ModuleInput;
 import io.pontoon.common.rdb.ModuleOutput;
@@ -43,6 +45,21 @@ final class CuckooFilter {
   static CuckooHeader header(SketchValue of) {
     return new CuckooHeader(
         of.field(0), of.field(1), of.field(2), of.field(3), of.field(4), of.field(5), of.field(6));
+  }
+
+  /** Returns the length of the body. */
+  static long check(SketchCheck of) {
+    CuckooHeader header =
+        new CuckooHeader(
+            of.field(0),
+            of.field(1),
+            of.field(2),
+            of.field(3),
+            of.field(4),
+            of.field(5),
+            of.field(6));
+    require(header.isValid(), "its head is malformed");
+    return header.bytes();
   }
 
   static void checkSize(Execution x, CuckooHeader header) {

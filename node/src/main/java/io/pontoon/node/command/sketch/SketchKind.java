@@ -8,6 +8,7 @@ import io.pontoon.node.store.Keyspace;
 import io.pontoon.node.store.Pages;
 import io.pontoon.node.store.index.ValueType;
 import io.pontoon.node.store.memory.NativeMemory;
+import java.util.Objects;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +36,7 @@ enum SketchKind {
 
   /** The kind of an entry of type {@link ValueType#SKETCH}. */
   static SketchKind of(Keyspace keyspace, long entry) {
+    Objects.checkIndex(Pages.HEAD, keyspace.valueLength(entry));
     return BY_CODE[NativeMemory.getByte(keyspace.valueAddress(entry) + Pages.HEAD)];
   }
 

@@ -10,6 +10,7 @@ import io.pontoon.node.command.collection.Rejection;
 import io.pontoon.node.command.type.DumpOutput;
 import io.pontoon.node.command.type.ModuleDataType;
 import io.pontoon.node.store.Keyspace;
+import io.pontoon.node.store.StoredValue;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -78,5 +79,17 @@ public final class SketchType implements ModuleDataType {
     } catch (Rejection refusal) {
       throw new TooLargeException(Objects.requireNonNull(refusal.getMessage()));
     }
+  }
+
+  @Override
+  public void check(StoredValue value) {
+    SketchCheck sketch = new SketchCheck(value);
+    sketch.finish(
+        switch (kind) {
+          case CUCKOO -> CuckooFilter.check(sketch);
+          case COUNT_MIN -> CountMin.check(sketch);
+          case TOP_K -> TopK.check(sketch);
+          case T_DIGEST -> StoredDigest.check(sketch);
+        });
   }
 }

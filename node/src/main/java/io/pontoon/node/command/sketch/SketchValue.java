@@ -27,7 +27,7 @@ final class SketchValue {
   /** The steps for reaching a random place of the body. */
   static final int STEPS_OF_PROBE = 25;
 
-  private static final int FIELDS = Pages.HEAD + 1;
+  static final int FIELDS = Pages.HEAD + 1;
   private static final int DUMP_PIECE = 16 * PAGE;
 
   private final Keyspace keyspace;

@@ -1,5 +1,7 @@
 package io.pontoon.node.command.sketch;
 
+import static io.pontoon.node.store.encoding.DamagedValueException.require;
+
 import io.pontoon.node.command.Execution;
 import org.jspecify.annotations.NullMarked;
 
@@ -30,6 +32,23 @@ final class StoredDigest {
   static void create(Execution x, TDigest digest) {
     new StoredDigest(SketchValue.create(x, SketchKind.T_DIGEST, CENTROID_BYTES, new long[FIELDS]))
         .store(digest);
+  }
+
+  /** Returns the length of the body. */
+  static long check(SketchCheck sketch) {
+    long size = sketch.field(SIZE);
+    long weight = 0;
+    long mergedWeight = 0;
+    for (long i = 0; i < size; i++) {
+      long own = sketch.getLong(i * CENTROID_BYTES + Long.BYTES);
+      require(own > 0, "a centroid has no weight");
+      weight += own;
+      mergedWeight += i < sketch.field(MERGED) ? own : 0;
+    }
+    require(
+        weight == sketch.field(WEIGHT) && mergedWeight == sketch.field(MERGED_WEIGHT),
+        "its weights do not add up");
+    return Math.max(1, size) * CENTROID_BYTES;
   }
 
   long compression() {

@@ -1,5 +1,7 @@
 package io.pontoon.node.command.sketch;
 
+import static io.pontoon.node.store.encoding.DamagedValueException.require;
+
 import io.pontoon.common.resp.Args;
 import io.pontoon.node.command.Work;
 import io.pontoon.node.store.memory.KeyHash;
@@ -42,6 +44,27 @@ final class TopHeap {
     this.value = value;
     this.start = start;
     this.size = size;
+  }
+
+  /** Returns the end of the items. The order is not checked, since RESTORE accepts any. */
+  static long check(SketchCheck sketch, long start, long size) {
+    long items = start + size * ENTRY_BYTES;
+    long end = items + sketch.field(USED_BYTES);
+    long itemBytes = 0;
+    for (long at = start; at < items; at += ENTRY_BYTES) {
+      long count = sketch.getLong(at + TAG) >>> Integer.SIZE;
+      require(at > start || count == sketch.field(LEAST), "its least count is wrong");
+      long place = sketch.getLong(at + OFFSET);
+      long offset = Integer.toUnsignedLong((int) place);
+      long length = place >>> Integer.SIZE;
+      require(
+          place == 0
+              || (offset >= items && offset + length <= end && length <= sketch.field(LONGEST)),
+          "an item lies outside its heap");
+      itemBytes += length;
+    }
+    require(itemBytes == sketch.field(ITEM_BYTES), "the size of its items is wrong");
+    return end;
   }
 
   private int at(int index) {

@@ -1,5 +1,7 @@
 package io.pontoon.node.command.sketch;
 
+import static io.pontoon.node.store.encoding.DamagedValueException.require;
+
 import io.pontoon.common.rdb.ModuleInput;
 import io.pontoon.common.rdb.ModuleOutput;
 import io.pontoon.common.resp.Args;
@@ -90,6 +92,15 @@ final class TopK {
         width,
         depth,
         Double.doubleToLongBits(decay));
+  }
+
+  /** Returns the length of the body. */
+  static long check(SketchCheck sketch) {
+    long k = sketch.field(K);
+    require(
+        k > 0 && k <= K_MAX && sketch.field(WIDTH) > 0 && sketch.field(DEPTH) > 0,
+        "its head is malformed");
+    return TopHeap.check(sketch, sketch.field(WIDTH) * sketch.field(DEPTH) * BUCKET_BYTES, k);
   }
 
   static Runnable restore(Execution x, ModuleInput in) {

@@ -3,6 +3,8 @@ package io.pontoon.node.command.stream;
 import io.pontoon.node.command.Execution;
 import io.pontoon.node.command.type.DataType;
 import io.pontoon.node.command.type.DumpOutput;
+import io.pontoon.node.store.StoredValue;
+import io.pontoon.node.store.StreamCheck;
 import org.jspecify.annotations.NullMarked;
 
 /** Streams. */
@@ -23,5 +25,10 @@ public final class StreamType implements DataType {
   public boolean dump(long entry, DumpOutput to) {
     return StreamDump.write(
         to.keyspace().streams().open(entry), to.writer(), to.unixAhead(), to.limit());
+  }
+
+  @Override
+  public void check(StoredValue value) {
+    StreamCheck.run(value);
   }
 }

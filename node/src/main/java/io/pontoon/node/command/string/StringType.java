@@ -5,6 +5,7 @@ import io.pontoon.common.rdb.ValueWriter;
 import io.pontoon.node.command.Execution;
 import io.pontoon.node.command.type.DataType;
 import io.pontoon.node.command.type.DumpOutput;
+import io.pontoon.node.store.StoredValue;
 import io.pontoon.node.store.encoding.Numbers;
 import io.pontoon.node.store.index.ValueType;
 import org.jspecify.annotations.NullMarked;
@@ -51,5 +52,10 @@ public final class StringType implements DataType {
     to.keyspace().readValue(entry, 0, writer.array(), at, length);
     writer.shorten(at, length);
     return true;
+  }
+
+  @Override
+  public void check(StoredValue value) {
+    // Any bytes are a string, and it has no pages.
   }
 }

@@ -1,12 +1,15 @@
 package io.pontoon.node.command.suggestion;
 
 import static io.pontoon.node.store.Keyspace.ABSENT;
+import static io.pontoon.node.store.encoding.DamagedValueException.require;
 
 import io.pontoon.common.rdb.Suggestion;
 import io.pontoon.common.resp.Args;
 import io.pontoon.node.command.Execution;
+import io.pontoon.node.store.HashCheck;
 import io.pontoon.node.store.Keyspace;
 import io.pontoon.node.store.SortedSets;
+import io.pontoon.node.store.StoredValue;
 import io.pontoon.node.store.index.ValueType;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -104,6 +107,20 @@ final class Suggestions {
   static int characters(String text) {
     String unicode = Texts.decode(text);
     return unicode.codePointCount(0, unicode.length());
+  }
+
+  static void check(StoredValue dictionary) {
+    HashCheck.sortedSet(
+        dictionary,
+        (score, bytes, from, length) -> {
+          String member = new String(bytes, from, length, StandardCharsets.ISO_8859_1);
+          int zero = member.indexOf(0);
+          boolean isEntry =
+              member.startsWith(ENTRY) && member.indexOf(0, zero + 1) == length - TAIL - 1;
+          require(
+              score == 0 && zero > 1 && (isEntry || member.startsWith(PAYLOAD)),
+              "a suggestion is malformed");
+        });
   }
 
   long size() {

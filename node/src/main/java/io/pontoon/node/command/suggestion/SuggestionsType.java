@@ -10,6 +10,7 @@ import io.pontoon.node.command.Execution;
 import io.pontoon.node.command.type.DumpOutput;
 import io.pontoon.node.command.type.ModuleDataType;
 import io.pontoon.node.store.Keyspace;
+import io.pontoon.node.store.StoredValue;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -84,5 +85,10 @@ public final class SuggestionsType implements ModuleDataType {
       Suggestions dictionary = new Suggestions(x.keyspace, Keyspace.ABSENT);
       all.forEach(each -> dictionary.put(x, each, false));
     };
+  }
+
+  @Override
+  public void check(StoredValue value) {
+    Suggestions.check(value);
   }
 }

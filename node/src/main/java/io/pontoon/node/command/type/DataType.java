@@ -1,6 +1,7 @@
 package io.pontoon.node.command.type;
 
 import io.pontoon.node.command.Execution;
+import io.pontoon.node.store.StoredValue;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -18,6 +19,14 @@ public interface DataType {
 
   /** Writes a value in Redis's dump format. Returns false if it does not fit. */
   boolean dump(long entry, DumpOutput to);
+
+  /**
+   * Verifies the value's whole structure, and claims each of its pages. It reads only through
+   * {@code value}. Any runtime exception means damage, and one of the class below names it.
+   *
+   * @throws io.pontoon.node.store.encoding.DamagedValueException if it is incomplete or malformed
+   */
+  void check(StoredValue value);
 
   /**
    * What a dump counts towards a command's limit of elements, if its length does not bound its

@@ -5,6 +5,7 @@ import static io.pontoon.node.store.Keyspace.ABSENT;
 import io.pontoon.node.store.Keyspace;
 import io.pontoon.node.store.Pages;
 import io.pontoon.node.store.VectorGraphs;
+import io.pontoon.node.store.encoding.DamagedValueException;
 import io.pontoon.node.store.memory.KeyHash;
 import io.pontoon.node.store.memory.NativeMemory;
 import java.nio.ByteBuffer;
@@ -63,7 +64,19 @@ public final class ElementPages {
     if (page == ABSENT || keyspace.valueLength(page) != HEADER_BYTES) {
       return null;
     }
-    ByteBuffer header = ByteBuffer.wrap(copy(keyspace.valueAddress(page), HEADER_BYTES));
+    return parse(keyspace, slot, id, copy(keyspace.valueAddress(page), HEADER_BYTES));
+  }
+
+  static DamagedValueException noHeader() {
+    return new DamagedValueException("its page 0 is missing or malformed");
+  }
+
+  /** Returns null unless the bytes are a valid page 0. */
+  static @Nullable ElementPages parse(Keyspace keyspace, int slot, long id, byte[] bytes) {
+    if (bytes.length != HEADER_BYTES) {
+      return null;
+    }
+    ByteBuffer header = ByteBuffer.wrap(bytes);
     SetFormat format =
         new SetFormat(
             Quantization.ofCode(header.getInt()),
@@ -75,7 +88,7 @@ public final class ElementPages {
     found.withAttributes = header.getInt();
     found.additions = header.getLong();
     found.digest = header.getLong();
-    return found;
+    return format.isValid() && found.size > 0 ? found : null;
   }
 
   void save() {

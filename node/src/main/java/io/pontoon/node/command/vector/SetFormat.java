@@ -26,6 +26,15 @@ public record SetFormat(Quantization quantization, int dimension, int inputDimen
           + MATRIX_CELLS_MAX
           + "; reduce the vectors in the client";
 
+  boolean isValid() {
+    return dimension > 0
+        && dimension <= DIMENSION_MAX
+        && inputDimension >= 0
+        && matrixCells() <= MATRIX_CELLS_MAX
+        && m > 0
+        && m <= M_MAX;
+  }
+
   /** The bytes of a vector's quantized components. */
   public int vectorBytes() {
     return quantization.bytes(dimension);

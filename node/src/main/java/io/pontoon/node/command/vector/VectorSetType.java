@@ -9,6 +9,7 @@ import io.pontoon.node.command.Work;
 import io.pontoon.node.command.collection.Rejection;
 import io.pontoon.node.command.type.DumpOutput;
 import io.pontoon.node.command.type.ModuleDataType;
+import io.pontoon.node.store.StoredValue;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
@@ -98,5 +99,10 @@ public final class VectorSetType implements ModuleDataType {
         set.put(x, set.find(each.name()), each);
       }
     };
+  }
+
+  @Override
+  public void check(StoredValue value) {
+    new VectorSetCheck(value).run();
   }
 }

@@ -5,7 +5,9 @@ import io.pontoon.common.rdb.ValueWriter;
 import io.pontoon.node.command.Execution;
 import io.pontoon.node.command.type.DataType;
 import io.pontoon.node.command.type.DumpOutput;
+import io.pontoon.node.store.HashCheck;
 import io.pontoon.node.store.SortedSets;
+import io.pontoon.node.store.StoredValue;
 import org.jspecify.annotations.NullMarked;
 
 /** Sorted sets, which include geospatial indexes. */
@@ -42,5 +44,10 @@ public final class SortedSetType implements DataType {
     writer.shorten(at, member.length());
     writer.score(member.score());
     return true;
+  }
+
+  @Override
+  public void check(StoredValue value) {
+    HashCheck.sortedSet(value, (_, _, _, _) -> {});
   }
 }

@@ -1,5 +1,7 @@
 package io.pontoon.node.store.encoding;
 
+import static io.pontoon.node.store.encoding.DamagedValueException.require;
+
 import io.pontoon.node.store.memory.KeyHash;
 import io.pontoon.node.store.memory.NativeMemory;
 import io.pontoon.node.store.memory.ReusedBuffers;
@@ -67,6 +69,14 @@ public final class OrderedBytes {
     return this;
   }
 
+  public OrderedBytes take(byte[] from, int offset, int count) {
+    clear();
+    reserve(count);
+    System.arraycopy(from, offset, bytes, 0, count);
+    length = count;
+    return this;
+  }
+
   private void reserve(int more) {
     int wanted = Math.addExact(length, more);
     if (wanted > bytes.length) {
@@ -122,14 +132,24 @@ public final class OrderedBytes {
     return this;
   }
 
+  public boolean hasNext() {
+    return at < length;
+  }
+
+  /** The array is reused, so what lies behind the length differs between replicas. */
+  private int nextByte() {
+    require(at < length, "a record is cut off");
+    return bytes[at++] & 0xff;
+  }
+
   public long nextNumber() {
-    int first = bytes[at++] & 0xff;
+    int first = nextByte();
     if (first < SHORT) {
       return first;
     }
     long value = 0;
     for (int i = first - SHORT; i >= 0; i--) {
-      value = value << 8 | bytes[at++] & 0xff;
+      value = value << 8 | nextByte();
     }
     return value;
   }
@@ -142,11 +162,9 @@ public final class OrderedBytes {
   public byte[] nextName() {
     byte[] name = new byte[length - at];
     int count = 0;
-    while (bytes[at] != 0 || bytes[at + 1] != 1) {
-      name[count++] = bytes[at];
-      at += bytes[at] == 0 ? 2 : 1;
+    for (int next = nextByte(); next != 0 || nextByte() != 1; next = nextByte()) {
+      name[count++] = (byte) next;
     }
-    at += 2;
     return Arrays.copyOf(name, count);
   }
 }

@@ -1,9 +1,12 @@
 package io.pontoon.node.store.encoding;
 
+import static io.pontoon.node.store.encoding.DamagedValueException.require;
+
 import io.pontoon.common.codec.ByteWriter;
 import io.pontoon.common.codec.Varint;
 import io.pontoon.node.store.memory.NativeMemory;
 import io.pontoon.node.store.memory.ReusedBuffers;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -81,6 +84,15 @@ public final class PackedBuffer {
             | (packed[at + 2] & 0xff) << 8
             | (packed[at + 3] & 0xff) << 16
             | packed[at + 4] << 24;
+  }
+
+  /** Validates and skips a string that does not expire, and returns its length. */
+  public static int skipString(ByteBuffer in) {
+    int first = in.get() & 0xff;
+    int length = first == LONG ? in.getInt() : first;
+    require(length >= first && length <= in.remaining(), "a length is impossible");
+    in.position(in.position() + length);
+    return length;
   }
 
   /** The length of a string that expires, from the negative number in front of it. */

@@ -1,6 +1,9 @@
 package io.pontoon.node.store.encoding;
 
+import static io.pontoon.node.store.encoding.DamagedValueException.require;
+
 import io.pontoon.node.store.memory.NativeMemory;
+import java.nio.ByteBuffer;
 
 /**
  * Scores of sorted sets in bytes: how many follow (1), then a whole number in as few as hold it, or
@@ -45,6 +48,17 @@ public final class Scores {
       return 0;
     }
     long bits = NativeMemory.getLong(at + 1 + count - Long.BYTES);
+    return count == DOUBLE ? Double.longBitsToDouble(bits) : bits >> Long.SIZE - 8 * count;
+  }
+
+  /** Validates and reads the next score. */
+  public static double read(ByteBuffer in) {
+    int count = in.get();
+    require(count >= 0 && count <= DOUBLE, "a score is malformed");
+    long bits = 0;
+    for (int i = 0; i < count; i++) {
+      bits = bits >>> 8 | (long) in.get() << Long.SIZE - 8;
+    }
     return count == DOUBLE ? Double.longBitsToDouble(bits) : bits >> Long.SIZE - 8 * count;
   }
 }

@@ -1,5 +1,7 @@
 package io.pontoon.node.store.encoding;
 
+import static io.pontoon.node.store.encoding.DamagedValueException.require;
+
 import io.pontoon.common.codec.Varint;
 import io.pontoon.node.store.memory.NativeMemory;
 import io.pontoon.node.store.memory.ReusedBuffers;
@@ -165,10 +167,24 @@ public final class StreamEntries {
 
   /** Takes a copy of a part; {@link #next} reads its first entry. */
   public void take(long address, int count) {
+    fit(count);
+    NativeMemory.copyOut(address, part, 0, count);
+    open(count);
+  }
+
+  public void take(byte[] from, int offset, int count) {
+    fit(count);
+    System.arraycopy(from, offset, part, 0, count);
+    open(count);
+  }
+
+  private void fit(int count) {
     if (count > part.length || part.length > 64 << 10) {
       part = buffers.replace(part, new byte[Math.max(FIRST_BYTES, count)]);
     }
-    NativeMemory.copyOut(address, part, 0, count);
+  }
+
+  private void open(int count) {
     end = count;
     at = 0;
     if (count > 0) {
@@ -229,10 +245,12 @@ public final class StreamEntries {
   private int readStrings(Strings into, int count, int from) {
     into.count = 0;
     int next = from;
-    for (int i = 0; i < count; i++) {
+    // The array is reused, so what lies behind the end differs between replicas.
+    while (into.count < count && next < end) {
       into.add(next);
       next = behind(next);
     }
+    require(into.count == count && next <= end, "an entry is cut off");
     return next;
   }
 

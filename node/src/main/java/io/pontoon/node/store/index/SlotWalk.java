@@ -1,6 +1,8 @@
 package io.pontoon.node.store.index;
 
+import io.pontoon.common.ring.Slots;
 import io.pontoon.node.store.memory.CellArena;
+import java.util.function.IntConsumer;
 
 /**
  * A {@link KeyIndex} walked in the order of its positions: by scans, snapshots and the sweep of
@@ -170,5 +172,39 @@ public final class SlotWalk {
       place = place + 1 == capacity ? 0 : place + 1;
     }
     return visited;
+  }
+
+  /** Visits the slots, and the parts for their pages, that have entries. */
+  public void forEachUsedPart(IntConsumer visitor) {
+    for (int part = index.skipEmpty(0); part < 2 * Slots.COUNT; part = index.skipEmpty(part + 1)) {
+      if (index.slotSize(part) > 0) {
+        visitor.accept(part);
+      }
+    }
+  }
+
+  /** The capacity of the cells of all tables. */
+  public long tableBytes() {
+    long[] bytes = {0};
+    forEachUsedPart(
+        part -> {
+          long end = KeyIndex.position(part + 1, 0);
+          for (long at = KeyIndex.position(part, 0); at < end; at = behindTable(at)) {
+            long table = index.table(part, at << 64 - KeyIndex.HASH_BITS);
+            bytes[0] += arena.capacity(BucketTable.cell(table));
+          }
+        });
+    return bytes[0];
+  }
+
+  /** Whether the sweep will find an expiring entry when it is due. */
+  public boolean isScheduled(int slot, long hash, long cell) {
+    long at = arena.address(BucketTable.cell(index.table(slot, hash)));
+    long due = Cell.expireAt(cell);
+    return slot < Slots.COUNT
+        && BucketTable.expiring(at) > 0
+        && BucketTable.bound(at) <= due
+        && index.expiry().earliest(slot) <= due
+        && index.expiry().earliest() <= due;
   }
 }

@@ -20,8 +20,8 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public final class JsonDocument {
-  private static final int LEAF_BYTES = Pages.HEAD;
-  private static final int ROOT = LEAF_BYTES + Long.BYTES;
+  static final int LEAF_BYTES = Pages.HEAD;
+  static final int ROOT = LEAF_BYTES + Long.BYTES;
 
   private DocumentPages pages;
   private JsonNode root;

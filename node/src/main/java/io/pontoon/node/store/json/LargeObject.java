@@ -22,17 +22,17 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class LargeObject {
   // Offsets in a leaf.
-  private static final int PREVIOUS = 0;
-  private static final int NEXT = 4;
-  private static final int MEMBERS = 8;
+  static final int PREVIOUS = 0;
+  static final int NEXT = 4;
+  static final int MEMBERS = 8;
 
   // Offsets in the head page.
-  private static final int SIZE = 0;
-  private static final int FIRST = 4;
-  private static final int LAST = 8;
-  private static final int INDEX = 12;
+  static final int SIZE = 0;
+  static final int FIRST = 4;
+  static final int LAST = 8;
+  static final int INDEX = 12;
   private static final int SEED = 16;
-  private static final int HEAD_BYTES = 20;
+  static final int HEAD_BYTES = 20;
 
   private static final long[] NO_ENTRIES = {};
 
@@ -104,6 +104,10 @@ final class LargeObject {
   }
 
   private int hash(byte[] text, int name) {
+    return hash(head, text, name);
+  }
+
+  static int hash(byte[] head, byte[] text, int name) {
     return (int) KeyHash.of(text, name, JsonStrings.end(text, name) - name, getInt(head, SEED));
   }
 

@@ -17,7 +17,10 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class LeafTree {
   private static final int CHILDREN_MAX = 64;
-  private static final int CHILD_BYTES = 2 * Integer.BYTES;
+  static final int CHILD_BYTES = 2 * Integer.BYTES;
+
+  /** Enough for more leaves than a document can have, even if its branches are sparse. */
+  static final int HEIGHT_MAX = 16;
 
   record Child(int page, int count) {}
 

@@ -15,9 +15,9 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class NameIndex {
-  private static final int BITS = 4;
+  static final int BITS = 4;
   private static final int BRANCH_BYTES = 1 + (Integer.BYTES << BITS);
-  private static final int ENTRY_BYTES = 2 * Integer.BYTES;
+  static final int ENTRY_BYTES = 2 * Integer.BYTES;
   private static final int ENTRIES_MAX = 192;
 
   private final DocumentPages pages;
@@ -34,7 +34,7 @@ final class NameIndex {
     return (int) (entry >> 32);
   }
 
-  private static boolean isBranch(byte[] page) {
+  static boolean isBranch(byte[] page) {
     return page.length == BRANCH_BYTES;
   }
 
@@ -92,7 +92,7 @@ final class NameIndex {
     return own;
   }
 
-  private static long entryAt(byte[] bucket, int at) {
+  static long entryAt(byte[] bucket, int at) {
     return entry(getInt(bucket, at), getInt(bucket, at + Integer.BYTES));
   }
 

@@ -10,10 +10,11 @@ import io.pontoon.node.command.Store;
 import java.nio.charset.StandardCharsets;
 import java.util.Set;
 import java.util.TreeSet;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 class KeyCommandsTest {
-  private final Store store = new Store();
+  @AutoClose private final Store store = new Store();
 
   @Test
   void countingAndRemoving() {

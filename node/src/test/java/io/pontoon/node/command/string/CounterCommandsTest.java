@@ -3,13 +3,14 @@ package io.pontoon.node.command.string;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.pontoon.node.command.Store;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class CounterCommandsTest {
-  private final Store store = new Store();
+  @AutoClose private final Store store = new Store();
 
   @Test
   void countsFromZero() {

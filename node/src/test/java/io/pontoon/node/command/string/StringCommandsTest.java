@@ -4,12 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.pontoon.node.command.Limits;
 import io.pontoon.node.command.Store;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class StringCommandsTest {
-  private final Store store = new Store();
+  @AutoClose private final Store store = new Store();
 
   @Test
   void getAnswersWhatSetGave() {

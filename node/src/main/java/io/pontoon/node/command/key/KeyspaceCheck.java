@@ -1,0 +1,59 @@
+package io.pontoon.node.command.key;
+
+import io.pontoon.node.store.BookkeepingCheck;
+import io.pontoon.node.store.Finding;
+import io.pontoon.node.store.Keyspace;
+import io.pontoon.node.store.OwnershipCheck;
+import io.pontoon.node.store.StoredValue;
+import io.pontoon.node.store.encoding.DamagedValueException;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Comparator;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The structural check of a keyspace: every page belongs to exactly one value, every value is
+ * complete and well formed, and all counts and sizes add up. It changes nothing, and counts as no
+ * work and no access.
+ */
+@NullMarked
+public final class KeyspaceCheck {
+  private static final Comparator<Finding> ORDER =
+      Comparator.comparing(Finding::kind)
+          .thenComparingInt(Finding::database)
+          .thenComparing(Finding::key);
+
+  private KeyspaceCheck() {}
+
+  /**
+   * Reads everything, and returns nothing if all is sound. Call it between commands, when no draft
+   * exists. The values of hidden slots are skipped, because they arrive or leave in pieces.
+   */
+  public static List<Finding> run(Keyspace keyspace) {
+    BitSet slots = BookkeepingCheck.usedSlots(keyspace);
+    List<Finding> findings = new ArrayList<>(BookkeepingCheck.run(keyspace, slots));
+    slots.stream()
+        .filter(slot -> !keyspace.hidden().contains(slot))
+        .forEach(slot -> findings.addAll(OwnershipCheck.run(keyspace, slot, KeyspaceCheck::check)));
+    findings.sort(ORDER);
+    return findings;
+  }
+
+  /** Checks one key's value by itself, so shared pages go unnoticed. Null if it is sound. */
+  public static @Nullable Finding ofValue(Keyspace keyspace, long entry) {
+    String problem = check(new StoredValue(keyspace, entry));
+    return problem == null ? null : OwnershipCheck.finding(keyspace, entry, problem);
+  }
+
+  private static @Nullable String check(StoredValue value) {
+    try {
+      DataTypes.of(value.keyspace(), value.entry()).check(value);
+      value.finish();
+      return null;
+    } catch (RuntimeException malformed) {
+      return DamagedValueException.problem(malformed);
+    }
+  }
+}

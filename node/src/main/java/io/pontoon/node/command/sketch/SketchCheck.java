@@ -1,0 +1,57 @@
+package io.pontoon.node.command.sketch;
+
+import static io.pontoon.node.command.sketch.SketchValue.PAGE;
+import static io.pontoon.node.store.encoding.DamagedValueException.require;
+
+import io.pontoon.node.store.Pages;
+import io.pontoon.node.store.StoredValue;
+import java.nio.ByteBuffer;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * A {@link SketchValue} as the check of its kind reads it: the fields, and the body from front to
+ * back. Counters and fingerprints can have any values, since RESTORE accepts all.
+ */
+@NullMarked
+final class SketchCheck {
+  private static final ByteBuffer ZEROS = ByteBuffer.allocate(PAGE).asReadOnlyBuffer();
+
+  private final StoredValue sketch;
+  private final ByteBuffer cell;
+  private ByteBuffer current = ZEROS;
+  private int nextPage;
+
+  SketchCheck(StoredValue sketch) {
+    this.sketch = sketch;
+    cell = sketch.cell();
+  }
+
+  long field(int field) {
+    return cell.getLong(SketchValue.FIELDS + field * Long.BYTES);
+  }
+
+  /** Reads an aligned number of the body. It must not lie before the page of the last one. */
+  long getLong(long at) {
+    while (nextPage <= at / PAGE) {
+      claimNext();
+    }
+    return current.getLong((int) (at % PAGE));
+  }
+
+  /** Checks the remaining pages of a body of this length. */
+  void finish(long bodyBytes) {
+    int bound = cell.getInt(Pages.BOUND);
+    require(bound > 0 && bound == Math.ceilDiv(bodyBytes, PAGE), "its size is wrong");
+    while (nextPage < bound) {
+      claimNext();
+    }
+  }
+
+  /** Only page 0 must exist, because a missing page stands for zeros. */
+  private void claimNext() {
+    int page = nextPage++;
+    require(page < cell.getInt(Pages.BOUND), "its size is wrong");
+    current = page == 0 || sketch.hasPage(page) ? sketch.page(page) : ZEROS;
+    require(current.limit() == PAGE, "a page has the wrong length");
+  }
+}

@@ -1,0 +1,122 @@
+package io.pontoon.node.store;
+
+import io.pontoon.common.ring.Database;
+import io.pontoon.common.ring.Slots;
+import io.pontoon.node.store.index.Cell;
+import io.pontoon.node.store.index.DatabaseSizes;
+import io.pontoon.node.store.index.HiddenSlots;
+import io.pontoon.node.store.index.KeyIndex;
+import io.pontoon.node.store.index.ValueType;
+import io.pontoon.node.store.memory.NativeMemory;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+
+/** Recounts all entries of a keyspace, and compares the result with its counters and indexes. */
+@NullMarked
+public final class BookkeepingCheck {
+  private final Keyspace keyspace;
+  private final KeyIndex index;
+  private final DatabaseSizes databases;
+  private final List<Finding> findings = new ArrayList<>();
+  private final long[] keys = new long[Database.ALL];
+  private final long[] expiring = new long[Database.ALL];
+  private long detached;
+  private long cellBytes;
+  private long entries;
+  private long misplaced;
+
+  private BookkeepingCheck(Keyspace keyspace) {
+    this.keyspace = keyspace;
+    index = keyspace.index();
+    databases = keyspace.writer().databases();
+  }
+
+  /** The slots that have entries or are charged for any. */
+  public static BitSet usedSlots(Keyspace keyspace) {
+    BitSet slots = new BitSet();
+    keyspace.writer().slotBytes().forEachAtLeast(1, slots::set);
+    keyspace.index().walk().forEachUsedPart(part -> slots.set(part % Slots.COUNT));
+    return slots;
+  }
+
+  public static List<Finding> run(Keyspace keyspace, BitSet usedSlots) {
+    BookkeepingCheck check = new BookkeepingCheck(keyspace);
+    usedSlots.stream().forEach(check::countSlot);
+    check.compareTotals();
+    return check.findings;
+  }
+
+  private void countSlot(int slot) {
+    long bytesBefore = cellBytes;
+    long sessionsBefore = keys[Database.SESSIONS];
+    for (int part : new int[] {slot, Pages.part(slot)}) {
+      entries = 0;
+      keyspace.walk().scanSlot(part, 0, Integer.MAX_VALUE, entry -> countEntry(part, entry));
+      compare("entries of slot", slot, index.slotSize(part), entries);
+    }
+    long sessions = keys[Database.SESSIONS] - sessionsBefore;
+    compare("sessions of slot", slot, databases.sessions(slot), sessions);
+    compare(
+        "bytes of slot", slot, keyspace.writer().slotBytes().get(slot), cellBytes - bytesBefore);
+  }
+
+  private void countEntry(int part, long entry) {
+    long cell = keyspace.cell(entry);
+    ValueType type = keyspace.type(entry);
+    byte[] name = new byte[Cell.keyLength(cell)];
+    NativeMemory.copyOut(Cell.keyAt(cell), name, 0, name.length);
+    int slot = Keyspace.slotOf(keyspace.rules(), type, name, 0, name.length);
+    entries++;
+    cellBytes += keyspace.arena().capacity(entry);
+    boolean isPlaced =
+        part == (type.isKey() ? slot : Pages.part(slot))
+            && index.find(part, index.hash(name, 0, name.length), name, 0, name.length) == entry
+            && Cell.size(cell) <= keyspace.arena().capacity(entry);
+    if (type.isKey()) {
+      keys[databases.of(cell)]++;
+    } else if (type == ValueType.LAZY_FREE) {
+      detached++;
+      isPlaced &= keyspace.writer().pages().isQueued(name);
+    }
+    if (Cell.expiring(cell)) {
+      expiring[databases.of(cell)]++;
+      isPlaced &= index.walk().isScheduled(part, index.hash(name, 0, name.length), cell);
+    }
+    misplaced += isPlaced ? 0 : 1;
+  }
+
+  private void compareTotals() {
+    HiddenSlots none = new HiddenSlots();
+    long allKeys = keys[0];
+    long allExpiring = expiring[0];
+    for (int database = 1; database < Database.ALL; database++) {
+      compare("keys of database", database, databases.size(database, none), keys[database]);
+      compare("expiry of database", database, databases.expiring(database), expiring[database]);
+      allKeys += keys[database];
+      allExpiring += expiring[database];
+    }
+    compare("keys", index.size(), allKeys);
+    compare("expiring keys", index.expiring(), allExpiring);
+    compare("entries that an index finds", allKeys, allKeys - misplaced);
+    compare("values to free", keyspace.writer().pages().queued(), detached);
+    compare(
+        "bytes of the arena",
+        keyspace.arena().usedBytes(),
+        cellBytes + index.walk().tableBytes() + keyspace.views().heldBytes());
+  }
+
+  private void compare(String what, int number, long stated, long counted) {
+    if (stated != counted) {
+      compare(what + " " + number, stated, counted);
+    }
+  }
+
+  private void compare(String what, long stated, long counted) {
+    if (stated != counted) {
+      String problem = what + ": " + stated + " are recorded, and " + counted + " were counted";
+      findings.add(Finding.of(Finding.Kind.BOOKKEEPING, problem));
+    }
+  }
+}

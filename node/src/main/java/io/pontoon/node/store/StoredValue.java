@@ -1,0 +1,130 @@
+package io.pontoon.node.store;
+
+import static io.pontoon.node.store.encoding.DamagedValueException.require;
+
+import io.pontoon.node.store.encoding.DamagedValueException;
+import io.pontoon.node.store.index.Cell;
+import io.pontoon.node.store.index.ValueType;
+import io.pontoon.node.store.memory.NativeMemory;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.BitSet;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One value as its type's check reads it. The check gets little-endian copies, so it cannot read
+ * outside a cell, and it gets each page only once, so it cannot loop. Reading counts as no work and
+ * no access.
+ */
+@NullMarked
+public final class StoredValue {
+  private final Keyspace keyspace;
+  private final long entry;
+  private final int slot;
+  private final long id;
+  private final BitSet claimed = new BitSet(0);
+
+  /** The expiry times of a large hash's fields, which have a page ID of their own. */
+  private @Nullable StoredValue times;
+
+  /** {@code entry} is a key's. */
+  public StoredValue(Keyspace keyspace, long entry) {
+    this.keyspace = keyspace;
+    this.entry = entry;
+    byte[] name = new byte[keyspace.keyLength(entry)];
+    keyspace.readKey(entry, name, 0);
+    slot = keyspace.rules().slot(name);
+    id = isPaged() ? NativeMemory.getLong(keyspace.valueAddress(entry) + Pages.ID) : 0;
+  }
+
+  private StoredValue(StoredValue hash, long timesId) {
+    keyspace = hash.keyspace;
+    entry = hash.entry;
+    slot = hash.slot;
+    id = timesId;
+  }
+
+  public Keyspace keyspace() {
+    return keyspace;
+  }
+
+  public long entry() {
+    return entry;
+  }
+
+  public boolean isPaged() {
+    return keyspace.valueLength(entry) >= Pages.HEAD && Pages.isPaged(keyspace, entry);
+  }
+
+  /** The value in the key's own entry. */
+  public ByteBuffer cell() {
+    return copy(entry);
+  }
+
+  /** Claims a page that must exist. */
+  public ByteBuffer page(int number) {
+    require(number >= 0 && isPaged(), "it refers to an impossible page");
+    long page = keyspace.writer().pages().peek(slot, id, number);
+    if (page == Keyspace.ABSENT) {
+      throw DamagedValueException.missingPage(number);
+    }
+    require(!claimed.get(number), "it refers to a page twice");
+    claimed.set(number);
+    return copy(page);
+  }
+
+  public boolean hasPage(int number) {
+    return keyspace.writer().pages().peek(slot, id, number) != Keyspace.ABSENT;
+  }
+
+  public int claimedPages() {
+    return claimed.cardinality();
+  }
+
+  /** Verifies what holds for every type, after the type's own check. */
+  public void finish() {
+    if (keyspace.type(entry) != ValueType.STRING) {
+      require(isPaged() == Pages.isPaged(keyspace, entry), "its head is cut off");
+    }
+    requireBelow(isPaged() ? Pages.bound(keyspace, entry) : 0);
+    require(
+        keyspace.writer().indexes().describes(keyspace.cell(entry)),
+        "the index of its type disagrees with it");
+  }
+
+  /** A page beyond the bound would be neither copied nor freed. */
+  void requireBelow(int bound) {
+    require(claimed.length() <= bound, "a page lies beyond the bound in its head");
+  }
+
+  long id() {
+    return id;
+  }
+
+  long dueAt() {
+    return Cell.expireAt(keyspace.cell(entry));
+  }
+
+  /** Makes the pages with another ID part of this value. */
+  StoredValue claimTimes(long timesId) {
+    times = new StoredValue(this, timesId);
+    return times;
+  }
+
+  @Nullable StoredValue times() {
+    return times;
+  }
+
+  private ByteBuffer copy(long of) {
+    byte[] bytes = new byte[keyspace.valueLength(of)];
+    NativeMemory.copyOut(keyspace.valueAddress(of), bytes, 0, bytes.length);
+    return ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
+  }
+
+  /** The array of a buffer from {@link #cell} or {@link #page}, with the same positions. */
+  @SuppressWarnings("ByteBufferBackingArray")
+  public static byte[] bytes(ByteBuffer copy) {
+    return copy.array();
+  }
+}

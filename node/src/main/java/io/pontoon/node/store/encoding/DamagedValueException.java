@@ -1,0 +1,34 @@
+package io.pontoon.node.store.encoding;
+
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * A stored value lacks a page or is malformed. Releases up to 0.6.0 could give two values the same
+ * page ID, so a page may hold any bytes. Whether it is thrown depends only on replicated state.
+ */
+@NullMarked
+public final class DamagedValueException extends IllegalStateException {
+  private static final long serialVersionUID = 1L;
+
+  /** {@code problem} completes the sentence "The value is damaged: ...". */
+  public DamagedValueException(String problem) {
+    super(problem);
+  }
+
+  public static DamagedValueException missingPage(int number) {
+    return new DamagedValueException("page " + number + " is missing");
+  }
+
+  public static void require(boolean condition, String problem) {
+    if (!condition) {
+      throw new DamagedValueException(problem);
+    }
+  }
+
+  /** Describes this exception, or another one that reading malformed bytes has caused. */
+  public static String problem(RuntimeException thrown) {
+    return thrown instanceof DamagedValueException && thrown.getMessage() != null
+        ? thrown.getMessage()
+        : "its content is malformed";
+  }
+}

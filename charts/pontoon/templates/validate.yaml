@@ -56,9 +56,6 @@
 {{- if and (or $archive.enabled (include "pontoon.restoresArchive" .)) (not $archive.url) }}
 {{- fail "archive.url is empty: name the archive, as in s3://bucket/prefix" }}
 {{- end }}
-{{- if and $archive.enabled (include "pontoon.restoresArchive" .) (not $restore.timeline) }}
-{{- fail "archive.enabled adds this release's timeline to the archive, so the restore could not tell which one is meant: set archive.enabled=false until the restore has ended, or set restore.timeline" }}
-{{- end }}
 {{- if and $archive.url (not (regexMatch "^(s3://|file:///|/)" $archive.url)) }}
 {{- fail "archive.url must begin with s3:// or file:///" }}
 {{- end }}

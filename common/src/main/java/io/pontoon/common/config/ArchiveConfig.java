@@ -6,6 +6,7 @@ import io.pontoon.common.config.choice.Switch;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -104,12 +105,13 @@ public final class ArchiveConfig {
           ValueKind.longDuration("1s", "365d"),
           "24h",
           "the time between bases, the full copies from which a restore replays the log");
-  public static final Setting<Long> RETENTION =
+  public static final Setting<ValueKind.Period> RETENTION =
       Setting.of(
           "archive.retention",
-          ValueKind.durationWithUnit("0s", "3650d"),
+          ValueKind.period("0s", "3650d"),
           "7d",
-          "how far back the archive stays restorable; older objects are deleted");
+          "how far back the archive stays restorable; older objects are deleted, unless it is a"
+              + " bare number below 3600000");
 
   public static final Schema SCHEMA =
       new Schema(
@@ -128,6 +130,12 @@ public final class ArchiveConfig {
               INTERVAL,
               BASE_EVERY,
               RETENTION));
+
+  /** A bare number below an hour in ms was more likely meant as seconds, hours or days. */
+  private static final long BARE_RETENTION_MIN = 3_600_000;
+
+  /** A retention that no object reaches, and that can be added to a time. */
+  private static final long FOREVER = Long.MAX_VALUE / 2;
 
   private final Values values;
 
@@ -152,6 +160,27 @@ public final class ArchiveConfig {
 
   public <T> T get(Setting<T> setting) {
     return values.get(setting);
+  }
+
+  /** For how many ms pruning keeps the archive restorable. */
+  public long retentionMillis() {
+    ValueKind.Period period = get(RETENTION);
+    return period.hasUnit() || period.millis() >= BARE_RETENTION_MIN ? period.millis() : FOREVER;
+  }
+
+  /** What the operator should know about a retention without a unit. */
+  public Optional<String> retentionWarning() {
+    ValueKind.Period period = get(RETENTION);
+    if (period.hasUnit()) {
+      return Optional.empty();
+    }
+    String effect =
+        retentionMillis() == FOREVER
+            ? "and would be less than an hour in milliseconds, so nothing is pruned"
+            : "so it is read as milliseconds";
+    return Optional.of(
+        "warning: archive.retention %s has no unit, %s; write it with ms, s, m, h or d, as in 30d"
+            .formatted(period.millis(), effect));
   }
 
   /** Whether a setting that holds text or a path is not empty. */

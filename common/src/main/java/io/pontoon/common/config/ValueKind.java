@@ -142,24 +142,18 @@ public record ValueKind<T>(
         Syntax.scaled(DURATIONS, least, most));
   }
 
+  /** A duration, and whether it was written with its unit. A bare number is milliseconds. */
+  public record Period(long millis, boolean hasUnit) {}
+
   /** As {@link #longDuration}, where a wrong guess of the unit would delete data. */
-  static ValueKind<Long> durationWithUnit(String min, String max) {
+  static ValueKind<Period> period(String min, String max) {
     ValueKind<Long> any = longDuration(min, max);
-    Map<String, Long> units = new TreeMap<>(DURATIONS);
-    units.remove("");
     return new ValueKind<>(
-        "",
-        any.allowed + ", with its unit",
-        text -> {
-          if (text.strip().matches("[0-9.]+")) {
-            throw new Refused(
-                "'%1$s' has no unit, and a wrong guess would delete data; write %1$sd, %1$sh or %1$ss"
-                    .formatted(text.strip()));
-          }
-          return any.reader.apply(text);
-        },
+        any.unit,
+        any.allowed,
+        text -> new Period(any.reader.apply(text), !text.strip().matches("[0-9.]+")),
         false,
-        Syntax.scaled(units, any.syntax.min, any.syntax.max));
+        any.syntax);
   }
 
   /**

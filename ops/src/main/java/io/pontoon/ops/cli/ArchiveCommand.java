@@ -120,6 +120,7 @@ final class ArchiveCommand implements Runnable {
       Runnable onStop,
       Consumer<StartupException> onFailure)
       throws StartupException {
+    config.retentionWarning().ifPresent(events);
     Archiver.Ports ports =
         new Archiver.Ports(
             () -> new RouterPort(router),
@@ -366,9 +367,9 @@ final class ArchiveCommand implements Runnable {
       if (catalog.branch() != null) {
         throw catalog.branch().failure(catalog.timeline());
       }
+      archive.config().retentionWarning().ifPresent(spec.commandLine().getErr()::println);
       Retention retention =
-          new Retention(
-              archive.config().get(ArchiveConfig.RETENTION), Clock.system().wallMillis(), 0);
+          new Retention(archive.config().retentionMillis(), Clock.system().wallMillis(), 0);
       Pruning.Result result = Pruning.run(catalog.timeline(), retention, !isDryRun, this::progress);
       printDeleted(out, isDryRun, result.objects(), catalog.timeline());
       BaseName oldest = result.kept() != null ? result.kept() : catalog.bases().getFirst().name();

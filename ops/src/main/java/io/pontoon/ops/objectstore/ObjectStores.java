@@ -3,6 +3,7 @@ package io.pontoon.ops.objectstore;
 import io.pontoon.common.config.ArchiveConfig;
 import io.pontoon.common.config.StartupException;
 import io.pontoon.common.config.UserPath;
+import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -10,10 +11,13 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Opens an object store by its URL. */
 @NullMarked
 public final class ObjectStores {
+  private static final Logger log = LoggerFactory.getLogger(ObjectStores.class);
   private static final Pattern URL = Pattern.compile("[A-Za-z][A-Za-z0-9+]*://.*", Pattern.DOTALL);
 
   /** A known scheme with wrong punctuation, a URL behind stray characters, or a store's host. */
@@ -53,8 +57,14 @@ public final class ObjectStores {
         config.has(ArchiveConfig.ENDPOINT)
             || Stream.of("AWS_ENDPOINT_URL", "AWS_ENDPOINT_URL_S3")
                 .anyMatch(environment::containsKey);
-    if (isBare && (url.matches("(?s)[^/]*:.*") || (expectsS3 && !Files.isDirectory(directory)))) {
+    boolean resemblesUrl =
+        isBare && (url.matches("(?s)[^/]*:.*") || ALMOST_URL.matcher(url).matches());
+    if ((resemblesUrl || (isBare && expectsS3)) && !Files.isDirectory(directory)) {
       throw mistyped(url);
+    } else if (resemblesUrl) { // Release 0.5.0 may have begun an archive there.
+      log.warn(
+          "{} is used as a local directory, because it exists; for S3 write s3://bucket/prefix",
+          directory);
     }
     return new DirectoryStore(directory);
   }
@@ -73,7 +83,7 @@ public final class ObjectStores {
           "'%s' is not supported; write s3://bucket/prefix, with --archive.endpoint for a store other than Amazon's, or file:///absolute/path"
               .formatted(url.replaceFirst("//.*@", "//")));
     }
-    if (!isUrl(url) && ALMOST_URL.matcher(url).matches()) {
+    if (!isUrl(url) && ALMOST_URL.matcher(url).matches() && !new File(url).exists()) {
       throw mistyped(url);
     }
     try {

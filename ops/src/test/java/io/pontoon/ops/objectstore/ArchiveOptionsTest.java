@@ -42,7 +42,7 @@ class ArchiveOptionsTest {
     ArchiveConfig config = verb.archive.config();
     assertEquals(Encryption.NONE, config.get(ArchiveConfig.ENCRYPTION));
     assertEquals(2000, config.get(ArchiveConfig.INTERVAL));
-    assertEquals(Duration.ofDays(90).toMillis(), config.get(ArchiveConfig.RETENTION));
+    assertEquals(Duration.ofDays(90).toMillis(), config.retentionMillis());
     assertEquals("file:///x/a", verb.archive.open(verb.url).url("a"));
     assertTrue(new CommandLine(new Verb()).getUsageMessage().contains("--archive.key-file"));
   }
@@ -81,9 +81,31 @@ class ArchiveOptionsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"30", "0", "1.5", " 604800 "})
-  void aRetentionNeedsItsUnit(String number) {
-    assertRefused("has no unit", () -> parse("--archive.retention", number).archive.config());
+  @ValueSource(strings = {"30", "0", "3599999", " 604800 "})
+  void aSmallRetentionWithoutAUnitPrunesNothing(String number) throws StartupException {
+    ArchiveConfig config = parse("--archive.retention", number).archive.config();
+    assertTrue(config.retentionMillis() > Duration.ofDays(1_000_000).toMillis());
+    assertTrue(config.retentionWarning().orElseThrow().contains("nothing is pruned"));
+  }
+
+  @Test
+  void aLargeRetentionWithoutAUnitIsMilliseconds() throws StartupException {
+    ArchiveConfig bare = parse("--archive.retention", "604800000").archive.config();
+    assertEquals(Duration.ofDays(7).toMillis(), bare.retentionMillis());
+    assertTrue(bare.retentionWarning().orElseThrow().contains("read as milliseconds"));
+    ArchiveConfig brief = parse("--archive.retention", "30ms").archive.config();
+    assertEquals(30, brief.retentionMillis());
+    assertTrue(brief.retentionWarning().isEmpty());
+  }
+
+  @Test
+  void anExistingDirectoryMayResembleAUrl() throws IOException, StartupException {
+    Path existing = Files.createTempDirectory(Path.of(""), "s3:bucket");
+    try {
+      open(existing.toString(), Map.of());
+    } finally {
+      Files.delete(existing);
+    }
   }
 
   @ParameterizedTest

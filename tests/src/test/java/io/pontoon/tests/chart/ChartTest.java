@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.marcnuri.helm.Helm;
+import com.marcnuri.helm.InstallCommand;
 import com.marcnuri.helm.TemplateCommand;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.Container;
@@ -656,11 +657,24 @@ class ChartTest {
     assertTrue(refusal(archived("archive.config.retension", "1d")).contains("retension"));
     assertTrue(refusal(archived("archive.config.interval", "often")).contains("interval"));
     assertTrue(refusal(archived("restore.at", "x", "restore.beforeFlush", "1")).contains("one"));
-    assertTrue(refusal(archived("restore.at", "latest")).contains("restore.timeline"));
     assertTrue(refusal(archived("archive.url", "s3:bucket/prod")).contains("s3://"));
-    assertTrue(refusal(archived("archive.config.retention", 30)).contains("retention"));
     render("db", TODAY, archived("restore.at", "latest", "restore.timeline", "0f3a"));
     render("db", TODAY, archived("archive.keySecret", "", "archive.config.encryption", "none"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "restore.at, 2026-12-28T14:03:10Z, clear the restore values",
+    "restore.beforeFlush, 12, clear the restore values",
+    "archive.config.retention, 604800000, has no unit"
+  })
+  void doubtfulValuesThatAnEarlierChartAcceptedGetAWarning(
+      String name, String value, String warning) {
+    InstallCommand install =
+        new Helm(CHART).install().withName("db").clientOnly().dryRun().withKubeVersion(TODAY);
+    archived(name, value).forEach(install::set);
+    String output = install.call().getOutput();
+    assertTrue(output.contains(warning), output);
   }
 
   @Test

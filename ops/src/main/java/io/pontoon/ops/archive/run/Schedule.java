@@ -10,6 +10,6 @@ public record Schedule(long interval, long baseEvery, long retention) {
     return new Schedule(
         config.get(ArchiveConfig.INTERVAL),
         config.get(ArchiveConfig.BASE_EVERY),
-        config.get(ArchiveConfig.RETENTION));
+        config.retentionMillis());
   }
 }

@@ -9,6 +9,12 @@ import io.pontoon.node.store.memory.KeyHash;
 public final class KeyWalk {
   private static final int PICKS_BY_CHANCE = 256;
 
+  /** A table is about a fifth full at least, so this many places nearly always include an entry. */
+  private static final int PLACES_OF_PICK = 64;
+
+  /** Among many keys of other databases, a walk finds one of so few sooner than sampling does. */
+  private static final int FEW_KEYS = 16;
+
   /** A client's scan does not stop within a slot that has at most so many keys. */
   private static final int WHOLE_SLOT_KEYS = 512;
 
@@ -144,20 +150,25 @@ public final class KeyWalk {
    * Keyspace#ABSENT} when there is none. Alike only on the same replica.
    */
   public long pick(int database, long random, long now) {
-    if (keyspace.databases().size(database) == 0) {
+    long keys = keyspace.databases().size(database);
+    if (keys == 0) {
       return Keyspace.ABSENT;
     }
+    long tries = PICKS_BY_CHANCE + (keys > FEW_KEYS ? 8 * keyspace.index().size() / keys : 0);
     long chance = random;
-    for (int i = 0; i < PICKS_BY_CHANCE; i++) {
-      long entry = keyspace.index().sample(chance = KeyHash.mix(chance + i));
-      if (entry != Keyspace.ABSENT
-          && keyspace.databases().of(entry) == database
-          && isSeen(entry)
-          && keyspace.expiry().isAlive(entry, now)) {
+    for (long i = 0; i < tries; i++) {
+      long entry = keyspace.index().sample(chance = KeyHash.mix(chance + i), PLACES_OF_PICK);
+      if (entry != Keyspace.ABSENT && isCandidate(entry, database, now)) {
         return entry;
       }
     }
-    return firstAlive(database, now);
+    return aliveAt(Math.unsignedMultiplyHigh(chance, Math.min(keys, FEW_KEYS)), database, now);
+  }
+
+  private boolean isCandidate(long entry, int database, long now) {
+    return keyspace.databases().of(entry) == database
+        && isSeen(entry)
+        && keyspace.expiry().isAlive(entry, now);
   }
 
   private boolean isSeen(long entry) {
@@ -169,9 +180,11 @@ public final class KeyWalk {
     return !hidden.contains(keyspace.rules().slot(key));
   }
 
-  private long firstAlive(int database, long now) {
-    long[] found = new long[1];
-    for (long position = 0; position < KeyIndex.KEYS_END && found[0] == Keyspace.ABSENT; ) {
+  /** The live entry behind so many others of its database, or the last if there are fewer. */
+  private long aliveAt(long rank, int database, long now) {
+    long[] found = {Keyspace.ABSENT};
+    long[] left = {rank + 1};
+    for (long position = 0; position < KeyIndex.KEYS_END && left[0] > 0; ) {
       position =
           keyspace
               .index()
@@ -181,11 +194,9 @@ public final class KeyWalk {
                   KeyIndex.KEYS_END,
                   64,
                   entry -> {
-                    if (found[0] == Keyspace.ABSENT
-                        && keyspace.databases().of(entry) == database
-                        && isSeen(entry)
-                        && keyspace.expiry().isAlive(entry, now)) {
+                    if (left[0] > 0 && isCandidate(entry, database, now)) {
                       found[0] = entry;
+                      left[0]--;
                     }
                   });
     }

@@ -2,13 +2,14 @@ package io.pontoon.router.scatter;
 
 import io.pontoon.common.command.Across;
 import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.env.Randomness;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.router.cluster.group.RouteTable;
 import io.pontoon.router.cluster.reply.ReplyScan;
-import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 
 /**
@@ -32,8 +33,13 @@ record AllKeysCommand(
       int place, CommandSpec spec, int flags, Args args, RouteTable table, int[] groups) {
     if (spec.across() != Across.SCAN) {
       Args own = args.copy();
+      int times = spec.across() == Across.RANDOM_KEY ? 2 : 1;
       List<ScanCall.Request> each =
-          Arrays.stream(groups).mapToObj(group -> new ScanCall.Request(group, own)).toList();
+          Arrays.stream(groups)
+              .boxed()
+              .flatMap(
+                  group -> Collections.nCopies(times, new ScanCall.Request(group, own)).stream())
+              .toList();
       return new AllKeysCommand(place, spec, flags, each, null);
     }
     ScanCall scan = args.count() == 0 ? null : ScanCall.of(args, table, groups);
@@ -46,6 +52,13 @@ record AllKeysCommand(
         place, spec, flags, List.of(new ScanCall.Request(groups[0], invalid)), null);
   }
 
+  /** The command of a request. Each RANDOMKEY is followed by DBSIZE, which gives its weight. */
+  CommandSpec specOf(int request) {
+    return spec.across() == Across.RANDOM_KEY && request % 2 == 1
+        ? CommandTable.standard().find("dbsize")
+        : spec;
+  }
+
   boolean isScan() {
     return spec.across() == Across.SCAN;
   }
@@ -56,12 +69,26 @@ record AllKeysCommand(
       scan.take(replies);
       scan.write(to);
     } else if (spec.across() == Across.RANDOM_KEY) {
-      List<byte[]> keys = new ArrayList<>(replies);
-      keys.removeIf(key -> ReplyScan.isNil(key, 0));
-      int chosen = (int) Long.remainderUnsigned(randomness.nextLong(), Math.max(1, keys.size()));
-      to.raw(keys.isEmpty() ? replies.getFirst() : keys.get(chosen));
+      to.raw(weightedKey(replies, randomness));
     } else {
       CombinedReply.write(spec, replies.toArray(byte[][]::new), null, to);
     }
+  }
+
+  /** The groups' replies come in pairs. A last one without a size is that of the fetched values. */
+  private static byte[] weightedKey(List<byte[]> replies, Randomness randomness) {
+    byte[] chosen = replies.getFirst();
+    long total = 0;
+    for (int i = 0; i < replies.size(); i += 2) {
+      if (!ReplyScan.isNil(replies.get(i), 0)) {
+        long keys =
+            i + 1 < replies.size() ? Math.max(1, ReplyScan.number(replies.get(i + 1), 0)) : 1;
+        total += keys;
+        if (Long.remainderUnsigned(randomness.nextLong(), total) < keys) {
+          chosen = replies.get(i);
+        }
+      }
+    }
+    return chosen;
   }
 }

@@ -237,7 +237,7 @@ public final class TransactionParts {
     List<Part> of = new ArrayList<>();
     for (ScanCall.Request request : command.requests()) {
       Part part = part(request.group());
-      fits &= part.commands.add(command.spec(), command.flags(), request.args());
+      fits &= part.commands.add(command.specOf(of.size()), command.flags(), request.args());
       of.add(part);
     }
     replies.commands.add(new Shared(command.spec(), of, null, List.of(), command));

@@ -1,18 +1,13 @@
 package io.pontoon.tests.model;
 
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.SplittableRandom;
-import java.util.TreeMap;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /** Random commands for arrays and vector sets, some of them wrong. */
 final class ArrayAndVectorCommands {
   static final List<String> KEYS = List.of("a", "b", "q8", "f32", "bin", "reduced");
 
-  /** Each line names a placeholder and its choices. A tilde is a space within an argument. */
+  /** A {@link Grammar}. A tilde is a space within an argument. */
   private static final String GRAMMAR =
       """
       any: <array> ; <array> ; <vector>
@@ -63,38 +58,26 @@ final class ArrayAndVectorCommands {
       term: .n ; .n ; .s ; .l ; <n> ; '<word>' ; [1,"oar"] ; ~null~ ; .n%2 ; 2**.n/4 ; .n~-~-3*<n> ; .o
       """;
 
-  private static final Pattern PLACEHOLDER = Pattern.compile("<([a-z]+)>");
-
-  private final Map<String, List<String>> choices = new TreeMap<>();
   private final SplittableRandom random;
+  private final Grammar grammar;
 
   ArrayAndVectorCommands(long seed) {
     random = new SplittableRandom(seed);
-    GRAMMAR
-        .lines()
-        .map(line -> line.split(": ", 2))
-        .forEach(
-            rule ->
-                choices
-                    .computeIfAbsent(rule[0], _ -> new ArrayList<>())
-                    .addAll(List.of(rule[1].split(" ; ", -1))));
+    grammar = new Grammar(GRAMMAR, random, this::draw);
   }
 
   List<String> next() {
-    return NewerCommands.parse(expand("any")).getFirst().stream()
+    return NewerCommands.parse(grammar.expand("any")).getFirst().stream()
         .map(word -> word.replace('~', ' '))
         .toList();
   }
 
-  private String expand(String name) {
+  private String draw(String name) {
     return switch (name) {
       case "n" -> Integer.toString(random.nextInt(random.nextBoolean() ? 12 : 150));
       case "float" -> Float.toString(random.nextFloat(-3, 3));
       case "long" -> "v".repeat(random.nextInt(random.nextInt(8) == 0 ? 3000 : 100) + 1);
-      default ->
-          PLACEHOLDER
-              .matcher(choices.get(name).get(random.nextInt(choices.get(name).size())))
-              .replaceAll(found -> Matcher.quoteReplacement(expand(found.group(1))));
+      default -> throw new IllegalArgumentException(name);
     };
   }
 }

@@ -8,18 +8,12 @@ import io.pontoon.ops.client.Reply;
 import io.pontoon.ops.client.RespConnection;
 import io.pontoon.tests.bench.harness.Embeddings;
 import io.pontoon.tests.harness.ForEachGroupCount;
-import io.pontoon.tests.harness.RedisServer;
 import io.pontoon.tests.harness.Target;
 import io.pontoon.tests.harness.TargetExtension;
-import java.io.ByteArrayOutputStream;
-import java.util.ArrayDeque;
+import io.pontoon.tests.harness.TestSeed;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.function.IntFunction;
-import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -36,11 +30,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("integration")
 class NewerConformanceTest {
   private static final int PIPELINE = 20;
-  private static final Pattern FRACTION =
-      Pattern.compile("(?:\\$[0-9]+\r\n|,)(-?[0-9]+\\.[0-9]+(?:e-[0-9]+)?)(?=\r)");
-
-  /** An idle time, which is followed by a delivery count. */
-  private static final Pattern IDLE = Pattern.compile("\n:([0-9]+)(?=\r\n:[0-9]+\r\n)");
 
   @ParameterizedTest(name = "{0}, RESP{1}")
   @CsvSource({"redis-8.8, 3, 200", "valkey-9.1, 2, 40"})
@@ -59,11 +48,40 @@ class NewerConformanceTest {
   private static void compareRandom(
       String release, int protocol, long seed, int count, Target target) {
     NewerCommands commands = new NewerCommands(seed, release.startsWith("valkey"));
-    try (Pair pair = new Pair(release, protocol, target)) {
+    try (ServerPair pair = new ServerPair(release, protocol, target)) {
       for (int i = 0; i < count; i += PIPELINE) {
         pair.compare(
             Stream.generate(commands::next).limit(PIPELINE).flatMap(List::stream).toList());
       }
+    }
+  }
+
+  @Test
+  void largeValuesStayAlikeInPipelinesTransactionsAndScripts(Target target) {
+    compareLargeValues(3, TestSeed.FIRST_WORLD, 24, target);
+  }
+
+  @Tag("long")
+  @ParameterizedTest(name = "RESP{0}")
+  @CsvSource({"2", "3"})
+  void largeValuesStayAlikeForLong(int protocol, Target target) {
+    long seed = Long.getLong("conformance.seed", TestSeed.FIRST_WORLD) + protocol;
+    compareLargeValues(protocol, seed, Integer.getInteger("conformance.rounds", 600), target);
+  }
+
+  private static void compareLargeValues(int protocol, long seed, int rounds, Target target) {
+    LargeValueCommands commands = new LargeValueCommands(seed);
+    try (ServerPair pair = new ServerPair("redis-8.8", protocol, target)) {
+      for (int round = 0; round < rounds; round++) {
+        for (List<List<String>> pipeline : commands.nextRound()) {
+          pair.compare(pipeline);
+          pair.compareContents(commands.keysOfRound());
+        }
+      }
+      pair.compareContents(commands.allKeys());
+      pair.compare("DBSIZE");
+    } catch (AssertionError differs) {
+      throw new AssertionError("with the seed " + seed + ": " + differs.getMessage(), differs);
     }
   }
 
@@ -83,13 +101,13 @@ class NewerConformanceTest {
   private static void compareArraysAndVectorSets(
       int protocol, long seed, int count, Target target) {
     ArrayAndVectorCommands commands = new ArrayAndVectorCommands(seed);
-    try (Pair pair = new Pair("redis-8.8", protocol, target)) {
+    try (ServerPair pair = new ServerPair("redis-8.8", protocol, target)) {
       pair.compare("VADD q8 VALUES 6 1 2 3 4 5 6 first; ARMSET a 1 x 9000 y; ARINFO a FULL");
       for (int round = 1; round <= count / PIPELINE; round++) {
         pair.compare(Stream.generate(commands::next).limit(PIPELINE).toList());
         if (round % 10 == 0) {
           ArrayAndVectorCommands.KEYS.stream()
-              .filter(key -> pair.theirs.client.call("EXISTS", key).number() == 1)
+              .filter(key -> pair.theirs.client().call("EXISTS", key).number() == 1)
               .forEach(pair::swapDumps);
           pair.compare(
               "VSIM f32 VALUES 6 1 2 3 4 5 6 EF 999 COUNT 999"); // Redis follows our links.
@@ -100,9 +118,9 @@ class NewerConformanceTest {
 
   @Test
   void redisFindsNeighborsByTheLinksOfOurDump(Target target) {
-    try (Pair pair = new Pair("redis-8.8", 2, target)) {
-      RespConnection ours = pair.ours.client;
-      RespConnection redis = pair.theirs.client;
+    try (ServerPair pair = new ServerPair("redis-8.8", 2, target)) {
+      RespConnection ours = pair.ours.client();
+      RespConnection redis = pair.theirs.client();
       Embeddings embeddings = new Embeddings(64);
       IntFunction<String> vector =
           i -> new String(Embeddings.blob(embeddings.vector(i)), ISO_8859_1);
@@ -124,7 +142,7 @@ class NewerConformanceTest {
 
   @Test
   void dumpsCarryReleasedEntriesAndProducersBothWays(Target target) {
-    try (Pair pair = new Pair("redis-8.8", 2, target)) {
+    try (ServerPair pair = new ServerPair("redis-8.8", 2, target)) {
       pair.compare(
           """
           XADD s 9000000000000-0 f 0; XCFGSET s IDMP-MAXSIZE 2; XADD s IDMP p 1 * f 1;
@@ -143,7 +161,7 @@ class NewerConformanceTest {
 
   @Test
   void rangesOfBitsAreCheckedBeforeTheKey(Target target) {
-    try (Pair pair = new Pair("redis-8.8", 2, target)) {
+    try (ServerPair pair = new ServerPair("redis-8.8", 2, target)) {
       pair.compare("SET text oar; LPUSH list oar");
       for (String range :
           List.of("1", "x", "1 x", "1 2", "-1 -2 x", "1 x x", "1 9 BIT", "1 2 BIT x")) {
@@ -156,7 +174,7 @@ class NewerConformanceTest {
 
   @Test
   void scriptsHaveTheAdditionsOfRedis8(Target target) {
-    try (Pair pair = new Pair("redis-8.8", 3, target)) {
+    try (ServerPair pair = new ServerPair("redis-8.8", 3, target)) {
       pair.compare("XADD s 1 f v; XGROUP CREATE s g 0; XGROUP CREATE t g 0 MKSTREAM");
       String scripts =
           """
@@ -171,7 +189,7 @@ class NewerConformanceTest {
           local j = cjson.new() j.decode_array_with_array_mt(true) return j.encode(j.decode '[[]]')
           """;
       pair.compare(scripts.lines().map(script -> List.of("EVAL", script, "1", "s")).toList());
-      RespConnection client = pair.ours.client;
+      RespConnection client = pair.ours.client();
       client.call("DEBUG", "SET-DISABLE-DENY-SCRIPTS", "1");
       Reply sample =
           client.call(
@@ -186,7 +204,7 @@ class NewerConformanceTest {
 
   @Test
   void repliesThatRedis8HasCorrectedAreAlike(Target target) {
-    try (Pair pair = new Pair("redis-8.8", 3, target)) {
+    try (ServerPair pair = new ServerPair("redis-8.8", 3, target)) {
       pair.compare(
           """
           XADD s 1 f v; XGROUP CREATE s g 1 ENTRIESREAD 50; XINFO GROUPS s; XADD s 2 f v;
@@ -200,7 +218,7 @@ class NewerConformanceTest {
 
   @Test
   void trimmingThatSparesPendingEntriesGoesNodeByNode(Target target) {
-    try (Pair pair = new Pair("redis-8.8", 2, target)) {
+    try (ServerPair pair = new ServerPair("redis-8.8", 2, target)) {
       for (String trim : List.of("200", "100", "~ 0 LIMIT 105", "~ 0 LIMIT 110", "~ 0 LIMIT 50")) {
         pair.compare(
             "DEL s; EVAL for\ti=1,250\tdo\tredis.call('XADD',KEYS[1],i,'f','v')end 1 s;"
@@ -231,7 +249,7 @@ class NewerConformanceTest {
 
   @Test
   void hotKeysRanksKeysByTraffic(Target target) {
-    try (Pair pair = new Pair("redis-8.8", 3, target)) {
+    try (ServerPair pair = new ServerPair("redis-8.8", 3, target)) {
       pair.compare(
           """
           HOTKEYS GET; HOTKEYS STOP; HOTKEYS START; HOTKEYS START METRICS 2 CPU CPU;
@@ -240,139 +258,12 @@ class NewerConformanceTest {
           HOTKEYS STOP; GET b; GET b; GET b; HOTKEYS STOP
           """);
       List<String> ranks = new ArrayList<>();
-      for (Side side : List.of(pair.theirs, pair.ours)) {
+      for (ServerPair.Side side : List.of(pair.theirs, pair.ours)) {
         String report = side.exchange(NewerCommands.parse("HOTKEYS GET")).getFirst();
         ranks.add(report.substring(report.indexOf("by-net-bytes")));
       }
       assertEquals(ranks.getFirst(), ranks.getLast());
       pair.compare("HOTKEYS RESET; HOTKEYS GET");
-    }
-  }
-
-  /** One server with a client, and another that hears its keyspace events. */
-  private record Side(RespConnection client, RespConnection listener) {
-    Side(Target server, int protocol) {
-      this(server.connect(), server.connect());
-      client.call("HELLO", "" + protocol);
-      client.call("FLUSHALL");
-      client.call("CONFIG", "SET", "notify-keyspace-events", "EAn");
-      listener.call("PSUBSCRIBE", "__keyevent*");
-    }
-
-    /** The replies, then all events by key: those of different groups may pass each other. */
-    List<String> exchange(List<List<String>> commands) {
-      List<String> heard = new ArrayList<>();
-      ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-      commands.forEach(command -> bytes.writeBytes(RespConnection.encode(command)));
-      client.send(bytes.toByteArray());
-      boolean hasIdleTimes = false;
-      for (List<String> command : commands) {
-        String reply = new String(client.readRaw(), ISO_8859_1);
-        reply = command.getFirst().startsWith("V") ? reprintFractions(reply) : reply;
-        hasIdleTimes |= command.contains("XPENDING") || command.contains("XREADGROUP");
-        heard.add(hasIdleTimes ? roundIdleTimes(reply) : reply);
-        hasIdleTimes &= reply.equals("+QUEUED\r\n");
-      }
-      client.call("PUBLISH", "__keyevent", "no more");
-      Map<String, String> events = new TreeMap<>();
-      for (List<Reply> event = listener.read().parts();
-          !event.get(3).text().equals("no more");
-          event = listener.read().parts()) {
-        events.merge(
-            event.get(3).text(),
-            event.get(2).text().split(":", 2)[1],
-            (all, next) -> all + " " + next);
-      }
-      heard.add(events.toString());
-      return heard;
-    }
-
-    /** Redis does not always print the shortest digits of a double. */
-    private static String reprintFractions(String reply) {
-      return FRACTION
-          .matcher(reply)
-          .replaceAll(
-              found ->
-                  found.group().substring(0, 1).replace("$", "\\$")
-                      + Double.parseDouble(found.group(1)));
-    }
-
-    /** A released entry has been idle since 1970. */
-    private static String roundIdleTimes(String reply) {
-      return IDLE.matcher(reply)
-          .replaceAll(
-              idle ->
-                  "\n:"
-                      + Math.min(Long.parseLong(idle.group(1)) / NewerCommands.IDLE_UNIT, 150_000));
-    }
-
-    String dump(String key) {
-      client.send("DUMP", key);
-      String reply = new String(client.readRaw(), ISO_8859_1);
-      return reply.substring(reply.indexOf('\n') + 1, reply.length() - 2);
-    }
-
-    void restore(String key, String payload) {
-      List<String> restore = List.of("RESTORE", key, "0", payload, "REPLACE");
-      assertEquals("+OK\r\n", exchange(List.of(restore)).getFirst());
-    }
-
-    void close() {
-      client.call("CONFIG", "SET", "notify-keyspace-events", "");
-      client.close();
-      listener.close();
-    }
-  }
-
-  private static final class Pair implements AutoCloseable {
-    private final RedisServer server;
-    private final Side theirs;
-    private final Side ours;
-    private final Deque<String> history = new ArrayDeque<>();
-
-    Pair(String release, int protocol, Target target) {
-      server = RedisServer.ofRelease(release);
-      theirs = new Side(server, protocol);
-      ours = new Side(target, protocol);
-      if (release.startsWith("redis")) {
-        compare("CONFIG SET notify-keyspace-events EAnoc");
-      }
-    }
-
-    void compare(String line) {
-      compare(NewerCommands.parse(line));
-    }
-
-    void compare(List<List<String>> commands) {
-      List<String> expected = theirs.exchange(commands);
-      List<String> actual = ours.exchange(commands);
-      for (int i = 0; i < commands.size(); i++) {
-        history.addFirst(shorten(commands.get(i)));
-        assertEquals(shorten(expected.get(i)), shorten(actual.get(i)), this::recent);
-      }
-      assertEquals(expected.getLast(), actual.getLast(), this::recent);
-    }
-
-    private String recent() {
-      return "newest first:\n" + String.join("\n", history.stream().limit(40).toList());
-    }
-
-    private static String shorten(Object text) {
-      return text.toString().replace("v".repeat(1000), "…").replace("\r\n", " ");
-    }
-
-    /** Each side restores the key as the other has dumped it. */
-    void swapDumps(String key) {
-      String fromTheirs = theirs.dump(key);
-      theirs.restore(key, ours.dump(key));
-      ours.restore(key, fromTheirs);
-    }
-
-    @Override
-    public void close() {
-      theirs.close();
-      server.close();
-      ours.close();
     }
   }
 }

@@ -211,6 +211,14 @@ public final class KeyIndex {
 
   /** The entry at about a place given by chance; 0 when the place is empty. */
   public long sample(long random) {
+    return sample(random, 1);
+  }
+
+  /**
+   * The same, trying so many places of the chosen table. A caller that draws anew after an empty
+   * place prefers the keys of fuller tables.
+   */
+  public long sample(long random, int places) {
     long at = Math.unsignedMultiplyHigh(random, size);
     int group = 0;
     while (at >= groupCounts[group]) {
@@ -222,8 +230,13 @@ public final class KeyIndex {
     }
     long second = KeyHash.mix(random);
     long table = table(slot, second);
-    int place = (int) Math.unsignedMultiplyHigh(KeyHash.mix(second), BucketTable.capacity(table));
-    return BucketTable.entryOf(BucketTable.word(arena.address(BucketTable.cell(table)), place));
+    long entry = 0;
+    for (int i = 0; i < places && entry == 0; i++) {
+      int place =
+          (int) Math.unsignedMultiplyHigh(KeyHash.mix(second + i), BucketTable.capacity(table));
+      entry = BucketTable.entryOf(BucketTable.word(arena.address(BucketTable.cell(table)), place));
+    }
+    return entry;
   }
 
   /**

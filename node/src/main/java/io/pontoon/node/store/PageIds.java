@@ -51,9 +51,13 @@ final class PageIds {
   }
 
   boolean isUsed(int slot, long id) {
+    return count(slot, id) > 0;
+  }
+
+  long count(int slot, long id) {
     long hash = hash(slot, id);
     int table = table(hash);
-    return bytes > 0 && sizes[table] > 0 && word(table, place(table, tag(hash))) != 0;
+    return bytes > 0 && sizes[table] > 0 ? word(table, place(table, tag(hash))) & COUNT : 0;
   }
 
   void add(int slot, long id) {

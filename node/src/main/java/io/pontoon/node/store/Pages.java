@@ -46,6 +46,11 @@ public final class Pages {
   /** In place of a page's number: the entry of type {@link ValueType#LAZY_FREE}. */
   private static final int DETACHED = -1;
 
+  /** Pages differ too much in size for fewer samples. */
+  private static final int SAMPLES_MIN = 16;
+
+  private static final double GOLDEN_RATIO = 0.6180339887498949;
+
   private static final VarHandle WORDS =
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
@@ -303,17 +308,41 @@ public final class Pages {
     int slot = writer.slotOf(entry);
     long id = NativeMemory.getLong(keyspace.valueAddress(entry) + ID);
     int bound = bound(keyspace, entry);
+    if (uniqueIds && samples > 0 && ids.count(slot, id) > Math.max(samples, SAMPLES_MIN)) {
+      return sampledBytes(slot, id, bound, Math.max(samples, SAMPLES_MIN));
+    }
     long bytes = 0;
     long found = 0;
     for (int page = 0; page < bound; page++) {
       long its = find(slot, id, page);
       bytes += its == Keyspace.ABSENT ? 0 : Cell.leastCapacity(arena.address(its));
       found += its == Keyspace.ABSENT ? 0 : 1;
-      if (found == samples && samples > 0) {
+      if (found == samples && samples > 0 && !uniqueIds) {
         return (long) ((double) bytes / (page + 1) * bound);
       }
     }
     return bytes;
+  }
+
+  /**
+   * Samples pages from the whole range, because the first ones are not typical, and a value that
+   * has shrunk has gaps.
+   */
+  private long sampledBytes(int slot, long id, int bound, long samples) {
+    // An odd step visits each number below a power of two once.
+    long range = Long.highestOneBit(bound) * 2;
+    long step = (long) (range * GOLDEN_RATIO) | 1;
+    long bytes = 0;
+    long found = 0;
+    for (long probe = 1; probe <= range && found < samples; probe++) {
+      long page = probe * step % range;
+      long its = page < bound ? find(slot, id, (int) page) : Keyspace.ABSENT;
+      if (its != Keyspace.ABSENT) {
+        bytes += Cell.leastCapacity(arena.address(its));
+        found++;
+      }
+    }
+    return found == 0 ? 0 : (long) ((double) bytes / found * ids.count(slot, id));
   }
 
   /** The key of a value is about to go, or to hold something else: its pages are freed later. */

@@ -21,6 +21,9 @@ public final class ObjectCommands {
   /** Redis's default. */
   private static final int SAMPLES = 5;
 
+  /** A few large pages can hold much of a value, and a small sample would miss or overrate them. */
+  private static final int SAMPLED_PAGES_MIN = 256;
+
   private static final int DUMPED_MAX = 1 << 20;
   private static final int LRU_CLOCK_SECONDS = 1 << 24;
   private static final int SHARED_INTEGERS = 10_000;
@@ -137,7 +140,9 @@ public final class ObjectCommands {
     if (entry == ABSENT) {
       x.reply.nil();
     } else {
-      x.reply.integer(x.keyspace.memory().usedBytes(entry, samples));
+      boolean needsMore = samples > 0 && x.settings().followsVersion10();
+      long pages = needsMore ? Math.max(samples, SAMPLED_PAGES_MIN) : samples;
+      x.reply.integer(x.keyspace.memory().usedBytes(entry, pages));
     }
   }
 }

@@ -198,6 +198,15 @@ groups:
       summary: Data on node {{ $labels.node }} of cluster {{ $labels.cluster }}{{ with $labels.namespace }} in namespace {{ . }}{{ end }} uses {{ $value | humanizePercentage }} of the memory limit.
       runbook_url: http://localhost:3000/d/pontoon-runbooks/MemoryFull?viewPanel=81296
       runbook: ops/docs/runbooks/MemoryFull.md
+  - alert: PontoonMemoryFragmented
+    expr: max by (namespace, service, cluster, node) (pontoon_memory_slack_bytes) > 2^27 > max by (namespace, service, cluster, node) (pontoon_memory_data_bytes) / 2
+    for: 10m
+    labels:
+      severity: warning
+    annotations:
+      summary: The store of node {{ $labels.node }} of cluster {{ $labels.cluster }}{{ with $labels.namespace }} in namespace {{ . }}{{ end }} keeps {{ $value | humanize1024 }}B of unused memory resident.
+      runbook_url: http://localhost:3000/d/pontoon-runbooks/MemoryFragmented?viewPanel=47017
+      runbook: ops/docs/runbooks/MemoryFragmented.md
   - alert: PontoonClock
     expr: (pontoon_raft_lease_trusted) == 0
     for: 5m

@@ -148,6 +148,25 @@ tests:
         summary: Group 1 of cluster c holds 2kiB, far more than the others; a prefix rule or hash tag may put too many keys into one slot.
         runbook: ops/docs/runbooks/GroupOversized.md
         runbook_url: http://localhost:3000/d/pontoon-runbooks/GroupOversized?viewPanel=24146
+# Unused memory matters only if it is large, and large beside the data.
+- interval: 1m
+  input_series:
+  - {series: 'pontoon_memory_slack_bytes{cluster="c",node="1"}', values: '536870912x15'}
+  - {series: 'pontoon_memory_data_bytes{cluster="c",node="1"}', values: '70000000x15'}
+  - {series: 'pontoon_memory_slack_bytes{cluster="c",node="2"}', values: '536870912x15'}
+  - {series: 'pontoon_memory_data_bytes{cluster="c",node="2"}', values: '9000000000x15'}
+  - {series: 'pontoon_memory_slack_bytes{cluster="c",node="3"}', values: '8000000x15'}
+  - {series: 'pontoon_memory_data_bytes{cluster="c",node="3"}', values: '1000x15'}
+  alert_rule_test:
+  - {alertname: PontoonMemoryFragmented, eval_time: 9m}
+  - alertname: PontoonMemoryFragmented
+    eval_time: 11m
+    exp_alerts:
+    - exp_labels: {cluster: c, node: 1, severity: warning}
+      exp_annotations:
+        summary: The store of node 1 of cluster c keeps 512MiB of unused memory resident.
+        runbook: ops/docs/runbooks/MemoryFragmented.md
+        runbook_url: http://localhost:3000/d/pontoon-runbooks/MemoryFragmented?viewPanel=47017
 # Only Pontoon's own processes count, and no node was ever scraped.
 - interval: 1m
   input_series:

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pontoon.common.config.RouterConfig;
 import io.pontoon.common.protocol.NodeData;
+import io.pontoon.common.protocol.NodeMemory;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -174,6 +175,24 @@ class InfoTest {
     }
     cluster.report(2, hits(1, 3));
     assertEquals("1", fields(info("stats")).get("keyspace_hits"));
+  }
+
+  @Test
+  void residentMemoryIsMeasuredAndCountsEachProcessOnce() throws IOException {
+    for (int node = 1; node <= 3; node++) {
+      NodeMemory resident = new NodeMemory(node / 3, 90 << 20, 40 << 20, node == 2, 7, 0);
+      cluster.report(node, new NodeData(0, 0, 0, 0, 1 << 20, 4 << 20, 1, 0, 0, resident));
+    }
+    Map<String, String> fields = fields(info("memory", "stats"));
+    assertEquals(Integer.toString(180 << 20), fields.get("used_memory_rss"));
+    assertEquals("60.00", fields.get("mem_fragmentation_ratio"));
+    assertEquals(Integer.toString(123 << 20), fields.get("allocator_resident"));
+    assertEquals("41.00", fields.get("allocator_frag_ratio"));
+    assertEquals("1", fields.get("active_defrag_running"));
+    assertEquals("21", fields.get("active_defrag_hits"));
+    try (TestClient client = new TestClient(router.port())) {
+      assertTrue(client.call("MEMORY", "DOCTOR").contains("Node 1 keeps 40.00M of unused memory"));
+    }
   }
 
   @Test

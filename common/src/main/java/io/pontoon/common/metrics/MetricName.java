@@ -500,6 +500,18 @@ public enum MetricName {
       "",
       "Data size above which writes are rejected; 0 if there is no limit or any key may be"
           + " evicted"),
+  MEMORY_SLACK(
+      Of.NODE,
+      "pontoon_memory_slack_bytes",
+      Kind.GAUGE,
+      "",
+      "Resident memory of the store and the search indexes that holds no data"),
+  MEMORY_COMPACTION(
+      Of.NODE,
+      "pontoon_memory_compaction_seconds_total",
+      Kind.COUNT,
+      "",
+      "Time that lanes have spent compacting memory"),
   MEMORY_BUFFERS(
       Of.NODE,
       "pontoon_memory_buffer_bytes",

@@ -33,6 +33,12 @@ public final class ProcessMemory {
         : 0;
   }
 
+  /** Tells this process from others. Containers have equal PIDs, so its start counts too. */
+  public static long processId() {
+    return ProcessHandle.current().pid() << 42
+        ^ ManagementFactory.getRuntimeMXBean().getStartTime();
+  }
+
   public static long heapBytes() {
     Runtime runtime = Runtime.getRuntime();
     return runtime.totalMemory() - runtime.freeMemory();

@@ -22,8 +22,33 @@ public record NodeData(
     long maxBytes,
     long run,
     long machineBytes,
-    long expiredFields) {
+    long expiredFields,
+    NodeMemory memory) {
   public static final NodeData NONE = new NodeData(0, 0, 0, 0, 0, 0);
+
+  /** Without resident memory. */
+  public NodeData(
+      long hits,
+      long misses,
+      long expired,
+      long evicted,
+      long usedBytes,
+      long maxBytes,
+      long run,
+      long machineBytes,
+      long expiredFields) {
+    this(
+        hits,
+        misses,
+        expired,
+        evicted,
+        usedBytes,
+        maxBytes,
+        run,
+        machineBytes,
+        expiredFields,
+        NodeMemory.NONE);
+  }
 
   /** Without a run and a machine. */
   public NodeData(
@@ -42,6 +67,7 @@ public record NodeData(
         maxBytes + other.maxBytes,
         run,
         machineBytes,
-        expiredFields + other.expiredFields);
+        expiredFields + other.expiredFields,
+        memory.and(other.memory));
   }
 }

@@ -77,8 +77,16 @@ public record NodeStatus(
    * @param checksums the groups that the node leads shall take checksums now
    * @param totals whether {@link GroupTotals} suffice; since cluster version 7
    * @param slotsEpoch of the map by which the totals count keys
+   * @param purge the node shall compact its memory now
    */
-  public record Request(long id, boolean checksums, boolean totals, long slotsEpoch) {
+  public record Request(
+      long id, boolean checksums, boolean totals, long slotsEpoch, boolean purge) {
+    public static final Request PURGE = new Request(0, false, false, 0, true);
+
+    public Request(long id, boolean checksums, boolean totals, long slotsEpoch) {
+      this(id, checksums, totals, slotsEpoch, false);
+    }
+
     public Request(long id, boolean checksums) {
       this(id, checksums, false, 0);
     }

@@ -79,6 +79,7 @@ public final class Lane implements ReplicaHost {
   private final FollowerBacklogs backlogs = new FollowerBacklogs();
   private final BatchTimer batchTimer = new BatchTimer(this);
   private final LaneSearch search;
+  private final LaneCompaction compaction;
   private final LaneTicker laneTicker;
 
   /** The groups' part of the settings in the newest map. */
@@ -125,6 +126,7 @@ public final class Lane implements ReplicaHost {
             new LaneReports(parts, replicas, snapshots, this::call),
             at -> log().stalledNanos(at));
     this.search = new LaneSearch(this, laneTicker.memory());
+    this.compaction = new LaneCompaction(this, laneTicker.memory(), snapshots::heldBytes);
     this.log = new LaneLog(this, parts.wal(), askLogThread);
     this.fetches = new LogFetches(this, parts);
     this.buffers = new LaneBuffers(parts.buffers(), replicas);
@@ -202,6 +204,11 @@ public final class Lane implements ReplicaHost {
   /** Runs something on the lane's thread. Any thread. */
   public void call(Runnable call) {
     tell(new LaneMessage.Call(call));
+  }
+
+  /** Compacts all memory soon, as {@code MEMORY PURGE} asks. Any thread. */
+  public void purgeMemory() {
+    call(compaction::purge);
   }
 
   /** The cluster map has changed; before {@code mayHost} this lane holds no replica. Any thread. */
@@ -282,6 +289,7 @@ public final class Lane implements ReplicaHost {
     buffers.tick(now, wallMillis);
     archive.tick(now);
     search.tick(now);
+    compaction.tick();
     peers.releaseEffects();
     cycle();
   }
@@ -317,6 +325,7 @@ public final class Lane implements ReplicaHost {
       batchTimer.track(replica);
     }
     search.review();
+    compaction.review();
     archive.pump();
     fetches.pump(now);
     snapshots.pump(now);
@@ -684,8 +693,8 @@ public final class Lane implements ReplicaHost {
   }
 
   @Override
-  public boolean awaitsEviction() {
-    return laneTicker.memory().awaitsEviction();
+  public boolean awaitsMemory() {
+    return laneTicker.memory().awaitsEviction() || compaction.holdsWriters();
   }
 
   @Override

@@ -205,6 +205,8 @@ final class LaneTicker {
       replica.time(now, wallMillis);
       if (replica.onTick()) {
         replicas.activate(replica);
+      } else {
+        replicas.recount(replica); // its tick may have returned idle memory to the system
       }
     }
   }

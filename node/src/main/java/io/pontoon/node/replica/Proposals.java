@@ -207,7 +207,7 @@ final class Proposals {
       builder.undo(begin);
       return Status.BUSY; // the router retries, and finds a leader that has room
     }
-    if (host.awaitsEviction()
+    if (host.awaitsMemory()
         && !host.overMemory()
         && machine.grows(commands)
         && !replica.runs().mayLoseSession(batch)) {

@@ -221,8 +221,8 @@ public interface ReplicaHost {
     return SizeLimits.NONE;
   }
 
-  /** Whether writes that need memory must wait until keys are evicted. */
-  default boolean awaitsEviction() {
+  /** Whether writes that need memory must wait for an eviction or a compaction. */
+  default boolean awaitsMemory() {
     return false;
   }
 

@@ -8,6 +8,7 @@ import io.pontoon.node.replica.batch.LogPayload;
 import io.pontoon.node.replica.machine.StateMachine;
 import io.pontoon.node.snapshot.SnapshotId;
 import io.pontoon.node.snapshot.SnapshotStore;
+import io.pontoon.node.store.memory.Compactor;
 import io.pontoon.node.wal.WalEntry;
 import io.pontoon.node.wal.WalGroup;
 import java.io.IOException;
@@ -22,6 +23,8 @@ import java.util.function.LongConsumer;
  * exists, on any one thread; {@link ReplicaFactory} then creates the replica.
  */
 public final class ReplicaRecovery {
+  private static final long COMPACTED_BYTES_MIN = 4 << 20;
+
   private static final Entry.Kind[] KINDS = Entry.Kind.values();
 
   private final GroupInfo info;
@@ -168,6 +171,11 @@ public final class ReplicaRecovery {
       machine.apply(entry.index(), entry.payload(), null);
       if (machine.bufferBytes() > tailBytesMax) {
         machine.shrinkBuffers(); // The lanes, which enforce the node's budget, do not run yet.
+      }
+      // The log has the history that made the memory sparse.
+      long reclaimable = machine.reclaimableBytes();
+      if (reclaimable > COMPACTED_BYTES_MIN && reclaimable > machine.usedBytes() / 16) {
+        machine.compactors().forEach(Compactor::run);
       }
     }
     appliedIndex = entry.index();

@@ -27,6 +27,7 @@ import io.pontoon.node.search.task.QueryTask;
 import io.pontoon.node.search.task.Scope;
 import io.pontoon.node.search.vector.VectorIndex;
 import io.pontoon.node.store.Keyspace;
+import io.pontoon.node.store.memory.Compactor;
 import java.util.Collections;
 import java.util.Map;
 import org.jspecify.annotations.NullMarked;
@@ -126,6 +127,10 @@ public final class SearchIndex implements AutoCloseable {
       more |= index.hasWork();
     }
     return more;
+  }
+
+  public Compactor compactor() {
+    return contents.compactor();
   }
 
   /** The indexes of the vector fields, by name. */

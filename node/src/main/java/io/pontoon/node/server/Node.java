@@ -22,6 +22,7 @@ import io.pontoon.common.net.PeerNetwork;
 import io.pontoon.common.tls.Tls;
 import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.node.fault.FaultSwitch;
+import io.pontoon.node.lane.capacity.Machine;
 import io.pontoon.node.lane.pool.Lanes;
 import io.pontoon.node.server.directory.NodeFiles;
 import io.pontoon.node.server.directory.RunHistory.Mark;
@@ -148,7 +149,10 @@ public final class Node implements AutoCloseable {
                     Runtime.getRuntime().availableProcessors(),
                     work -> daemon(work, name + "-start")),
                 AtomixMembership::join,
-                ProcessMemory.machineBytes()));
+                new Machine(
+                    ProcessMemory.machineBytes(),
+                    ProcessMemory.processId(),
+                    ProcessMemory::residentBytes)));
     NodeCore opened = null;
     try {
       ClusterMap stored = new NodeFiles(disk).map();
@@ -190,7 +194,7 @@ public final class Node implements AutoCloseable {
             sound.log(),
             sound.workers(),
             sound.membership(),
-            sound.machineBytes());
+            sound.machine());
     if (byFile) {
       faults.start(sound.files());
     }

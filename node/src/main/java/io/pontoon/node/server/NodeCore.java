@@ -134,7 +134,7 @@ public final class NodeCore {
       leaderBroadcast.lanes(links.size());
       NodeHeartbeat heartbeat = heartbeat(links.getFirst());
       replicaLoader = new ReplicaLoader(config, first, ports.randomness(), snapshots, this::agreed);
-      lanes = new Lanes(makeLanes(snapshots, links, heartbeat), ports.machineBytes());
+      lanes = new Lanes(makeLanes(snapshots, links, heartbeat), ports.machine());
       if (nodeIdentity.isMember()) {
         replicaLoader.openAll(maps.map(), lanes, wal, ports.workers(), start);
       }
@@ -383,6 +383,7 @@ public final class NodeCore {
             config.get(NodeConfig.MEMORY_POLICY),
             config.get(NodeConfig.MEMORY_SAMPLES));
     metrics.gauge(MetricName.MEMORY_LIMIT, memory::refusedAbove);
+    NodeMeters.gauges(metrics, memory.resident());
     BufferBudget buffers = new BufferBudget(NodeSettings.bufferBytes(config));
     metrics.gauge(MetricName.MEMORY_BUFFERS, buffers::usedBytes);
     SearchUsage search = NodeMeters.search(metrics);

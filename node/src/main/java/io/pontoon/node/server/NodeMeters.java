@@ -14,6 +14,7 @@ import io.pontoon.common.topology.NodeInfo;
 import io.pontoon.node.controller.Controller;
 import io.pontoon.node.lane.Lane;
 import io.pontoon.node.lane.archive.LaneArchive;
+import io.pontoon.node.lane.capacity.ResidentMemory;
 import io.pontoon.node.lane.capacity.SyncTimes;
 import io.pontoon.node.lane.pool.Lanes;
 import io.pontoon.node.lane.replicas.LaneReport;
@@ -88,6 +89,11 @@ final class NodeMeters {
       Lane lane = lanes.all().get(i);
       metrics.gauge(MetricName.LANE_INBOX, Integer.toString(i), lane::inboxSize);
     }
+  }
+
+  static void gauges(Metrics metrics, ResidentMemory memory) {
+    metrics.gauge(MetricName.MEMORY_SLACK, memory::slackBytes);
+    metrics.reading(MetricName.MEMORY_COMPACTION, "", () -> memory.compactionNanos() / 1e9);
   }
 
   /** Creates the node's account of search, which may take a quarter of the heap for queries. */

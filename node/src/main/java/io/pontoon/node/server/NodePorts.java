@@ -7,6 +7,7 @@ import io.pontoon.common.env.Randomness;
 import io.pontoon.common.env.Scheduler;
 import io.pontoon.common.membership.Membership;
 import io.pontoon.common.net.PeerNetwork;
+import io.pontoon.node.lane.capacity.Machine;
 import io.pontoon.node.server.thread.StartupWorkers;
 import io.pontoon.node.server.thread.WalDriver;
 import java.util.List;
@@ -22,7 +23,6 @@ import java.util.List;
  * @param log who writes what a lane does not write itself
  * @param workers who reads back what the disk holds
  * @param membership how it becomes a member of the cluster
- * @param machineBytes memory of its machine or container; 0: not known
  */
 public record NodePorts(
     Clock clock,
@@ -36,7 +36,7 @@ public record NodePorts(
     WalDriver log,
     StartupWorkers workers,
     Membership.Factory membership,
-    long machineBytes) {
+    Machine machine) {
   public NodePorts {
     loops = List.copyOf(loops);
   }

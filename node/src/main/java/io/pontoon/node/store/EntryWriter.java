@@ -112,6 +112,18 @@ public final class EntryWriter {
     keyEntry = Keyspace.ABSENT;
   }
 
+  /** A compaction has moved an entry's cell. */
+  void relocated(long entry, long moved) {
+    placedEntry = placedEntry == entry ? moved : placedEntry;
+    keyEntry = keyEntry == entry ? moved : keyEntry;
+    if (snapshot != null) {
+      snapshot.relocated(entry, moved);
+    }
+    if (runningDigest != null) {
+      runningDigest.relocated(entry, moved);
+    }
+  }
+
   /** From now on changes are told; null: nobody listens. */
   void toldTo(EntryListener listening) {
     listener = listening;
@@ -252,7 +264,7 @@ public final class EntryWriter {
     long grown = entry;
     if (!sameForm
         || needed(entry, slot, hash)
-        || size > arena.capacity(entry) && !arena.stretches(entry)) {
+        || size > arena.capacity(entry) && !arena.stretches(entry, size + size / 8)) {
       grown =
           copy(
               entry,

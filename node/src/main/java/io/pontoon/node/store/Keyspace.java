@@ -16,6 +16,7 @@ import io.pontoon.node.store.index.KeyObserver;
 import io.pontoon.node.store.index.Traffic;
 import io.pontoon.node.store.index.ValueType;
 import io.pontoon.node.store.memory.CellArena;
+import io.pontoon.node.store.memory.Compactor;
 import io.pontoon.node.store.memory.KeyHash;
 import io.pontoon.node.store.memory.NativeBytes;
 import io.pontoon.node.store.memory.NativeMemory;
@@ -62,6 +63,7 @@ public final class Keyspace implements AutoCloseable {
   private CellArena arena = new CellArena();
   private KeyIndex index;
   private EntryWriter writer;
+  private Compactor compactor = new Compactor(arena, new CellRelocation(this));
   private EntryListener listener;
   private KeyObserver observer;
   private KeyGuard guard;
@@ -353,7 +355,7 @@ public final class Keyspace implements AutoCloseable {
   public NativeBytes lendValue(long entry, int from, int count) {
     long cell = cell(entry);
     checkWithin(cell, from, count);
-    if (count <= SizeClasses.MAX) { // its cell may lie in a slab, which cannot be lent
+    if (count <= SizeClasses.MAX || !arena.isBlock(entry)) {
       NativeBytes copy = new NativeBytes(count);
       NativeMemory.copy(Cell.valueAt(cell) + from, copy.address(0, count), count);
       return copy;
@@ -632,6 +634,7 @@ public final class Keyspace implements AutoCloseable {
   public void clear() {
     if (views.clear()) {
       arena = new CellArena();
+      compactor = new Compactor(arena, new CellRelocation(this));
     } else {
       arena.clear();
     }
@@ -709,6 +712,10 @@ public final class Keyspace implements AutoCloseable {
 
   KeyIndex index() {
     return index;
+  }
+
+  Compactor compactor() {
+    return compactor;
   }
 
   CellArena arena() {

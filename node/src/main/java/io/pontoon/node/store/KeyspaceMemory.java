@@ -1,7 +1,10 @@
 package io.pontoon.node.store;
 
 import io.pontoon.node.store.index.Cell;
+import io.pontoon.node.store.memory.Compactor;
 import io.pontoon.node.store.memory.NativeMemory;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.IntConsumer;
 import java.util.function.IntPredicate;
 import java.util.function.LongPredicate;
@@ -72,7 +75,27 @@ public final class KeyspaceMemory {
    * resident.
    */
   public long residentBytes() {
-    return keyspace.arena().residentBound() + keyspace.index().heapBytes();
+    return usedBytes() + slackBytes();
+  }
+
+  /** The resident bytes beside {@link #usedBytes}. Cheap. */
+  public long slackBytes() {
+    return keyspace.compactor().slackBytes()
+        + keyspace.writer().indexes().sum(Compactor::slackBytes)
+        + keyspace.views().flushedBytes();
+  }
+
+  /** The part of {@link #slackBytes} that the {@link #compactors} can free. Cheap. */
+  public long reclaimableBytes() {
+    return keyspace.compactor().reclaimableBytes()
+        + keyspace.writer().indexes().sum(Compactor::reclaimableBytes);
+  }
+
+  /** One for each arena of the keyspace. Their steps invalidate handles, as a write does. */
+  public List<Compactor> compactors() {
+    List<Compactor> all = new ArrayList<>(keyspace.writer().indexes().compactors());
+    all.add(keyspace.compactor());
+    return all;
   }
 
   /** Bytes of cells alone: 0 when nothing is held. */

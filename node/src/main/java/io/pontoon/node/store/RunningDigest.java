@@ -46,6 +46,12 @@ final class RunningDigest {
     changed.add(entry);
   }
 
+  void relocated(long entry, long moved) {
+    if (changed.remove(entry)) {
+      changed.add(moved);
+    }
+  }
+
   Digest get() {
     if (!changed.isEmpty()) {
       changed.forEach(this::add);

@@ -10,6 +10,7 @@ import io.pontoon.node.search.table.Postings;
 import io.pontoon.node.search.table.TableMemory;
 import io.pontoon.node.store.index.Cell;
 import io.pontoon.node.store.index.Effort;
+import io.pontoon.node.store.memory.Compactor;
 import io.pontoon.node.store.memory.NativeMemory;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -45,7 +46,7 @@ public final class SeriesIndex implements TypeIndex {
   private final Postings postings = new Postings(memory);
 
   /** By key: the bytes from {@link #LINKS_LENGTH} on, as they were indexed. */
-  private final Column indexed = memory.longs();
+  private final Column indexed = memory.cellColumn();
 
   private int linked;
 
@@ -149,6 +150,7 @@ public final class SeriesIndex implements TypeIndex {
       }
     }
     memory.cells().free(indexed.get(id));
+    indexed.set(id, 0);
     keys.remove(id);
     indexed.fit(keys.end());
   }
@@ -197,6 +199,11 @@ public final class SeriesIndex implements TypeIndex {
   @Override
   public long bytes() {
     return memory.bytes();
+  }
+
+  @Override
+  public Compactor compactor() {
+    return memory.compactor();
   }
 
   @Override

@@ -40,6 +40,12 @@ public final class SnapshotCursor implements AutoCloseable {
   private int head;
   private int queued;
   private int borrowed;
+
+  /**
+   * The borrowed entries are among so many at the head, since the walk waits for an empty queue.
+   */
+  private int borrowedSpan;
+
   private long heldBytes;
 
   /** Bytes written of the value at the head of the queue; -1: nothing of that entry yet. */
@@ -153,6 +159,19 @@ public final class SnapshotCursor implements AutoCloseable {
     }
   }
 
+  /** A compaction has moved the cell of an entry that is still in the index. */
+  void relocated(long entry, long moved) {
+    int at = borrowed > 0 ? borrowedAt(entry) : -1;
+    if (at >= 0) {
+      queue[at] = moved;
+    }
+  }
+
+  /** The resident bytes of the content that it has taken over, see {@link #keepAll}. */
+  public long ownedBytes() {
+    return ownsContent && !closed ? arena.residentBound() : 0;
+  }
+
   /** The keyspace has been cleared and begins anew elsewhere: all of the old content is ours. */
   void keepAll() {
     ownsContent = true;
@@ -171,6 +190,7 @@ public final class SnapshotCursor implements AutoCloseable {
     if (Cell.valueLength(cell) > SnapshotFormat.WHOLE_MAX || block.length() >= target) {
       enqueue(entry);
       borrowed++;
+      borrowedSpan = queued;
     } else {
       writeWhole(cell);
     }
@@ -230,10 +250,11 @@ public final class SnapshotCursor implements AutoCloseable {
   private void dequeue() {
     head = head + 1 & queue.length - 1;
     queued--;
+    borrowedSpan = Math.max(0, borrowedSpan - 1);
   }
 
   private int borrowedAt(long entry) {
-    for (int i = 0; i < queued; i++) {
+    for (int i = 0; i < borrowedSpan; i++) {
       int at = head + i & queue.length - 1;
       if (queue[at] == entry) {
         return at;

@@ -1,6 +1,8 @@
 package io.pontoon.node.store;
 
+import io.pontoon.node.store.memory.Compactor;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * State that a replica derives from all values of one type. It follows every change of their cells,
@@ -32,6 +34,11 @@ public interface TypeIndex {
   long estimatedBytes(long cell);
 
   long bytes();
+
+  /** Null if the index has no arena of its own. */
+  default @Nullable Compactor compactor() {
+    return null;
+  }
 
   /** Frees its memory. */
   void close();

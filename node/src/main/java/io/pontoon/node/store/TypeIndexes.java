@@ -3,11 +3,14 @@ package io.pontoon.node.store;
 import io.pontoon.node.store.index.Cell;
 import io.pontoon.node.store.index.Effort;
 import io.pontoon.node.store.index.ValueType;
+import io.pontoon.node.store.memory.Compactor;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +34,7 @@ public final class TypeIndexes {
 
   private final Map<ValueType, TypeIndex> byType = new EnumMap<>(ValueType.class);
   private final List<TypeIndex> all = new ArrayList<>(0);
+  private final List<Compactor> compactors = new ArrayList<>(0);
   private final Effort effort;
 
   TypeIndexes(Effort effort) {
@@ -58,6 +62,7 @@ public final class TypeIndexes {
     if (of(type) == null) {
       all.add(Objects.requireNonNull(FACTORIES.get(type)).create(seed, effort));
       byType.put(type, all.getLast());
+      Optional.ofNullable(all.getLast().compactor()).ifPresent(compactors::add);
     }
     written(cell, 0, Cell.valueLength(cell));
   }
@@ -119,7 +124,20 @@ public final class TypeIndexes {
     return bytes;
   }
 
+  List<Compactor> compactors() {
+    return compactors;
+  }
+
+  long sum(ToLongFunction<Compactor> figure) {
+    long sum = 0;
+    for (int i = 0; i < compactors.size(); i++) {
+      sum += figure.applyAsLong(compactors.get(i));
+    }
+    return sum;
+  }
+
   void close() {
+    compactors.clear();
     all.forEach(TypeIndex::close);
     all.clear();
     byType.clear();

@@ -16,6 +16,10 @@ public final class Views {
   private KeyIndex index;
   private EntryWriter writer;
   private SnapshotCursor snapshot;
+
+  /** A snapshot that still reads the content from before a flush; else null. */
+  private SnapshotCursor flushed;
+
   private DigestWalk digestWalk;
   private int epoch;
   private int unfinished;
@@ -40,6 +44,7 @@ public final class Views {
       return false;
     }
     snapshot.keepAll();
+    flushed = snapshot;
     snapshot = null;
     return true;
   }
@@ -90,6 +95,7 @@ public final class Views {
 
   void ended(SnapshotCursor cursor, boolean walkedAll) {
     unfinished = walkedAll ? 0 : unfinished + 1;
+    flushed = flushed == cursor ? null : flushed;
     if (snapshot == cursor) {
       snapshot = null;
       writer.during(null, 0);
@@ -99,6 +105,11 @@ public final class Views {
   /** The memory of the keyspace that only the snapshot under way needs. */
   public long heldBytes() {
     return snapshot == null ? 0 : snapshot.heldBytes();
+  }
+
+  /** The memory of flushed keys that a snapshot still needs, which no longer counts as used. */
+  long flushedBytes() {
+    return flushed == null ? 0 : flushed.ownedBytes();
   }
 
   /** Whether neither a snapshot nor a digest is under way. */

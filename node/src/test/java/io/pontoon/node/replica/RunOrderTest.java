@@ -41,7 +41,7 @@ class RunOrderTest {
               }
 
               @Override
-              public boolean awaitsEviction() {
+              public boolean awaitsMemory() {
                 return awaitsEviction;
               }
             });

@@ -28,6 +28,8 @@ import java.util.function.BooleanSupplier;
 
 /** Groups with one index for each lane, which are searched in rounds as a router does it. */
 final class IndexedGroups implements AutoCloseable {
+  private static final int STEPS_OF_MOVE = 1000;
+
   final IndexDefinition definition;
   final List<Group> groups = new ArrayList<>();
   private final int groupsOfLane;
@@ -45,6 +47,8 @@ final class IndexedGroups implements AutoCloseable {
   long longestStep;
 
   int routerPauses;
+
+  private long steps;
 
   /** One keyspace, its index and the slots that it answers for. */
   final class Group implements Documents {
@@ -193,9 +197,21 @@ final class IndexedGroups implements AutoCloseable {
     while (!done) {
       Budget budget = new Budget(slice);
       done = task.step(budget);
+      if (Long.bitCount(++steps) == 1 || steps % STEPS_OF_MOVE == 0) {
+        moveAllCells();
+      }
       longestStep = Math.max(longestStep, slice - budget.left());
     }
     return task.result();
+  }
+
+  /** A compaction may come between any two steps of a query, and must find every cell. */
+  private void moveAllCells() {
+    for (Group group : groups) {
+      if (group.source == 0 && !group.index.compactor().moveAll()) {
+        throw new AssertionError("a table of the index does not relocate its cells");
+      }
+    }
   }
 
   /** A whole reply, with maps as flat lists and every scalar as a string. */

@@ -14,6 +14,7 @@ import io.pontoon.common.net.PeerNetwork;
 import io.pontoon.common.net.PeerTarget;
 import io.pontoon.common.protocol.Hello;
 import io.pontoon.common.topology.Bootstrap;
+import io.pontoon.node.lane.capacity.Machine;
 import io.pontoon.node.server.directory.CurrentMap;
 import io.pontoon.node.server.directory.NodeFiles;
 import java.io.IOException;
@@ -112,7 +113,7 @@ class ClusterJoinTest {
             null,
             null,
             null,
-            0);
+            Machine.UNKNOWN);
     CurrentMap maps =
         new CurrentMap(
             new NodeFiles(new SimDisk()),

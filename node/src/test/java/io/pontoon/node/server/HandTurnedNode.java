@@ -16,6 +16,7 @@ import io.pontoon.common.net.PeerHandler;
 import io.pontoon.common.protocol.Frame;
 import io.pontoon.common.protocol.Hello;
 import io.pontoon.node.lane.Lane;
+import io.pontoon.node.lane.capacity.Machine;
 import io.pontoon.node.server.thread.StartupWorkers;
 import io.pontoon.node.server.thread.WalDriver;
 import io.pontoon.node.wal.Wal;
@@ -26,6 +27,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 
 /** The only node of a cluster, whose threads, clock and disk are in the test's hand. */
 public final class HandTurnedNode implements Clock {
@@ -127,6 +129,11 @@ public final class HandTurnedNode implements Clock {
 
   /** Started, and the leader of all its groups. */
   public HandTurnedNode(int lanes, int groups) throws IOException {
+    this(lanes, groups, config -> config);
+  }
+
+  public HandTurnedNode(int lanes, int groups, UnaryOperator<NodeConfig> settings)
+      throws IOException {
     List<Scheduler> laneLoops = new ArrayList<>();
     for (int i = 0; i < lanes; i++) {
       laneLoops.add(loop());
@@ -143,7 +150,7 @@ public final class HandTurnedNode implements Clock {
     Loop files = loop();
     core =
         new NodeCore(
-            config,
+            settings.apply(config),
             new NodePorts(
                 this,
                 () -> 7,
@@ -156,7 +163,7 @@ public final class HandTurnedNode implements Clock {
                 new LogOnRequest(loop()),
                 StartupWorkers.ALONE,
                 setup -> new Alone(),
-                0));
+                Machine.UNKNOWN));
     core.start();
     while (!leadsAll()) {
       pass(10);

@@ -131,6 +131,13 @@ public final class ControlClient {
     return asked;
   }
 
+  /** Asks the nodes that can be reached to compact their memory now. */
+  public void askForPurge() {
+    for (NodeLink node : nodes.all()) {
+      node.askForStatus(NodeStatus.Request.PURGE);
+    }
+  }
+
   /**
    * Takes a node's reply to one of these requests.
    *

@@ -59,7 +59,8 @@ public final class NodeHistory {
               data.maxBytes(),
               data.run(),
               data.machineBytes(),
-              Math.max(thisRun.expiredFields(), data.expiredFields())));
+              Math.max(thisRun.expiredFields(), data.expiredFields()),
+              data.memory()));
     }
   }
 

@@ -114,6 +114,8 @@ public final class Statistics {
     totals.put("total_writes_processed", sum(loop -> loop.socketWrites.sum()));
     totals.put("client_query_buffer_limit_disconnections", sum(loop -> loop.inputOverruns.sum()));
     totals.put("client_output_buffer_limit_disconnections", sum(loop -> loop.outputOverruns.sum()));
+    totals.put("active_defrag_hits", nodes.memory().movedCells());
+    totals.put("total_active_defrag_time", nodes.memory().compactionMillis());
     totals.put("keyspace_hits", nodes.hits());
     totals.put("keyspace_misses", nodes.misses());
     totals.put(

@@ -71,6 +71,7 @@ final class Workloads {
           Scripts.WORKLOAD,
           Rest.WORKLOAD,
           Types.WORKLOAD,
+          Fragmentation.WORKLOAD,
           Documents.WORKLOAD,
           NewerTypes.WORKLOAD,
           Search.WORKLOAD,

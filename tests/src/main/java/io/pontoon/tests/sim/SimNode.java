@@ -9,6 +9,7 @@ import io.pontoon.common.env.sim.SimDisk;
 import io.pontoon.common.topology.ClientPorts;
 import io.pontoon.common.topology.NodeInfo;
 import io.pontoon.node.lane.Lane;
+import io.pontoon.node.lane.capacity.Machine;
 import io.pontoon.node.replica.Replica;
 import io.pontoon.node.server.NodeCore;
 import io.pontoon.node.server.NodePorts;
@@ -312,7 +313,7 @@ public final class SimNode extends SimProcess {
             log,
             StartupWorkers.ALONE,
             setup -> join(setup, processRun),
-            0);
+            Machine.UNKNOWN);
     // As a process's main thread does, while its lanes wait.
     main = processRun.thread("main");
     main.execute(() -> open(ports));

@@ -238,6 +238,15 @@ final class Alerts {
         10,
         Condition.of(health.memoryUsed(), "> " + Health.MEMORY_HIGH),
         "Data on " + OF_NODE + " uses {{ $value | humanizePercentage }} of the memory limit.");
+    String slack = max(NODE, Q.gauge(MetricName.MEMORY_SLACK));
+    String data = max(NODE, Q.gauge(MetricName.DATA_BYTES));
+    warning(
+        "MemoryFragmented",
+        10,
+        new Condition(slack + " > 2^27 > " + data + " / 2", List.of(slack, data)),
+        "The store of "
+            + OF_NODE
+            + " keeps {{ $value | humanize1024 }}B of unused memory resident.");
     warning(
         "Clock",
         5,

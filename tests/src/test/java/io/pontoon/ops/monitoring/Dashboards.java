@@ -325,6 +325,17 @@ final class Dashboards {
                   .with(Q.gauge(MetricName.DATA_BYTES), NODE_NAME)
                   .with(Q.gauge(MetricName.MEMORY_LIMIT), NODE_NAME + " limit"),
               graph(
+                      "Unused memory",
+                      Unit.BYTES,
+                      "Resident memory of the store that holds no data. Compaction returns it to"
+                          + " the system.")
+                  .with(Q.gauge(MetricName.MEMORY_SLACK), NODE_NAME),
+              graph(
+                      "Compaction",
+                      Unit.SHARE,
+                      "Time spent compacting memory, as a share of one lane.")
+                  .with(rates(NODE, MetricName.MEMORY_COMPACTION), NODE_NAME),
+              graph(
                       "Process memory",
                       Unit.BYTES,
                       "Resident memory and JVM heap. Data is stored off-heap.")

@@ -36,6 +36,7 @@ public final class MemoryLimit {
   private final long ownMax;
   private final GroupSizes sizes;
   private final SizeLimits sizeLimits;
+  private final ResidentMemory resident;
   private volatile Terms terms;
   private long configuredEpoch;
   private long hostedEpoch;
@@ -48,6 +49,7 @@ public final class MemoryLimit {
   public MemoryLimit(int node, long max, EvictionPolicy policy, int samples) {
     this.node = node;
     this.ownMax = max;
+    this.resident = new ResidentMemory(max);
     this.sizes = new GroupSizes(node);
     this.own = new Terms(0, policy, samples);
     this.terms = own;
@@ -83,6 +85,10 @@ public final class MemoryLimit {
   private long share() {
     Terms now = terms;
     return now.whole == 0 ? 0 : sizes.share(now.whole, now.policy.evicts());
+  }
+
+  public ResidentMemory resident() {
+    return resident;
   }
 
   public GroupSizes sizes() {

@@ -6,6 +6,7 @@ import io.pontoon.common.net.PeerChannel;
 import io.pontoon.common.net.PeerHandler;
 import io.pontoon.common.protocol.Frame;
 import io.pontoon.common.protocol.NodeData;
+import io.pontoon.common.protocol.NodeMemory;
 import io.pontoon.common.protocol.NodeProgress;
 import io.pontoon.common.protocol.NodeStatus;
 import io.pontoon.common.protocol.ReplicaStatus;
@@ -18,8 +19,10 @@ import io.pontoon.node.lane.Lane;
 import io.pontoon.node.lane.LaneContext;
 import io.pontoon.node.lane.LaneMessage;
 import io.pontoon.node.lane.capacity.Fitness;
+import io.pontoon.node.lane.capacity.Machine;
 import io.pontoon.node.lane.capacity.MemoryLimit;
 import io.pontoon.node.lane.capacity.NodeFitness;
+import io.pontoon.node.lane.capacity.ResidentMemory;
 import io.pontoon.node.lane.replicas.LaneReport;
 import io.pontoon.node.meta.MapChange;
 import io.pontoon.node.raft.Status;
@@ -41,14 +44,14 @@ public final class Lanes {
   private final List<Lane> lanes;
   private final Lane[] array;
   private final long startedMicros;
-  private final long machineBytes;
+  private final Machine machine;
 
-  public Lanes(List<Lane> lanes, long machineBytes) {
+  public Lanes(List<Lane> lanes, Machine machine) {
     this.lanes = List.copyOf(lanes);
     this.array = lanes.toArray(Lane[]::new);
     LaneContext parts = array[0].parts();
     this.startedMicros = parts.clock().wallMicros();
-    this.machineBytes = machineBytes;
+    this.machine = machine;
     parts.heartbeat().exchange(parts.fitness(), parts.memory().board());
     parts.heartbeat().onLoss(() -> array[0].call(array[0]::listen));
     for (Lane lane : lanes) {
@@ -138,7 +141,17 @@ public final class Lanes {
     List<ReplicaStatus> replicas = new ArrayList<>();
     MemoryLimit memory = array[0].parts().memory();
     NodeData data =
-        new NodeData(0, 0, 0, 0, memory.usedBytes(), memory.max(), startedMicros, machineBytes, 0);
+        new NodeData(
+            0,
+            0,
+            0,
+            0,
+            memory.usedBytes(),
+            memory.max(),
+            startedMicros,
+            machine.bytes(),
+            0,
+            residentMemory());
     for (Lane lane : array) {
       LaneReport report = lane.report();
       replicas.addAll(report.replicas());
@@ -158,6 +171,22 @@ public final class Lanes {
         .with(archive());
   }
 
+  private NodeMemory residentMemory() {
+    ResidentMemory resident = array[0].parts().memory().resident();
+    return new NodeMemory(
+        machine.process(),
+        machine.processBytes().getAsLong(),
+        resident.slackBytes(),
+        resident.isCompacting(),
+        resident.movedCells(),
+        resident.compactionNanos() / 1_000_000);
+  }
+
+  /** Compacts the memory of all lanes soon. Any thread. */
+  public void purgeMemory() {
+    lanes.forEach(Lane::purgeMemory);
+  }
+
   /** What this node knows about the archive. Any thread. */
   public ArchiveStatus archive() {
     long now = array[0].monotonicNanos();
@@ -170,6 +199,9 @@ public final class Lanes {
   private void reply(Lane asked, PeerChannel from, NodeStatus.Request request) {
     if (request.checksums()) {
       wantChecksums();
+    }
+    if (request.purge()) {
+      purgeMemory();
     }
     if (request.id() == 0 || !from.isWritable()) {
       return;

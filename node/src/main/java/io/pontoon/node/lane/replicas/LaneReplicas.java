@@ -1,6 +1,7 @@
 package io.pontoon.node.lane.replicas;
 
 import io.pontoon.node.replica.Replica;
+import io.pontoon.node.replica.machine.StateMachine;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -23,7 +24,11 @@ public final class LaneReplicas {
   /** The memory that each group's replica uses, as last counted. */
   private long[] used = new long[16];
 
+  private long[] slack = new long[16];
+  private long[] reclaimable = new long[16];
   private long usedBytes;
+  private long slackBytes;
+  private long reclaimableBytes;
   private IntPredicate elsewhere = group -> false;
 
   public void add(Replica replica) {
@@ -33,6 +38,8 @@ public final class LaneReplicas {
       isActive = Arrays.copyOf(isActive, group * 2);
       awakeAt = Arrays.copyOf(awakeAt, group * 2);
       used = Arrays.copyOf(used, group * 2);
+      slack = Arrays.copyOf(slack, group * 2);
+      reclaimable = Arrays.copyOf(reclaimable, group * 2);
     }
     awakeAt[group] = -1;
     replicas.add(replica);
@@ -47,7 +54,7 @@ public final class LaneReplicas {
     int group = replica.group();
     replicas.remove(replica);
     byGroup[group] = null;
-    count(replica, 0);
+    count(group, 0, 0, 0);
     if (awakeAt[group] >= 0) {
       fallAsleep(group);
     }
@@ -119,7 +126,7 @@ public final class LaneReplicas {
 
   /** The replica has done its work: updates whether it hibernates and how much memory it uses. */
   public void settle(Replica replica) {
-    count(replica, replica.machine().usedBytes());
+    recount(replica);
     if (replica.isAsleep() != awakeAt[replica.group()] < 0) {
       if (replica.isAsleep()) {
         fallAsleep(replica.group());
@@ -130,9 +137,19 @@ public final class LaneReplicas {
     }
   }
 
-  private void count(Replica replica, long bytes) {
-    usedBytes += bytes - used[replica.group()];
-    used[replica.group()] = bytes;
+  /** Updates how much memory a replica uses and keeps resident. */
+  public void recount(Replica replica) {
+    StateMachine machine = replica.machine();
+    count(replica.group(), machine.usedBytes(), machine.slackBytes(), machine.reclaimableBytes());
+  }
+
+  private void count(int group, long itsUsed, long itsSlack, long itsReclaimable) {
+    usedBytes += itsUsed - used[group];
+    used[group] = itsUsed;
+    slackBytes += itsSlack - slack[group];
+    slack[group] = itsSlack;
+    reclaimableBytes += itsReclaimable - reclaimable[group];
+    reclaimable[group] = itsReclaimable;
   }
 
   private void fallAsleep(int group) {
@@ -157,5 +174,15 @@ public final class LaneReplicas {
   /** The memory that all replicas use, each as of its last work. */
   public long usedBytes() {
     return usedBytes;
+  }
+
+  /** See {@link StateMachine#slackBytes}. */
+  public long slackBytes() {
+    return slackBytes;
+  }
+
+  /** See {@link StateMachine#reclaimableBytes}. */
+  public long reclaimableBytes() {
+    return reclaimableBytes;
   }
 }

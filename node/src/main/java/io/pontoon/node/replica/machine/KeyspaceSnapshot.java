@@ -134,7 +134,7 @@ public final class KeyspaceSnapshot implements StateMachine.SnapshotSource {
 
   @Override
   public long heldBytes() {
-    return cursor.heldBytes();
+    return Math.max(cursor.heldBytes(), cursor.ownedBytes());
   }
 
   @Override

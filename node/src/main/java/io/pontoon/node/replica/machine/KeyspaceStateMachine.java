@@ -28,7 +28,9 @@ import io.pontoon.node.replica.search.GroupIndexes;
 import io.pontoon.node.replica.search.GroupState;
 import io.pontoon.node.store.Keyspace;
 import io.pontoon.node.store.index.Digest;
+import io.pontoon.node.store.memory.Compactor;
 import io.pontoon.node.transaction.Transactions;
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
@@ -350,6 +352,21 @@ public final class KeyspaceStateMachine implements StateMachine {
   @Override
   public long usedBytes() {
     return state.usedBytes() + (indexes == null ? 0 : indexes.bytes());
+  }
+
+  @Override
+  public long slackBytes() {
+    return keyspace.memory().slackBytes();
+  }
+
+  @Override
+  public long reclaimableBytes() {
+    return keyspace.memory().reclaimableBytes();
+  }
+
+  @Override
+  public List<Compactor> compactors() {
+    return keyspace.memory().compactors();
   }
 
   /** Forgets the commands that wait for locks or elements; only for a state outside its group. */

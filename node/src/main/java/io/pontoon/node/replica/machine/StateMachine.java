@@ -9,6 +9,8 @@ import io.pontoon.node.replica.batch.EncodedCommands;
 import io.pontoon.node.replica.batch.LogPayload;
 import io.pontoon.node.replica.batch.SessionLimits;
 import io.pontoon.node.store.index.Digest;
+import io.pontoon.node.store.memory.Compactor;
+import java.util.List;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 
@@ -67,6 +69,21 @@ public interface StateMachine {
 
   /** Memory that the state uses, as accounted. */
   long usedBytes();
+
+  /** The resident memory beside {@link #usedBytes}, without that of search indexes. Cheap. */
+  default long slackBytes() {
+    return 0;
+  }
+
+  /** The part of {@link #slackBytes} that the {@link #compactors} can free. Cheap. */
+  default long reclaimableBytes() {
+    return 0;
+  }
+
+  /** They may work between any two entries, and have no visible effect. */
+  default List<Compactor> compactors() {
+    return List.of();
+  }
 
   /** The part of {@link #usedBytes} that a snapshot stores; search indexes are built again. */
   default long storedBytes() {

@@ -3,6 +3,7 @@ package io.pontoon.node.replica.search;
 import io.pontoon.common.search.catalog.IndexEntry;
 import io.pontoon.node.search.SearchIndex;
 import io.pontoon.node.search.task.Budget;
+import io.pontoon.node.store.memory.Compactor;
 import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -235,6 +236,16 @@ public final class LaneIndexes {
         index.graphs().tick(now, index.groups().getFirst());
       }
     }
+  }
+
+  /** One for each index that is in use. */
+  public List<Compactor> compactors() {
+    return indexes.isEmpty()
+        ? List.of()
+        : indexes.values().stream()
+            .filter(index -> !index.hasFailed())
+            .map(index -> index.index().compactor())
+            .toList();
   }
 
   /** The keys of the saved graphs that a group should keep. */

@@ -17,6 +17,7 @@ import io.pontoon.node.search.table.TableMemory;
 import io.pontoon.node.search.task.Budget;
 import io.pontoon.node.search.vector.VectorIndex;
 import io.pontoon.node.store.Keyspace;
+import io.pontoon.node.store.memory.Compactor;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.LinkedHashMap;
@@ -282,6 +283,10 @@ public final class IndexContents implements AutoCloseable {
         field.name(),
         new IndexDetails.OfField(0, 1, cause.reply(), name),
         IndexDetails.OfField::plus);
+  }
+
+  public Compactor compactor() {
+    return memory.compactor();
   }
 
   /** Returns some idle memory to the system; returns whether there is more. */

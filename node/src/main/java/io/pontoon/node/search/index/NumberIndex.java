@@ -38,6 +38,13 @@ public final class NumberIndex {
     ordered = new OrderedIds(memory);
     codes = new CodeColumn(memory);
     several = new Bits(memory);
+    memory.holdsCells(() -> severalCount == 0 ? 0 : codes.end(), this::relocate);
+  }
+
+  private void relocate(int document) {
+    if (several.get(document)) {
+      codes.set(document, cells.relocate(codes.get(document)));
+    }
   }
 
   /** The code of a number that is not NaN. Both zeros have one code. */

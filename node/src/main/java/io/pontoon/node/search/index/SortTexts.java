@@ -18,7 +18,7 @@ public final class SortTexts {
 
   SortTexts(TableMemory memory, boolean folds) {
     this.memory = memory;
-    cells = memory.longs();
+    cells = memory.cellColumn();
     this.folds = folds;
   }
 

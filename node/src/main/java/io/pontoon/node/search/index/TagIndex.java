@@ -25,7 +25,7 @@ final class TagIndex {
 
   TagIndex(TableMemory memory) {
     cells = memory.cells();
-    lists = memory.longs();
+    lists = memory.cellColumn();
     terms = new Terms(memory, false, document -> read(lists.get(document)));
   }
 

@@ -38,7 +38,7 @@ public final class TextIndex {
 
   TextIndex(TableMemory memory) {
     cells = memory.cells();
-    records = memory.longs();
+    records = memory.cellColumn();
     terms = new Terms(memory, true, document -> termsOf(records.get(document)));
   }
 

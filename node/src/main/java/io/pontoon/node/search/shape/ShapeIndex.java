@@ -24,7 +24,7 @@ public final class ShapeIndex {
 
   public ShapeIndex(TableMemory memory) {
     cells = memory.cells();
-    shapes = memory.longs();
+    shapes = memory.cellColumn();
   }
 
   public void fit(int end) {

@@ -30,6 +30,10 @@ public final class CodeColumn {
     highs.fit(Math.ceilDiv(end, Long.SIZE));
   }
 
+  public int end() {
+    return end;
+  }
+
   public long get(int id) {
     return codes.get(id);
   }

@@ -39,6 +39,10 @@ public final class Column {
     capacity = wanted;
   }
 
+  int capacity() {
+    return capacity;
+  }
+
   public long get(int index) {
     assert width == Long.BYTES && index >= 0 && index < capacity;
     return NativeMemory.getLong(address + (long) index * Long.BYTES);

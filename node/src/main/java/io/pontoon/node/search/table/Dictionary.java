@@ -41,7 +41,7 @@ public final class Dictionary {
     this.memory = memory;
     cells = memory.cells();
     used = new Bits(memory);
-    strings = memory.longs();
+    strings = memory.cellColumn();
     hashes = memory.ints();
     next = memory.ints();
     buckets = memory.ints();
@@ -123,6 +123,7 @@ public final class Dictionary {
     buckets.fit(size);
     stringBytes -= cells.capacity(strings.get(id));
     cells.free(strings.get(id));
+    strings.set(id, 0);
     releaseId(id);
   }
 

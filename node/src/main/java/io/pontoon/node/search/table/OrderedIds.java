@@ -31,6 +31,7 @@ public final class OrderedIds {
   public OrderedIds(TableMemory memory) {
     this.memory = memory;
     this.cells = memory.cells();
+    memory.holdsCells(() -> leafCount, leaf -> leaves[leaf] = cells.relocate(leaves[leaf]));
   }
 
   /** The position of the first entry that does not precede the one sought. */

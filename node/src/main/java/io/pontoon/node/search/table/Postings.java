@@ -28,6 +28,21 @@ public final class Postings {
     windows = new WindowSets(memory);
     handles = memory.longs();
     sizes = memory.ints();
+    memory.holdsCells(handles::capacity, this::relocate);
+  }
+
+  private void relocate(int term) {
+    long handle = handles.get(term);
+    if (handle < 0) {
+      long directory = DIRECTORY | cells.relocate(handle & ~DIRECTORY);
+      handles.set(term, directory);
+      for (int window = 0; window < windowCount(directory); window++) {
+        long entry = entry(directory, window);
+        NativeMemory.putLong(entry, windows.relocate(NativeMemory.getLong(entry)));
+      }
+    } else if (size(term) > 1) {
+      handles.set(term, cells.relocate(handle));
+    }
   }
 
   /** Makes room for the terms below {@code end}. The sets of the others must be empty. */

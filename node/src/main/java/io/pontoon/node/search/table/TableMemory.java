@@ -1,15 +1,25 @@
 package io.pontoon.node.search.table;
 
 import io.pontoon.node.store.memory.CellArena;
+import io.pontoon.node.store.memory.Compactor;
 import io.pontoon.node.store.memory.NativeMemory;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntConsumer;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.NullMarked;
 
 /** Owns and counts the memory of one index's tables. Not thread-safe. */
 @NullMarked
 public final class TableMemory {
+  /** A table's references to cells, by IDs. */
+  private record Holder(IntSupplier end, IntConsumer relocation) {}
+
+  private static final int IDS_OF_STEP = 16;
+
   private final CellArena cells = new CellArena();
+  private final Compactor compactor = new Compactor(cells, this::relocate);
+  private final List<Holder> holders = new ArrayList<>();
   private final List<Column> columns = new ArrayList<>();
   private long otherBytes;
   private long seed;
@@ -17,6 +27,46 @@ public final class TableMemory {
 
   public CellArena cells() {
     return cells;
+  }
+
+  public Compactor compactor() {
+    return compactor;
+  }
+
+  /**
+   * Registers a table that refers to cells; every such table must. For each ID below {@code end},
+   * {@code relocation} replaces its references with those of {@link CellArena#relocate}.
+   */
+  public void holdsCells(IntSupplier end, IntConsumer relocation) {
+    holders.add(new Holder(end, relocation));
+  }
+
+  /** A new, empty column in which every positive element is a cell. */
+  public Column cellColumn() {
+    Column column = longs();
+    holdsCells(
+        column::capacity,
+        id -> {
+          if (column.get(id) > 0) {
+            column.set(id, cells.relocate(column.get(id)));
+          }
+        });
+    return column;
+  }
+
+  /** A position has a holder's index in its upper half, and an ID in its lower one. */
+  private long relocate(long position) {
+    int index = (int) (position >>> Integer.SIZE);
+    if (index == holders.size()) {
+      return Compactor.Walk.END;
+    }
+    Holder holder = holders.get(index);
+    int first = (int) position;
+    int end = Math.min(holder.end.getAsInt(), first + IDS_OF_STEP);
+    for (int id = first; id < end; id++) {
+      holder.relocation.accept(id);
+    }
+    return end == first + IDS_OF_STEP ? position + IDS_OF_STEP : (index + 1L) << Integer.SIZE;
   }
 
   /** A new, empty column of longs. */

@@ -120,6 +120,11 @@ final class WindowSets {
     return count;
   }
 
+  /** See {@link CellArena#relocate}. */
+  long relocate(long set) {
+    return set == 0 ? 0 : (set & ~CELL_MASK) | cells.relocate(set & CELL_MASK);
+  }
+
   void free(long set) {
     if (set != 0) {
       cells.free(set & CELL_MASK);

@@ -192,6 +192,16 @@ public final class BucketTable {
     return made;
   }
 
+  /** The same table after its cell has moved. */
+  static long withCell(long table, long cell) {
+    return table & ~REF_MASK | cell;
+  }
+
+  /** Puts another entry of the same key in a place. */
+  static void replaceAt(long at, int place, long by) {
+    putWord(at, place, word(at, place) & ~REF_MASK | by);
+  }
+
   private static void put(long at, int capacity, int tag, long word) {
     int place = home(tag, capacity);
     while (word(at, place) != 0) {

@@ -371,6 +371,16 @@ public final class KeyIndex {
     return directory;
   }
 
+  /** Lets a compaction move the table for this slot and hash; returns the table. */
+  long relocateTable(int slot, long hash) {
+    long table = table(slot, hash);
+    long moved = BucketTable.withCell(table, arena.relocate(BucketTable.cell(table)));
+    if (moved != table) {
+      setTable(slot, hash, table, moved);
+    }
+    return moved;
+  }
+
   private void setTable(int slot, long hash, long before, long after) {
     if (single.get(slot) == before) {
       single.set(slot, after);

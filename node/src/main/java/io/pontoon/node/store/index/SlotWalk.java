@@ -3,10 +3,11 @@ package io.pontoon.node.store.index;
 import io.pontoon.common.ring.Slots;
 import io.pontoon.node.store.memory.CellArena;
 import java.util.function.IntConsumer;
+import java.util.function.LongUnaryOperator;
 
 /**
  * A {@link KeyIndex} walked in the order of its positions: by scans, snapshots and the sweep of
- * what has expired. Changes no entry.
+ * what has expired. Changes no entry, though {@link #relocate} moves them.
  */
 public final class SlotWalk {
   private final KeyIndex index;
@@ -28,6 +29,20 @@ public final class SlotWalk {
 
   /** As above, up to a position where a slot begins. */
   public long scan(long position, long end, int count, EntryVisitor visitor) {
+    return scan(position, end, count, visitor, null);
+  }
+
+  /**
+   * As {@link #scan}, but replaces each entry by the cell that {@code moved} returns for it, and
+   * lets a compaction move the tables on the way.
+   */
+  public long relocate(long position, int count, LongUnaryOperator moved) {
+    return scan(position, KeyIndex.END, count, null, moved);
+  }
+
+  /** Exactly one of {@code visitor} and {@code moved} is null. */
+  private long scan(
+      long position, long end, int count, EntryVisitor visitor, LongUnaryOperator moved) {
     int left = Math.max(1, count);
     while (position < end) {
       int slot = (int) (position >>> KeyIndex.HASH_BITS);
@@ -35,10 +50,11 @@ public final class SlotWalk {
         position = Math.min(end, (long) index.skipEmpty(slot + 1) << KeyIndex.HASH_BITS);
         continue;
       }
-      long table = index.table(slot, position << 64 - KeyIndex.HASH_BITS);
+      long hash = position << 64 - KeyIndex.HASH_BITS;
+      long table = moved == null ? index.table(slot, hash) : index.relocateTable(slot, hash);
       int capacity = BucketTable.capacity(table);
       int depth = BucketTable.depth(table);
-      int from = BucketTable.tag(position << 64 - KeyIndex.HASH_BITS, depth);
+      int from = BucketTable.tag(hash, depth);
       int place = (int) Math.min(capacity, (long) BucketTable.home(from, capacity) + left);
       int to = place >= capacity ? 1 << BucketTable.TAG_BITS : BucketTable.tagFrom(place, capacity);
       // Deeper than this a position cannot tell every tag: round up to the next it can.
@@ -46,7 +62,7 @@ public final class SlotWalk {
       if (lost > 0) {
         to = (int) Math.min(1L << BucketTable.TAG_BITS, (to + (1L << lost) - 1) >>> lost << lost);
       }
-      left -= visit(table, from, to, visitor);
+      left -= visit(table, from, to, visitor, moved);
       long tableStart = position & -(1L << KeyIndex.HASH_BITS - depth);
       position = tableStart + (lost > 0 ? (long) to >>> lost : (long) to << -lost);
       if (left <= 0) {
@@ -68,7 +84,7 @@ public final class SlotWalk {
           position <= end
               ? 1 << BucketTable.TAG_BITS
               : BucketTable.tag(end << 64 - KeyIndex.HASH_BITS, depth);
-      visit(table, BucketTable.tag(hash, depth), to, visitor);
+      visit(table, BucketTable.tag(hash, depth), to, visitor, null);
     }
   }
 
@@ -151,7 +167,7 @@ public final class SlotWalk {
     return bound;
   }
 
-  private int visit(long table, int from, int to, EntryVisitor visitor) {
+  private int visit(long table, int from, int to, EntryVisitor visitor, LongUnaryOperator moved) {
     long at = arena.address(BucketTable.cell(table));
     int capacity = BucketTable.capacity(table);
     int first = BucketTable.home(from, capacity);
@@ -166,7 +182,11 @@ public final class SlotWalk {
         break;
       }
       if (word != 0 && BucketTable.tagOf(word) >= from && BucketTable.tagOf(word) < to) {
-        visitor.visit(BucketTable.entryOf(word));
+        if (moved == null) {
+          visitor.visit(BucketTable.entryOf(word));
+        } else {
+          BucketTable.replaceAt(at, place, moved.applyAsLong(BucketTable.entryOf(word)));
+        }
         visited++;
       }
       place = place + 1 == capacity ? 0 : place + 1;

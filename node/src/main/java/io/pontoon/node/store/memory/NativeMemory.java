@@ -53,9 +53,13 @@ public final class NativeMemory {
   private static final boolean LINUX = System.getProperty("os.name").startsWith("Linux");
   private static final int MADV_DONTNEED = 4;
   private static final int MADV_HUGEPAGE = 14;
+  private static final int MADV_NOHUGEPAGE = 15;
   private static final int M_MMAP_THRESHOLD = -3;
   private static final int MMAP_FROM = 256 * 1024;
   private static final int LARGE = 16 << 20;
+
+  /** Some ARM kernels have pages above {@link #PAGE}, and round the end of a range up to them. */
+  private static final long SYSTEM_PAGE = LINUX ? systemPage() : PAGE;
 
   static {
     if (LINUX && MALLOPT != null) {
@@ -163,8 +167,8 @@ public final class NativeMemory {
 
   /** The whole pages of a long range are given back instead: that takes no time and no memory. */
   public static void zero(long at, long count) {
-    long from = at + PAGE - 1 & -PAGE;
-    long to = at + count & -PAGE;
+    long from = at + SYSTEM_PAGE - 1 & -SYSTEM_PAGE;
+    long to = at + count & -SYSTEM_PAGE;
     if (count >= LARGE && advise(from, to - from, MADV_DONTNEED)) {
       ALL.asSlice(at, from - at).fill((byte) 0);
       ALL.asSlice(to, at + count - to).fill((byte) 0);
@@ -215,11 +219,26 @@ public final class NativeMemory {
     }
   }
 
-  /**
-   * Gives the pages back to the system; the addresses stay ours and read as zero. Whole pages only.
-   */
+  /** Gives the whole pages of a range back to the system; the addresses stay ours. */
   static void discard(long address, long bytes) {
-    advise(address, bytes, MADV_DONTNEED);
+    long from = address + SYSTEM_PAGE - 1 & -SYSTEM_PAGE;
+    long to = address + bytes & -SYSTEM_PAGE;
+    if (to > from) {
+      advise(from, to - from, MADV_DONTNEED);
+    }
+  }
+
+  /** Asks for huge pages, or refuses them also where the kernel uses them by default. */
+  static void useHugePages(long address, long bytes, boolean huge) {
+    advise(address, bytes, huge ? MADV_HUGEPAGE : MADV_NOHUGEPAGE);
+  }
+
+  private static long systemPage() {
+    try {
+      return (int) bind("getpagesize", FunctionDescriptor.of(INT)).invokeExact();
+    } catch (Throwable e) {
+      throw broken(e);
+    }
   }
 
   /**

@@ -69,8 +69,12 @@ final class AdminCommands {
     commands.bind("memory|doctor", memory((report, to) -> to.verbatim("txt", report.doctor())));
     commands.bind(
         "memory|malloc-stats", memory((report, to) -> to.verbatim("txt", report.ofNodes())));
-    // Nodes give memory back by and by, without being asked.
-    commands.bindWriting("memory|purge", (args, client, to) -> to.ok());
+    commands.bindWriting(
+        "memory|purge",
+        (args, client, to) -> {
+          client.clusterClient().admin().askForPurge();
+          to.ok();
+        });
   }
 
   /** Asks all nodes first. */

@@ -23,12 +23,10 @@ final class ConstantInfo {
           "memory",
           """
           used_memory_startup:0 used_memory_lua:0 used_memory_lua_human:0B used_memory_scripts:0
-          used_memory_scripts_human:0B allocator_frag_ratio:1.00 allocator_frag_bytes:0
-          allocator_rss_ratio:1.00 allocator_rss_bytes:0 rss_overhead_ratio:1.00
-          rss_overhead_bytes:0 mem_fragmentation_ratio:1.00 mem_fragmentation_bytes:0
+          used_memory_scripts_human:0B allocator_rss_ratio:1.00 allocator_rss_bytes:0
           mem_not_counted_for_evict:0 mem_replication_backlog:0 mem_total_replication_buffers:0
           mem_clients_slaves:0 mem_clients_normal:0 mem_cluster_links:0 mem_aof_buffer:0
-          mem_allocator:libc active_defrag_running:0 lazyfree_pending_objects:0
+          mem_allocator:libc lazyfree_pending_objects:0
           lazyfreed_objects:0 allocator_muzzy:0 used_memory_vm_eval:0 used_memory_scripts_eval:0
           used_memory_vm_functions:0 used_memory_vm_total:0 used_memory_vm_total_human:0B
           used_memory_functions:0 mem_replica_full_sync_buffer:0 mem_clients_normal_shared:0
@@ -54,9 +52,9 @@ final class ConstantInfo {
           """
           sync_full:0 sync_partial_ok:0 sync_partial_err:0 expired_stale_perc:0.00
           expired_time_cap_reached_count:0 latest_fork_usec:0 total_forks:0
-          migrate_cached_sockets:0 slave_expires_tracked_keys:0 active_defrag_hits:0
+          migrate_cached_sockets:0 slave_expires_tracked_keys:0
           active_defrag_misses:0 active_defrag_key_hits:0 active_defrag_key_misses:0
-          total_active_defrag_time:0 current_active_defrag_time:0 unexpected_error_replies:0
+          current_active_defrag_time:0 unexpected_error_replies:0
           io_threaded_reads_processed:0 io_threaded_writes_processed:0
           io_threaded_total_prefetch_batches:0 io_threaded_total_prefetch_entries:0
           total_net_repl_input_bytes:0 total_net_repl_output_bytes:0

@@ -258,7 +258,7 @@ final class InfoReply {
     long set = facts.settings().get().number("maxmemory");
     long peak = report.peakBytes;
     size(to, "used_memory", used);
-    size(to, "used_memory_rss", used);
+    size(to, "used_memory_rss", report.processBytes);
     size(to, "used_memory_peak", peak);
     line(to, "used_memory_peak_perc", decimal(100.0 * used / Math.max(1, peak)) + "%");
     line(to, "used_memory_overhead", Math.max(0, used - report.datasetBytes));
@@ -268,8 +268,12 @@ final class InfoReply {
         "used_memory_dataset_perc",
         decimal(100.0 * report.datasetBytes / Math.max(1, used)) + "%");
     line(to, "allocator_allocated", used);
-    line(to, "allocator_active", used);
-    line(to, "allocator_resident", used);
+    line(to, "allocator_active", report.storeBytes);
+    line(to, "allocator_resident", report.storeBytes);
+    excess(to, "allocator_frag", report.storeBytes, used);
+    excess(to, "rss_overhead", report.processBytes, report.storeBytes);
+    excess(to, "mem_fragmentation", report.processBytes, used);
+    line(to, "active_defrag_running", report.isCompacting ? 1 : 0);
     size(to, "total_system_memory", report.systemBytes);
     size(to, "maxmemory", set > 0 ? set : report.maxBytes);
     line(to, "maxmemory_policy", policy().word());
@@ -277,6 +281,12 @@ final class InfoReply {
         to,
         "number_of_cached_scripts",
         facts.counters().stream().mapToLong(CommandCounters::cachedScripts).max().orElse(0));
+  }
+
+  /** Two lines that compare one figure with another, as a ratio and as a difference. */
+  private static void excess(StringBuilder to, String name, long bytes, long base) {
+    line(to, name + "_ratio", decimal(MemoryReport.ratio(bytes, base)));
+    line(to, name + "_bytes", bytes - base);
   }
 
   /** Two lines: the bytes, and the same for people. */

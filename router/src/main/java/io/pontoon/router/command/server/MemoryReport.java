@@ -4,6 +4,7 @@ import io.pontoon.common.config.choice.EvictionPolicy;
 import io.pontoon.common.metrics.ProcessMemory;
 import io.pontoon.common.protocol.GroupTotals;
 import io.pontoon.common.protocol.NodeData;
+import io.pontoon.common.protocol.NodeMemory;
 import io.pontoon.common.protocol.ReplicaStatus;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.router.cluster.ClusterStatus;
@@ -26,12 +27,25 @@ final class MemoryReport {
   /** Above this part of its bound a node has little room. */
   private static final double NEARLY_FULL = 0.9;
 
+  // A node is fragmented if its holes exceed this part of its data, plus these bytes.
+  private static final double SLACK_PART = 0.3;
+  private static final long SLACK_BYTES = 32 << 20;
+
+  private record Process(String host, long id) {}
+
   private final ClusterStatus cluster;
   private final EvictionPolicy policy;
 
   /** Of all nodes; one that is silent counts with what it has last reported. */
   final long usedBytes;
 
+  /** What the nodes' stores and search indexes keep resident, with their holes. */
+  final long storeBytes;
+
+  /** The kernel's figure for the nodes' processes; a node that cannot tell it counts its store. */
+  final long processBytes;
+
+  final boolean isCompacting;
   final long peakBytes;
 
   /**
@@ -53,15 +67,24 @@ final class MemoryReport {
     Map<String, NodeData> byHost = new HashMap<>();
     NodeData sum = NodeData.NONE;
     boolean bounded = true;
+    Map<Process, Long> byProcess = new HashMap<>();
+    long unmeasured = 0;
     for (ClusterStatus.Answer answer : cluster.nodes()) {
       NodeData its = facts.statistics().history.latest(answer);
       if (!its.equals(NodeData.NONE)) {
         byHost.merge(answer.node().host(), its, NodeData::and);
         sum = sum.and(its);
         bounded &= its.maxBytes() > 0;
+        NodeMemory memory = its.memory();
+        byProcess.merge(
+            new Process(answer.node().host(), memory.process()), memory.processBytes(), Math::max);
+        unmeasured += memory.processBytes() == 0 ? its.usedBytes() + memory.slackBytes() : 0;
       }
     }
     usedBytes = sum.usedBytes();
+    storeBytes = usedBytes + sum.memory().slackBytes();
+    processBytes = unmeasured + byProcess.values().stream().mapToLong(Long::longValue).sum();
+    isCompacting = sum.memory().compacting();
     peakBytes = facts.statistics().peakBytes(usedBytes);
     long bounds =
         byHost.values().stream()
@@ -104,6 +127,10 @@ final class MemoryReport {
     return whole == 0 ? 0 : (double) of / whole;
   }
 
+  static double ratio(long bytes, long base) {
+    return base == 0 ? 1 : (double) bytes / base;
+  }
+
   /** MEMORY STATS, with Redis's names; what Redis has and Pontoon has not is 0. */
   void stats(RespWriter to) {
     long used = usedBytes;
@@ -130,16 +157,16 @@ final class MemoryReport {
     fraction(to, "dataset.percentage", 100 * part(datasetBytes, used));
     fraction(to, "peak.percentage", peakBytes == 0 ? 100 : 100 * part(used, peakBytes));
     number(to, "allocator.allocated", used);
-    number(to, "allocator.active", used);
-    number(to, "allocator.resident", used);
-    fraction(to, "allocator-fragmentation.ratio", 1);
-    number(to, "allocator-fragmentation.bytes", 0);
+    number(to, "allocator.active", storeBytes);
+    number(to, "allocator.resident", storeBytes);
+    fraction(to, "allocator-fragmentation.ratio", ratio(storeBytes, used));
+    number(to, "allocator-fragmentation.bytes", storeBytes - used);
     fraction(to, "allocator-rss.ratio", 1);
     number(to, "allocator-rss.bytes", 0);
-    fraction(to, "rss-overhead.ratio", 1);
-    number(to, "rss-overhead.bytes", 0);
-    fraction(to, "fragmentation", 1);
-    number(to, "fragmentation.bytes", 0);
+    fraction(to, "rss-overhead.ratio", ratio(processBytes, storeBytes));
+    number(to, "rss-overhead.bytes", processBytes - storeBytes);
+    fraction(to, "fragmentation", ratio(processBytes, used));
+    number(to, "fragmentation.bytes", processBytes - used);
   }
 
   private static void number(RespWriter to, String name, long value) {
@@ -173,6 +200,18 @@ final class MemoryReport {
                 mebibytes(its.maxBytes()),
                 next));
       }
+      long slack = its.memory().slackBytes();
+      if (slack > SLACK_PART * its.usedBytes() + SLACK_BYTES) {
+        findings.add(
+            "%s keeps %s of unused memory resident beside %s of data: %s."
+                .formatted(
+                    node,
+                    mebibytes(slack),
+                    mebibytes(its.usedBytes()),
+                    its.memory().compacting()
+                        ? "it is compacting its memory, and MEMORY PURGE speeds that up"
+                        : "run MEMORY PURGE"));
+      }
     }
     return findings.isEmpty() ? "All nodes have room for more data." : String.join("\n", findings);
   }
@@ -188,7 +227,9 @@ final class MemoryReport {
       }
       NodeData its = answer.status().data();
       text.append(":used=").append(its.usedBytes());
-      text.append(",max=").append(its.maxBytes()).append("\r\n");
+      text.append(",max=").append(its.maxBytes());
+      text.append(",slack=").append(its.memory().slackBytes());
+      text.append(",rss=").append(its.memory().processBytes()).append("\r\n");
     }
     return text.toString();
   }

@@ -1,0 +1,254 @@
+package io.pontoon.node.lane;
+
+import io.pontoon.node.lane.capacity.ResidentMemory;
+import io.pontoon.node.lane.capacity.ResidentMemory.Pressure;
+import io.pontoon.node.lane.replicas.LaneReplicas;
+import io.pontoon.node.replica.Replica;
+import io.pontoon.node.replica.search.LaneIndexes;
+import io.pontoon.node.store.memory.Compactor;
+import java.util.ArrayDeque;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Compacts the memory of a lane's replicas and search indexes in short turns between cycles. A
+ * round makes one pass over each arena that has enough to gain. The turns grow with the node's
+ * {@link Pressure}, which also slows the replicas that follow. Owned by the lane.
+ */
+@NullMarked
+final class LaneCompaction {
+  /**
+   * How a lane shares its time with compaction.
+   *
+   * @param share the length of a turn relative to the time that it has waited for long cycles
+   * @param gain the part of an arena's bytes that a pass over it must be able to free
+   */
+  private record Pace(long turnNanos, long gapNanos, double share, double gain) {}
+
+  private static final Pace RELAXED = new Pace(40_000, 200_000, 0.25, 1 / 16.0);
+
+  /** Any gap makes the event loop poll its sockets first. */
+  private static final Pace URGENT = new Pace(60_000, 1_000, 1, 1 / 128.0);
+
+  private static final Pace CRITICAL = new Pace(1_000_000, 1_000, 4, URGENT.gain);
+  private static final long TURN_NANOS_MAX = 20_000_000;
+
+  /** Bounds a turn where the clock stands still, as in the simulator. */
+  private static final long NANOS_OF_STEP = 100;
+
+  /**
+   * Holes must last so long before a relaxed round, because new values often fill them. A round
+   * that has gained little is followed by a pause of the same length.
+   */
+  private static final long PATIENCE_NANOS = 1_000_000_000;
+
+  private final Lane lane;
+  private final LaneReplicas replicas;
+  private final LaneIndexes indexes;
+  private final LaneMemory memory;
+  private final LongSupplier heldBytes;
+  private final ResidentMemory node;
+  private final long step;
+  private final Runnable turn;
+
+  /** The replicas that this round has yet to compact. The search indexes come last. */
+  private final ArrayDeque<Replica> pending = new ArrayDeque<>(0);
+
+  private ResidentMemory.Use reported = ResidentMemory.Use.NONE;
+  private long indexSlack;
+  private long indexReclaimable;
+  private boolean isRunning;
+  private boolean hasBegunNext;
+  private boolean isPurging;
+  private boolean wantsPurge;
+  private boolean isPaused;
+
+  /** When the pressure was last seen to be none, or the last round ended. */
+  private long calmAt;
+
+  private long dueAt;
+  private long expectedBytes;
+  private long freedBytes;
+
+  /** {@code heldBytes}: what the lane's snapshots keep of changed values. */
+  LaneCompaction(Lane lane, LaneMemory memory, LongSupplier heldBytes) {
+    this.lane = lane;
+    this.replicas = lane.replicas();
+    this.indexes = lane.searchIndexes();
+    this.memory = memory;
+    this.heldBytes = heldBytes;
+    this.node = lane.parts().memory().resident();
+    this.step = node.step();
+    this.turn = () -> lane.guarded(this::turn);
+  }
+
+  /** Whether writes that need memory must wait. */
+  boolean holdsWriters() {
+    return node.pressure() == Pressure.CRITICAL;
+  }
+
+  /** Compacts everything soon, however little there is to gain. */
+  void purge() {
+    wantsPurge = true;
+    beginIfDue();
+  }
+
+  void tick() {
+    isPaused &= lane.now() - calmAt < PATIENCE_NANOS;
+    measureIndexes();
+    report();
+    if (!isPaused && node.pressure() == Pressure.NONE) {
+      calmAt = lane.now();
+    }
+    beginIfDue();
+  }
+
+  /** After the replicas' work. A fast writer adds too much between two ticks to wait for one. */
+  void review() {
+    long change =
+        Math.abs(replicas.usedBytes() - reported.used())
+            + Math.abs(replicas.slackBytes() + indexSlack - reported.slack());
+    if (change >= step) {
+      report();
+      memory.measureIfLimited();
+      beginIfDue();
+    }
+  }
+
+  private void measureIndexes() {
+    indexSlack = 0;
+    indexReclaimable = 0;
+    for (Compactor compactor : indexes.compactors()) {
+      indexSlack += compactor.slackBytes();
+      indexReclaimable += compactor.reclaimableBytes();
+    }
+  }
+
+  /** While compaction has paused, no writer should wait for it. */
+  private void report() {
+    ResidentMemory.Use use =
+        new ResidentMemory.Use(
+            replicas.usedBytes(),
+            replicas.slackBytes() + indexSlack,
+            isPaused ? 0 : replicas.reclaimableBytes() + indexReclaimable,
+            heldBytes.getAsLong());
+    node.replace(reported, use);
+    reported = use;
+  }
+
+  private void beginIfDue() {
+    if (isRunning || !(wantsPurge || isNeeded())) {
+      return;
+    }
+    isRunning = true;
+    isPurging = wantsPurge;
+    wantsPurge = false;
+    expectedBytes = reported.reclaimable();
+    freedBytes = 0;
+    for (int i = 0; i < replicas.size(); i++) {
+      pending.add(replicas.at(i));
+    }
+    node.compacting(1);
+    schedule();
+  }
+
+  private boolean isNeeded() {
+    Pressure pressure = node.pressure();
+    return pressure != Pressure.NONE
+        && reported.reclaimable() > pace().gain * reported.used()
+        && (pressure != Pressure.SPARSE || lane.now() - calmAt >= PATIENCE_NANOS);
+  }
+
+  private Pace pace() {
+    return switch (node.pressure()) {
+      case CRITICAL -> CRITICAL;
+      case URGENT -> URGENT;
+      case SPARSE, NONE -> isPurging || wantsPurge ? URGENT : RELAXED;
+    };
+  }
+
+  private void schedule() {
+    long gap = pace().gapNanos;
+    dueAt = lane.monotonicNanos() + gap;
+    lane.loop().schedule(turn, gap);
+  }
+
+  private void turn() {
+    Pace pace = pace();
+    long began = lane.monotonicNanos();
+    long length = Math.clamp((long) ((began - dueAt) * pace.share), pace.turnNanos, TURN_NANOS_MAX);
+    long steps = length / NANOS_OF_STEP;
+    boolean hasMore = true;
+    while (hasMore && steps > 0 && lane.monotonicNanos() - began < length) {
+      Replica replica = pending.peek();
+      Compactor compactor = current(replica, pace);
+      if (compactor != null) {
+        steps -= work(compactor, steps, began + length);
+        recount(replica);
+      } else {
+        hasBegunNext = false;
+        hasMore = pending.poll() != null;
+        steps--;
+      }
+    }
+    node.compacted(0, lane.monotonicNanos() - began);
+    if (hasMore) {
+      report();
+      schedule();
+    } else {
+      end();
+    }
+  }
+
+  /**
+   * The next unfinished pass of a replica, or of the search indexes for null. It is looked up in
+   * each turn, because the memory of a replaced state may be freed by another thread.
+   */
+  private @Nullable Compactor current(@Nullable Replica replica, Pace pace) {
+    if (replica != null && (replica.isClosed() || replicas.find(replica.group()) != replica)) {
+      return null;
+    }
+    Compactor running = null;
+    for (Compactor each : replica == null ? indexes.compactors() : replica.machine().compactors()) {
+      if (!hasBegunNext && (isPurging || each.reclaimableBytes() > pace.gain * each.usedBytes())) {
+        each.begin();
+      }
+      running = running == null && each.isRunning() ? each : running;
+    }
+    hasBegunNext = true;
+    return running;
+  }
+
+  /** Returns the number of steps taken. */
+  private long work(Compactor compactor, long stepsMax, long until) {
+    long slack = compactor.slackBytes();
+    long moved = compactor.movedCells();
+    long steps = 1;
+    while (compactor.step() && steps < stepsMax && lane.monotonicNanos() - until < 0) {
+      steps++;
+    }
+    freedBytes += slack - compactor.slackBytes();
+    node.compacted(compactor.movedCells() - moved, 0);
+    return steps;
+  }
+
+  private void recount(@Nullable Replica replica) {
+    if (replica == null) {
+      measureIndexes();
+    } else {
+      replicas.recount(replica);
+    }
+  }
+
+  private void end() {
+    lane.readClock();
+    isRunning = false;
+    isPurging = false;
+    isPaused = freedBytes < expectedBytes / 8;
+    calmAt = lane.now();
+    node.compacting(-1);
+    report();
+    beginIfDue();
+  }
+}

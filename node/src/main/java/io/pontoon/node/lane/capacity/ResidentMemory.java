@@ -1,0 +1,122 @@
+package io.pontoon.node.lane.capacity;
+
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * The memory that the data of all lanes keeps resident, and how urgent its compaction is. Limits on
+ * data count only the bytes in use, so holes never cause an eviction or a refusal. Thread-safe.
+ */
+@NullMarked
+public final class ResidentMemory {
+  /** How much compaction is needed, in rising order. */
+  public enum Pressure {
+    NONE,
+
+    /** There is much to reclaim, but the node has room. */
+    SPARSE,
+
+    /** The resident memory has reached {@code memory.max}. */
+    URGENT,
+
+    /** Writers outrun the compaction, or the snapshots that hold old values, and must wait. */
+    CRITICAL
+  }
+
+  /**
+   * A lane's bytes.
+   *
+   * @param used by data
+   * @param slack resident besides those
+   * @param reclaimable the part of the slack that compaction can return to the system
+   * @param held by snapshots, until they have written it
+   */
+  public record Use(long used, long slack, long reclaimable, long held) {
+    public static final Use NONE = new Use(0, 0, 0, 0);
+  }
+
+  private static final long SPARSE_BYTES_MIN = 8 << 20;
+  private static final double SPARSE_PART = 1 / 8.0;
+
+  // These are parts of memory.max. A pass walks all keys, so it must have something to gain.
+  private static final double URGENT_RESIDENT = 1.0;
+  private static final double URGENT_GAIN = 0.025;
+  private static final double CRITICAL_RESIDENT = 1.06;
+  private static final double CRITICAL_GAIN = 0.04;
+  private static final long GAIN_MIN = 1 << 20;
+
+  private final long max;
+  private final AtomicLong used = new AtomicLong();
+  private final AtomicLong slack = new AtomicLong();
+  private final AtomicLong reclaimable = new AtomicLong();
+  private final AtomicLong held = new AtomicLong();
+  private final AtomicLong compactingLanes = new AtomicLong();
+  private final AtomicLong movedCells = new AtomicLong();
+  private final AtomicLong compactionNanos = new AtomicLong();
+
+  /** {@code max}: the node's {@code memory.max}, 0 for none. */
+  public ResidentMemory(long max) {
+    this.max = max;
+  }
+
+  /** A lane reports between two ticks when its bytes have changed by so many. */
+  public long step() {
+    return max == 0 ? Long.MAX_VALUE : Math.max(64 << 10, max / 256);
+  }
+
+  public void replace(Use before, Use after) {
+    used.addAndGet(after.used - before.used);
+    slack.addAndGet(after.slack - before.slack);
+    reclaimable.addAndGet(after.reclaimable - before.reclaimable);
+    held.addAndGet(after.held - before.held);
+  }
+
+  public Pressure pressure() {
+    long gain = reclaimable.get();
+    if (gain + held.get() < GAIN_MIN) {
+      return Pressure.NONE;
+    } else if (exceeds(CRITICAL_RESIDENT, gain + held.get(), CRITICAL_GAIN)) {
+      return Pressure.CRITICAL;
+    } else if (exceeds(URGENT_RESIDENT, gain, URGENT_GAIN)) {
+      return Pressure.URGENT;
+    }
+    return gain > SPARSE_BYTES_MIN && gain > SPARSE_PART * used.get()
+        ? Pressure.SPARSE
+        : Pressure.NONE;
+  }
+
+  private boolean exceeds(double residentPart, long gain, double gainPart) {
+    return max > 0 && residentBytes() > residentPart * max && gain > gainPart * max;
+  }
+
+  public long residentBytes() {
+    return used.get() + slack.get();
+  }
+
+  /** The resident bytes that hold no data. */
+  public long slackBytes() {
+    return slack.get();
+  }
+
+  /** A lane has begun ({@code 1}) or ended ({@code -1}) a round of compaction. */
+  public void compacting(int change) {
+    compactingLanes.addAndGet(change);
+  }
+
+  public boolean isCompacting() {
+    return compactingLanes.get() > 0;
+  }
+
+  public void compacted(long cells, long nanos) {
+    movedCells.addAndGet(cells);
+    compactionNanos.addAndGet(nanos);
+  }
+
+  public long movedCells() {
+    return movedCells.get();
+  }
+
+  public long compactionNanos() {
+    return compactionNanos.get();
+  }
+}

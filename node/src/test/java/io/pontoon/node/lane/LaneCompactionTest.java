@@ -1,0 +1,95 @@
+package io.pontoon.node.lane;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.pontoon.common.config.NodeConfig;
+import io.pontoon.node.lane.capacity.ResidentMemory;
+import io.pontoon.node.replica.Replica;
+import io.pontoon.node.replica.machine.KeyspaceStateMachine;
+import io.pontoon.node.server.HandTurnedNode;
+import io.pontoon.node.store.Keyspace;
+import java.io.IOException;
+import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** When a lane compacts, on a node with two lanes and a simulated clock. */
+class LaneCompactionTest {
+  private static final long MEGABYTE = 1 << 20;
+  private static final byte[] VALUE = new byte[1000];
+
+  private final HandTurnedNode node =
+      new HandTurnedNode(2, 2, config -> config.with(NodeConfig.MEMORY_MAX, 32 * MEGABYTE));
+  private final Lane lane = node.lane(1);
+  private final Lane other = node.lane(0);
+  private final ResidentMemory memory = lane.parts().memory().resident();
+
+  LaneCompactionTest() throws IOException {}
+
+  @AfterEach
+  void close() {
+    lane.close();
+    other.close();
+  }
+
+  /** Writes so many MB into the lane's group, and deletes nine keys of ten. */
+  private void fragment(int megabytes) {
+    Replica replica = lane.replicas().find(1);
+    Keyspace keyspace = ((KeyspaceStateMachine) replica.machine()).keyspace();
+    for (int i = 0; i < megabytes * 1000; i++) {
+      byte[] key = ("key" + i).getBytes(US_ASCII);
+      keyspace.putString(key, 0, key.length, VALUE, 0, VALUE.length, Keyspace.NO_EXPIRY);
+    }
+    for (int i = 0; i < megabytes * 1000; i++) {
+      byte[] key = ("key" + i).getBytes(US_ASCII);
+      assertTrue(i % 10 == 0 || keyspace.remove(key, 0, key.length));
+    }
+    lane.prepare(replica);
+    lane.doWork();
+  }
+
+  private void passUntil(int millisMax, BooleanSupplier condition) {
+    for (int passed = 0; !condition.getAsBoolean(); passed++) {
+      assertTrue(passed < millisMax, "the slack is " + memory.slackBytes());
+      node.pass(1);
+    }
+  }
+
+  private boolean isCompact() {
+    return memory.slackBytes() < MEGABYTE / 2 && !memory.isCompacting();
+  }
+
+  @Test
+  void holesThatLastAreCompactedWithoutDelayingWriters() {
+    fragment(16);
+    node.pass(100);
+    assertFalse(memory.isCompacting());
+    assertTrue(memory.slackBytes() > 12 * MEGABYTE);
+    assertFalse(lane.awaitsMemory());
+    passUntil(3_000, this::isCompact);
+  }
+
+  @Test
+  void fewHolesStayUntilAPurge() {
+    fragment(4);
+    for (int i = 0; i < 100; i++) {
+      node.pass(50);
+    }
+    assertEquals(0, memory.movedCells());
+    lane.purgeMemory();
+    passUntil(500, this::isCompact);
+  }
+
+  @Test
+  void aboveTheLimitTheWritersOfAllLanesWaitAndNoneIsRefused() {
+    fragment(40);
+    assertTrue(memory.isCompacting());
+    assertTrue(lane.awaitsMemory() && other.awaitsMemory());
+    assertFalse(lane.overMemory() || other.overMemory());
+    passUntil(500, this::isCompact);
+    assertFalse(lane.awaitsMemory() || other.awaitsMemory());
+  }
+}

@@ -94,7 +94,7 @@ class BackupCutTest {
   @Test
   void allKeysAreHeldBeforeTheFirstSnapshotAndUntilTheLast() {
     String reply = client.send(BEGIN).replies();
-    assertTrue(reply.startsWith("*4|$32|"), reply);
+    assertTrue(reply.startsWith("*5|$32|"), reply);
     assertEquals(
         List.of(
             "pause_moves 1",
@@ -119,7 +119,7 @@ class BackupCutTest {
     answers.clear();
     world.passMillis(1);
     assertEquals(List.of("prepare 1 waits", "prepare 2 waits", "take 1"), heard.subList(0, 3));
-    assertTrue(client.replies().startsWith("*4|"));
+    assertTrue(client.replies().startsWith("*5|"));
   }
 
   /** Its keys may have changed before another group's snapshot. */
@@ -131,7 +131,7 @@ class BackupCutTest {
     assertTrue(heard.containsAll(List.of("abort 1", "abort 2", "end 1", "end 2")), heard + "");
     answers.clear();
     world.passMillis(1);
-    assertTrue(client.replies().startsWith("*4|"));
+    assertTrue(client.replies().startsWith("*5|"));
   }
 
   @Test
@@ -158,7 +158,7 @@ class BackupCutTest {
     assertEquals("", client.replies());
     pausing = Status.DONE;
     world.passMillis(50);
-    assertTrue(client.replies().startsWith("*4|"));
+    assertTrue(client.replies().startsWith("*5|"));
   }
 
   @Test

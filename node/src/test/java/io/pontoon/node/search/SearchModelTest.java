@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pontoon.node.search.RandomCorpus.Condition;
 import io.pontoon.node.search.RandomCorpus.Document;
+import io.pontoon.node.search.index.DocumentTable;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.IdentityHashMap;
@@ -60,6 +61,28 @@ class SearchModelTest {
         one.slice = 1L + random.nextInt(20_000);
         check(corpus.condition(random.nextInt(3)));
       }
+    }
+    removeAllAndCheckMemory();
+  }
+
+  @Test
+  void documentsThatAreRenumberedAfterDeletions() {
+    RandomCorpus corpus = new RandomCorpus(random, 200);
+    write(corpus, 3_000, 30_000, 0);
+    for (String key : List.copyOf(model.keySet())) {
+      if (random.nextInt(5) > 0) {
+        run("DEL", key);
+        model.remove(key);
+      }
+    }
+    for (String key : List.copyOf(model.keySet())) {
+      model.put(key, random.nextBoolean() ? model.get(key) : corpus.document(key));
+      run("JSON.SET", key, "$", model.get(key).json());
+    }
+    DocumentTable documents = one.groups.getFirst().index.documents();
+    assertTrue(documents.end() <= documents.denseEnd());
+    for (int query = 0; query < 60; query++) {
+      check(corpus.condition(random.nextInt(3)));
     }
     removeAllAndCheckMemory();
   }

@@ -1,6 +1,7 @@
 package io.pontoon.node.replica.search;
 
 import io.pontoon.common.ring.Slots;
+import io.pontoon.common.search.ByteStrings;
 import io.pontoon.common.search.catalog.IndexEntry;
 import io.pontoon.node.command.IndexDefinitions;
 import io.pontoon.node.search.index.DocumentTable;
@@ -154,6 +155,18 @@ final class Feed {
     if (!index.hasFailed()) {
       dirty.mark(key);
       owner.activate(this);
+    }
+  }
+
+  /** Has a document read again if it is this feed's, and no slot move or transaction holds it. */
+  void markIfItHas(int document) {
+    DocumentTable documents = index.index().documents();
+    if (documents.source(document) == source
+        && !group.keyspace().hidden().contains(documents.slot(document))) {
+      String key = ByteStrings.of(documents.key(document));
+      if (!group.isHeld(index.name(key))) {
+        mark(key);
+      }
     }
   }
 

@@ -45,6 +45,12 @@ final class LiveIndex {
   /** The documents below this ID may belong to a feed that was dropped. */
   private int unpurged;
 
+  /** The documents below this ID have yet to be renumbered, if theirs are too high. */
+  private int unmoved;
+
+  /** The end of the IDs at the last renumbering. If it has not changed, another would not help. */
+  private int movedEnd;
+
   private int scanningFeeds;
   private int queries;
   private boolean isAwaited;
@@ -314,11 +320,13 @@ final class LiveIndex {
   /** Whether it has nothing to do or to wait for, until a feed or a query uses it. */
   boolean isSettled() {
     return !yields
-        && (failure != null || (unpurged == 0 && !isUpdating() && !mayMaintain() && !mayCompose()));
+        && (failure != null
+            || (unpurged == 0 && !isUpdating() && !mayMaintain() && !mayCompose() && !isSparse()));
   }
 
   boolean hasWork() {
-    return failure == null && (isUpdating() || mayMaintain() || mayCompose() || mayPurge());
+    return failure == null
+        && (isUpdating() || mayMaintain() || mayCompose() || mayPurge() || mayRenumber());
   }
 
   /** A saved graph can be loaded only when all vectors are there and none is linked. */
@@ -335,13 +343,51 @@ final class LiveIndex {
     return unpurged > 0 && failure == null && (scanningFeeds == 0 || lane.isFull()) && claim();
   }
 
+  /** Whether the columns have so many rows of deleted documents that they should shrink. */
+  private boolean isSparse() {
+    DocumentTable documents = index.documents();
+    return unmoved > 0
+        || (documents.end() != movedEnd && documents.end() > documents.denseEnd() * 3L / 2);
+  }
+
+  /** Changed keys come first, so renumbering never builds a backlog that delays writers. */
+  private boolean mayRenumber() {
+    return isSparse()
+        && failure == null
+        && scanningFeeds == 0
+        && unpurged == 0
+        && !isUpdating()
+        && feeds.stream().allMatch(feed -> feed.dirty().size() == 0);
+  }
+
+  /** Has the next few documents with high IDs read again, which gives them lower ones. */
+  private void renumberNext() {
+    DocumentTable documents = index.documents();
+    if (unmoved == 0) {
+      movedEnd = documents.end();
+    }
+    int first = unmoved == 0 ? documents.end() : Math.min(unmoved, documents.end());
+    int last = Math.max(documents.denseEnd(), first - EXAMINED_AT_ONCE);
+    for (int document = first - 1; document >= last; document--) {
+      if (documents.live().get(document)) {
+        for (Feed feed : feeds) {
+          feed.markIfItHas(document);
+        }
+      }
+    }
+    unmoved = last > documents.denseEnd() ? last : 0;
+  }
+
   /**
-   * Removes the documents of dropped feeds, and builds graphs and composite indexes, until the
-   * slice ends.
+   * Removes the documents of dropped feeds, renumbers those of a sparse index, and builds graphs
+   * and composite indexes, until the slice ends.
    */
   void maintain(Slice slice) {
     while (finishUpdate(slice) && mayPurge() && slice.take(Slice.KEY)) {
       update(this::purgeNext);
+    }
+    while (mayRenumber() && slice.take(Slice.KEY)) {
+      renumberNext();
     }
     while (mayCompose() && !isUpdating() && slice.take(Slice.STEP)) {
       update(() -> index.composites().build(index.documents().end(), QueryTasks.budget()));

@@ -93,6 +93,7 @@ final class SetGraph {
       return false;
     }
     unread.clear();
+    hashes.shrink(2L * elements.size());
     retries = 0;
     return true;
   }

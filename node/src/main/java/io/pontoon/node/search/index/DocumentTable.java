@@ -20,6 +20,8 @@ public final class DocumentTable {
   /** A place, a score, the head of a key and a deadline. */
   private static final int ROW_BYTES = 2 * Integer.BYTES + 2 * Long.BYTES;
 
+  private static final int SPARE_IDS = 256;
+
   private final Dictionary keys;
   private final Column places;
   private final Column scores;
@@ -70,6 +72,11 @@ public final class DocumentTable {
   /** All documents' IDs are below this. */
   public int end() {
     return keys.end();
+  }
+
+  /** A document with this ID or a higher one gets a lower ID at its next update. */
+  public int denseEnd() {
+    return size() + size() / 8 + SPARE_IDS;
   }
 
   long rowBytes() {

@@ -185,6 +185,8 @@ public final class IndexContents implements AutoCloseable {
     if (document == Dictionary.ABSENT) {
       document = documents.add(key, place);
       fit();
+    } else if (document >= documents.denseEnd()) {
+      document = renumber(document, key, place);
     }
     documents.update(document, place, parsed.score());
     long lastsUntil = stored.lastsUntil();
@@ -192,7 +194,24 @@ public final class IndexContents implements AutoCloseable {
         document,
         lastsUntil,
         lastsUntil != Long.MAX_VALUE && lastsUntil != keyspace.expiry().expireAt(entry));
-    write(document, parsed);
+    int target = document;
+    if (isUpdating()) {
+      todo.add(Work.once(() -> write(target, parsed)));
+    } else {
+      write(target, parsed);
+    }
+  }
+
+  /**
+   * Begins to replace a document by one with the lowest free ID, so that the columns can shrink.
+   */
+  private int renumber(int document, byte[] key, int place) {
+    int lower = documents.add(key, place);
+    vectors.values().forEach(index -> index.renumber(document, lower));
+    long heap = updateBytes;
+    beginRemoval(document);
+    updateBytes = heap;
+    return lower;
   }
 
   /** Continues the update in progress until it is complete or the budget is spent. */

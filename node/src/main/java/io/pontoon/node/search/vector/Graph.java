@@ -128,7 +128,7 @@ final class Graph {
     setPending(node, false);
     int level = links.level(node);
     if (level < 0) {
-      nodes.free(node);
+      release(node);
       return;
     }
     unrepaired.add(node);
@@ -148,9 +148,14 @@ final class Graph {
   /** Frees a deleted node to which nothing links. */
   void free(int node) {
     links.close(node);
-    nodes.free(node);
+    release(node);
     deletedCount--;
     space.charge(200L + space.storedBytes() / 4);
+  }
+
+  private void release(int node) {
+    links.free(node);
+    nodes.free(node);
   }
 
   void relinkIfUnreachable(int node) {
@@ -281,7 +286,7 @@ final class Graph {
         if (nodes.isLive(node)) {
           setPending(node, true);
         } else {
-          nodes.free(node);
+          release(node);
         }
       }
     }

@@ -6,6 +6,9 @@ import org.jspecify.annotations.NullMarked;
 /**
  * The adjacency lists of a graph, outside the heap. Each node has a row with its list of level 0;
  * the few nodes of upper levels have those lists in a pool. A list is its length and its links.
+ *
+ * <p>The rows lie without gaps, so that they shrink with the graph. Row 0 has only zeros, and
+ * stands for every node that has none.
  */
 @NullMarked
 final class Links {
@@ -23,12 +26,15 @@ final class Links {
   private final int m;
   private final long row;
   private final NativeInts rows = new NativeInts();
+  private final NativeInts rowOfNode = new NativeInts();
+  private final NativeInts nodeOfRow = new NativeInts();
   private final NativeInts pool = new NativeInts();
 
   /** For each level, the first of a chain of free places in the pool, plus one. */
   private final int[] firstFree = new int[MAX_LEVEL + 1];
 
   private int poolLists;
+  private int lastRow;
 
   /** Written only so that the compiler keeps the reads of {@link #prefetch}. */
   @SuppressWarnings("UnusedVariable")
@@ -43,30 +49,54 @@ final class Links {
     return level == 0 ? 2 * m : m;
   }
 
+  private long rowAt(int node) {
+    return rowOfNode.get(node) * row;
+  }
+
+  private void place(int node, int number) {
+    rowOfNode.set(node, number);
+    nodeOfRow.set(number, node);
+  }
+
+  /** Frees the row of a node that is not in the graph; the last row takes its place. */
+  void free(int node) {
+    int number = rowOfNode.get(node);
+    if (number != 0) {
+      rows.move(lastRow * row, number * row, row);
+      place(nodeOfRow.get(lastRow--), number);
+      rowOfNode.set(node, 0);
+      rows.shrink((lastRow + 1) * row);
+      nodeOfRow.shrink(lastRow + 1L);
+    }
+  }
+
   /** The hash of a node's vector. */
   long hash(int node) {
-    return rows.getLong(node * row + HASH);
+    return rows.getLong(rowAt(node) + HASH);
   }
 
   void setHash(int node, long hash) {
-    rows.reserve((node + 1) * row);
-    rows.setLong(node * row + HASH, hash);
+    if (rowOfNode.get(node) == 0) {
+      rows.reserve((++lastRow + 1) * row);
+      place(node, lastRow);
+    }
+    rows.setLong(rowAt(node) + HASH, hash);
   }
 
   /** A node's highest level, or -1 if it is not in the graph. */
   int level(int node) {
-    return rows.get(node * row + LEVEL) - 1;
+    return rows.get(rowAt(node) + LEVEL) - 1;
   }
 
   /** How many nodes link to this one on level 0. */
   int incoming(int node) {
-    return rows.get(node * row + INCOMING);
+    return rows.get(rowAt(node) + INCOMING);
   }
 
   /** Gives a node empty lists on all levels up to this one. */
   void open(int node, int level) {
-    rows.set(node * row + LEVEL, level + 1);
-    rows.set(node * row + INCOMING, 0);
+    rows.set(rowAt(node) + LEVEL, level + 1);
+    rows.set(rowAt(node) + INCOMING, 0);
     if (level > 0) {
       int place = firstFree[level] - 1;
       if (place < 0) {
@@ -75,7 +105,7 @@ final class Links {
       } else {
         firstFree[level] = pool.get(place * (m + 1L));
       }
-      rows.set(node * row + UPPER, place);
+      rows.set(rowAt(node) + UPPER, place);
     }
     for (int each = 0; each <= level; each++) {
       table(each).set(list(node, each), 0);
@@ -88,9 +118,9 @@ final class Links {
     int level = level(node);
     if (level > 0) {
       pool.set(list(node, 1), firstFree[level]);
-      firstFree[level] = rows.get(node * row + UPPER) + 1;
+      firstFree[level] = rows.get(rowAt(node) + UPPER) + 1;
     }
-    rows.set(node * row + LEVEL, 0);
+    rows.set(rowAt(node) + LEVEL, 0);
   }
 
   int count(int node, int level) {
@@ -110,7 +140,7 @@ final class Links {
 
   /** Brings a node's list of level 0 into the cache, as {@link Space#prefetch} does for vectors. */
   void prefetch(int node) {
-    long first = node * row + LEVEL;
+    long first = rowAt(node) + LEVEL;
     prefetched = rows.get(first) + rows.get(first + m) + rows.get(first + 2L * m + 1);
   }
 
@@ -145,7 +175,7 @@ final class Links {
 
   private void countIncoming(int target, int level, int change) {
     if (level == 0) {
-      rows.set(target * row + INCOMING, incoming(target) + change);
+      rows.set(rowAt(target) + INCOMING, incoming(target) + change);
     }
   }
 
@@ -154,15 +184,24 @@ final class Links {
   }
 
   private long list(int node, int level) {
-    return level == 0 ? node * row + LIST : (rows.get(node * row + UPPER) + level - 1) * (m + 1L);
+    return level == 0 ? rowAt(node) + LIST : (rows.get(rowAt(node) + UPPER) + level - 1) * (m + 1L);
   }
 
-  long bytes() {
-    return rows.bytes() + pool.bytes();
+  /** The bytes of the rows in use. */
+  long rowBytes() {
+    return lastRow * (row + 1) * Integer.BYTES;
+  }
+
+  /** The bytes of the tables that keep the places of freed nodes. */
+  long tableBytes() {
+    return rowOfNode.bytes() + pool.bytes();
   }
 
   void clear() {
     rows.clear();
+    rowOfNode.clear();
+    nodeOfRow.clear();
+    lastRow = 0;
     pool.clear();
     Arrays.fill(firstFree, 0);
     poolLists = 0;

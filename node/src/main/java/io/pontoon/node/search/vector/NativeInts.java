@@ -7,6 +7,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class NativeInts {
   private static final int MAX_GROWTH = 1 << 16;
+  private static final int SHRUNK_MIN = 1 << 10;
 
   private long address;
   private long length;
@@ -37,6 +38,22 @@ public final class NativeInts {
       NativeMemory.zero(address + length * Integer.BYTES, (grown - length) * Integer.BYTES);
       length = grown;
     }
+  }
+
+  /** Frees the memory behind so many elements if it is much. Those elements must not matter. */
+  public void shrink(long elements) {
+    long kept = elements + elements / 8 + 16;
+    if (length > kept + Math.max(elements / 8, SHRUNK_MIN)) {
+      address = NativeMemory.reallocate(address, kept * Integer.BYTES);
+      length = kept;
+    }
+  }
+
+  /** Copies reserved elements, and sets the source to zero. The ranges are equal or disjoint. */
+  void move(long from, long to, long count) {
+    NativeMemory.copy(
+        address + from * Integer.BYTES, address + to * Integer.BYTES, count * Integer.BYTES);
+    NativeMemory.zero(address + from * Integer.BYTES, count * Integer.BYTES);
   }
 
   public long bytes() {

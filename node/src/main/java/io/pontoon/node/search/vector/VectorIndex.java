@@ -80,6 +80,15 @@ public final class VectorIndex implements AutoCloseable {
     put(document, List.of());
   }
 
+  /** Gives a document's vectors, with their links, to a number that has none. */
+  public void renumber(int document, int to) {
+    Deque<Integer> moved = new ArrayDeque<>(1);
+    while (contains(document)) {
+      moved.push(nodes.detachFirst(document));
+    }
+    moved.forEach(node -> nodes.attach(node, to));
+  }
+
   private boolean holds(int node, byte[] vector) {
     return KeyHash.same(vector, 0, vector.length, nodes.vector(node));
   }
@@ -191,7 +200,10 @@ public final class VectorIndex implements AutoCloseable {
   /** The memory in use outside the heap. */
   public long bytes() {
     return nodes.bytes()
-        + (graph == null ? 0 : nodes.usedPart(graph.links().bytes() + graph.copies().bytes()));
+        + (graph == null
+            ? 0
+            : graph.links().rowBytes()
+                + nodes.usedPart(graph.links().tableBytes() + graph.copies().bytes()));
   }
 
   /** Removes all vectors and frees the memory. */

@@ -11,6 +11,11 @@ import io.pontoon.common.search.catalog.SearchCatalog;
 import io.pontoon.node.command.IndexDefinitions;
 import io.pontoon.node.command.Store;
 import io.pontoon.node.migration.SlotOwnership;
+import io.pontoon.node.search.SearchIndex;
+import io.pontoon.node.search.index.DocumentTable;
+import io.pontoon.node.search.vector.Candidates;
+import io.pontoon.node.search.vector.NearestSearch;
+import io.pontoon.node.search.vector.VectorIndex;
 import io.pontoon.node.transaction.Transactions;
 import java.util.Collections;
 import java.util.List;
@@ -116,6 +121,37 @@ final class GroupIndexesTest {
         IntStream.range(0, 300).filter(i -> index(i).index().size() > 0).boxed().toList());
     assertEquals(
         IntStream.range(0, 300).mapToLong(i -> index(i).index().bytes()).sum(), indexes.bytes());
+  }
+
+  @Test
+  void anIndexShrinksItsColumnsAfterDeletionsAndKeepsItsGraph() {
+    start(List.of("SCHEMA n NUMERIC t TEXT v VECTOR HNSW 6 TYPE UINT8 DIM 4 DISTANCE_METRIC L2"));
+    for (int i = 0; i < 4000; i++) {
+      store.run("HSET", "k" + i, "n", "" + i, "t", "all w" + i, "v", "%04d".formatted(i));
+    }
+    settle();
+    SearchIndex index = index(0).index();
+    VectorIndex vectors = index.vectors().get("v");
+    for (int i = 0; i < 4000; i++) {
+      if (i % 10 != 9) {
+        store.run("DEL", "k" + i);
+      }
+    }
+    settle();
+
+    DocumentTable documents = index.documents();
+    assertEquals(400, documents.size());
+    assertEquals(400, vectors.size());
+    assertTrue(documents.end() <= documents.denseEnd(), "the end is " + documents.end());
+    for (int i = 9; i < 4000; i += 10) {
+      byte[] vector = LiveIndex.bytes("%04d".formatted(i));
+      NearestSearch search =
+          vectors.nearest(vector, 1, 400, new Candidates(null, _ -> true, false), Integer::compare);
+      while (!search.done()) {
+        search.step(VectorIndex.SLICE);
+      }
+      assertEquals(documents.find(LiveIndex.bytes("k" + i), feed(0).source()), search.document(0));
+    }
   }
 
   @Test

@@ -24,23 +24,28 @@ public final class DefinitionInfo {
   }
 
   public static void write(IndexDefinition definition, RespWriter out) {
-    writeHead(definition, out);
+    writeHead(definition, true, out);
     writeStopWords(definition, out);
   }
 
-  /** Writes the four entries that precede the figures. */
-  public static void writeHead(IndexDefinition definition, RespWriter out) {
+  /**
+   * Writes the four entries that precede the figures.
+   *
+   * @param followsRedis8 whether implied options and INDEXALL are shown, unlike in release 0.5.0
+   */
+  public static void writeHead(IndexDefinition definition, boolean followsRedis8, RespWriter out) {
     out.simple("index_name");
     NestedReply.write(definition.name(), out);
     out.simple("index_options");
     NestedReply.write(
         Arrays.stream(Option.values())
-            .filter(option -> isListed(option, definition))
+            .filter(
+                option -> isListed(option, definition) && (followsRedis8 || definition.has(option)))
             .map(Option::name)
             .toList(),
         out);
     out.simple("index_definition");
-    Map<String, Object> keys = keys(definition);
+    Map<String, Object> keys = keys(definition, followsRedis8);
     out.map(keys.size());
     NestedReply.entries(keys, out);
     out.simple("attributes");
@@ -67,7 +72,7 @@ public final class DefinitionInfo {
     };
   }
 
-  private static Map<String, Object> keys(IndexDefinition definition) {
+  private static Map<String, Object> keys(IndexDefinition definition, boolean followsRedis8) {
     Map<String, Object> keys = new LinkedHashMap<>();
     keys.put("key_type", definition.json() ? "JSON" : "HASH");
     keys.put("prefixes", definition.prefixes());
@@ -79,7 +84,7 @@ public final class DefinitionInfo {
     keys.put("default_score", definition.score());
     keys.compute("score_field", (_, _) -> definition.scoreField());
     keys.compute("payload_field", (_, _) -> definition.payloadField());
-    keys.put("indexes_all", Boolean.toString(definition.indexesAll()));
+    keys.put("indexes_all", Boolean.toString(followsRedis8 && definition.indexesAll()));
     if (definition.idleSeconds() > 0) {
       keys.put("temporary", Long.toString(definition.idleSeconds()));
     }

@@ -323,14 +323,6 @@ public final class IndexDefinition {
     return payloadField;
   }
 
-  /** Whether a hash field is left out of a whole document, because it only describes it. */
-  public boolean hides(String hashField) {
-    return !json
-        && (hashField.equals(payloadField)
-            || hashField.equals(scoreField)
-            || hashField.equals(languageField));
-  }
-
   /** The sorted words of the STOPWORDS option; null if the default list applies. */
   public @Nullable Set<String> customStopWords() {
     return stopWords;

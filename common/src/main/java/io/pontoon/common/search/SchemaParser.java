@@ -72,7 +72,8 @@ final class SchemaParser {
     }
     if (flags.contains(Flag.NOINDEX) && flags.contains(Flag.INDEXMISSING)) {
       throw new SearchException(
-          "Field cannot be defined with both `NOINDEX` and `INDEXMISSING` `" + name + "`");
+          "Field cannot be defined with both `NOINDEX` and `INDEXMISSING` `" + name + "`",
+          "Field `" + name + "` cannot be defined with both `NOINDEX` and `INDEXMISSING`");
     }
     if (flags.contains(Flag.SORTABLE)
         && (json || type == FieldType.NUMERIC || flags.contains(Flag.CASESENSITIVE))) {

@@ -9,10 +9,17 @@ public final class SearchException extends RuntimeException {
   private static final int EXCERPT_MAX = 128;
 
   private final String reply;
+  private final String replyOfRedis7;
 
   public SearchException(String reply) {
+    this(reply, reply);
+  }
+
+  /** {@code replyOfRedis7}: the words of release 0.5.0, for clusters that announce Redis 7.4. */
+  public SearchException(String reply, String replyOfRedis7) {
     super(reply, null, false, false);
     this.reply = reply;
+    this.replyOfRedis7 = replyOfRedis7;
   }
 
   public static void refuse(boolean isWrong, String error) {
@@ -36,5 +43,9 @@ public final class SearchException extends RuntimeException {
 
   public String reply() {
     return reply;
+  }
+
+  public String replyOfRedis7() {
+    return replyOfRedis7;
   }
 }

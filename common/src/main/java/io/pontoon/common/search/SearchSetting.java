@@ -77,6 +77,8 @@ public enum SearchSetting {
 
   public static final String CONFIG_PREFIX = "search-";
   public static final String UNLIMITED = "unlimited";
+
+  private static final String OUT_OF_BOUNDS = "Value is outside acceptable bounds";
   private static final String NO_EFFECT = "Has no effect in Pontoon";
 
   private final String configName;
@@ -176,7 +178,7 @@ public enum SearchSetting {
   }
 
   private long parse(String value) {
-    String cause = "Value is outside acceptable bounds";
+    String cause = OUT_OF_BOUNDS;
     try {
       long number = Long.parseLong(value);
       if (number >= min && number <= max) {
@@ -185,7 +187,8 @@ public enum SearchSetting {
     } catch (NumberFormatException e) {
       cause = "Could not convert argument to expected type";
     }
-    throw new SearchException(cause + ": " + name() + " takes " + min + " to " + max);
+    String bounds = ": " + name() + " takes " + min + " to " + max;
+    throw new SearchException(cause + bounds, OUT_OF_BOUNDS + bounds);
   }
 
   private static String text(long number) {

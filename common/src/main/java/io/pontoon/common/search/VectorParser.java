@@ -2,6 +2,7 @@ package io.pontoon.common.search;
 
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 
 /** Reads the algorithm of a vector field and its counted parameters. */
@@ -33,21 +34,30 @@ final class VectorParser {
 
   VectorParser(Words words) {
     this.words = words;
-    algorithm = oneOf(words, ALGORITHMS, "vector similarity algorithm");
+    String option = "vector similarity algorithm";
+    algorithm =
+        withWordsOfRedis7(
+            () -> oneOf(words, ALGORITHMS, option),
+            "one of " + String.join(", ", ALGORITHMS),
+            "FLAT or HNSW");
     isVamana = algorithm.equals(VectorOptions.VAMANA);
   }
 
   VectorOptions parse() {
-    int count = words.nextInt("vector similarity number of parameters", 0, Integer.MAX_VALUE);
+    String option = "vector similarity number of parameters";
+    int count = words.nextInt(option, 0, Integer.MAX_VALUE);
+    String tooFew = Words.missing(option).reply();
     if (count % 2 != 0) {
+      String odd =
+          "Bad number of arguments for vector similarity index: got %d but expected %s number, as"
+              + " names and values";
       throw new SearchException(
-          "Bad number of arguments for vector similarity index: got "
-              + count
-              + " but expected even number, as names and values");
+          odd.formatted(count, "even"),
+          count > words.remaining() ? tooFew : odd.formatted(count, "an even"));
     }
     for (int read = 0; read < count; read += 2) {
       if (!words.hasNext()) {
-        throw new SearchException("Expected " + count + " parameters but got " + read);
+        throw new SearchException("Expected " + count + " parameters but got " + read, tooFew);
       }
       parameter(SearchException.excerpt(words.next()));
     }
@@ -94,13 +104,10 @@ final class VectorParser {
             "Not supported data type is given. Expected: FLOAT16, FLOAT32");
       }
       case "DIM" -> {
-        dimension = positive(option);
+        dimension = positive(option, 1, VectorOptions.DIMENSION_MAX);
         if (dimension > VectorOptions.DIMENSION_MAX) {
-          throw Words.bad(
-              option,
-              "Vector index element size is limited to "
-                  + VectorOptions.DIMENSION_MAX
-                  + " dimensions");
+          throw tooLarge(
+              option, VectorOptions.DIMENSION_MAX + " dimensions", 1, VectorOptions.DIMENSION_MAX);
         }
       }
       case "DISTANCE_METRIC" -> metric = oneOf(words, METRICS, option);
@@ -108,13 +115,16 @@ final class VectorParser {
       case "INITIAL_CAP", "BLOCK_SIZE" -> words.nextLong(option, 0, Long.MAX_VALUE);
       case "M" -> m = links(option);
       case "GRAPH_MAX_DEGREE" -> degree = links(option);
-      case "EF_CONSTRUCTION", "CONSTRUCTION_WINDOW_SIZE" -> efConstruction = positive(option);
+      case "EF_CONSTRUCTION", "CONSTRUCTION_WINDOW_SIZE" ->
+          efConstruction = positive(option, 1, 4096);
       case "EF_RUNTIME", "SEARCH_WINDOW_SIZE" ->
-          efRuntime = Math.min(positive(option), VectorOptions.EF_MAX);
+          efRuntime = Math.min(positive(option, 1, VectorOptions.EF_MAX), VectorOptions.EF_MAX);
       case "EPSILON" -> {
         epsilon = words.nextDouble(option);
         if (epsilon < 0) {
-          throw Words.bad(option, "the value must not be negative");
+          throw new SearchException(
+              Words.bad(option, "the value must not be negative").reply(),
+              Words.bad(option, "the value must be positive").reply());
         }
       }
       case "COMPRESSION" -> compression = oneOf(words, COMPRESSIONS, option);
@@ -146,15 +156,36 @@ final class VectorParser {
   }
 
   private int links(String option) {
-    int links = positive(option);
+    int links = positive(option, 2, 512);
     if (links > LINKS_MAX) {
-      throw Words.bad(option, "Vector index element size is limited to " + LINKS_MAX + " links");
+      throw tooLarge(option, LINKS_MAX + " links", 2, 512);
     }
     return links;
   }
 
+  /** {@code min} and {@code max} are the bounds that the error of release 0.5.0 names. */
+  private static SearchException tooLarge(String option, String limit, int min, int max) {
+    return new SearchException(
+        Words.bad(option, "Vector index element size is limited to " + limit).reply(),
+        Words.outOfRange(option, min, max).reply());
+  }
+
+  /** The bounds are as in {@link #tooLarge}. */
+  private int positive(String option, int min, int max) {
+    return withWordsOfRedis7(() -> positive(option), "1 to " + Long.MAX_VALUE, min + " to " + max);
+  }
+
   private int positive(String option) {
     return (int) Math.min(words.nextLong(option, 1, Long.MAX_VALUE), Integer.MAX_VALUE);
+  }
+
+  /** Reads a value whose error had {@code former} in place of {@code part} in release 0.5.0. */
+  private static <T> T withWordsOfRedis7(Supplier<T> value, String part, String former) {
+    try {
+      return value.get();
+    } catch (SearchException refused) {
+      throw new SearchException(refused.reply(), refused.reply().replace(part, former));
+    }
   }
 
   private static String oneOf(Words words, List<String> choices, String option) {

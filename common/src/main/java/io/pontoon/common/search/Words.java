@@ -34,6 +34,14 @@ public final class Words {
     return new SearchException("Bad arguments for " + option + ": " + reason);
   }
 
+  public static SearchException missing(String option) {
+    return bad(option, MISSING);
+  }
+
+  static SearchException outOfRange(String option, long min, long max) {
+    return bad(option, OUT_OF_RANGE + " (" + min + " to " + max + ")");
+  }
+
   public boolean hasNext() {
     return at < words.size();
   }
@@ -63,7 +71,7 @@ public final class Words {
   /** The next word, which {@code option} requires. */
   public String next(String option) {
     if (!hasNext()) {
-      throw bad(option, MISSING);
+      throw missing(option);
     }
     return next();
   }
@@ -85,7 +93,7 @@ public final class Words {
       throw bad(option, MALFORMED);
     }
     if (value < min || value > max) {
-      throw bad(option, OUT_OF_RANGE + " (" + min + " to " + max + ")");
+      throw outOfRange(option, min, max);
     }
     return value;
   }

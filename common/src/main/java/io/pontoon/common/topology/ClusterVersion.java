@@ -220,6 +220,9 @@ public final class ClusterVersion {
    */
   public static final int UNIQUE_PAGE_IDS = 10;
 
+  /** From here on a cluster that announces Redis 7.4 gives the replies of version 8 again. */
+  public static final int ANNOUNCED_REPLIES = 10;
+
   private ClusterVersion() {}
 
   /** What a build says of itself: its own version, then the highest that it knows. */

@@ -6,9 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.common.search.query.Explanation;
+import io.pontoon.common.search.query.QuerySettings;
 import io.pontoon.common.search.query.SearchRequest;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** How definitions and queries are parsed, and what their errors say. */
@@ -123,7 +125,7 @@ class QuerySyntaxTest {
   private static SearchRequest parse(String query, int dialect, String... options) {
     List<String> words = new ArrayList<>(List.of(query, "PARAMS", "4", "three", "3", "q", "1234"));
     words.addAll(List.of(options));
-    return SearchRequest.parse(words, INDEX, dialect);
+    return SearchRequest.parse(QuerySettings.addTo(words, Map.of(), false), INDEX, dialect);
   }
 
   private static void assertTree(String expected, String query, int dialect) {

@@ -42,6 +42,9 @@ public final class GroupSettings {
   private boolean followsRedis8 = true;
   private boolean followsVersion10 = true;
 
+  /** False until the first entry or snapshot, because only they tell what the cluster announces. */
+  private boolean knowsRedisVersion;
+
   public GroupSettings(Keyspace keyspace) {
     this.keyspace = keyspace;
   }
@@ -80,6 +83,7 @@ public final class GroupSettings {
 
   public void entryVersion(int version) {
     entryVersion = version;
+    knowsRedisVersion = true;
     extendedCommands = version >= ClusterVersion.EXTENDED_COMMANDS;
     moduleTypes = version >= ClusterVersion.MODULE_TYPES;
     followsRedis8 = version >= ClusterVersion.REDIS_8;
@@ -118,6 +122,16 @@ public final class GroupSettings {
 
   public void followsRedis8(boolean follows) {
     followsRedis8 = follows;
+  }
+
+  /**
+   * Whether the commands that release 0.5.0 had give the results of Redis 8.8, and not those of
+   * that release. From {@link ClusterVersion#ANNOUNCED_REPLIES} on, the announced version decides.
+   */
+  public boolean repliesAsRedis8() {
+    boolean keepsRedis7 =
+        followsVersion10 && knowsRedisVersion && redisVersion == RedisVersion.V7_4;
+    return followsRedis8 && !keepsRedis7;
   }
 
   /** As {@link #followsRedis8}, for the rules of cluster version 10. */
@@ -163,6 +177,7 @@ public final class GroupSettings {
 
   public void redisVersion(RedisVersion announced) {
     redisVersion = announced;
+    knowsRedisVersion = true;
   }
 
   public IndexDefinitions indexes() {
@@ -240,6 +255,7 @@ public final class GroupSettings {
     earlier.clear();
     encoded.earlier.forEach(each -> earlier.put(each.part, each.settings));
     newest = encoded.newest;
+    knowsRedisVersion = true;
     useNewest();
   }
 }

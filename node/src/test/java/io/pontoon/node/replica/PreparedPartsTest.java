@@ -14,12 +14,14 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pontoon.common.command.CommandTable;
+import io.pontoon.common.command.option.ClusterSettings;
 import io.pontoon.common.command.wire.PartHeader;
 import io.pontoon.common.ring.Slots;
 import io.pontoon.node.migration.SlotChange;
 import io.pontoon.node.replica.machine.TransactionEnd;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
@@ -78,6 +80,28 @@ class PreparedPartsTest {
     group.restore();
     group.write(commit(2));
     assertEquals("$7 [[1,2]]", group.read("json.get k"));
+  }
+
+  @Test
+  void theAnnouncedVersionChoosesTheResultsFromVersion10On() {
+    String halfValid = "json.mset k $.x 3 k $.y.z 1";
+    String refused = "-ERR Path '$.y.z' does not exist";
+    group.clusterVersion(9);
+    group.write("json.set k $ {}");
+    assertEquals("*1 +OK", group.write(prepare(1, 0, halfValid)));
+    group.clusterVersion(10);
+    group.write(commit(1));
+    assertEquals("$7 {\"x\":3}", group.read("json.get k"));
+
+    group.write("json.set k $ {}");
+    assertEquals(refused, group.write(halfValid));
+    group.restore();
+    assertTrue(group.read("json.get k $[").startsWith("-ERR JSON Path error"));
+    assertEquals("*1 " + refused, group.write(prepare(2, 0, halfValid)));
+    group.configure(ClusterSettings.DEFAULTS.with(Map.of("redis-version", "8.8.0")));
+    group.write(commit(2));
+    assertEquals("$2 {}", group.read("json.get k"));
+    assertEquals("+OK", group.write(halfValid));
   }
 
   @Test

@@ -129,7 +129,7 @@ final class CatalogChange implements Procedure {
       changed = checked(change.apply(before));
       out.ok();
     } catch (SearchException refused) {
-      out.error(refused.reply());
+      out.error(context.reply(refused));
     }
     if (changed.equals(before)) {
       result.accept(out.toBytes());

@@ -31,7 +31,7 @@ public final class ConfigCommand {
     String option = words.get(1).toUpperCase(Locale.ROOT);
     switch (words.get(0).toUpperCase(Locale.ROOT)) {
       case "GET" -> list(call, option, false);
-      case "HELP" -> list(call, option, true);
+      case "HELP" -> list(call, option, !call.context().repliesAsRedis7());
       case "SET" -> {
         SearchSetting setting = find(each -> each.names().contains(option), "Invalid option");
         if (words.size() != 3) {

@@ -116,7 +116,9 @@ final class IndexCommands {
   private static boolean hasOption(SearchCall call, String option) {
     List<String> words = call.words();
     if (words.size() > 2) {
-      throw new SearchException("ERR wrong number of arguments: the only option is " + option);
+      throw new SearchException(
+          "ERR wrong number of arguments: the only option is " + option,
+          "Unknown argument: the only option is " + option);
     }
     boolean has = words.size() == 2 && words.get(1).equalsIgnoreCase(option);
     if (!has && words.size() > 1 && !(words.size() == 2 && words.get(1).isEmpty())) {

@@ -16,7 +16,10 @@ import org.jspecify.annotations.NullMarked;
 /** FT.INFO: an index's definition, and its figures summed over the groups. */
 @NullMarked
 final class InfoCommand {
-  private static final int OWN_PAIRS = 11;
+  private static final int OWN_PAIRS = 9;
+
+  /** The statistics of dialects and of fields, which release 0.5.0 lacks. */
+  private static final int PAIRS_OF_REDIS_8 = 2;
 
   private static final List<String> COLLECTOR_FIGURES =
       List.of(
@@ -96,8 +99,10 @@ final class InfoCommand {
 
   private void reply(SearchCall call, KnownIndex index, boolean isIndexing) {
     RespWriter out = call.writer();
-    out.map(DefinitionInfo.pairs(index.definition()) + IndexFigures.PAIRS + OWN_PAIRS);
-    DefinitionInfo.writeHead(index.definition(), out);
+    boolean followsRedis8 = !call.context().repliesAsRedis7();
+    int own = OWN_PAIRS + (followsRedis8 ? PAIRS_OF_REDIS_8 : 0);
+    out.map(DefinitionInfo.pairs(index.definition()) + IndexFigures.PAIRS + own);
+    DefinitionInfo.writeHead(index.definition(), followsRedis8, out);
     new IndexFigures(
             documents,
             figures.terms(),
@@ -122,10 +127,14 @@ final class InfoCommand {
     writeUnmeasured(out);
     writeCursors(call, index, out);
     DefinitionInfo.writeStopWords(index.definition(), out);
-    out.simple("dialect_stats");
-    NestedReply.write(uses.byDialect(), out);
-    figures.writeErrors(out);
-    figures.details().writeFields(index.definition(), out);
+    if (followsRedis8) {
+      out.simple("dialect_stats");
+      NestedReply.write(uses.byDialect(), out);
+    }
+    figures.writeErrors(followsRedis8, out);
+    if (followsRedis8) {
+      figures.details().writeFields(index.definition(), out);
+    }
     out.simple("pending_vectors");
     out.integer(pendingVectors);
     out.simple("aliases");

@@ -15,6 +15,7 @@ import io.pontoon.common.search.catalog.QueryKind;
 import io.pontoon.common.search.catalog.QueryStep;
 import io.pontoon.common.search.catalog.SearchCatalog;
 import io.pontoon.common.search.query.Query;
+import io.pontoon.common.search.query.QuerySettings;
 import io.pontoon.router.cluster.ClusterClient;
 import io.pontoon.router.cluster.group.LargeLimits;
 import io.pontoon.router.cluster.reply.Failure;
@@ -161,7 +162,7 @@ public final class SearchCall {
       work.run();
     } catch (SearchException refused) {
       RespWriter out = writer();
-      out.error(refused.reply());
+      out.error(context.reply(refused));
       reply(out);
     }
   }
@@ -193,6 +194,16 @@ public final class SearchCall {
 
   public boolean isInTransaction() {
     return port.transaction() != QueryStep.NO_TRANSACTION;
+  }
+
+  /** Adds the settings and the rules that groups must follow to the words of a query. */
+  List<String> withSettings(List<String> words) {
+    if (!context.hasFeatures()) {
+      return words;
+    }
+    return context.repliesAsRedis7() && !hasGeneratedQueries
+        ? QuerySettings.addForRedis7(words, catalog.settings())
+        : QuerySettings.addTo(words, catalog.settings(), isStrict());
   }
 
   /** See {@link QuerySettings#isStrict}. */

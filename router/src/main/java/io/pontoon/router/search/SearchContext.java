@@ -85,6 +85,19 @@ public final class SearchContext {
     return in.settings().getOrDefault(option.name(), option.initial(announcesRedis8()));
   }
 
+  /**
+   * Whether the replies are those of release 0.5.0. At cluster version 9 they are not, because
+   * nodes of release 0.6.0 would order their rows in another way than the router.
+   */
+  boolean repliesAsRedis7() {
+    int version = loop.clusterClient().table().map().effectiveVersion();
+    return !hasFeatures() || (version >= ClusterVersion.ANNOUNCED_REPLIES && !announcesRedis8());
+  }
+
+  String reply(SearchException refused) {
+    return repliesAsRedis7() ? refused.replyOfRedis7() : refused.reply();
+  }
+
   void requireFeatures(String what) {
     if (!hasFeatures()) {
       throw new SearchException(

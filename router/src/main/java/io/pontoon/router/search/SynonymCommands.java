@@ -11,7 +11,6 @@ import io.pontoon.common.search.query.Explanation;
 import io.pontoon.common.search.query.Operator;
 import io.pontoon.common.search.query.Query;
 import io.pontoon.common.search.query.QueryOptions;
-import io.pontoon.common.search.query.QuerySettings;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -81,10 +80,7 @@ final class SynonymCommands {
    */
   static List<String> expand(
       SearchCall call, KnownIndex index, List<String> given, Function<List<String>, Query> parsed) {
-    List<String> words =
-        call.context().hasFeatures()
-            ? QuerySettings.addTo(given, call.catalog().settings(), call.isStrict())
-            : given;
+    List<String> words = call.withSettings(given);
     SortedWords stored = call.catalog().synonyms(index.entry()).words();
     if (stored.isEmpty()) {
       return words;

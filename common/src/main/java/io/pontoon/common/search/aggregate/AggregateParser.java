@@ -80,7 +80,8 @@ final class AggregateParser {
         query,
         planner.plan(),
         cursor,
-        new RowLayout(hasContent, query.expands(), hasSortKeys, planner.sortColumn()));
+        new RowLayout(
+            hasContent, query.expands(), hasSortKeys, planner.sortColumn(), query.followsRedis8()));
   }
 
   private void checkSize() {
@@ -215,8 +216,12 @@ final class AggregateParser {
       throw new SearchException("Cannot sort by more than " + SORT_KEYS_MAX + " fields");
     }
     max = words.accept("MAX") ? words.nextLong("MAX", 0, Long.MAX_VALUE) : max;
-    // MAX replaces an earlier LIMIT, unless that asks only for the count.
-    if ((max > 0 || (max == 0 && !keys.isEmpty())) && arrangement().count > 0) {
+    // MAX replaces an earlier LIMIT. In Redis 8 it does not if that asks only for the count.
+    boolean replaces =
+        options.settings().followsRedis8()
+            ? (max > 0 || (max == 0 && !keys.isEmpty())) && arrangement().count > 0
+            : max > 0;
+    if (replaces) {
       arrangement().count = max == 0 ? SORTED_ROWS : max;
     }
     if (!keys.isEmpty()) {

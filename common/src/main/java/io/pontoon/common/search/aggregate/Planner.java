@@ -115,7 +115,7 @@ final class Planner {
     sortColumn = keys.isEmpty() ? sortColumn : keys.getFirst().column();
     // Redis orders equal documents in the direction of the last key, and has no rule for groups.
     boolean reversesTies =
-        query.settings().arePresent() && !grouped && !keys.isEmpty() && keys.getLast().descending();
+        query.followsRedis8() && !grouped && !keys.isEmpty() && keys.getLast().descending();
     endStage(new Plan.Arrange(new RowOrder(keys, reversesTies), offset, kept, false));
   }
 
@@ -165,14 +165,27 @@ final class Planner {
 
   private Expression compile(String text) {
     work += STEP_WORK + text.length() / 2;
-    return ExpressionParser.parse(
-        text,
-        name -> {
-          if (!name.equals(ExpressionParser.MATCHED_TERMS)) {
-            return operand(name);
-          }
-          return grouped ? width++ : read(addLoad(Planner::matchedTerms));
-        });
+    Expression parsed =
+        ExpressionParser.parse(
+            text,
+            name -> {
+              if (!name.equals(ExpressionParser.MATCHED_TERMS)) {
+                return operand(name);
+              }
+              return grouped ? width++ : read(addLoad(Planner::matchedTerms));
+            });
+    return query.followsRedis8() ? parsed : withErrorsOfRedis7(parsed);
+  }
+
+  /** Groups evaluate expressions too, and send only one text of an error to the router. */
+  private static Expression withErrorsOfRedis7(Expression expression) {
+    return row -> {
+      try {
+        return expression.evaluate(row);
+      } catch (SearchException refused) {
+        throw new SearchException(refused.replyOfRedis7());
+      }
+    };
   }
 
   /** The column that an expression reads. Redis does not load a field for that by itself. */
@@ -227,13 +240,20 @@ final class Planner {
     normalized.set(width);
     return addLoad(
         match ->
-            match.value(name) instanceof String text ? Value.of(ByteStrings.folded(text)) : null);
+            match.value(name) instanceof String text
+                ? Value.of(
+                    query.followsRedis8() ? ByteStrings.folded(text) : ByteStrings.lowerCase(text))
+                : null);
   }
 
   /** LOAD gives a JSON array of numbers as its text, where a step would read the first number. */
   private int addNamed(String path) {
     Field field = definition.field(path);
-    if (loadsArrays || !definition.json() || field == null || field.type() != FieldType.NUMERIC) {
+    if (loadsArrays
+        || !query.followsRedis8()
+        || !definition.json()
+        || field == null
+        || field.type() != FieldType.NUMERIC) {
       return addField(path);
     }
     readsKeys = true;

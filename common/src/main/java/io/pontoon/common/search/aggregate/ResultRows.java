@@ -101,7 +101,10 @@ public final class ResultRows {
   public AggregateReply page(
       Position from, long most, long cursorId, boolean resp3, MemoryAccount memory) {
     long rows = Math.min(most, count - from.row());
-    long reported = from.row() == 0 && (reorders || count == 0) ? total : reorders ? 0 : rows;
+    long reported =
+        from.row() == 0 && (reorders || count == 0)
+            ? total
+            : reorders && layout.countsOnce() ? 0 : rows;
     return new AggregateReply(new Reader(from), rows, reported, cursorId, resp3, memory);
   }
 

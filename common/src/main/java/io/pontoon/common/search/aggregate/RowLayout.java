@@ -7,10 +7,12 @@ import org.jspecify.annotations.NullMarked;
  *
  * @param expands whether JSON and numbers have the types of RESP3
  * @param sortColumn the column that WITHSORTKEYS shows; negative if the rows are not sorted
+ * @param countsOnce whether the later replies of a sorted or grouped cursor have the total 0
  */
 @NullMarked
-record RowLayout(boolean hasContent, boolean expands, boolean hasSortKey, int sortColumn) {
-  static final RowLayout PLAIN = new RowLayout(true, false, false, -1);
+record RowLayout(
+    boolean hasContent, boolean expands, boolean hasSortKey, int sortColumn, boolean countsOnce) {
+  static final RowLayout PLAIN = new RowLayout(true, false, false, -1, true);
 
   /** The elements that a row adds to a reply in RESP2. */
   int parts() {

@@ -23,7 +23,7 @@ record Call(String function, List<Value> arguments, Row row) {
     if (get(i) instanceof Value.Text(String text)) {
       return text;
     }
-    throw invalid(i, "VALIDATE_ARG__STRING(v, 0) was false. Expected a string");
+    throw invalid(i, "VALIDATE_ARG__STRING(v, 0)", "a string");
   }
 
   String textOr(int i, String absent) {
@@ -35,7 +35,7 @@ record Call(String function, List<Value> arguments, Row row) {
     if (get(i) instanceof Value.Numeric(double number)) {
       return (int) number;
     }
-    throw invalid(i, "VALIDATE_ARG__TYPE(v, RSValueType_Number) was false. Expected a number");
+    throw invalid(i, "VALIDATE_ARG__TYPE(v, RSValueType_Number)", "a number");
   }
 
   /** Argument {@code i} converted to a number, or NaN. */
@@ -43,7 +43,7 @@ record Call(String function, List<Value> arguments, Row row) {
     return Values.number(get(i)).orElse(Double.NaN);
   }
 
-  private SearchException invalid(int i, String cause) {
+  private SearchException invalid(int i, String check, String expected) {
     // Redis's errors name types by these numbers.
     int type =
         switch (get(i)) {
@@ -52,14 +52,9 @@ record Call(String function, List<Value> arguments, Row row) {
           case Value.Array _ -> 6;
           default -> 4;
         };
+    String where = "for argument " + i + " in function '" + function + "'. ";
     return new SearchException(
-        "Invalid type ("
-            + type
-            + ") for argument "
-            + i
-            + " in function '"
-            + function
-            + "'. "
-            + cause);
+        "Invalid type (" + type + ") " + where + check + " was false. Expected " + expected,
+        "Invalid type " + where + "Expected " + expected);
   }
 }

@@ -20,10 +20,12 @@ public final class Explanation {
   private static final int BYTES_MAX = 16 << 20;
 
   private final IndexDefinition definition;
+  private final boolean followsRedis8;
   private final StringBuilder out = new StringBuilder();
 
-  private Explanation(IndexDefinition definition) {
-    this.definition = definition;
+  private Explanation(Query query) {
+    this.definition = query.definition();
+    this.followsRedis8 = query.followsRedis8();
   }
 
   /** Explains the arguments of FT.EXPLAIN that follow the index's name. */
@@ -37,7 +39,7 @@ public final class Explanation {
   }
 
   public static String of(Query query) {
-    Explanation explanation = new Explanation(query.definition());
+    Explanation explanation = new Explanation(query);
     StringBuilder out = explanation.out;
     VectorClause knn = query.knn();
     if (knn == null) {
@@ -68,8 +70,11 @@ public final class Explanation {
               .collect(Collectors.joining("|"));
       out.append('@').append(fields.isEmpty() ? "NULL" : names).append(':');
     }
-    out.append(clause.written.isEmpty() ? head(clause.operator) : tag(clause.written, depth));
-    if (clause.operator instanceof Operator.Term) {
+    out.append(
+        clause.written.isEmpty() || !followsRedis8
+            ? head(clause.operator)
+            : tag(clause.written, depth));
+    if (followsRedis8 && clause.operator instanceof Operator.Term) {
       out.append(
           clause.weight == 1
               ? "\n"
@@ -105,7 +110,7 @@ public final class Explanation {
     return "INTERSECT {" + line + "  " + String.join(line + "  ", words) + line + "}";
   }
 
-  private static String head(Operator operator) {
+  private String head(Operator operator) {
     return switch (operator) {
       case Logic.ALL -> "<WILDCARD>";
       case Logic.NOTHING -> "<empty>";
@@ -160,12 +165,13 @@ public final class Explanation {
         + "(expanded)";
   }
 
-  private static String pattern(TermPattern terms) {
+  private String pattern(TermPattern terms) {
     return switch (terms.kind()) {
       case PREFIX -> "PREFIX{" + terms.text() + "*}";
       case SUFFIX -> "SUFFIX{*" + terms.text() + "}";
       case INFIX -> "INFIX{*" + terms.text() + "*}";
-      case WILDCARD -> "WILDCARD{" + Tokenizer.unescape(terms.text()) + "}";
+      case WILDCARD ->
+          "WILDCARD{" + (followsRedis8 ? Tokenizer.unescape(terms.text()) : terms.text()) + "}";
       case FUZZY -> "FUZZY{" + terms.text() + "}";
     };
   }
@@ -175,7 +181,7 @@ public final class Explanation {
         + vector.parameter()
         + "` in vector index associated with field @"
         + vector.field().name()
-        + vector.written
+        + vector.tuning()
         + (vector.yieldsDistance() ? ", yields distance as `" + vector.distanceName() + "`" : "");
   }
 

@@ -93,7 +93,9 @@ final class FieldParser {
       throw lexer.unexpected();
     }
     double radius = number();
-
+    if (!operands.followsRedis8 && lexer.peek().kind() == Kind.NUMBER) {
+      throw lexer.unexpected();
+    }
     String unit = operands.nextValue();
     lexer.expect("]");
     Field field = operands.field(name, FieldType.GEO);
@@ -137,27 +139,36 @@ final class FieldParser {
       throw Lexer.error("Syntax error: Expecting Vector Similarity command", lexer.peek());
     }
     lexer.next();
-    Token count =
-        lexer.expect(lexer.peek().kind() == Kind.PARAMETER ? Kind.PARAMETER : Kind.NUMBER);
-    Token name = lexer.expect(Kind.FIELD);
-    VectorClause knn = vector(name, true, () -> neighbors(count));
+    Token count = lexer.peek();
+    DoubleSupplier k;
+    if (operands.followsRedis8) { // Redis checks the field and the vector before the count.
+      lexer.expect(count.kind() == Kind.PARAMETER ? Kind.PARAMETER : Kind.NUMBER);
+      k = () -> neighbors(count, parameterNumber(count, operands.value(count)));
+    } else {
+      double checked = neighbors(count, number());
+      k = () -> checked;
+    }
+    VectorClause knn = vector(lexer.expect(Kind.FIELD), true, k);
     while (!lexer.accept("]")) {
       knn.set(lexer.expect(Kind.WORD).text(), operands.nextValue());
     }
     return knn;
   }
 
-  private double neighbors(Token count) {
-    double k = parameterNumber(count, operands.value(count));
+  private double neighbors(Token count, double k) {
     if (k < 0 || k != Math.rint(k)) {
-      String cause = count.kind() == Kind.PARAMETER ? "Invalid numeric value" : "Syntax error";
+      String cause =
+          operands.followsRedis8 && count.kind() == Kind.PARAMETER
+              ? "Invalid numeric value"
+              : "Syntax error";
       throw Lexer.error(cause + ": K must be a whole number that is not negative", count);
     }
     if (k > SearchRequest.ROWS_MAX) {
       throw new SearchException(
           "Syntax error: KNN K parameter is too large: a query is limited to "
               + SearchRequest.ROWS_MAX
-              + " nearest neighbors");
+              + " nearest neighbors",
+          Operands.exceeded(SearchRequest.ROWS_MAX, "nearest neighbors"));
     }
     return k;
   }
@@ -188,7 +199,7 @@ final class FieldParser {
     Field field = Objects.requireNonNull(operands.field(name, FieldType.VECTOR));
     Token blob = lexer.expect(Kind.PARAMETER);
     return new VectorClause(
-        field, blob.text(), operands.value(blob), nearest, limit.getAsDouble(), operands.isStrict);
+        field, blob.text(), operands.value(blob), nearest, limit.getAsDouble(), operands);
   }
 
   private @Nullable Clause tag(@Nullable Field field) {
@@ -201,6 +212,11 @@ final class FieldParser {
     while (lexer.peek().isPlain()
         || lexer.peek().kind() == Kind.PARAMETER
         || lexer.peek().kind() == Kind.STRING) {
+      boolean mixesQuotes =
+          !words.isEmpty() && (first.kind() == Kind.STRING || lexer.peek().kind() == Kind.STRING);
+      if (mixesQuotes && !operands.followsRedis8) {
+        break;
+      }
       words.add(lexer.expect(lexer.peek().kind()));
     }
     if (words.isEmpty()) {

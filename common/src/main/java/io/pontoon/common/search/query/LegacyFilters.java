@@ -10,7 +10,9 @@ import java.util.Locale;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** The options FILTER and GEOFILTER of FT.SEARCH, which are more lenient in dialect 1. */
+/**
+ * The options FILTER and GEOFILTER of FT.SEARCH, which are more lenient in dialect 1 of Redis 8.
+ */
 @NullMarked
 final class LegacyFilters {
   private final IndexDefinition definition;
@@ -44,13 +46,13 @@ final class LegacyFilters {
   }
 
   private Operator range(Words words) {
-    if (words.remaining() < 3) {
+    if (followsRedis8() && words.remaining() < 3) {
       throw new SearchException("FILTER requires 3 arguments");
     }
-    Field field = field(words.next(), FieldType.NUMERIC);
-    boolean minOpen = words.peek().startsWith("(");
+    Field field = field(words.next("FILTER"), FieldType.NUMERIC);
+    boolean minOpen = words.peek(0).startsWith("(");
     double min = bound(words, "lower");
-    boolean maxOpen = words.peek().startsWith("(");
+    boolean maxOpen = words.peek(0).startsWith("(");
     double max = bound(words, "upper");
     return field == null
         ? Operator.Logic.NOTHING
@@ -58,15 +60,15 @@ final class LegacyFilters {
   }
 
   private Operator circle(Words words) {
-    if (words.remaining() < 5) {
+    if (followsRedis8() && words.remaining() < 5) {
       throw new SearchException("GEOFILTER requires 5 arguments");
     }
-    Field field = field(words.next(), FieldType.GEO);
+    Field field = field(words.next("GEOFILTER"), FieldType.GEO);
     double longitude = acceptEmpty(words) ? 0 : words.nextDouble("<lon>");
     double latitude = acceptEmpty(words) ? 0 : words.nextDouble("<lat>");
     double radius = acceptEmpty(words) ? 0 : words.nextDouble("<radius>");
-    String unit = words.next();
-    if (!unit.matches("(?i)m|km|mi|ft")) {
+    String unit = words.next("GEOFILTER");
+    if (followsRedis8() && !unit.matches("(?i)m|km|mi|ft")) {
       throw new SearchException(
           "Unknown distance unit " + SearchException.excerpt(unit) + ": use m, km, mi or ft");
     }
@@ -80,6 +82,9 @@ final class LegacyFilters {
     if (field != null && field.type() == type) {
       return field;
     }
+    SearchException.refuse(
+        !followsRedis8(),
+        "Unknown Field '" + SearchException.excerpt(name) + "': expected a " + type + " field");
     objection =
         field == null
             ? "Unknown Field '" + SearchException.excerpt(name) + "'"
@@ -88,7 +93,7 @@ final class LegacyFilters {
   }
 
   private double bound(Words words, String which) {
-    String word = acceptEmpty(words) ? "0" : words.next();
+    String word = acceptEmpty(words) ? "0" : words.next("FILTER");
     double value = ByteStrings.number(word.startsWith("(") ? word.substring(1) : word);
     if (Double.isNaN(value)) {
       throw new SearchException("Bad " + which + " range: " + SearchException.excerpt(word));
@@ -96,8 +101,12 @@ final class LegacyFilters {
     return value;
   }
 
+  private boolean followsRedis8() {
+    return options.settings().followsRedis8();
+  }
+
   private boolean acceptEmpty(Words words) {
-    boolean isEmpty = words.accept("");
+    boolean isEmpty = followsRedis8() && words.accept("");
     objection = isEmpty ? "Numeric/Geo filter value/s cannot be empty" : objection;
     return isEmpty;
   }

@@ -19,12 +19,17 @@ final class Lexer {
   private final String text;
   private final int dialect;
   private final List<Token> ahead = new ArrayList<>();
+
+  /** Whether {@code 1.e3} is one number. */
+  private final boolean takesBareDot;
+
   private int at;
   private boolean afterField;
   private boolean afterComparison;
   private Token last = new Token(Kind.END, "", 0);
 
-  Lexer(String text, int dialect) {
+  Lexer(String text, int dialect, boolean followsRedis8) {
+    this.takesBareDot = followsRedis8 && dialect > 1;
     if (text.length() > QUERY_MAX) {
       throw new SearchException(
           "Syntax error: a query is limited to " + QUERY_MAX + " bytes; split it into several");
@@ -204,7 +209,7 @@ final class Lexer {
     if (end == digits) {
       return from;
     }
-    int letter = dialect > 1 && charAt(end) == '.' && digitsEnd(digits) == end ? end + 1 : end;
+    int letter = takesBareDot && charAt(end) == '.' && digitsEnd(digits) == end ? end + 1 : end;
     if (charAt(letter) == 'e' || charAt(letter) == 'E') {
       int exponent = letter + (charAt(letter + 1) == '-' || charAt(letter + 1) == '+' ? 2 : 1);
       end = digitsEnd(exponent) > exponent ? digitsEnd(exponent) : end;

@@ -40,6 +40,9 @@ final class Operands {
   /** See {@link QuerySettings#isStrict}. */
   final boolean isStrict;
 
+  /** See {@link QuerySettings#followsRedis8}. */
+  final boolean followsRedis8;
+
   /** As in Redis, one tag field with INDEXEMPTY allows empty tags in the rest of the query. */
   private boolean allowsEmptyTags;
 
@@ -54,8 +57,9 @@ final class Operands {
       Map<String, String> params,
       boolean keepsStopWords,
       Language language,
-      boolean isStrict) {
-    this.isStrict = isStrict;
+      QuerySettings settings) {
+    this.isStrict = settings.isStrict();
+    this.followsRedis8 = settings.followsRedis8();
     this.language = language;
     this.lexer = lexer;
     this.definition = definition;
@@ -129,7 +133,7 @@ final class Operands {
       return null;
     }
     String escaped = String.join(" ", written);
-    allowsEmptyTags |= field.has(Field.Flag.INDEXEMPTY);
+    allowsEmptyTags = field.has(Field.Flag.INDEXEMPTY) || (allowsEmptyTags && followsRedis8);
     if (escaped.isEmpty() && !allowsEmptyTags) {
       throw emptyNotIndexed();
     }
@@ -173,7 +177,8 @@ final class Operands {
       String kind = terms.kind() == TermPattern.Kind.WILDCARD ? "Wildcard" : terms.kind().name();
       throw new SearchException(
           "Syntax error: %s query string is too long: a query is limited to %d bytes in one pattern"
-              .formatted(kind, TermPattern.LENGTH_MAX));
+              .formatted(kind, TermPattern.LENGTH_MAX),
+          exceeded(TermPattern.LENGTH_MAX, "bytes in one pattern"));
     }
     words += tagField == null ? 1 : 0;
     patterns.add(new Operator.Pattern(patterns.size(), tagField, terms));
@@ -194,8 +199,12 @@ final class Operands {
 
   static void limit(long count, long most, String what) {
     if (count > most) {
-      throw new SearchException("Syntax error: a query is limited to " + most + " " + what);
+      throw new SearchException(exceeded(most, what));
     }
+  }
+
+  static String exceeded(long most, String what) {
+    return "Syntax error: a query is limited to " + most + " " + what;
   }
 
   private static String fold(@Nullable Field tagField, String text) {

@@ -52,7 +52,21 @@ public record Query(
 
   /** So many terms are listed for a pattern: one more shows that the limit has cut it. */
   public long expansionsListed() {
-    return expansionsMax() + (settings.arePresent() ? 1L : 0L);
+    return expansionsMax() + (followsRedis8() ? 1L : 0L);
+  }
+
+  /** See {@link QuerySettings#followsRedis8}. */
+  public boolean followsRedis8() {
+    return settings.followsRedis8();
+  }
+
+  /** Whether a hash field is left out of a whole document, because it only describes it. */
+  public boolean hides(String hashField) {
+    return !definition.json()
+        && (hashField.equals(definition.payloadField())
+            || (followsRedis8()
+                && (hashField.equals(definition.scoreField())
+                    || hashField.equals(definition.languageField()))));
   }
 
   /** Whether JSON values are loaded as the arrays of all matches of their paths. */

@@ -84,7 +84,8 @@ public final class QueryOptions {
     } else if (words.accept("LANGUAGE")) {
       language = Language.parse(words.next("LANGUAGE"), "No such language");
     } else if (words.accept("EXPANDER")) {
-      expander = words.next("EXPANDER").toUpperCase(Locale.ROOT);
+      String name = words.next("EXPANDER").toUpperCase(Locale.ROOT);
+      expander = settings.followsRedis8() ? name : WordExpansion.ALL;
     } else if (words.accept(SYNONYMS)) {
       for (Words pairs = new Words(words.counted(SYNONYMS)); pairs.hasNext(); ) {
         synonyms.computeIfAbsent(pairs.next(), _ -> new TreeSet<>()).add(pairs.next(SYNONYMS));
@@ -119,11 +120,10 @@ public final class QueryOptions {
 
   /** As {@link #parse}, but takes vectors of any size, as FT.EXPLAIN does. */
   Query parseWithoutBlobs(String text, IndexDefinition definition, boolean wantsScores) {
-    Lexer lexer = new Lexer(text, dialect);
+    Lexer lexer = new Lexer(text, dialect, settings.followsRedis8());
     Language stemming = language == null ? definition.language() : language;
-    Operands operands =
-        new Operands(lexer, definition, params, keepsStopWords, stemming, settings.isStrict());
-    QueryParser parser = new QueryParser(lexer, operands);
+    Operands operands = new Operands(lexer, definition, params, keepsStopWords, stemming, settings);
+    QueryParser parser = new QueryParser(lexer, operands, limitsPositions(text));
     Clause root = parser.parse();
     if (!inFields.isEmpty()) {
       root.restrict(fieldNumbers(definition));
@@ -169,6 +169,15 @@ public final class QueryOptions {
         format());
   }
 
+  /** Whether an option or an attribute may limit the distance or the order of words. */
+  private boolean limitsPositions(String text) {
+    String lower = text.toLowerCase(Locale.ROOT);
+    return inOrder
+        || slop != Clause.ANY_SLOP
+        || lower.contains("$slop")
+        || lower.contains("$inorder");
+  }
+
   public QuerySettings settings() {
     return settings;
   }
@@ -190,7 +199,7 @@ public final class QueryOptions {
 
   private static boolean readFormat(Words words) {
     if (!words.hasNext()) {
-      throw new SearchException("Need an argument for FORMAT");
+      throw new SearchException("Need an argument for FORMAT", Words.missing("FORMAT").reply());
     }
     boolean expands = words.accept("EXPAND");
     if (!expands && !words.accept("STRING")) {

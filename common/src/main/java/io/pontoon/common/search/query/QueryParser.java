@@ -37,12 +37,14 @@ final class QueryParser {
   private final Operands operands;
   private final FieldParser fields;
   private final boolean legacy;
+  private final boolean limitsPositions;
   private int depth;
   private int outerOperands;
   private boolean inTextField;
   private @Nullable VectorClause knn;
 
-  QueryParser(Lexer lexer, Operands operands) {
+  QueryParser(Lexer lexer, Operands operands, boolean limitsPositions) {
+    this.limitsPositions = limitsPositions;
     this.lexer = lexer;
     this.operands = operands;
     this.fields = new FieldParser(lexer, operands);
@@ -124,7 +126,7 @@ final class QueryParser {
 
   /**
    * Adds an operand. As in Redis, a first one of the same kind is extended, and from dialect 2 on
-   * otherwise a second one.
+   * otherwise a second one. Under Redis 7.4 the latter happens only where SLOP or INORDER need it.
    */
   private void add(List<Clause> children, Logic logic, @Nullable Clause child) {
     if (child == null) {
@@ -133,7 +135,10 @@ final class QueryParser {
     boolean plain = child.operator == logic && child.fields == null && !child.hasAttributes();
     if (children.isEmpty() && plain) {
       children.addAll(child.children);
-    } else if (children.size() == 1 && plain && !legacy) {
+    } else if (children.size() == 1
+        && plain
+        && !legacy
+        && (operands.followsRedis8 || limitsPositions)) {
       children.addAll(0, child.children);
     } else {
       children.add(child);
@@ -155,7 +160,8 @@ final class QueryParser {
           lexer.unexpected().reply()
               + ": Parser stack overflow. A query is limited to "
               + DEPTH_MAX
-              + " levels of nesting");
+              + " levels of nesting",
+          Operands.exceeded(DEPTH_MAX, "levels of nesting"));
     }
     int offset = lexer.peek().offset();
     Clause clause;

@@ -11,8 +11,8 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * The settings that a query's result depends on. Its router passes them as an option, so that all
- * groups use the same. It does so from cluster version 9 on; a query without the option is ordered
- * as older nodes order it.
+ * groups use the same. It does so from cluster version 9 on; a query without the option gets the
+ * replies of release 0.5.0, as from older nodes.
  */
 @NullMarked
 public final class QuerySettings {
@@ -22,6 +22,7 @@ public final class QuerySettings {
   private static final String TOP_SCORE = "TOP_SCORE";
 
   private static final String STRICT = "STRICT";
+  private static final String REDIS_7 = "REDIS_7";
 
   private static final List<SearchSetting> PASSED =
       List.of(
@@ -36,6 +37,7 @@ public final class QuerySettings {
   private final Map<String, String> values = new TreeMap<>();
   private int wordCount;
   private boolean isStrict;
+  private boolean followsRedis8;
   private double topScore;
 
   /**
@@ -43,10 +45,13 @@ public final class QuerySettings {
    */
   public static List<String> addTo(
       List<String> words, Map<String, String> settings, boolean isStrict) {
+    return addTo(words, settings, isStrict ? List.of(STRICT) : List.of());
+  }
+
+  private static List<String> addTo(
+      List<String> words, Map<String, String> settings, List<String> rules) {
     List<String> all = new ArrayList<>(List.of(words.getFirst(), OPTION, ""));
-    if (isStrict) {
-      all.add(STRICT);
-    }
+    all.addAll(rules);
     for (SearchSetting setting : PASSED) {
       if (settings.containsKey(setting.name())) {
         all.addAll(List.of(setting.name(), setting.value(settings)));
@@ -55,6 +60,11 @@ public final class QuerySettings {
     all.set(2, Integer.toString(all.size() - 3));
     all.addAll(words.subList(1, words.size()));
     return all;
+  }
+
+  /** As {@link #addTo}, for a query that must get the replies of release 0.5.0. */
+  public static List<String> addForRedis7(List<String> words, Map<String, String> settings) {
+    return addTo(words, settings, List.of(REDIS_7));
   }
 
   /** Adds the best score of all groups to the words that {@link #addTo} has returned. */
@@ -70,6 +80,7 @@ public final class QuerySettings {
     wordCount = 2 + pairs.remaining();
     topScore = pairs.accept(TOP_SCORE) ? pairs.nextDouble(OPTION) : 0;
     isStrict = pairs.accept(STRICT);
+    followsRedis8 = !pairs.accept(REDIS_7);
     for (SearchSetting setting : PASSED) {
       if (pairs.accept(setting.name())) {
         set(setting, pairs.next(OPTION));
@@ -81,9 +92,14 @@ public final class QuerySettings {
     values.put(setting.name(), setting.normalize(value));
   }
 
-  /** Whether the query has the option, and so follows the rules of Redis 8. */
+  /** Whether the query has the option, and so may use what cluster version 9 has added. */
   public boolean arePresent() {
     return wordCount > 0;
+  }
+
+  /** Whether rows have the order and the form of Redis 8, and not those of release 0.5.0. */
+  public boolean followsRedis8() {
+    return followsRedis8;
   }
 
   /** Whether the cluster announces Redis 8, and so refuses what release 0.5.0 has tolerated. */

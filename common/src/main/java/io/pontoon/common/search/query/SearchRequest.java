@@ -127,7 +127,7 @@ public final class SearchRequest {
 
   /** Whether rows with equal values come by descending key, as under SORTBY with DESC. */
   public boolean reversesTies() {
-    return descending && (sortBy != null || sortsByKey) && query.settings().arePresent();
+    return descending && (sortBy != null || sortsByKey) && query.followsRedis8();
   }
 
   /** The field or distance that SORTBY names. */
@@ -155,7 +155,7 @@ public final class SearchRequest {
 
   /** Whether the reply has the number of all matches, and not only that of its rows. */
   public boolean countsAll() {
-    return !has(Flag.WITHOUTCOUNT) || has(Flag.WITHCOUNT) || count == 0;
+    return !has(Flag.WITHOUTCOUNT) || has(Flag.WITHCOUNT) || count == 0 || !query.followsRedis8();
   }
 
   /** The number of best rows that the merge needs from each group. */
@@ -181,7 +181,7 @@ public final class SearchRequest {
       return parsed.definition().field(sortBy) == null ? Order.DISTANCE : Order.FIELD;
     }
     boolean relevance = parsed.hasText() || parsed.root().boosts();
-    boolean isRevised = parsed.settings().arePresent();
+    boolean isRevised = parsed.followsRedis8();
     if ((parsed.knn() != null && !isRevised) || (!relevance && !parsed.distances().isEmpty())) {
       return Order.DISTANCE;
     }
@@ -225,7 +225,7 @@ public final class SearchRequest {
       }
       sortBy = cursor.next("SORTBY");
       descending = !cursor.accept("ASC") && cursor.accept("DESC");
-      if (cursor.accept("MAX")) {
+      if (settings.followsRedis8() && cursor.accept("MAX")) {
         throw new SearchException("SORTBY MAX is not supported by FT.SEARCH");
       }
     } else if (cursor.accept("RETURN")) {
@@ -239,7 +239,7 @@ public final class SearchRequest {
       highlight = Excerpts.Highlight.parse(cursor);
     } else if (cursor.accept("SUMMARIZE")) {
       summary = Excerpts.Summary.parse(cursor);
-    } else if (cursor.accept("ADDSCORES")) {
+    } else if (settings.followsRedis8() && cursor.accept("ADDSCORES")) {
       throw new SearchException("ADDSCORES is not supported on FT.SEARCH");
     } else {
       return false;
@@ -253,7 +253,7 @@ public final class SearchRequest {
     }
     while (list.hasNext()) {
       String source = list.next();
-      if (list.remaining() == 1 && list.accept("AS")) {
+      if (settings.followsRedis8() && list.remaining() == 1 && list.accept("AS")) {
         throw new SearchException("RETURN path AS name - must be accompanied with NAME");
       }
       settings.refuseIfStrict(

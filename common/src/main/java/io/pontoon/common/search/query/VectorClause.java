@@ -23,21 +23,28 @@ public final class VectorClause {
   private final boolean nearest;
   private final double limit;
   private final boolean isStrict;
+  private final boolean followsRedis8;
   private final Set<String> given = new TreeSet<>();
   private @Nullable String distanceName;
   private int efRuntime;
   private double epsilon;
   private boolean exact;
 
-  /** Its tuning parameters as the query has them, for FT.EXPLAIN. */
-  final StringBuilder written = new StringBuilder(0);
+  /** Its tuning parameters as the query has them. */
+  private final StringBuilder written = new StringBuilder(0);
 
   /**
    * @param limit k if {@code nearest}, otherwise the radius
    */
   VectorClause(
-      Field field, String parameter, String blob, boolean nearest, double limit, boolean isStrict) {
-    this.isStrict = isStrict;
+      Field field,
+      String parameter,
+      String blob,
+      boolean nearest,
+      double limit,
+      Operands operands) {
+    this.isStrict = operands.isStrict;
+    this.followsRedis8 = operands.followsRedis8;
     this.field = field;
     this.parameter = parameter;
     this.blob = blob;
@@ -101,6 +108,14 @@ public final class VectorClause {
     }
   }
 
+  /** Its tuning parameters for FT.EXPLAIN. Release 0.5.0 shows only two of them. */
+  String tuning() {
+    return followsRedis8
+        ? written.toString()
+        : (efRuntime > 0 ? ", EF_RUNTIME = " + efRuntime : "")
+            + (epsilon > 0 ? ", EPSILON = " + ByteStrings.shortNumber(epsilon) : "");
+  }
+
   /** Checks the parameters of a KNN clause against each other and against its filter. */
   void checkPolicy(boolean hasFilter) {
     boolean hasBatches = given.contains("BATCH_SIZE");
@@ -130,7 +145,7 @@ public final class VectorClause {
                   + " and "
                   + SearchException.excerpt(value));
         }
-        if (value.isEmpty()) {
+        if (value.isEmpty() && followsRedis8) {
           throw new SearchException("Invalid value () for `" + name + "`");
         }
         distanceName = value;

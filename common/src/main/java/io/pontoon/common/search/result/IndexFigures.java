@@ -114,13 +114,15 @@ public record IndexFigures(
     count("hash_indexing_failures", failures, out);
   }
 
-  public void writeErrors(RespWriter out) {
+  public void writeErrors(boolean followsRedis8, RespWriter out) {
     out.simple("Index Errors");
-    out.map(4);
+    out.map(followsRedis8 ? 4 : 3);
     new IndexDetails.OfField(0, failures, lastError, lastErrorKey).writeErrors(out);
-    // Redis gives up a backfill when memory is short; here it is never given up.
-    out.simple("background indexing status");
-    out.simple("OK");
+    if (followsRedis8) {
+      // Redis gives up a backfill when memory is short; here it is never given up.
+      out.simple("background indexing status");
+      out.simple("OK");
+    }
   }
 
   private void part(String name, RespWriter out) {

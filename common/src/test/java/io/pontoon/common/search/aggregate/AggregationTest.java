@@ -165,7 +165,9 @@ class AggregationTest {
                 Aggregations.rows(request("* GROUPBY 1 @kind LIMIT 0 1"), SHOP, 2)
                     .all(true, memory()))
             .replace("\r\n", " "));
-    ResultRows rows = Aggregations.rows(request("* SORTBY 1 @n WITHCURSOR COUNT 3"), SHOP, 2);
+    // Only a query with settings follows Redis 8, in which later pages have the total 0.
+    ResultRows rows =
+        Aggregations.rows(request("* _SETTINGS 0 SORTBY 1 @n WITHCURSOR COUNT 3"), SHOP, 2);
     AggregateReply first = rows.page(ResultRows.Position.START, 3, 7, false, memory());
     assertEquals("[[4, [n, 1], [n, 2], [n, 4]], 7]", Aggregations.printed(first));
     assertEquals(

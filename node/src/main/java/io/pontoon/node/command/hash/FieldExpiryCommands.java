@@ -205,7 +205,7 @@ public final class FieldExpiryCommands {
         x.changes.field("hset", field);
         if (HashCommands.find(x, hash, field)) {
           hash = remove(x, hash, field);
-        } else if (x.settings().followsRedis8()) { // Redis sets the field, and then removes it.
+        } else if (x.settings().repliesAsRedis8()) { // Redis sets the field, and then removes it.
           x.changes.changed(0);
           event(x, "hdel", field);
         }

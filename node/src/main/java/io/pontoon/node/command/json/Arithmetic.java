@@ -19,7 +19,7 @@ enum Arithmetic {
     SIGNED,
     /** They are exact, as in Redis's arrays of integers. */
     UNSIGNED,
-    /** They are exact if an operand is among them, as in entries of cluster version 8. */
+    /** They are exact if an operand is among them, as in release 0.5.0. */
     AS_OPERANDS
   }
 

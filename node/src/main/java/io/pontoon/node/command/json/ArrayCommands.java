@@ -67,16 +67,22 @@ final class ArrayCommands {
 
   /** JSON.ARRPOP key [FORMAT format] [path [index]]. */
   private static void pop(JsonCall call) {
-    call.usesAtMost(3);
-    if (!call.followsRedis8) {
+    Args args = call.x.args;
+    // Release 0.5.0 takes FORMAT before an index for a legacy path.
+    boolean namesFormat =
+        call.hasFormats
+            && args.count() > 2
+            && args.is(1, "FORMAT")
+            && (call.repliesAsRedis8 || !isNumber(args, 2));
+    if (!call.repliesAsRedis8 && !namesFormat) {
+      call.atMost(3);
       long index = call.integer(2, -1);
       pop(call, call.path(1), index, ReplyFormat.STRINGS);
       return;
     }
-    Args args = call.x.args;
     ReplyFormat format = ReplyFormat.STRINGS;
     int at = 1;
-    if (args.count() > 2 && args.is(1, "FORMAT")) {
+    if (namesFormat) {
       format = ReplyFormat.read(call, 2, ReplyFormat.STRINGS);
       ReplyFormat.requireResp3(call);
       at = 3;
@@ -86,10 +92,12 @@ final class ArrayCommands {
       throw new JsonException("ERR Legacy paths are supported only with FORMAT STRINGS");
     }
     // Redis takes an index that is no integer for the default.
-    boolean hasIndex =
-        at + 1 < args.count()
-            && Numbers.isNumber(args.array(), args.offset(at + 1), args.length(at + 1));
+    boolean hasIndex = at + 1 < args.count() && isNumber(args, at + 1);
     pop(call, path, hasIndex ? call.integer(at + 1, -1) : -1, format);
+  }
+
+  private static boolean isNumber(Args args, int i) {
+    return Numbers.isNumber(args.array(), args.offset(i), args.length(i));
   }
 
   private static void pop(JsonCall call, JsonPath path, long given, ReplyFormat format) {
@@ -137,7 +145,7 @@ final class ArrayCommands {
     long stop = call.integer(4, 0);
     JsonNode root = call.root(0);
     if (root == null) {
-      throw call.followsRedis8 ? JsonCall.noPath(path, "") : JsonCall.noKey();
+      throw call.repliesAsRedis8 ? JsonCall.noPath(path, "") : JsonCall.noKey();
     }
     JsonReads.replyFor(
         call,

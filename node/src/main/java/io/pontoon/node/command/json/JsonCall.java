@@ -10,6 +10,7 @@ import io.pontoon.node.store.index.ValueType;
 import io.pontoon.node.store.json.JsonDocument;
 import io.pontoon.node.store.json.JsonNode;
 import io.pontoon.node.store.json.path.JsonPath;
+import io.pontoon.node.store.json.path.PathRules;
 import io.pontoon.node.store.json.text.JsonBudget;
 import io.pontoon.node.store.json.text.JsonException;
 import io.pontoon.node.store.json.text.JsonParser;
@@ -45,8 +46,11 @@ final class JsonCall {
   final RespWriter reply;
   final JsonBudget budget;
 
-  /** False in log entries of cluster version 8, which must replay as they did. */
-  final boolean followsRedis8;
+  /** False where the results of release 0.5.0 apply: at cluster version 8, or under Redis 7.4. */
+  final boolean repliesAsRedis8;
+
+  /** Whether FORMAT and FPHA are accepted, which cluster version 8 refuses. */
+  final boolean hasFormats;
 
   private long steps;
   private long announced;
@@ -54,7 +58,8 @@ final class JsonCall {
   private JsonCall(Execution x) {
     this.x = x;
     this.reply = x.reply;
-    this.followsRedis8 = x.settings().followsRedis8();
+    this.repliesAsRedis8 = x.settings().repliesAsRedis8();
+    this.hasFormats = x.settings().followsRedis8();
     long bytes = argumentBytes(x);
     x.announce(bytes);
     long heapMax = Math.min(heapLeft(x), x.limits.transientMax() + ARGUMENT_COPIES * bytes);
@@ -125,9 +130,9 @@ final class JsonCall {
     }
   }
 
-  /** Redis ignores the arguments beyond so many, and cluster version 8 refuses them. */
+  /** Redis ignores the arguments beyond so many, and release 0.5.0 refuses them. */
   void usesAtMost(int arguments) {
-    if (!followsRedis8) {
+    if (!repliesAsRedis8) {
       atMost(arguments);
     }
   }
@@ -150,15 +155,16 @@ final class JsonCall {
   }
 
   JsonPath path(Slice text) {
-    return followsRedis8
+    return repliesAsRedis8
         ? JsonPath.parseLeniently(text, budget)
-        : JsonPath.parseAtVersion8(text, budget);
+        : JsonPath.parse(
+            text, budget, x.settings().followsRedis8() ? PathRules.REDIS_7 : PathRules.VERSION_8);
   }
 
-  /** Redis reads some operands only once a match needs them, and cluster version 8 at once. */
+  /** Redis reads some operands only once a match needs them, and release 0.5.0 at once. */
   <T> Supplier<T> onFirstUse(Supplier<T> operand) {
     List<T> read = new ArrayList<>(1);
-    if (!followsRedis8) {
+    if (!repliesAsRedis8) {
       read.add(operand.get());
     }
     return () -> {
@@ -176,7 +182,7 @@ final class JsonCall {
       x.work().add(x.args.length(i), 0);
       return value;
     } catch (JsonException invalid) {
-      if (followsRedis8 && !invalid.reply().isEmpty() && !JsonStrings.isUtf8(argument(i))) {
+      if (repliesAsRedis8 && !invalid.reply().isEmpty() && !JsonStrings.isUtf8(argument(i))) {
         throw new JsonException("ERR Couldn't parse as UTF-8 string");
       }
       throw invalid;
@@ -185,7 +191,7 @@ final class JsonCall {
 
   /** Whether a value may be put where so many containers surround it. Redis skips other places. */
   boolean mayNest(int depth, Parsed value) {
-    return !followsRedis8 || depth + value.depth() <= JsonText.DEPTH_MAX;
+    return !repliesAsRedis8 || depth + value.depth() <= JsonText.DEPTH_MAX;
   }
 
   long integer(int i, long otherwise) {

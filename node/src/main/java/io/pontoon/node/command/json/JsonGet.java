@@ -70,7 +70,7 @@ final class JsonGet {
 
   /** In RESP2 Redis refuses the option before the first path, and ignores it later. */
   private void readFormat(int i) {
-    if (!call.followsRedis8) {
+    if (!call.hasFormats) {
       throw new JsonException("ERR FORMAT is not supported; values are returned as JSON text");
     } else if (paths.isEmpty()) {
       ReplyFormat.requireResp3(call);

@@ -77,7 +77,7 @@ final class JsonReads {
     if (!path.isLegacy()) {
       if (root == null) {
         boolean isObjLen = kind == JsonKind.OBJECT && !listsKeys;
-        throw isObjLen && call.followsRedis8 ? notA(kind, path) : JsonCall.noKey();
+        throw isObjLen && call.repliesAsRedis8 ? notA(kind, path) : JsonCall.noKey();
       }
       call.replyForEach(path, root, match -> match.kind() == kind, each);
       return;
@@ -89,7 +89,7 @@ final class JsonReads {
     } else if (match == null) {
       throw JsonCall.noPath(path, "");
     } else if (match.kind() != kind) {
-      boolean blamesPath = call.followsRedis8 && (listsKeys || kind == JsonKind.ARRAY);
+      boolean blamesPath = call.repliesAsRedis8 && (listsKeys || kind == JsonKind.ARRAY);
       throw blamesPath ? notA(kind, path) : JsonCall.wrongKind(kind.word(), match);
     } else {
       each.accept(match);

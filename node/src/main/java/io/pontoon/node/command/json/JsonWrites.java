@@ -155,7 +155,7 @@ final class JsonWrites {
     JsonDocument document = earlier == null ? call.open(entry) : earlier;
     // Redis checks a path against the stored document, so no earlier triple makes it an error.
     boolean onlyReplaces =
-        call.followsRedis8
+        call.repliesAsRedis8
             && earlier != null
             && entry != ABSENT
             && path.isValid()
@@ -165,7 +165,7 @@ final class JsonWrites {
         call, path, document.root(), value, onlyReplaces ? Condition.IF_PRESENT : Condition.NONE);
     if (document.applyEdits(call.sizeMax())) {
       return document;
-    } else if (call.followsRedis8) {
+    } else if (call.repliesAsRedis8) {
       return null;
     }
     throw JsonCall.noPath(path, "");

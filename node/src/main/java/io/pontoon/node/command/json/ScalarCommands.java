@@ -47,7 +47,7 @@ final class ScalarCommands {
                 root,
                 ScalarCommands::isNumeric,
                 match -> writeNumber(call, update(match, calculation)));
-            if (!call.followsRedis8 && path.isLegacy() && root.countOverwritten() == 0) {
+            if (!call.repliesAsRedis8 && path.isLegacy() && root.countOverwritten() == 0) {
               throw JsonCall.noPath(path, NO_NUMBER);
             }
           });
@@ -71,7 +71,7 @@ final class ScalarCommands {
   }
 
   private static Arithmetic.Range range(JsonCall call, JsonNode number) {
-    if (!call.followsRedis8) {
+    if (!call.repliesAsRedis8) {
       return Arithmetic.Range.AS_OPERANDS;
     }
     return number.isElement() ? Arithmetic.Range.UNSIGNED : Arithmetic.Range.SIGNED;
@@ -98,7 +98,7 @@ final class ScalarCommands {
     String text = number.toString();
     if (JsonNumbers.isInteger(number) && new BigInteger(text).bitLength() < Long.SIZE) {
       call.reply.integer(Long.parseLong(text));
-    } else if (call.followsRedis8) {
+    } else if (call.repliesAsRedis8) {
       call.reply.number(Doubles.text(JsonNumbers.toDouble(number)));
     } else {
       call.reply.number(text.endsWith(".0") ? text.substring(0, text.length() - 2) : text);

@@ -39,7 +39,7 @@ final class SetOptions {
 
   static SetOptions ofSet(JsonCall call) {
     SetOptions options = new SetOptions(call);
-    if (!call.followsRedis8) {
+    if (!call.hasFormats) {
       options.refuseFormats();
     }
     options.read(true);
@@ -67,7 +67,7 @@ final class SetOptions {
         condition = args.is(i, "NX") ? Condition.IF_ABSENT : Condition.IF_PRESENT;
       } else if (isSet && args.is(i, "FPHA")) {
         floatType = floatType(++i);
-      } else if (call.followsRedis8 && args.is(i, "FORMAT")) {
+      } else if (call.hasFormats && args.is(i, "FORMAT")) {
         isBson =
             switch (call.optionValue(++i).toString()) {
               case "BSON" -> true;

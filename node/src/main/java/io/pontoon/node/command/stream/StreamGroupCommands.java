@@ -56,7 +56,7 @@ final class StreamGroupCommands {
     private long entriesRead = StreamGroup.UNKNOWN;
 
     long entriesRead(Execution x, Streams stream) {
-      return x.settings().followsRedis8() ? Math.min(entriesRead, stream.added()) : entriesRead;
+      return x.settings().repliesAsRedis8() ? Math.min(entriesRead, stream.added()) : entriesRead;
     }
   }
 

@@ -190,7 +190,7 @@ public final class StreamReads {
           "ERR Unbalanced "
               + x.spec().quoted()
               + " list of streams: for each stream key an ID"
-              + (byGroup ? " or '>'" : x.settings().followsRedis8() ? ", '+', or '$'" : " or '$'")
+              + (byGroup ? " or '>'" : x.settings().repliesAsRedis8() ? ", '+', or '$'" : " or '$'")
               + " must be specified.");
     }
     return !byGroup || group >= 0 || fail("ERR Missing GROUP option for XREADGROUP");

@@ -84,7 +84,7 @@ public final class GeoCommands {
   }
 
   private static void replyCoordinate(Execution x, double value) {
-    if (x.settings().followsRedis8()) {
+    if (x.settings().repliesAsRedis8()) {
       x.reply.number(DoubleText.of(value));
       return;
     }

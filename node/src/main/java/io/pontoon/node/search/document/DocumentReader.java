@@ -9,6 +9,7 @@ import io.pontoon.node.store.index.ValueType;
 import io.pontoon.node.store.json.JsonDocument;
 import io.pontoon.node.store.json.JsonNode;
 import io.pontoon.node.store.json.path.JsonPath;
+import io.pontoon.node.store.json.path.PathRules;
 import io.pontoon.node.store.json.text.JsonBudget;
 import io.pontoon.node.store.json.text.JsonException;
 import io.pontoon.node.store.json.text.Slice;
@@ -35,6 +36,7 @@ public final class DocumentReader {
   private static final int VALUE_OVERHEAD = 48;
 
   private final IndexDefinition definition;
+  private final PathRules rules;
   private final Supplier<SearchException> tooLarge;
   private final JsonBudget budget = new JsonBudget(this::charge, Long.MAX_VALUE);
   private final Map<String, JsonPath> paths = new LinkedHashMap<>();
@@ -43,7 +45,9 @@ public final class DocumentReader {
   private long work;
   private long bytesLeft;
 
-  public DocumentReader(IndexDefinition definition, Supplier<SearchException> tooLarge) {
+  public DocumentReader(
+      IndexDefinition definition, PathRules rules, Supplier<SearchException> tooLarge) {
+    this.rules = rules;
     this.definition = definition;
     this.tooLarge = tooLarge;
   }
@@ -72,17 +76,27 @@ public final class DocumentReader {
   public JsonPath path(String text) {
     JsonPath path = paths.get(text);
     if (path == null) {
-      try {
-        // Unlike the JSON commands, Redis's query engine reads "$city" as "$.city".
-        String full = text.matches("(?s)\\$[^.\\[].*") ? "$." + text.substring(1) : text;
-        path = JsonPath.parse(Slice.of(ByteStrings.bytes(full)), budget);
-      } catch (JsonException e) {
-        throw new SearchException(
-            "Invalid JSONPath '" + SearchException.excerpt(text) + "': " + e.reply());
-      }
+      path = parse(text, isOfSchema(text) ? PathRules.REDIS_8 : rules);
       paths.put(text, path);
     }
     return path;
+  }
+
+  /** Parses a JSONPath under these rules; throws a {@link SearchException} for a bad one. */
+  public JsonPath parse(String text, PathRules by) {
+    try {
+      // Unlike the JSON commands, Redis's query engine reads "$city" as "$.city".
+      String full = text.matches("(?s)\\$[^.\\[].*") ? "$." + text.substring(1) : text;
+      return JsonPath.parse(Slice.of(ByteStrings.bytes(full)), budget, by);
+    } catch (JsonException e) {
+      throw new SearchException(
+          "Invalid JSONPath '" + SearchException.excerpt(text) + "': " + e.reply());
+    }
+  }
+
+  /** A query must read a field as its index did, which all announced versions share. */
+  private boolean isOfSchema(String path) {
+    return definition.fields().stream().anyMatch(field -> field.identifier().equals(path));
   }
 
   /** Tells the lane's peers that the open document may keep it busy for a while. */

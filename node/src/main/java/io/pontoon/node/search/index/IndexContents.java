@@ -17,6 +17,7 @@ import io.pontoon.node.search.table.TableMemory;
 import io.pontoon.node.search.task.Budget;
 import io.pontoon.node.search.vector.VectorIndex;
 import io.pontoon.node.store.Keyspace;
+import io.pontoon.node.store.json.path.PathRules;
 import io.pontoon.node.store.memory.Compactor;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -68,7 +69,7 @@ public final class IndexContents implements AutoCloseable {
   public IndexContents(IndexDefinition definition) {
     this.definition = definition;
     filter = definition.filter() == null ? null : Condition.parse(definition.filter());
-    reader = new DocumentReader(definition, ParsedDocument::tooLarge);
+    reader = new DocumentReader(definition, PathRules.REDIS_8, ParsedDocument::tooLarge);
     if (definition.json()) {
       definition.fields().forEach(this::checkPath);
       Stream.of(definition.languageField(), definition.scoreField(), definition.payloadField())
@@ -93,6 +94,10 @@ public final class IndexContents implements AutoCloseable {
     try {
       reader.path(field.identifier());
     } catch (SearchException e) {
+      if (!definition.has(IndexDefinition.Option._STRICT_ARRAYS)) {
+        // The index is defined under Redis 7.4, so this throws the error of release 0.5.0.
+        reader.parse(field.identifier(), PathRules.REDIS_7);
+      }
       throw new SearchException(
           "Invalid JSONPath '%s' in attribute '%s' in index '%s'"
               .formatted(

@@ -15,6 +15,10 @@ public final class SortTexts {
   private final Column cells;
   private final boolean folds;
   private long bytes;
+  private int end;
+
+  /** The rare texts whose lower case is not their folded form, such as "Maße"; null without any. */
+  private @Nullable SortTexts lowerCases;
 
   SortTexts(TableMemory memory, boolean folds) {
     this.memory = memory;
@@ -27,6 +31,12 @@ public final class SortTexts {
     return cell == 0 ? null : ByteStrings.of(memory.load(cell));
   }
 
+  /** Release 0.5.0 orders texts by their lower case, and does not fold them. */
+  public @Nullable String getForRedis7(int document) {
+    String lower = lowerCases == null ? null : lowerCases.get(document);
+    return lower == null ? get(document) : lower;
+  }
+
   /** The length of a document's text; 0 if it has none. */
   int length(int document) {
     long cell = cells.get(document);
@@ -34,11 +44,15 @@ public final class SortTexts {
   }
 
   long bytes() {
-    return bytes;
+    return bytes + (lowerCases == null ? 0 : lowerCases.bytes());
   }
 
   void fit(int end) {
+    this.end = end;
     cells.fit(end);
+    if (lowerCases != null) {
+      lowerCases.fit(end);
+    }
   }
 
   void set(int document, List<Object> values) {
@@ -47,10 +61,26 @@ public final class SortTexts {
       memory.cells().free(cells.get(document));
       cells.set(document, 0);
     }
+    if (lowerCases != null) {
+      lowerCases.set(document, List.of());
+    }
     if (!values.isEmpty()) {
       String text = (String) values.getFirst();
-      cells.set(document, memory.store(ByteStrings.bytes(folds ? ByteStrings.folded(text) : text)));
+      String stored = folds ? ByteStrings.folded(text) : text;
+      cells.set(document, memory.store(ByteStrings.bytes(stored)));
       bytes += length(document);
+      String lower = folds ? ByteStrings.lowerCase(text) : text;
+      if (!lower.equals(stored)) {
+        lowerCases().set(document, List.of(lower));
+      }
     }
+  }
+
+  private SortTexts lowerCases() {
+    if (lowerCases == null) {
+      lowerCases = new SortTexts(memory, false);
+      lowerCases.fit(end);
+    }
+    return lowerCases;
   }
 }

@@ -74,7 +74,8 @@ final class AndMatcher extends Matcher {
     if (scored.isEmpty()) {
       // Redis measures distances between neighbors in this order: intersections, then rare clauses.
       scored.addAll(children);
-      if (!inOrder) {
+      if (!inOrder
+          && (evaluation.scoring.query.followsRedis8() || evaluation.scoring.usesSpread())) {
         scored.sort(
             Comparator.comparingLong(
                 child ->

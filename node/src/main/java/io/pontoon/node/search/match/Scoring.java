@@ -136,6 +136,11 @@ final class Scoring {
     return averageLength;
   }
 
+  /** Whether a score depends on the distances between the words. */
+  boolean usesSpread() {
+    return scorer == Scorer.BM25 || scorer == Scorer.TFIDF || scorer == Scorer.TFIDF_DOCNORM;
+  }
+
   private boolean isStandard() {
     return scorer == Scorer.BM25STD
         || scorer == Scorer.BM25STD_TANH

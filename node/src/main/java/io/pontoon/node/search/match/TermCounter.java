@@ -110,8 +110,10 @@ public final class TermCounter {
         break;
       }
       budget.spend(UNITS_OF_TERM + term.length() / 32 + wanted.cost(term) / 8);
-      // Dialect 1 has no empty words.
-      boolean matches = wanted.matches(term) && (query.dialect() > 1 || !term.isEmpty());
+      // Redis 8 has no empty words in dialect 1, and release 0.5.0 none for fuzzy terms.
+      boolean takesEmpty =
+          query.followsRedis8() ? query.dialect() > 1 : wanted.kind() != TermPattern.Kind.FUZZY;
+      boolean matches = wanted.matches(term) && (takesEmpty || !term.isEmpty());
       long frequency = matches ? visibility.frequency(terms, id, budget) : 0;
       if (frequency > 0) {
         found.add(term);

@@ -10,6 +10,7 @@ import io.pontoon.node.search.match.Matches;
 import io.pontoon.node.search.task.Budget;
 import io.pontoon.node.search.task.Documents;
 import io.pontoon.node.search.task.Scope;
+import io.pontoon.node.store.json.path.PathRules;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Objects;
@@ -41,7 +42,10 @@ final class KeyAccess {
     lastPart = scope.parts().getFirst();
 
     reader =
-        new DocumentReader(query.definition(), () -> SearchException.tooLarge(scope.maxBytes()));
+        new DocumentReader(
+            query.definition(),
+            query.followsRedis8() ? PathRules.REDIS_8 : PathRules.REDIS_7,
+            () -> SearchException.tooLarge(scope.maxBytes()));
   }
 
   boolean isHeld(byte[] key) {
@@ -120,6 +124,11 @@ final class KeyAccess {
       return field.identifier();
     }
     return query.definition().json() && !nameOrPath.startsWith("$") ? null : nameOrPath;
+  }
+
+  /** Release 0.5.0 hides the payload only in FT.SEARCH. */
+  boolean hidesInAggregations(String hashField) {
+    return query.followsRedis8() && query.hides(hashField);
   }
 
   /** Whether JSON values are returned as the arrays of all matches of their paths. */

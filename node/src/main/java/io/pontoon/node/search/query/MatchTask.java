@@ -137,7 +137,7 @@ public final class MatchTask implements QueryTask, Match {
       current.loadAll(
           access.returnsArrays(),
           (name, value) -> {
-            if (!contents.definition().hides(name)) {
+            if (!access.hidesInAggregations(name)) {
               visitor.accept(name, value);
             }
           });

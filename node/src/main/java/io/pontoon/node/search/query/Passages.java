@@ -35,6 +35,9 @@ final class Passages {
     double score;
   }
 
+  /** False if texts are cut where release 0.5.0 has cut them. */
+  final boolean followsRedis8;
+
   private final String text;
   private final Excerpts.@Nullable Summary summary;
   private final String open;
@@ -53,7 +56,9 @@ final class Passages {
       String text,
       Excerpts.@Nullable Highlight highlight,
       Excerpts.@Nullable Summary summary,
-      long maxBytes) {
+      long maxBytes,
+      boolean followsRedis8) {
+    this.followsRedis8 = followsRedis8;
     this.text = text;
     this.summary = summary;
     this.maxBytes = maxBytes;
@@ -94,7 +99,8 @@ final class Passages {
       return out.toString();
     }
     if (matches == 0) {
-      return head((long) summary.fragments() * summary.length());
+      long words = (long) summary.fragments() * summary.length();
+      return followsRedis8 ? head(words) : headOfRedis7(words * BYTES_OF_WORD);
     }
     endPassage();
     List<Passage> chosen = new ArrayList<>(best);
@@ -159,10 +165,10 @@ final class Passages {
     return at;
   }
 
-  /** Redis ends a passage at punctuation or a blank, but not at a line break. */
+  /** Redis 8 ends a passage at punctuation or a blank, but not at a line break. */
   private boolean mayCutAt(int at) {
     char c = text.charAt(at);
-    return !Tokenizer.isWordByte(c) && c != '\n' && c != '\r';
+    return !Tokenizer.isWordByte(c) && (!followsRedis8 || (c != '\n' && c != '\r'));
   }
 
   /** The summary of a text without matches. */
@@ -183,6 +189,27 @@ final class Passages {
       }
     }
     return collapseSpaces(text.subSequence(0, end)).stripTrailing();
+  }
+
+  private String headOfRedis7(long length) {
+    if (length >= text.length()) {
+      return collapseSpaces(text);
+    }
+    int end = (int) length;
+    while (end > 0 && !mayCutAt(end)) {
+      end--;
+    }
+    while (end > 0 && mayCutAt(end)) {
+      end--;
+    }
+    end++;
+    if (end == 1 && !mayCutAt(Math.min(1, text.length() - 1))) {
+      end = (int) length;
+      while (end > 0 && isInsideCharacter(end)) {
+        end--;
+      }
+    }
+    return collapseSpaces(text.subSequence(0, end));
   }
 
   private void append(int from, int to, int firstMatch, int count, StringBuilder out) {

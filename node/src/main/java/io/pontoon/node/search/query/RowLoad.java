@@ -133,14 +133,17 @@ final class RowLoad {
     if (sorted != null) {
       stored.load(sorted.name(), sorted.identifier(), access.returnsArrays(), fields::put);
       boolean isAlias = !sorted.name().equals(sorted.identifier());
-      if (isAlias && sorted.has(Field.Flag.SORTABLE) && !sorted.has(Field.Flag.UNF)) {
+      if (request.query().followsRedis8()
+          && isAlias
+          && sorted.has(Field.Flag.SORTABLE)
+          && !sorted.has(Field.Flag.UNF)) {
         fields.computeIfPresent(sorted.name(), (_, text) -> ByteStrings.folded(text));
       }
     }
     stored.loadAll(
         access.returnsArrays(),
         (name, value) -> {
-          if (!definition.hides(name)) {
+          if (!request.query().hides(name)) {
             fields.putIfAbsent(name, value);
           }
         });
@@ -159,7 +162,10 @@ final class RowLoad {
     if (path != null && !fields.containsKey(name)) {
       stored.load(name, path, access.returnsArrays(), fields::put);
       Field field = definition.field(source);
-      if (field != null && field.type() == FieldType.NUMERIC && !definition.json()) {
+      if (request.query().followsRedis8()
+          && field != null
+          && field.type() == FieldType.NUMERIC
+          && !definition.json()) {
         fields.computeIfPresent(name, (_, text) -> printed(text));
       }
     }
@@ -199,7 +205,9 @@ final class RowLoad {
 
   private Highlighter open(String name, Field field) {
     String text = String.valueOf(fields.get(name));
-    Passages passages = new Passages(text, highlight(field), summary(field), maxBytes);
+    Passages passages =
+        new Passages(
+            text, highlight(field), summary(field), maxBytes, request.query().followsRedis8());
     return new Highlighter(definition, field, language, terms, passages);
   }
 

@@ -70,6 +70,18 @@ final class AnnouncedVersionTest extends SearchScenario {
   }
 
   @Test
+  void repliesFollowTheVersionAsSoonAsItIsSet() {
+    start(7);
+    call("FT.CREATE i SCHEMA n NUMERIC SORTABLE; HSET a n 1.50; HSET b n 1.5; HSET c n 1");
+    String query = "FT.SEARCH i * SORTBY n DESC RETURN 1 n WITHOUTCOUNT LIMIT 0 2";
+    check(query, "[:2, $b, [$n, $1.5], $a, [$n, $1.5]]");
+    checkHas("GEOADD g 13.361389 38.115556 m; GEOPOS g m", "$13.361389338970184,");
+    check("CONFIG SET redis-version 7.4.0", "+OK");
+    check(query, "[:3, $a, [$n, $1.50], $b, [$n, $1.5]]");
+    checkHas("GEOPOS g m", "$13.36138933897018433,");
+  }
+
+  @Test
   void onlyNewDefinitionsHaveTheRulesOfRedis8() {
     start(2);
     String schema = " ON JSON SCHEMA $[*].g AS g TAG";

@@ -7,6 +7,7 @@ import io.pontoon.node.store.json.path.Filter.Term;
 import io.pontoon.node.store.json.text.JsonNumbers;
 import io.pontoon.node.store.json.text.Slice;
 import java.util.Arrays;
+import java.util.function.BiPredicate;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -27,13 +28,21 @@ final class Comparisons {
     };
   }
 
-  static Filter matching(Term text, Regex regex, Term pattern) {
+  /** Compares each pair of values as {@link #atVersion8} compares two single ones. */
+  static Filter ofRedis7(Term left, Operator operator, Term right) {
+    return operator == Operator.NOT_EQUAL
+        ? new Filter.Not(ofRedis7(left, Operator.EQUAL, right))
+        : new Filter.AnyPair(left, (one, other) -> atVersion8(one, operator, other), right);
+  }
+
+  /** {@code finds} takes the pattern, then the text. */
+  static Filter matching(Term text, BiPredicate<Slice, Slice> finds, Term pattern) {
     return new Filter.AnyPair(
         text,
         (subject, source) ->
             subject.kind() == JsonKind.STRING
                 && source.kind() == JsonKind.STRING
-                && regex.findsInUnicode(source.string(), subject.string()),
+                && finds.test(source.string(), subject.string()),
         pattern);
   }
 
@@ -60,7 +69,7 @@ final class Comparisons {
     return Arrays.compareUnsigned(a.bytes(), a.from(), a.to(), b.bytes(), b.from(), b.to());
   }
 
-  /** In entries of cluster version 8 only numbers and strings are ordered. */
+  /** In release 0.5.0 only numbers and strings are ordered. */
   static boolean atVersion8(@Nullable JsonNode left, Operator operator, @Nullable JsonNode right) {
     if (left == null || right == null) {
       return operator == Operator.NOT_EQUAL;

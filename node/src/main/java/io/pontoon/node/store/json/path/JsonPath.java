@@ -40,12 +40,18 @@ public final class JsonPath {
    * @throws JsonException naming the position of the mistake, or the exceeded limit
    */
   public static JsonPath parse(Slice text, JsonBudget budget) {
-    return parse(text, budget, true);
+    return parse(text, budget, PathRules.REDIS_8);
   }
 
-  /** As {@link #parse}, with the syntax and the filters of log entries of cluster version 8. */
-  public static JsonPath parseAtVersion8(Slice text, JsonBudget budget) {
-    return parse(text, budget, false);
+  /** The same under other rules than those of Redis 8. */
+  public static JsonPath parse(Slice text, JsonBudget budget, PathRules rules) {
+    if (text.length() > LENGTH_MAX) {
+      throw new JsonException("ERR a JSON path may have " + LENGTH_MAX + " bytes");
+    }
+    budget.step(1 + text.length() / 4);
+    List<Segment> segments =
+        isRoot(text) ? List.of() : new PathParser(text, budget, rules).parse(isLegacy(text));
+    return new JsonPath(text, segments, budget, null);
   }
 
   /**
@@ -61,18 +67,6 @@ public final class JsonPath {
       }
       return new JsonPath(text, List.of(), budget, failure);
     }
-  }
-
-  private static JsonPath parse(Slice text, JsonBudget budget, boolean followsRedis8) {
-    if (text.length() > LENGTH_MAX) {
-      throw new JsonException("ERR a JSON path may have " + LENGTH_MAX + " bytes");
-    }
-    budget.step(1 + text.length() / 4);
-    List<Segment> segments =
-        isRoot(text)
-            ? List.of()
-            : new PathParser(text, budget, followsRedis8).parse(isLegacy(text));
-    return new JsonPath(text, segments, budget, null);
   }
 
   /** Whether it can be evaluated. */

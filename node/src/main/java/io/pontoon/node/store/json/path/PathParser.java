@@ -24,12 +24,14 @@ final class PathParser {
 
   private final PathScanner in;
   private final JsonBudget budget;
+  private final PathRules rules;
   private final boolean followsRedis8;
   private int nesting;
 
-  PathParser(Slice path, JsonBudget budget, boolean followsRedis8) {
+  PathParser(Slice path, JsonBudget budget, PathRules rules) {
+    this.rules = rules;
+    this.followsRedis8 = rules == PathRules.REDIS_8;
     this.in = new PathScanner(path, budget, followsRedis8);
-    this.followsRedis8 = followsRedis8;
     this.budget = budget;
   }
 
@@ -128,9 +130,11 @@ final class PathParser {
     }
     for (Operator operator : Operator.values()) {
       if (in.take(operator.symbol)) {
-        return followsRedis8
-            ? Comparisons.of(left, operator, term())
-            : new Filter.Comparison(left, operator, term());
+        return switch (rules) {
+          case VERSION_8 -> new Filter.Comparison(left, operator, term());
+          case REDIS_7 -> Comparisons.ofRedis7(left, operator, term());
+          case REDIS_8 -> Comparisons.of(left, operator, term());
+        };
       }
     }
     if (left instanceof Query query) {
@@ -150,9 +154,9 @@ final class PathParser {
         && !regex.compile(value.string())) {
       throw in.error("invalid regular expression");
     }
-    return followsRedis8
-        ? Comparisons.matching(text, regex, pattern)
-        : new Filter.Match(text, pattern, regex);
+    return rules == PathRules.VERSION_8
+        ? new Filter.Match(text, pattern, regex)
+        : Comparisons.matching(text, followsRedis8 ? regex::findsInUnicode : regex::finds, pattern);
   }
 
   private Term term() {

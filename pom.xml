@@ -263,8 +263,8 @@
           <configuration>
             <!-- The quick compiler alone: most of what runs here is over before the other one's work pays. That includes the simulations.
                  The serial collector saves a sixth of their processor time. The code cache is as large as with both compilers: each variant loads all classes anew.
-                 Netty tracks every buffer for leaks, but takes no stack trace at each read and write, because that slows tests with sockets. -->
-            <argLine>${jvm.flags} ${test.seed.flag} -ea -Xms1g -Xmx1g -XX:+UseSerialGC ${tests.pages} -XX:TieredStopAtLevel=${tests.jit.level} -XX:ReservedCodeCacheSize=240m -Dio.netty.leakDetection.level=paranoid -Dio.netty.leakDetection.acquireAndReleaseOnly=true</argLine>
+                 Netty tracks every buffer for leaks, but takes no stack trace at each read and write, because that slows tests with sockets. LeakCheck fails the run for a leak. -->
+            <argLine>${jvm.flags} ${test.seed.flag} -ea -Xms1g -Xmx1g -XX:+UseSerialGC ${tests.pages} -XX:TieredStopAtLevel=${tests.jit.level} -XX:ReservedCodeCacheSize=240m -Dio.netty.leakDetection.level=paranoid -Dio.netty.leakDetection.acquireAndReleaseOnly=true -Dio.netty.customResourceLeakDetector=io.pontoon.common.leak.RecordedLeaks</argLine>
             <!-- Surefire's defaults would leave out the property tests. -->
             <includes><include>**/*Test.java</include><include>**/*Properties.java</include></includes>
             <trimStackTrace>false</trimStackTrace>
@@ -292,6 +292,8 @@
             <properties>
               <!-- Without a database: what failed before is no part of the sources. -->
               <configurationParameters>
+                junit.jupiter.extensions.autodetection.enabled = true
+                junit.jupiter.extensions.autodetection.include = io.pontoon.*
                 jqwik.reporting.onlyfailures = true
                 jqwik.database =
               </configurationParameters>

@@ -26,6 +26,7 @@ final class Leash implements AutoCloseable {
       """;
 
   private final DeathWatch deaths = new DeathWatch();
+  private final LeakWatch leaks;
   private final Process shell;
   private final PortRange ports;
   private final Map<String, String> environment;
@@ -37,7 +38,9 @@ final class Leash implements AutoCloseable {
   /** Nodes that are started with {@link #environment} have this many lanes by default. */
   Leash(Path dir, int lanes) {
     ports = PortRange.take();
-    String options = ports.javaOptions() + " " + TestLanes.javaOption(lanes);
+    leaks = new LeakWatch(dir);
+    String options =
+        String.join(" ", ports.javaOptions(), TestLanes.javaOption(lanes), LeakWatch.JAVA_OPTIONS);
     environment = Map.of(VARIABLE, dir.toString(), "PONTOON_JAVA_OPTS", options);
     ProcessBuilder builder = new ProcessBuilder("sh", "-c", SCRIPT, "leash", VARIABLE + "=" + dir);
     builder.environment().remove(VARIABLE);
@@ -60,12 +63,18 @@ final class Leash implements AutoCloseable {
     return deaths;
   }
 
-  /** Fails if a process had already died unasked. */
+  /** Fails if a process has died unasked, or has reported a leaked buffer, since the last check. */
+  void check() {
+    deaths.check();
+    leaks.check();
+  }
+
+  /** Ends all processes, after a last {@link #check}. */
   @Override
   public void close() {
     if (shell.isAlive()) {
       try {
-        deaths.check();
+        check();
       } finally {
         killAll();
       }

@@ -65,14 +65,15 @@ public final class TargetExtension
     return CONTROL
         ? new RedisServer()
         : TestCluster.start(
-            Places.launcher(),
-            TestLanes.ofSharedCluster(groups),
-            groups == 1 ? 1 : 3,
-            groups,
-            "--set",
-            "router.deadline=" + DEADLINE,
-            "--set",
-            "placement.pins=manual");
+                Places.launcher(),
+                TestLanes.ofSharedCluster(groups),
+                groups == 1 ? 1 : 3,
+                groups,
+                "--set",
+                "router.deadline=" + DEADLINE,
+                "--set",
+                "placement.pins=manual")
+            .revealingLeaks();
   }
 
   @Override

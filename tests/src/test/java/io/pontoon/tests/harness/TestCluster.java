@@ -34,6 +34,7 @@ public final class TestCluster implements Target {
   private final Set<String> paused = new TreeSet<>();
   private final Leash leash;
   private final int lanes;
+  private boolean revealsLeaks;
   private Path program = Places.launcher();
 
   private TestCluster(Path dir, int port, int nodeCount, int lanes) {
@@ -74,6 +75,12 @@ public final class TestCluster implements Target {
         throw e;
       }
     }
+  }
+
+  /** Makes {@link #close} look for all leaks, which takes about a second. Returns this. */
+  TestCluster revealingLeaks() {
+    revealsLeaks = true;
+    return this;
   }
 
   /** From now on this checkout's launcher starts processes, and so its version. */
@@ -261,9 +268,9 @@ public final class TestCluster implements Target {
     }
   }
 
-  /** Fails if a process has ended unasked since the last check. */
+  /** Fails if a process has ended unasked, or reported a leaked buffer, since the last check. */
   public void assertNoDeaths() {
-    leash.deaths().check();
+    leash.check();
   }
 
   /** Resumes and restarts what a test has paused or killed, and waits until writes succeed. */
@@ -327,8 +334,12 @@ public final class TestCluster implements Target {
 
   @Override
   public void close() {
-    try {
-      leash.close();
+    try (leash) {
+      if (revealsLeaks && members().stream().allMatch(this::alive)) {
+        List.copyOf(paused).forEach(this::resume);
+        members().forEach(member -> LeakWatch.collectGarbage(pid(member)));
+        writable(); // Netty reports at the next allocation.
+      }
     } finally {
       if (Files.exists(dir)) {
         Places.delete(dir);

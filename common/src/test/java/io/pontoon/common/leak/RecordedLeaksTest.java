@@ -1,0 +1,22 @@
+package io.pontoon.common.leak;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.netty.buffer.ByteBufAllocator;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+final class RecordedLeaksTest {
+  private static void leakOnPurpose() {
+    assertEquals(1, ByteBufAllocator.DEFAULT.directBuffer(1).refCnt());
+  }
+
+  @Test
+  void aBufferThatIsNotReleasedIsReported() {
+    leakOnPurpose();
+    List<String> reports = RecordedLeaks.take(report -> report.contains("leakOnPurpose"));
+    assertEquals(1, reports.size(), "the JVM needs the options of the build");
+    assertTrue(reports.getFirst().startsWith("ByteBuf was not released"), reports::toString);
+  }
+}

@@ -125,6 +125,7 @@ final class CatalogChange implements Procedure {
   private void write(Planner planner, SearchCatalog before, Consumer<byte[]> result) {
     RespWriter out = new RespWriter(64);
     SearchCatalog changed = before;
+    context.clusterTime.read(planner);
     try {
       changed = checked(change.apply(before));
       out.ok();

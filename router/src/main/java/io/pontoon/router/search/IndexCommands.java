@@ -50,7 +50,8 @@ final class IndexCommands {
             call.change(
                 catalog -> {
                   refuseTaken(call, catalog, entry.name());
-                  long expiry = TemporaryIndexes.expiry(definition, call.context().unixMillis());
+                  long expiry =
+                      TemporaryIndexes.expiry(definition, call.context().clusterTime.now());
                   return definition.idleSeconds() == 0
                       ? catalog.with(entry)
                       : catalog.with(entry).withExpiry(entry, expiry);

@@ -29,6 +29,7 @@ public final class SearchContext {
   final Randomness randomness;
   final CatalogCache catalog;
   final TemporaryIndexes temporary;
+  final ClusterTime clusterTime;
   final CommandSpec step;
 
   /** Who waits until an index, by its ID, is marked as backfilled. */
@@ -60,6 +61,7 @@ public final class SearchContext {
     this.unixMillis = unixMillis;
     this.catalog = new CatalogCache(table, loop);
     this.step = table.internal("search_step");
+    this.clusterTime = new ClusterTime(loop);
     this.temporary = new TemporaryIndexes(this, transactions);
   }
 

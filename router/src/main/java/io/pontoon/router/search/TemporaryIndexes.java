@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -47,7 +48,7 @@ final class TemporaryIndexes {
   private final SearchContext context;
   private final Consumer<PlannedTransaction> transactions;
 
-  /** The last use of each index that needs a renewal, in Unix ms by its ID. */
+  /** The last use of each index that needs a renewal, in monotonic nanoseconds by its ID. */
   private final Map<Long, Long> uses = new TreeMap<>();
 
   private boolean isBusy;
@@ -66,8 +67,8 @@ final class TemporaryIndexes {
 
   void onUse(SearchCatalog catalog, KnownIndex index) {
     long idle = index.definition().idleSeconds() * 1000;
-    if (idle > 0 && catalog.expiresAt(index.entry()) < context.unixMillis() + idle) {
-      uses.put(index.entry().id(), context.unixMillis());
+    if (idle > 0 && catalog.expiresAt(index.entry()) < context.clusterTime.estimate() + idle) {
+      uses.put(index.entry().id(), context.loop.now());
     }
   }
 
@@ -89,7 +90,7 @@ final class TemporaryIndexes {
             .forEach(
                 index -> onUse(catalog, new KnownIndex(index, context.catalog.definition(index))));
       }
-      if (expired(catalog).isEmpty()) {
+      if (expired(catalog, context.clusterTime.estimate()).isEmpty()) {
         pausedAt = context.loop.now();
       } else {
         transact(this::deleteBatch, () -> {});
@@ -99,10 +100,10 @@ final class TemporaryIndexes {
 
   private SearchCatalog renewed(SearchCatalog before, Map<Long, Long> batch) {
     SearchCatalog catalog = before;
-    for (Map.Entry<Long, Long> use : batch.entrySet()) {
-      IndexEntry index = catalog.byId(use.getKey());
+    for (long id : batch.keySet()) {
+      IndexEntry index = catalog.byId(id);
       if (index != null && catalog.expiresAt(index) != DOOMED) {
-        long expiry = expiry(context.catalog.definition(index), use.getValue());
+        long expiry = expiry(context.catalog.definition(index), context.clusterTime.now());
         catalog = catalog.withExpiry(index, Math.max(expiry, catalog.expiresAt(index)));
       }
     }
@@ -115,14 +116,12 @@ final class TemporaryIndexes {
         > context.unixMillis();
   }
 
-  private List<IndexEntry> expired(SearchCatalog catalog) {
-    return catalog.lists().isEmpty() || isPaused()
-        ? List.of()
-        : catalog.expiredAt(context.unixMillis());
+  private List<IndexEntry> expired(SearchCatalog catalog, long unixMillis) {
+    return catalog.lists().isEmpty() || isPaused() ? List.of() : catalog.expiredAt(unixMillis);
   }
 
   private void deleteBatch(SearchCall call) {
-    List<IndexEntry> due = expired(call.catalog());
+    List<IndexEntry> due = expired(call.catalog(), context.clusterTime.now());
     if (due.isEmpty()) {
       call.replyOk();
       return;
@@ -162,12 +161,14 @@ final class TemporaryIndexes {
   private void transact(SearchCommand step, Runnable committed) {
     isBusy = true;
     CommandSpec get = context.table.find("get");
-    SearchCommand handler =
-        call -> {
-          call.port().afterCommit(committed);
-          call.port().afterCommit(() -> learn(call.catalog()));
-          step.run(call);
-        };
+    Function<Planner, SearchCommand> handler =
+        planner ->
+            call -> {
+              context.clusterTime.read(planner);
+              call.port().afterCommit(committed);
+              call.port().afterCommit(() -> learn(call.catalog()));
+              step.run(call);
+            };
     Procedure procedure =
         (planner, result) ->
             new SearchCall(
@@ -176,7 +177,7 @@ final class TemporaryIndexes {
                     ROUTER,
                     get,
                     SearchCall.keyAnd(),
-                    handler,
+                    handler.apply(planner),
                     reply -> finish(planner, reply, result))
                 .start();
     Session session = new Session();

@@ -289,6 +289,10 @@ final class Plan {
     return all.size() > EARLIER_KEYS_MAX ? null : all;
   }
 
+  long instant() {
+    return instant;
+  }
+
   /** Makes the time of the first trial count in all groups; see {@link Conditions#atInstant}. */
   void shareInstant(LongSupplier ageMax) {
     instantAgeMax = ageMax;

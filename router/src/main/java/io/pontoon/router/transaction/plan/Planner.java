@@ -265,6 +265,11 @@ public final class Planner {
     context.loop.later(0, then);
   }
 
+  /** The Unix time at a group when it tried the run's first call, in ms; 0 before that. */
+  public long unixMillis() {
+    return plan.instant();
+  }
+
   /** How many calls have needed a round trip of their own. */
   public long trials() {
     return trials;

@@ -7,6 +7,8 @@ import io.pontoon.common.config.NodeConfig;
 import io.pontoon.common.topology.ClusterVersion;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The features of Redis 8's query engine that need routers, over documents in two groups. */
 @Tag("integration")
@@ -88,6 +90,22 @@ final class QueryEngineTest extends SearchScenario {
         "ACL SETUSER reader on >x %R~* +@all; AUTH reader x; FT.CREATE idx TEMPORARY 1 SCHEMA n"
             + " TAG",
         "-NOPERM");
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {3_600_000, -3_600_000})
+  void aTemporaryIndexIgnoresTheWallClocksOfRouters(long offsetMillis) {
+    start(6);
+    write(0, 3);
+    offsetRouterClocks(-offsetMillis * MILLI);
+    check("FT.CREATE idx TEMPORARY 1 PREFIX 1 d: SCHEMA n NUMERIC", "+OK");
+    offsetRouterClocks(offsetMillis * MILLI);
+    for (int i = 0; i < 4; i++) {
+      pass(700 * MILLI);
+      assertEquals("[:3]", reply(ask(router(1), COUNT, null)));
+    }
+    pass(3000 * MILLI);
+    check("DBSIZE", ":0");
   }
 
   @Test

@@ -94,6 +94,7 @@ public final class Coverage {
     private boolean led;
     private boolean hadReservations;
     private boolean wasMoving;
+    private int waitingForLocks;
 
     OfReplica(SimNode node, Replica replica) {
       this.node = node;
@@ -115,6 +116,11 @@ public final class Coverage {
       } else if (isMoving && !wasMoving) {
         froze(slots);
       }
+      int waiting = machine.transactions().locks().waiting();
+      count(
+          RareEvent.COMMANDS_RESUME_TOGETHER_AFTER_A_LOCK,
+          led && leads && waiting < waitingForLocks - 1);
+      waitingForLocks = waiting;
       led = leads;
       wasMoving = isMoving;
       hadReservations = !machine.runs().reservations().isEmpty();

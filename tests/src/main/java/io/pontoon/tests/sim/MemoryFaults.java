@@ -33,6 +33,7 @@ final class MemoryFaults {
   private long limit;
   private String policy = "noeviction";
   private int strikes;
+  private long limitedAt = Long.MIN_VALUE;
 
   MemoryFaults(SimWorld world) {
     this.world = world;
@@ -79,6 +80,9 @@ final class MemoryFaults {
     }
     world.after(LOOK_NANOS, this::look);
     ClusterMap map = world.newestMap();
+    if (limit != 0 || map == null || map.settings().number("maxmemory") != 0) {
+      limitedAt = world.now();
+    }
     if (map != null && map.settings().number("maxmemory") != limit) {
       Map<String, String> values =
           Map.of("maxmemory", Long.toString(limit), "maxmemory-policy", policy);
@@ -86,6 +90,10 @@ final class MemoryFaults {
           .nemesis()
           .request(new MapChange.Configured(map.settings().revision(), new TreeMap<>(values)));
     }
+  }
+
+  long limitedAt() {
+    return limitedAt;
   }
 
   void heal() {

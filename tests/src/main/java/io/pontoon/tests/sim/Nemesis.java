@@ -34,6 +34,7 @@ public final class Nemesis {
   private final MemberFaults members;
   private final LaneStalls laneStalls;
   private final MemoryFaults memory;
+  private boolean hasSetNodeClock;
   private final Congestion congestion;
   private boolean mostWallsWrong;
   private boolean struckDown;
@@ -357,7 +358,13 @@ public final class Nemesis {
     any(chance).wallOffset(chance.chance(0.5) ? far : -far);
     long wrong =
         world.machines().stream().filter(node -> Math.abs(node.wallOffset()) > 10 * MILLI).count();
+    hasSetNodeClock |= world.machines().stream().anyMatch(node -> node.wallOffset() != 0);
     mostWallsWrong |= wrong * 2 >= world.plan().nodes();
+  }
+
+  /** Whether the wall clock of a node has jumped, so that the cluster's Unix time may have. */
+  public boolean hasSetNodeClock() {
+    return hasSetNodeClock;
   }
 
   /** When most wall clocks are wrong nobody knows the time but who has gone on counting. */
@@ -417,6 +424,11 @@ public final class Nemesis {
 
   public boolean isHealed() {
     return healed;
+  }
+
+  /** When {@code maxmemory} was last set to cause pressure; {@code Long.MIN_VALUE} if never. */
+  public long memoryLimitedAt() {
+    return memory.limitedAt();
   }
 
   /** All slots to come where they are to be would take long: they stay where they are. */

@@ -3,6 +3,7 @@ package io.pontoon.tests.sim;
 import io.pontoon.node.raft.Entry;
 import io.pontoon.node.raft.Ready;
 import io.pontoon.node.replica.Replica;
+import io.pontoon.node.replica.machine.KeyspaceStateMachine;
 import io.pontoon.tests.sim.base.SimFailure;
 import java.util.Arrays;
 
@@ -32,6 +33,7 @@ final class ReplicaWatch {
   private long floorHistory;
 
   private long applied;
+  private boolean isCheckDue;
   private Ready.SoftState standing;
 
   ReplicaWatch(SimWorld world, SimNode node, Replica replica, GroupTruth truth) {
@@ -63,10 +65,14 @@ final class ReplicaWatch {
     if (replica.appliedIndex() > applied && installed()) {
       startAt(replica.appliedIndex(), replica.appliedTerm());
       coverage.installedSnapshot();
+      isCheckDue = true;
     }
     lookAtLog(last);
     lookAtApplied();
     lookAtStanding();
+    if (isCheckDue) {
+      checkStructure();
+    }
     lookAtConfig();
     coverage.look();
   }
@@ -181,6 +187,24 @@ final class ReplicaWatch {
               + node
               + " has changed unnoticed, up to "
               + applied);
+    }
+    if (walksAllKeys) {
+      checkStructure();
+    }
+  }
+
+  /**
+   * The check waits for the end of the lane's next piece of work, since the lane may be stalled.
+   */
+  void checkStructureSoon() {
+    isCheckDue = true;
+  }
+
+  private void checkStructure() {
+    isCheckDue = false;
+    if (replica.machine() instanceof KeyspaceStateMachine machine) {
+      Structure.check(
+          machine.keyspace(), () -> "group " + replica.group() + " at " + node + ", " + applied);
     }
   }
 

@@ -10,6 +10,7 @@ import io.pontoon.tests.sim.base.SimFailure;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
@@ -165,6 +166,14 @@ public final class Watch {
       }
     }
     return found;
+  }
+
+  /** Has the leaders of these groups check their stores, before short-lived values are deleted. */
+  public void checkStructures(Set<Integer> ofGroups) {
+    replicas.values().stream()
+        .flatMap(List::stream)
+        .filter(replica -> replica.shard().leads() && ofGroups.contains(replica.shard().group()))
+        .forEach(ReplicaWatch::checkStructureSoon);
   }
 
   /** At the end: every replica that lives is as far as the others, and all states are equal. */

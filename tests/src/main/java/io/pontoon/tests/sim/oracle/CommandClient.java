@@ -139,6 +139,7 @@ final class CommandClient implements Work {
     @Override
     public void replied(Reply reply) {
       wasMisled |= changesConnection && reply.isError();
+      operation.wasNotQueuedForMemory |= !isLast && reply.isOutOfMemory();
       if (isLast) {
         operation.reply = reply;
         ended();

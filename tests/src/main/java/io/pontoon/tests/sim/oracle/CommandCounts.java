@@ -1,20 +1,47 @@
 package io.pontoon.tests.sim.oracle;
 
 import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.command.CommandTable;
+import io.pontoon.common.command.Trait;
+import io.pontoon.node.store.index.ValueType;
 import java.io.PrintWriter;
 import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /** What the oracle has compared and skipped, and how often each data command has succeeded. */
 @NullMarked
 public final class CommandCounts {
   private static final int RAREST_SHOWN = 5;
+
+  /** A wrong history is the likeliest to exhaust the search, so few rounds may do that. */
+  private static final double UNDECIDED_PERCENT_MAX = 2;
+
+  /** The commands of these groups that routers execute neither read nor write stored data. */
+  private static final Set<String> WITHOUT_DATA =
+      Set.of("cluster", "connection", "pubsub", "scripting", "server", "transactions");
+
+  /** The data commands that routers execute. The reference store lacks them; episodes send them. */
+  public static final List<CommandSpec> ROUTER_ROWS =
+      CommandTable.standard().rows().stream()
+          .filter(row -> row.route() == CommandSpec.Route.ROUTER)
+          .filter(row -> !row.isInternal() && !row.hasSubcommands())
+          .filter(row -> !WITHOUT_DATA.contains(row.group()) && !row.has(Trait.WAITS))
+          .filter(row -> !row.name().endsWith("|help"))
+          .toList();
+
+  /** Only strings are never stored in pages. */
+  static final List<ValueType> PAGED_TYPES =
+      Stream.of(ValueType.values())
+          .filter(type -> type.isKey() && type != ValueType.STRING)
+          .toList();
 
   /** All but the skipped rounds count only within rounds that were checked. */
   public enum Count {
@@ -31,19 +58,24 @@ public final class CommandCounts {
     REPLIES_COMPARED,
     REPLIES_NOT_COMPARED,
     OPERATIONS_REFUSED,
+    NIL_EXECS_AFTER_A_CHANGED_KEY,
+    NIL_EXECS_WITH_ANOTHER_POSSIBLE_CAUSE,
     WRITES_WITH_AN_UNKNOWN_OUTCOME,
     PIPELINED_PAIRS_IN_ORDER,
-    PIPELINED_PAIRS_EXEMPT_FROM_ORDER;
-
-    String words() {
-      return name().toLowerCase(Locale.ROOT).replace('_', ' ');
-    }
+    PIPELINED_PAIRS_EXEMPT_FROM_ORDER
   }
 
   private final Map<Count, Long> counts = new EnumMap<>(Count.class);
   private final Map<String, Long> successes = new TreeMap<>();
 
-  void add(Count count) {
+  private final Map<ValueType, Long> pagedCopies = new EnumMap<>(ValueType.class);
+
+  /** Counts a copy of a paged value. */
+  public void copied(ValueType type) {
+    pagedCopies.merge(type, 1L, Long::sum);
+  }
+
+  public void add(Count count) {
     counts.merge(count, 1L, Long::sum);
   }
 
@@ -54,6 +86,7 @@ public final class CommandCounts {
   public void addAll(CommandCounts other) {
     other.counts.forEach((count, value) -> counts.merge(count, value, Long::sum));
     other.successes.forEach((name, value) -> successes.merge(name, value, Long::sum));
+    other.pagedCopies.forEach((type, value) -> pagedCopies.merge(type, value, Long::sum));
   }
 
   public long get(Count count) {
@@ -67,12 +100,35 @@ public final class CommandCounts {
         .sum();
   }
 
+  private double percentOfRounds(long rounds) {
+    return 100.0 * rounds / Math.max(1, get(Count.ROUNDS_CHECKED) + skippedRounds());
+  }
+
+  /** Whether the search has given up on too many rounds for a run to pass. */
+  public boolean hasTooManyUndecided() {
+    return percentOfRounds(get(Count.ROUNDS_SKIPPED_FOR_TOO_MANY_ORDERS)) > UNDECIDED_PERCENT_MAX;
+  }
+
+  /** The types of which no paged value was copied. */
+  public List<String> uncopied() {
+    return PAGED_TYPES.stream()
+        .filter(type -> !pagedCopies.containsKey(type))
+        .map(type -> "a copy of a paged " + words(type))
+        .toList();
+  }
+
+  private static String words(Enum<?> constant) {
+    return constant.name().toLowerCase(Locale.ROOT).replace('_', ' ');
+  }
+
   private long successesOf(String name) {
     return successes.getOrDefault(name, 0L);
   }
 
   private static List<String> names() {
-    return CommandSource.ROWS.stream().map(CommandSpec::name).toList();
+    return Stream.concat(CommandSource.ROWS.stream(), ROUTER_ROWS.stream())
+        .map(CommandSpec::name)
+        .toList();
   }
 
   /** The data commands that never had a reply other than an error. */
@@ -82,8 +138,20 @@ public final class CommandCounts {
 
   public void print(PrintWriter out) {
     for (Count count : Count.values()) {
-      out.printf("%8d %s%n", get(count), count.words());
+      out.printf("%8d %s%n", get(count), words(count));
     }
+    out.printf(
+        Locale.ROOT,
+        "%7.2f%% of the rounds were skipped, and %.2f%% for too many orders, of %.0f%% allowed%n",
+        percentOfRounds(skippedRounds()),
+        percentOfRounds(get(Count.ROUNDS_SKIPPED_FOR_TOO_MANY_ORDERS)),
+        UNDECIDED_PERCENT_MAX);
+    out.printf(
+        "%8d paged values were copied: %s%n",
+        pagedCopies.values().stream().mapToLong(Long::longValue).sum(),
+        PAGED_TYPES.stream()
+            .map(type -> words(type) + " " + pagedCopies.getOrDefault(type, 0L))
+            .collect(Collectors.joining(", ")));
     String rarest =
         names().stream()
             .sorted(Comparator.comparingLong(this::successesOf))

@@ -29,12 +29,29 @@ final class CommandSource {
           .filter(row -> !row.group().equals("cluster"))
           .toList();
 
+  /** These create a value from another. */
+  private static final List<CommandSpec> COPYING_ROWS =
+      ROWS.stream()
+          .filter(row -> row.name().matches("rename|brpoplpush|.*(move|store|merge)"))
+          .toList();
+
   /** The commands of these groups apply to keys of any type. */
   private static final Set<String> UNTYPED = Set.of("generic", "server");
 
   /** The type of each typed row, so that a type with more rows is drawn more often. */
   private static final List<String> TYPES =
       ROWS.stream().map(CommandSpec::group).filter(group -> !UNTYPED.contains(group)).toList();
+
+  /** The share of the rounds that copy large values among the keys of one or two slots. */
+  private static final double LARGE_ROUNDS = 0.35;
+
+  /** These types lose their first pages in ordinary use. */
+  private static final List<String> QUEUES = List.of("list", "list", "stream");
+
+  private static final int KEYS_MAX = 6;
+
+  /** The first keys of a large round have values, which are copied to the others. */
+  private static final int SOURCES = 3;
 
   private static final String NEVER_IDLE = "1000000000000000";
 
@@ -62,6 +79,12 @@ final class CommandSource {
   private RoundKeys keys = new RoundKeys("", List.of(), List.of(), List.of());
   private Scope scope = Scope.KEYS;
   private boolean sorts;
+  private double largeShare = LARGE_ROUNDS;
+  private boolean isLarge;
+
+  /** The share of COPY among the commands of a large round. */
+  private double copyShare;
+
   private boolean expires;
   private boolean hasShortLifetime;
   private int clusterVersion = ClusterVersion.CURRENT;
@@ -94,6 +117,11 @@ final class CommandSource {
         * (row.has(CommandSpec.Flag.BLOCKING) ? 2 : 1);
   }
 
+  /** From now on all rounds are large. */
+  void concentrateOnPages() {
+    largeShare = 1;
+  }
+
   /** Older log entries must replay with their known faults, so the rounds leave those cases out. */
   void clusterVersion(int version) {
     clusterVersion = version;
@@ -102,12 +130,36 @@ final class CommandSource {
   /** Chooses the keys of the next round: two to six, of one or two types. */
   RoundKeys beginRound(Scope of, List<Integer> databases) {
     scope = of;
-    sorts = random.chance(0.1);
+    isLarge = clusterVersion >= ClusterVersion.DISTINCT_SEEDS && random.chance(largeShare);
+    copyShare = random.pick(List.of(0.2, 0.5, 0.9));
+    sorts = !isLarge && random.chance(0.14);
     // DBSIZE counts an expired key until it is swept.
     expires =
         scope == Scope.KEYS
             && random.chance(0.25)
             && clusterVersion >= ClusterVersion.LAST_MILLISECOND;
+    // A SORT pattern reads any key with this prefix, so no other workload may use it.
+    String prefix = "r" + ++rounds + "/";
+    keys = isLarge ? keysOfFewSlots(prefix, databases) : keysOfAnySlots(prefix, databases);
+    return keys;
+  }
+
+  /** Page IDs are unique within a slot, so only values of one slot can get each other's pages. */
+  private RoundKeys keysOfFewSlots(String prefix, List<Integer> databases) {
+    String first = random.pick(RoundKeys.TAGS);
+    String second = random.chance(0.2) ? first : random.pick(RoundKeys.TAGS);
+    String type = random.pick(random.chance(0.45) ? QUEUES : LargeValues.TYPES);
+    String other = random.chance(0.8) ? type : random.pick(LargeValues.TYPES);
+    List<String> tags = new ArrayList<>();
+    List<String> types = new ArrayList<>();
+    for (int i = 0; i < KEYS_MAX; i++) {
+      tags.add((i % 3 == 2 ? second : first) + i);
+      types.add(i % 2 == 0 ? type : other);
+    }
+    return new RoundKeys(prefix, tags, types, databases);
+  }
+
+  private RoundKeys keysOfAnySlots(String prefix, List<Integer> databases) {
     List<String> kinds = new ArrayList<>();
     if (sorts) {
       kinds.addAll(List.of(random.pick(List.of("list", "list", "set", "sorted-set")), "string"));
@@ -118,27 +170,39 @@ final class CommandSource {
     List<String> free = new ArrayList<>(RoundKeys.TAGS);
     List<String> tags = new ArrayList<>();
     List<String> types = new ArrayList<>();
-    for (int i = (int) random.between(2, 6); i > 0; i--) {
+    for (int i = (int) random.between(2, KEYS_MAX); i > 0; i--) {
       tags.add(free.remove(random.below(free.size())));
       types.add(sorts && types.size() == 3 ? "hash" : kinds.get(types.size() % 2));
     }
     String sharedTag = random.chance(0.1) ? random.pick(RoundKeys.TAGS) : "";
-    // A SORT pattern reads any key with this prefix, so no other workload may use it.
-    keys = new RoundKeys(sharedTag + "r" + ++rounds + "/", tags, types, databases);
-    return keys;
+    return new RoundKeys(sharedTag + prefix, tags, types, databases);
+  }
+
+  /** Whether this round copies large values. */
+  boolean isLarge() {
+    return isLarge;
+  }
+
+  /** Before version 10, scripts of one batch can give two large values the same pages. */
+  boolean allowsScripts() {
+    return !isLarge || clusterVersion >= ClusterVersion.UNIQUE_PAGE_IDS;
   }
 
   /** The commands that give most keys a value. The others are missing, so that clients block. */
   List<Call> setup() {
     List<Call> calls = new ArrayList<>();
     for (int i = 0; i < keys.tags().size(); i++) {
-      if (i == 0 || random.chance(keys.types().get(i).equals("list") ? 0.4 : 0.8)) {
-        String tag = random.pick(keys.tags());
-        calls.addAll(InitialValues.of(keys.types().get(i), keys.home(), keys.names().get(i), tag));
+      String type = keys.types().get(i);
+      String key = keys.names().get(i);
+      String tag = random.pick(keys.tags());
+      if (isLarge && (i < SOURCES || random.chance(0.3))) {
+        calls.addAll(LargeValues.of(type, keys.home(), key, tag, random.chance(0.8)));
+      } else if (!isLarge && (i == 0 || random.chance(type.equals("list") ? 0.4 : 0.8))) {
+        calls.addAll(InitialValues.of(type, keys.home(), key, tag));
       }
     }
     List<String> series = keys.namesOf("timeseries");
-    if (series.size() > 1 && random.chance(0.8)) {
+    if (series.size() > 1 && random.chance(isLarge ? 0.3 : 0.8)) {
       calls.add(
           Call.of(
               keys.home(),
@@ -162,9 +226,15 @@ final class CommandSource {
   }
 
   Call next(int database) {
+    if (isLarge && random.chance(copyShare)) {
+      // Copies in both directions would soon make all values equal, which hides shared pages.
+      int source = random.below(SOURCES);
+      int destination = SOURCES + random.below(KEYS_MAX - SOURCES);
+      List<String> names = keys.names();
+      return Call.of(database, "copy", names.get(source), names.get(destination), "REPLACE");
+    }
     CommandSpec row = nextRow();
-    while (clusterVersion < ClusterVersion.VALIDATED_NILS
-        && row.name().matches("object\\|(idletime|freq)|geopos")) {
+    while (isLeftOut(row)) {
       row = nextRow();
     }
     while (true) {
@@ -179,6 +249,7 @@ final class CommandSource {
       }
       if (row.accepts(words.size() - 1)
           && isPredictable(words)
+          && !(isLarge && words.contains("BYLEX"))
           && !takesSampleTimeFromClock(row, words)
           && (clusterVersion >= ClusterVersion.REDIS_8 || isAsInVersion8(words))
           && (!sorts || !sortRows.contains(row) || hasPattern(words))) {
@@ -195,6 +266,12 @@ final class CommandSource {
       return random.pick(sortRows);
     } else if (expires && random.chance(0.15)) {
       return CommandTable.standard().find("pexpire");
+    } else if (isLarge && random.chance(0.4)) {
+      String type = random.pick(keys.types());
+      return random.pick(
+          COPYING_ROWS.stream()
+              .filter(row -> row.group().equals(type) || UNTYPED.contains(row.group()))
+              .toList());
     }
     CommandSpec row =
         random.pick(
@@ -202,6 +279,13 @@ final class CommandSource {
                 ? untypedRows
                 : rowsOfType.getOrDefault(random.pick(keys.types()), untypedRows));
     return row.clusterVersion() <= clusterVersion ? row : nextRow();
+  }
+
+  /** A range by name is undefined in a large sorted set with mixed scores. */
+  private boolean isLeftOut(CommandSpec row) {
+    return (isLarge && row.name().matches("z.*lex.*"))
+        || (clusterVersion < ClusterVersion.VALIDATED_NILS
+            && row.name().matches("object\\|(idletime|freq)|geopos"));
   }
 
   private static boolean takesSampleTimeFromClock(CommandSpec row, List<String> words) {
@@ -245,16 +329,23 @@ final class CommandSource {
       case "ttl" -> random.chance(0.5) ? "0" : Long.toString(lifetimes.nextLongMillis());
       case "timeout" -> random.pick(List.of("0.005", "0.05", "0.2"));
       case "db", "destination-db", "index1", "index2" -> random.pick(keys.databases()).toString();
-      case "serialized-value" -> initial.dump(random);
+      case "serialized-value" -> initial.dump(random, isLarge);
       case "data" -> initial.filterChunk(row.group());
       case "decay" -> random.pick(List.of("1", "1e-12")); // These leave nothing to chance.
       case "pattern" -> sortRows.contains(row) ? sortPattern() : null;
       case "member", "member1", "member2" -> member();
-      case "element" -> random.chance(sorts ? 0.7 : 0.3) ? member() : null;
+      case "element" -> element();
       case "value" -> value(row, argument);
       case "field" -> random.chance(0.7) ? random.pick(List.of("a", "b", "c")) : null;
       default -> null;
     };
+  }
+
+  private @Nullable String element() {
+    if (isLarge && random.chance(0.5)) {
+      return LargeValues.text("e" + ++serial);
+    }
+    return random.chance(sorts ? 0.7 : 0.3) ? member() : null;
   }
 
   private @Nullable String value(CommandSpec row, Argument argument) {

@@ -1,5 +1,7 @@
 package io.pontoon.tests.sim.oracle;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import io.pontoon.common.command.RedisVersion;
 import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.common.topology.ClusterVersion;
@@ -17,6 +19,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.ToIntFunction;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -49,6 +53,7 @@ public final class CommandWork {
   private final CommandSource commands;
   private final Scripts scripts;
   private final Databases databases;
+  private final Excuses excuses;
   private final CommandCounts counts = new CommandCounts();
 
   private @Nullable Round round;
@@ -77,10 +82,16 @@ public final class CommandWork {
     this.commands = new CommandSource(random, world.plan().has(FaultKind.CLOCK_JUMP));
     this.scripts = new Scripts(random);
     this.databases = new Databases(random, isAlone);
+    this.excuses = new Excuses(world);
   }
 
   public CommandCounts counts() {
     return counts;
+  }
+
+  /** Makes all rounds copy large values among the keys of a few slots. */
+  public void concentrateOnPages() {
+    commands.concentrateOnPages();
   }
 
   /** Runs rounds until the faults end. */
@@ -134,8 +145,9 @@ public final class CommandWork {
       return;
     }
     isRunning = true;
-    ClusterMap map = world.newestMap();
-    commands.clusterVersion(map == null ? ClusterVersion.FLOOR : map.effectiveVersion());
+    versions.clear();
+    noteVersions();
+    commands.clusterVersion(versions.isEmpty() ? ClusterVersion.FLOOR : versions.first());
     RoundKeys keys = commands.beginRound(scope, two);
     List<CommandClient> ready = new ArrayList<>();
     preparing = clients.size();
@@ -218,6 +230,7 @@ public final class CommandWork {
     started.start(
         () -> {
           judge(keys, started);
+          checkStructures(keys);
           if (scope != Scope.KEYS && started.hasUnknownWrite()) {
             quarantine(keys, started);
           }
@@ -261,14 +274,39 @@ public final class CommandWork {
     } else if (!isMisled) {
       try {
         requireService(ended);
-        new Oracle(keys, ended.operations(), this::isDisrupted, world.evictions()::hasInAnyDatabase)
-            .check(counts, versions.first(), announced);
+        askOracle(keys, ended.operations());
       } catch (SimFailure failed) {
         world.say(failed::getMessage);
         failure = failed;
       }
     } else {
       counts.add(Count.ROUNDS_SKIPPED_FOR_A_REFUSED_SELECT_OR_MULTI);
+    }
+  }
+
+  /** Two values can share pages without a wrong reply, and the round's keys are deleted next. */
+  private void checkStructures(RoundKeys keys) {
+    ClusterMap map = world.newestMap();
+    if (commands.isLarge() && map != null) {
+      world
+          .watch()
+          .checkStructures(
+              keys.names().stream()
+                  .map(key -> map.slots().of(map.slotOf(key.getBytes(ISO_8859_1))))
+                  .collect(Collectors.toSet()));
+    }
+  }
+
+  private void askOracle(RoundKeys keys, List<Operation> operations) {
+    operations.forEach(excuses::mark);
+    Oracle oracle =
+        new Oracle(keys, operations, this::isDisrupted, world.evictions()::hasInAnyDatabase);
+    oracle.check(counts, versions.first(), announced);
+    ClusterMap map = world.newestMap();
+    if (map != null) {
+      ToIntFunction<String> slots = key -> map.slotOf(key.getBytes(ISO_8859_1));
+      ToIntFunction<String> groups = key -> map.slots().of(slots.applyAsInt(key));
+      oracle.rarePaths().count(counts, world.coverage(), slots, groups);
     }
   }
 

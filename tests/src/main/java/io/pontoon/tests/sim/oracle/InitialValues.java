@@ -49,6 +49,7 @@ final class InitialValues {
                       + "xreadgroup GROUP g a COUNT 1 STREAMS KEY >")));
 
   private final List<String> dumps = new ArrayList<>();
+  private final List<String> largeDumps = new ArrayList<>();
   private final Map<String, String> filterChunks = new TreeMap<>();
 
   InitialValues() {
@@ -61,20 +62,29 @@ final class InitialValues {
         filterChunks.put(
             type, store.execute(0, type + ".scandump", type, "0").elements().getLast().text());
       }
+      for (String type : LargeValues.TYPES) {
+        LargeValues.of(type, 1, type, "c", false).forEach(store::run);
+        largeDumps.add(store.execute(1, "dump", type).text());
+      }
     }
   }
 
   static List<Call> of(String type, int database, String key, String tag) {
+    return parse(COMMANDS.getOrDefault(type, "exists KEY"), database, key, tag);
+  }
+
+  /** Parses commands with semicolons between them. */
+  static List<Call> parse(String lines, int database, String key, String tag) {
     List<Call> calls = new ArrayList<>();
-    for (String line : COMMANDS.getOrDefault(type, "exists KEY").split(";", -1)) {
+    for (String line : lines.split(";", -1)) {
       calls.add(Call.of(database, line.replace("KEY", key).replace("TAG", tag).split(" ", -1)));
     }
     return calls;
   }
 
   /** A payload for {@code RESTORE}. */
-  String dump(SimRandom random) {
-    return random.pick(dumps);
+  String dump(SimRandom random, boolean isLarge) {
+    return random.pick(isLarge ? largeDumps : dumps);
   }
 
   /** The first chunk of a filter of this type, for {@code LOADCHUNK}. */

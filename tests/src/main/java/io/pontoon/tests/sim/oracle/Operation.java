@@ -36,6 +36,15 @@ final class Operation {
 
   boolean readsFinalState;
 
+  /** Whether the cluster may have dropped its watch, as it does when a watched slot moves. */
+  boolean mayLoseWatch;
+
+  /** Whether {@code maxmemory} may have been below the data while it was in flight. */
+  boolean isUnderMemoryPressure;
+
+  /** Whether one of its commands got {@code OOM} instead of {@code QUEUED}. */
+  boolean wasNotQueuedForMemory;
+
   /** See {@link Context#CONTENDED_WAIT}. */
   boolean isContendedWait;
 
@@ -113,6 +122,21 @@ final class Operation {
     return reply.isError() && REFUSALS.contains(reply.text().split(" ", 2)[0]);
   }
 
+  /** Whether it is a watched transaction whose {@code EXEC} has returned nil. */
+  boolean isAborted() {
+    return watch != null && reply != null && Replies.isNil(reply);
+  }
+
+  boolean hasOutOfMemoryError() {
+    return wasNotQueuedForMemory || (reply != null && hasOutOfMemoryError(reply));
+  }
+
+  private static boolean hasOutOfMemoryError(Reply reply) {
+    return reply.elements() == null
+        ? reply.isOutOfMemory() || (reply.isError() && reply.text().startsWith("OOM "))
+        : reply.elements().stream().anyMatch(Operation::hasOutOfMemoryError);
+  }
+
   /** A blocked command may have been served before its router gave up and cancelled it. */
   Outcome outcome() {
     if (reply == null || reply.isIndeterminate()) {
@@ -120,7 +144,7 @@ final class Operation {
     } else if (isRefusal(reply)) {
       return mayBlock() ? Outcome.UNKNOWN : Outcome.REFUSED;
     }
-    return watch != null && Replies.isNil(reply) ? Outcome.REFUSED : Outcome.EXECUTED;
+    return isAborted() ? Outcome.REFUSED : Outcome.EXECUTED;
   }
 
   @Override

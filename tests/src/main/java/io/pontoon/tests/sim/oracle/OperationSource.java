@@ -20,12 +20,17 @@ final class OperationSource {
   /** A round of plain commands has longer runs, since scripts and transactions often end them. */
   private final double plainShare;
 
+  /** The share of scripts among the other operations. */
+  private final double scriptShare;
+
   OperationSource(SimRandom random, CommandSource commands, Scripts scripts, RoundKeys keys) {
     this.random = random;
     this.commands = commands;
     this.scripts = scripts;
     this.keys = keys;
-    this.plainShare = random.pick(List.of(0.5, 0.8, 1.0));
+    this.plainShare =
+        random.pick(commands.isLarge() ? List.of(0.0, 0.5, 0.8) : List.of(0.5, 0.8, 1.0));
+    this.scriptShare = !commands.allowsScripts() ? 0 : plainShare == 0 ? 0.8 : 0.45;
   }
 
   Operation setup() {
@@ -49,7 +54,7 @@ final class OperationSource {
   List<Operation> pipeline() {
     List<Operation> operations = new ArrayList<>();
     int database = keys.home();
-    int left = 1 + random.below(PIPELINE_MAX);
+    int left = plainShare == 0 ? PIPELINE_MAX : 1 + random.below(PIPELINE_MAX);
     while (left > 0) {
       if (random.chance(0.05)) {
         operations.add(Operation.of(select(database, keys.other(database))));
@@ -68,7 +73,7 @@ final class OperationSource {
   private List<Operation> next(int database, boolean mayWatch) {
     if (random.chance(plainShare)) {
       return List.of(Operation.of(commands.next(database)));
-    } else if (random.chance(0.45)) {
+    } else if (random.chance(scriptShare)) {
       return List.of(Operation.of(script(database, false)));
     }
     Operation transaction = transaction(database);
@@ -90,7 +95,8 @@ final class OperationSource {
         parts.add(Part.of(select(database, keys.other(database))));
         database = keys.other(database);
       }
-      parts.add(random.chance(0.1) ? script(database, true) : Part.of(commands.next(database)));
+      boolean isScript = scriptShare > 0 && random.chance(0.1);
+      parts.add(isScript ? script(database, true) : Part.of(commands.next(database)));
     }
     if (database != first) {
       parts.add(Part.of(select(database, first)));
@@ -108,7 +114,7 @@ final class OperationSource {
       }
       calls.add(callOfScript(database));
     }
-    return scripts.wrap(calls, isQueued);
+    return scripts.wrap(calls, isQueued, plainShare == 0 ? 0.85 : 0.35);
   }
 
   /** The reference store does not run Lua, so it would not refuse what scripts may not call. */

@@ -35,6 +35,7 @@ final class Oracle {
   private final List<Operation> operations;
   private final Predicate<Operation> isDisrupted;
   private final Predicate<String> isEvicted;
+  private final RarePaths rarePaths;
 
   /**
    * Takes a finished round.
@@ -52,12 +53,23 @@ final class Oracle {
     this.operations = operations.stream().filter(each -> !each.is("select")).toList();
     this.isDisrupted = isDisrupted;
     this.isEvicted = isEvicted;
+    this.rarePaths = new RarePaths(keys);
+  }
+
+  /** What the order that {@link #check} has found went through. */
+  RarePaths rarePaths() {
+    return rarePaths;
   }
 
   /**
    * Throws a {@link SimFailure} if there is no such order under the rules of this cluster version.
    */
   void check(CommandCounts counts, int clusterVersion, RedisVersion announced) {
+    for (Operation operation : operations) {
+      if (operation.hasOutOfMemoryError() && !operation.isUnderMemoryPressure) {
+        throw new SimFailure("OOM without memory pressure", operation.toString());
+      }
+    }
     for (Operation operation : operations) {
       Count obstacle = obstacle(operation, clusterVersion);
       if (obstacle != null) {
@@ -73,7 +85,12 @@ final class Oracle {
       Replay replay = new Replay(store, keys, isEvicted);
       SerialSearch search = new SerialSearch(replay, steps(), this::precedes);
       switch (search.run()) {
-        case FOUND -> count(counts);
+        case FOUND -> {
+          store.onReply((call, reply) -> rarePaths.executed(store, call, reply));
+          rarePaths.ordered(search.repeat());
+          store.checkStructure(() -> "the reference store after " + describe(search));
+          count(counts);
+        }
         case UNDECIDED -> counts.add(Count.ROUNDS_SKIPPED_FOR_TOO_MANY_ORDERS);
         case NONE -> {
           Result unpipelined = new SerialSearch(replay, steps(), Oracle::endsBefore).run();
@@ -140,7 +157,7 @@ final class Oracle {
     List<Step> steps = new ArrayList<>();
     for (Operation operation : operations) {
       Outcome outcome = operation.outcome();
-      if (outcome == Outcome.EXECUTED) {
+      if (outcome == Outcome.EXECUTED || needsChangedKey(operation)) {
         steps.add(new Step(operation, Role.REQUIRED));
       } else if (outcome == Outcome.UNKNOWN && operation.writes()) {
         steps.add(new Step(operation, Role.OPTIONAL));
@@ -151,6 +168,38 @@ final class Oracle {
       }
     }
     return steps;
+  }
+
+  /** Whether it is a nil {@code EXEC} that only a change of a watched key can explain. */
+  private boolean needsChangedKey(Operation transaction) {
+    Operation watch = transaction.watch;
+    return watch != null
+        && transaction.isAborted()
+        && watch.outcome() == Outcome.EXECUTED
+        && !transaction.mayLoseWatch
+        && operations.stream()
+            .filter(other -> other.sentAt <= transaction.endedAt)
+            .filter(other -> other.endedAt >= watch.sentAt || other.outcome() == Outcome.UNKNOWN)
+            .noneMatch(other -> mayRewrite(other, watch.calls.getFirst().keys()));
+  }
+
+  /**
+   * A transaction that copies values between groups writes whole values back. That fails the
+   * watches of a stream whose consumer groups have changed, and, if it has a command for all keys,
+   * of every key that it names.
+   */
+  private static boolean mayRewrite(Operation other, List<String> watched) {
+    if (!other.isTransaction || other.outcome() == Outcome.REFUSED) {
+      return false;
+    }
+    boolean isOfAllKeys = other.calls.stream().anyMatch(call -> call.row().isOfAllKeys());
+    return other.calls.stream()
+        .filter(
+            call -> isOfAllKeys || (call.row().isWrite() && call.row().group().equals("stream")))
+        .anyMatch(
+            call ->
+                call.row().across() == Across.PATTERNS
+                    || !Collections.disjoint(call.keys(), watched));
   }
 
   private static boolean endsBefore(Operation first, Operation second) {
@@ -186,6 +235,12 @@ final class Oracle {
         counts.add(Count.OPERATIONS_REFUSED);
       } else if (outcome == Outcome.UNKNOWN && operation.writes()) {
         counts.add(Count.WRITES_WITH_AN_UNKNOWN_OUTCOME);
+      }
+      if (operation.isAborted()) {
+        counts.add(
+            needsChangedKey(operation)
+                ? Count.NIL_EXECS_AFTER_A_CHANGED_KEY
+                : Count.NIL_EXECS_WITH_ANOTHER_POSSIBLE_CAUSE);
       }
       for (Answer answer : answers(operation)) {
         boolean isCompared = CallReplay.isComparable(answer.call, answer.context, answer.reply);

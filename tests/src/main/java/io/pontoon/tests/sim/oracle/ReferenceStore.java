@@ -15,19 +15,29 @@ import io.pontoon.node.command.Limits;
 import io.pontoon.node.command.Watches;
 import io.pontoon.node.replica.machine.Commands;
 import io.pontoon.node.store.Keyspace;
+import io.pontoon.node.store.Pages;
+import io.pontoon.node.store.index.ValueType;
+import io.pontoon.node.store.memory.NativeMemory;
 import io.pontoon.node.transaction.Transactions;
+import io.pontoon.tests.sim.Structure;
 import io.pontoon.tests.sim.base.Reply;
 import io.pontoon.tests.sim.base.ReplyReader;
+import io.pontoon.tests.sim.base.SimRandom;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /** One keyspace with the node's command code: no groups, log, locks or router, and no clock. */
 @NullMarked
 final class ReferenceStore implements AutoCloseable {
+  /** {@code isTrimmed}: whether it has lost its first pages. */
+  record PagedValue(ValueType type, boolean isTrimmed) {}
+
   private static final Commands COMMANDS = new Commands(CommandTable.standard());
   private static final CommandSpec SERIES_LINKS = CommandTable.standard().internal("series_links");
 
@@ -38,6 +48,22 @@ final class ReferenceStore implements AutoCloseable {
   private final Execution execution =
       new Execution(
           keyspace, reply, Limits.STANDARD, watches, new BlockedCommands(), new Transactions());
+
+  private BiConsumer<Call, Reply> onReply = (_, _) -> {};
+  private long seed;
+
+  /**
+   * Selects the seeds of the next commands. Each gets its own, as in a cluster, and the same number
+   * gives the same seeds again, so that a repeated order stores the same bytes.
+   */
+  void seed(int number) {
+    seed = (long) number << Integer.SIZE;
+  }
+
+  /** Sets what sees each reply from now on. */
+  void onReply(BiConsumer<Call, Reply> listener) {
+    onReply = listener;
+  }
 
   /** Commands follow the rules of this cluster version from now on. */
   void clusterVersion(int version) {
@@ -64,7 +90,9 @@ final class ReferenceStore implements AutoCloseable {
   Reply execute(Call call, @Nullable String wokenBy) {
     run(call, wokenBy);
     reader.feed(reply.toBytes());
-    return reader.next();
+    Reply result = reader.next();
+    onReply.accept(call, result);
+    return result;
   }
 
   /** Executes a command for a client of RESP3, and returns whether its reply is no error. */
@@ -125,7 +153,7 @@ final class ReferenceStore implements AutoCloseable {
     }
     execution.database(database);
     execution.beginBatch();
-    execution.begin(row, Lifetimes.NOW, 1);
+    execution.begin(row, Lifetimes.NOW, SimRandom.mix(++seed));
     execution.script.reachAllKeys();
   }
 
@@ -144,9 +172,24 @@ final class ReferenceStore implements AutoCloseable {
     watches.trimTo(0);
   }
 
+  /** Returns null unless the key has a value that is stored in pages. */
+  @Nullable PagedValue pagedValue(int database, String name) {
+    byte[] key = Database.named(database, name.getBytes(ISO_8859_1));
+    long entry = keyspace.find(key, 0, key.length, Lifetimes.NOW);
+    if (entry == Keyspace.ABSENT || !Pages.isPaged(keyspace, entry)) {
+      return null;
+    }
+    long id = NativeMemory.getLong(keyspace.valueAddress(entry) + Pages.ID);
+    int slot = keyspace.rules().slot(key);
+    Pages pages = keyspace.writer().pages();
+    return new PagedValue(
+        keyspace.type(entry),
+        pages.find(slot, id, 0) == Keyspace.ABSENT && pages.find(slot, id, 1) == Keyspace.ABSENT);
+  }
+
   /**
-   * Frees the pages of deleted values, as a node's housekeeping does. All commands here have the
-   * same seed, so each new value would otherwise probe the page ids of all earlier ones.
+   * Frees the pages of deleted values, as a node's housekeeping does. A repeated order has the same
+   * seeds, so each new value would otherwise probe the page IDs of all earlier ones.
    */
   void freePages() {
     keyspace.memory().freePages(Integer.MAX_VALUE, _ -> true);
@@ -155,6 +198,10 @@ final class ReferenceStore implements AutoCloseable {
   /** The bytes that keys and pages take, including the pages of deleted values. */
   long storedBytes() {
     return keyspace.memory().cellBytes();
+  }
+
+  void checkStructure(Supplier<String> place) {
+    Structure.check(keyspace, place);
   }
 
   int hashOfWatches() {

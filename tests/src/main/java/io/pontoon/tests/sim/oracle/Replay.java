@@ -1,5 +1,6 @@
 package io.pontoon.tests.sim.oracle;
 
+import io.pontoon.common.command.Across;
 import io.pontoon.common.rdb.ValueForm;
 import io.pontoon.tests.sim.base.Reply;
 import io.pontoon.tests.sim.base.SimRandom;
@@ -36,11 +37,13 @@ final class Replay {
   private final ReferenceStore store;
   private final CallReplay calls;
   private final List<Key> keys = new ArrayList<>();
+  private final List<String> names;
   private String mismatch = "";
 
   /** {@code isEvicted}: whether the cluster may have evicted a key of this name. */
   Replay(ReferenceStore store, RoundKeys round, Predicate<String> isEvicted) {
     this.store = store;
+    this.names = round.names();
     this.calls = new CallReplay(store);
     for (int database : round.databases()) {
       for (String key : round.names()) {
@@ -60,6 +63,23 @@ final class Replay {
     store.endWatches();
     keys.forEach(key -> store.run(key.delete));
     store.freePages();
+  }
+
+  /** A bit for each name of the round that the operation uses or watches, in either database. */
+  long keysOf(Operation operation) {
+    long bits = operation.watch == null ? 0 : keysOf(operation.watch);
+    for (Call call : operation.calls) {
+      bits |= keysOf(call);
+    }
+    return bits;
+  }
+
+  long keysOf(Call call) {
+    long bits = call.row().isOfAllKeys() || call.row().across() == Across.PATTERNS ? -1 : 0;
+    for (String key : call.keys()) {
+      bits |= names.contains(key) ? 1L << names.indexOf(key) : -1;
+    }
+    return bits;
   }
 
   void remove(Call removal) {
@@ -98,11 +118,13 @@ final class Replay {
 
   /** Executes an operation whose reply is unknown. */
   void execute(Operation operation) {
+    store.seed(operation.number);
     operation.parts.forEach(this::execute);
   }
 
   /** Executes a blocking command, and returns whether it would wait. */
   boolean findsNothing(Operation operation) {
+    store.seed(operation.number);
     return Replies.isNil(store.execute(operation.calls.getFirst()));
   }
 
@@ -140,9 +162,12 @@ final class Replay {
   boolean matches(Operation operation) {
     Reply observed = Objects.requireNonNull(operation.reply);
     Operation watch = operation.watch;
+    store.seed(operation.number);
     if (operation.is("watch")) {
       store.watch(operation.number, operation.calls.getFirst().storedKeys());
       return true;
+    } else if (watch != null && operation.isAborted()) {
+      return !store.endWatch(watch.number) || differs("no watched key has changed");
     } else if (watch != null && !store.endWatch(watch.number)) {
       return differs("a watched key has changed");
     } else if (!operation.isTransaction) {
@@ -160,7 +185,7 @@ final class Replay {
 
   private boolean matches(Part part, Context context, Reply observed) {
     if (observed.isOutOfMemory()) {
-      return true; // No other refusal can hit one command of a transaction or script.
+      return true; // The oracle has checked that the memory limit was set.
     } else if (part.kind() == Part.Kind.COMMAND) {
       return matches(part.calls().getFirst(), context, observed);
     } else if (part.kind() == Part.Kind.STOPPING_SCRIPT && observed.isError()) {

@@ -42,8 +42,13 @@ final class Scripts {
     hasLibrary = true;
   }
 
-  /** {@code isQueued}: whether it is part of a transaction, which cannot refuse one script. */
-  Part wrap(List<Call> calls, boolean isQueued) {
+  /**
+   * Returns a script or function call.
+   *
+   * @param isQueued whether it is part of a transaction, which cannot refuse one script
+   * @param declaringShare how likely it is one that a pipeline can batch with its neighbours
+   */
+  Part wrap(List<Call> calls, boolean isQueued, double declaringShare) {
     // A script that stops does not tell what SPOP has picked.
     boolean stops = random.chance(0.3) && calls.stream().noneMatch(call -> call.is("spop"));
     Part.Kind kind = stops ? Part.Kind.STOPPING_SCRIPT : Part.Kind.SCRIPT;
@@ -52,7 +57,7 @@ final class Scripts {
         calls.stream()
             .anyMatch(call -> call.row().isWrite() || call.row().has(Trait.PAUSED_AS_WRITE));
     String suffix = !writes && random.chance(0.5) ? "_ro" : "";
-    if (random.chance(0.35)) {
+    if (random.chance(declaringShare)) {
       return new Part(kind, calls, declaring(calls, "eval" + suffix, function));
     }
     List<String> words = new ArrayList<>();

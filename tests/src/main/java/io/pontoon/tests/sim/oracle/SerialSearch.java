@@ -2,21 +2,26 @@ package io.pontoon.tests.sim.oracle;
 
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
+import java.util.Objects;
 import java.util.function.BiPredicate;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Searches depth-first for a serial order of a round's operations in which the reference store
  * gives the cluster's replies. It is Wing and Gong's linearizability check with Lowe's cache of
- * visited states. The store has no undo, so a step back replays the order from its start.
+ * visited states, and a partial-order reduction by stubborn sets: of the orders that differ only in
+ * steps on different keys, one is tried. The store has no undo, so a step back replays the order
+ * from its start.
  */
 @NullMarked
 final class SerialSearch {
   static final int STEPS_MAX = Long.SIZE;
-  private static final int STATES_MAX = 3_000;
+  private static final int STATES_MAX = 10_000;
 
   enum Result {
     FOUND,
@@ -39,14 +44,27 @@ final class SerialSearch {
 
   private record Visit(long taken, long state) {}
 
+  /** A change of the store; an expiry, an eviction or a vain attempt has no operation. */
+  private record Move(@Nullable Operation operation, Runnable action) {}
+
   private final Replay replay;
   private final List<Step> steps;
 
   /** For each step, the bits of the required steps that come before it. */
   private final long[] before;
 
-  private final Set<Visit> visited = new HashSet<>();
-  private final List<Runnable> path = new ArrayList<>();
+  /** For each step, the bits of the keys on which it depends. */
+  private final long[] keys;
+
+  /** For each step, the bits of the steps that share a key with it and may come before it. */
+  private final long[] rivals;
+
+  /** The sets of optional steps with which each point has been reached. */
+  private final Map<Visit, List<Long>> visited = new HashMap<>();
+
+  private final List<Move> path = new ArrayList<>();
+  private List<Move> found = List.of();
+  private int states;
   private final List<String> names = new ArrayList<>();
   private long required;
 
@@ -75,6 +93,23 @@ final class SerialSearch {
         before[later] |= precedes.test(operation, steps.get(later).operation) ? 1L << i : 0;
       }
     }
+    boolean hasLinks =
+        steps.stream()
+            .flatMap(step -> step.operation.calls.stream())
+            .anyMatch(call -> call.is("ts.createrule"));
+    // A write to a linked series also changes keys that it does not name.
+    this.keys =
+        steps.stream().mapToLong(step -> hasLinks ? -1 : replay.keysOf(step.operation)).toArray();
+    this.rivals = IntStream.range(0, steps.size()).mapToLong(this::findRivals).toArray();
+  }
+
+  private long findRivals(int step) {
+    long bits = 0;
+    for (int other = 0; other < steps.size(); other++) {
+      boolean follows = (before[other] >>> step & 1) != 0;
+      bits |= !follows && (keys[step] & keys[other]) != 0 ? 1L << other : 0;
+    }
+    return bits;
   }
 
   private static long likelyTime(Step step) {
@@ -94,7 +129,14 @@ final class SerialSearch {
     if (isFound) {
       return Result.FOUND;
     }
-    return visited.size() > STATES_MAX ? Result.UNDECIDED : Result.NONE;
+    return states > STATES_MAX ? Result.UNDECIDED : Result.NONE;
+  }
+
+  /** Executes the order that was found once more, and returns its operations without the reads. */
+  List<Operation> repeat() {
+    replay.reset();
+    found.forEach(move -> move.action.run());
+    return found.stream().map(Move::operation).filter(Objects::nonNull).toList();
   }
 
   /** Describes the longest order that was found, and why no operation can follow it. */
@@ -107,7 +149,9 @@ final class SerialSearch {
     List<String> reasons = new ArrayList<>();
     int depth = names.size();
     long taken = takeReads(earlier, reasons);
-    boolean isFound = (taken & required) == required || branch(taken, reasons);
+    boolean isComplete = (taken & required) == required;
+    found = isComplete ? List.copyOf(path) : found;
+    boolean isFound = isComplete || branch(taken, reasons);
     names.subList(depth, names.size()).clear();
     return isFound;
   }
@@ -131,19 +175,24 @@ final class SerialSearch {
 
   private boolean branch(long taken, List<String> reasons) {
     Replay.State state = replay.state();
-    if (visited.size() > STATES_MAX || !visited.add(new Visit(taken, state.hash()))) {
+    if (states > STATES_MAX || !visit(taken, state)) {
       return false;
     }
+    long candidates = candidates(taken);
+    long usedKeys = 0;
     for (int i = 0; i < steps.size(); i++) {
-      if ((reads >>> i & 1) == 0 && isEnabled(i, taken) && tryStep(i, taken, state, reasons)) {
+      usedKeys |= (candidates >>> i & 1) != 0 ? keys[i] : 0;
+      if (((candidates & ~reads) >>> i & 1) != 0 && tryStep(i, taken, state, reasons)) {
         return true;
       }
     }
     for (Call removal : state.removals()) {
-      restore();
-      replay.remove(removal);
-      if (descend(taken, "(" + removal + ")", () -> replay.remove(removal))) {
-        return true;
+      if ((replay.keysOf(removal) & usedKeys) != 0) {
+        restore();
+        replay.remove(removal);
+        if (descend(taken, "(" + removal + ")", new Move(null, () -> replay.remove(removal)))) {
+          return true;
+        }
       }
     }
     if (Long.bitCount(taken & required) > longest) {
@@ -154,27 +203,81 @@ final class SerialSearch {
     return false;
   }
 
+  /**
+   * Returns whether this point is new. It is not if the same data was reached with a subset of the
+   * optional steps, because that visit could still take the others.
+   */
+  private boolean visit(long taken, Replay.State state) {
+    List<Long> earlier =
+        visited.computeIfAbsent(new Visit(taken & required, state.hash()), _ -> new ArrayList<>());
+    if (earlier.stream().anyMatch(other -> (other & ~taken) == 0)) {
+      return false;
+    }
+    earlier.add(taken);
+    states++;
+    return true;
+  }
+
+  /** The fewest enabled steps such that, if any order exists, one of them can come next. */
+  private long candidates(long taken) {
+    long best = -1;
+    for (int i = 0; i < steps.size(); i++) {
+      if ((required >>> i & 1) != 0 && isEnabled(i, taken)) {
+        long next = stubbornSet(i, taken);
+        best =
+            Long.bitCount(next & ~reads) < Long.bitCount(best & ~reads) || best == -1 ? next : best;
+      }
+    }
+    return best;
+  }
+
+  /**
+   * The enabled members of the stubborn set of a step. It has all rivals of each enabled member,
+   * and one predecessor of each other member. So no step outside it affects an enabled member.
+   */
+  private long stubbornSet(int first, long taken) {
+    long members = 1L << first;
+    long enabled = 0;
+    long open = members;
+    while (open != 0) {
+      int i = Long.numberOfTrailingZeros(open);
+      long awaited = before[i] & ~taken;
+      long more = 0;
+      if (awaited == 0) {
+        enabled |= 1L << i;
+        more = rivals[i] & ~taken & ~members;
+      } else if ((awaited & members) == 0) {
+        more = Long.lowestOneBit(awaited);
+      }
+      members |= more;
+      open = (open & ~(1L << i)) | more;
+    }
+    return enabled;
+  }
+
   private boolean tryStep(int i, long taken, Replay.State state, List<String> reasons) {
     Operation operation = steps.get(i).operation;
     restore();
     if (steps.get(i).role == Role.OPTIONAL) {
       replay.execute(operation);
       return replay.state().hash() != state.hash()
-          && descend(taken | 1L << i, name(i) + "?", () -> replay.execute(operation));
+          && descend(
+              taken | 1L << i, name(i) + "?", new Move(operation, () -> replay.execute(operation)));
     } else if (steps.get(i).role == Role.ATTEMPT) {
       if (replay.findsNothing(operation)) {
         return replay.state().hash() != state.hash()
-            && descend(taken, name(i) + "(waits)", () -> replay.execute(operation));
+            && descend(taken, name(i) + "(waits)", new Move(null, () -> replay.execute(operation)));
       }
     } else if (matches(i, reasons)) {
-      return descend(taken | 1L << i, name(i), () -> replay.matches(operation));
+      return descend(
+          taken | 1L << i, name(i), new Move(operation, () -> replay.matches(operation)));
     }
     isStale = true;
     return false;
   }
 
   /** The store has executed the step already; {@code again} repeats it after a step back. */
-  private boolean descend(long taken, String name, Runnable again) {
+  private boolean descend(long taken, String name, Move again) {
     path.add(again);
     names.add(name);
     boolean isFound = extend(taken);
@@ -203,7 +306,7 @@ final class SerialSearch {
   private void restore() {
     if (isStale) {
       replay.reset();
-      path.forEach(Runnable::run);
+      path.forEach(move -> move.action.run());
       isStale = false;
     }
   }

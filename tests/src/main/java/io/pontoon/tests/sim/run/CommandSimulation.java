@@ -8,6 +8,7 @@ import io.pontoon.tests.sim.oracle.CommandCounts;
 import io.pontoon.tests.sim.oracle.CommandWork;
 import io.pontoon.tests.sim.work.AddressRepair;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -24,8 +25,22 @@ public final class CommandSimulation {
 
   /** See {@link Simulation#run(long, String, int)}. */
   public static @Nullable String run(long seed, String faults, int seconds) {
+    return failure(plan(seed, SHARDS, faults, seconds), _ -> {});
+  }
+
+  /** The same worlds, in which every round copies large values. */
+  public static final class OfPages {
+    private OfPages() {}
+
+    /** See {@link Simulation#run(long, String, int)}. */
+    public static @Nullable String run(long seed, String faults, int seconds) {
+      return failure(plan(seed, SHARDS, faults, seconds), CommandWork::concentrateOnPages);
+    }
+  }
+
+  private static @Nullable String failure(Plan plan, Consumer<CommandWork> prepare) {
     try {
-      run(plan(seed, SHARDS, faults, seconds), new Trace(false));
+      run(plan, new Trace(false), prepare);
       return null;
     } catch (SimFailure failure) {
       return String.valueOf(failure.getMessage()).lines().findFirst().orElse("");
@@ -39,9 +54,14 @@ public final class CommandSimulation {
 
   /** Runs a world, and throws a {@link SimFailure} if a check fails. */
   public static CommandCounts run(Plan plan, Trace trace) {
+    return run(plan, trace, _ -> {});
+  }
+
+  private static CommandCounts run(Plan plan, Trace trace, Consumer<CommandWork> prepare) {
     SimWorld world = new SimWorld(plan, trace);
     try {
       CommandWork work = new CommandWork(world, true);
+      prepare.accept(work);
       world.aimFaultsAt(List::of, () -> CommandWork.KEYS);
       world.start();
       world.after(START_NANOS, work::start);
@@ -50,6 +70,7 @@ public final class CommandSimulation {
       world.nemesis().heal();
       new AddressRepair(world).start();
       work.check();
+      world.watch().checkEqual();
       return work.counts();
     } finally {
       world.close();

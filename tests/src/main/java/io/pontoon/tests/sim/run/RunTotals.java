@@ -70,7 +70,9 @@ final class RunTotals {
             .map(RareEvent::words);
     List<String> missed =
         needsAllEvents
-            ? Stream.concat(missedEvents, commandCounts.missing().stream()).toList()
+            ? Stream.of(missedEvents.toList(), commandCounts.missing(), commandCounts.uncopied())
+                .flatMap(List::stream)
+                .toList()
             : List.of();
     int failures = failuresByKind.values().stream().mapToInt(count -> count).sum();
     out.println(failures == 0 ? "every promise held" : failures + " worlds failed");
@@ -81,7 +83,17 @@ final class RunTotals {
               + String.join(", ", missed)
               + "; the workloads or faults no longer test these cases");
     }
+    if (commandCounts.hasTooManyUndecided()) {
+      out.println(
+          "the oracle found no answer for too many rounds, which may hide wrong histories;"
+              + " strengthen its search or shorten the rounds");
+    }
     out.flush();
-    return failures == 0 && missed.isEmpty();
+    return failures == 0 && missed.isEmpty() && !commandCounts.hasTooManyUndecided();
+  }
+
+  /** Prints what the oracle has compared and skipped, for a run that a failure has ended. */
+  void reportOracle(PrintWriter out) {
+    commandCounts.print(out);
   }
 }

@@ -220,6 +220,7 @@ public final class SimulateCommand implements Verb, Callable<Integer> {
       boolean isLong = mixed && totals.simulatedMinutes() >= LONG_RUN_MINUTES;
       return totals.report(out, isLong) ? CommandLine.ExitCode.OK : CommandLine.ExitCode.SOFTWARE;
     }
+    totals.reportOracle(out);
     tell(failed, settingsOf.apply(failed.seed()));
     return CommandLine.ExitCode.SOFTWARE;
   }

@@ -65,14 +65,14 @@ final class Fields {
   }
 
   /** The words of {@code FT.CREATE} behind the index's name. */
-  static String schema(boolean isJson, boolean hasGraph) {
+  static String schema(String prefix, boolean isJson, boolean hasGraph) {
     String fields =
         "@n NUMERIC SORTABLE @color TAG @body TEXT @v VECTOR %s 6 TYPE FLOAT32 DIM 2 DISTANCE_METRIC L2"
             .formatted(hasGraph ? "HNSW" : "FLAT");
     return "ON %s PREFIX 1 %s SCHEMA %s"
         .formatted(
             isJson ? "JSON" : "HASH",
-            Document.PREFIX,
+            prefix,
             fields.replaceAll("@(\\w+)", isJson ? "\\$.$1 AS $1" : "$1"));
   }
 }

@@ -87,7 +87,10 @@ final class Indexes implements Work {
 
   private static PendingCommand create(Index index) {
     return new Exchange(
-        "FT.CREATE " + index.name + " " + Fields.schema(index.isJson, index.hasGraph),
+        "FT.CREATE "
+            + index.name
+            + " "
+            + Fields.schema(Document.PREFIX, index.isJson, index.hasGraph),
         reply -> {
           index.isCreated = !reply.isError() || reply.text().equals("Index already exists");
           if (!index.isCreated) {

@@ -168,8 +168,12 @@ public final class SearchWork implements Work {
     }
   }
 
+  static boolean isTransient(Reply reply) {
+    return reply.isError() && TRANSIENT.contains(reply.text().split(" ", 2)[0]);
+  }
+
   static void requireTransient(String command, Reply error) {
-    if (!TRANSIENT.contains(error.text().split(" ", 2)[0])) {
+    if (!isTransient(error)) {
       throw new SimFailure("an error for no reason", command + " got " + error);
     }
   }

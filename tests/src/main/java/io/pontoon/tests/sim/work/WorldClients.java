@@ -12,6 +12,7 @@ import io.pontoon.tests.sim.archive.ArchiveWork;
 import io.pontoon.tests.sim.base.FaultKind;
 import io.pontoon.tests.sim.oracle.CommandCounts;
 import io.pontoon.tests.sim.oracle.CommandWork;
+import io.pontoon.tests.sim.search.EpisodeWork;
 import io.pontoon.tests.sim.search.SearchWork;
 import io.pontoon.tests.together.Pipelines;
 import io.pontoon.tests.together.Races;
@@ -50,6 +51,11 @@ public final class WorldClients {
 
   /** Null in worlds without {@link FaultKind#SEARCH}. */
   private final @Nullable SearchWork search;
+
+  /** Likewise. */
+  private final @Nullable EpisodeWork episodes;
+
+  private final CommandCounts episodeCounts = new CommandCounts();
 
   /** Null in worlds without expiring keys, which every mixed world has. */
   private final @Nullable CommandWork generated;
@@ -93,6 +99,7 @@ public final class WorldClients {
     this.pipelines = plan.pipelines() == ConnectionOrder.NONE ? null : new PipelineWork(world);
     this.memory = plan.has(FaultKind.MAXMEMORY) ? new TightMemory(world, workload) : null;
     this.search = plan.has(FaultKind.SEARCH) ? new SearchWork(world) : null;
+    this.episodes = search == null ? null : new EpisodeWork(world, episodeCounts, 1_500 * MILLI);
     if (search != null) {
       clients.addAll(search.clients());
     }
@@ -156,6 +163,9 @@ public final class WorldClients {
     if (generated != null) {
       world.after(500 * MILLI, generated::start);
     }
+    if (episodes != null) {
+      world.after(500 * MILLI, episodes::start);
+    }
     world.nemesis().begin(plan.faults());
     if (archive == null) {
       world.until(plan.safetyNanos());
@@ -185,6 +195,9 @@ public final class WorldClients {
     aftermath.judge(severalKeys);
     if (search != null) {
       search.check();
+    }
+    if (episodes != null) {
+      episodes.finish();
     }
     if (pipelines != null) {
       pipelines.check();
@@ -218,7 +231,12 @@ public final class WorldClients {
   }
 
   public CommandCounts commandCounts() {
-    return generated == null ? new CommandCounts() : generated.counts();
+    CommandCounts all = new CommandCounts();
+    all.addAll(episodeCounts);
+    if (generated != null) {
+      all.addAll(generated.counts());
+    }
+    return all;
   }
 
   public SimWorld world() {

@@ -2,11 +2,15 @@ package io.pontoon.tests.sim.oracle;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandSpec.Argument;
+import io.pontoon.node.store.index.ValueType;
 import io.pontoon.tests.sim.base.SimRandom;
 import io.pontoon.tests.sim.oracle.CommandSource.Scope;
+import io.pontoon.tests.sim.oracle.ReferenceStore.PagedValue;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -44,6 +48,28 @@ final class CommandSourceTest {
       }
     }
     assertEquals(Set.of(), missing, "commands and options that never succeeded");
+  }
+
+  /** If this fails for a new type, give it commands in {@link LargeValues}. */
+  @Test
+  void everyTypeHasAPagedValueAndQueuesLoseTheirFirstPages() {
+    Set<ValueType> paged = EnumSet.noneOf(ValueType.class);
+    Set<ValueType> trimmed = EnumSet.noneOf(ValueType.class);
+    try (ReferenceStore store = new ReferenceStore()) {
+      for (String type : LargeValues.TYPES) {
+        for (Call call : LargeValues.of(type, 0, type, "tag", true)) {
+          assertFalse(store.execute(call).isError(), call::toString);
+        }
+        PagedValue value = store.pagedValue(0, type);
+        assertEquals(type.equals("string"), value == null, type);
+        if (value != null) {
+          (value.isTrimmed() ? trimmed : paged).add(value.type());
+        }
+      }
+    }
+    paged.addAll(trimmed);
+    assertEquals(Set.copyOf(CommandCounts.PAGED_TYPES), paged);
+    assertTrue(trimmed.containsAll(Set.of(ValueType.LIST, ValueType.STREAM)), trimmed::toString);
   }
 
   /** Other workloads name their keys like {@code r4:1}, and the reference store lacks those. */

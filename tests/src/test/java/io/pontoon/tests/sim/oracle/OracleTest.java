@@ -2,11 +2,13 @@ package io.pontoon.tests.sim.oracle;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.pontoon.common.command.CommandErrors;
 import io.pontoon.common.command.GatheredCommand;
 import io.pontoon.common.command.RedisVersion;
 import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.tests.sim.base.Reply;
 import io.pontoon.tests.sim.base.SimFailure;
+import io.pontoon.tests.sim.base.SimRandom;
 import io.pontoon.tests.sim.oracle.CommandCounts.Count;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -25,6 +27,7 @@ final class OracleTest {
   private static final String INVALID = "no serial order";
   private static final Reply OK = new Reply('+', "OK", null);
   private static final Reply NIL = new Reply('$', null, null);
+  private static final Reply NIL_ARRAY = new Reply('*', null, List.of(), true);
 
   private final List<Operation> history = new ArrayList<>();
   private boolean isDisrupted;
@@ -97,14 +100,16 @@ final class OracleTest {
     }
   }
 
-  /** All commands of the reference store have one seed, as do those that one commit unlocks. */
+  /** Commands that one commit unlocks have one seed before cluster version 9. */
   @ParameterizedTest
   @CsvSource({"copy {k}a {k}b, 2", "rpush {k}b LONG LONG, 2", "rpush {k}b LONG LONG LONG, 3"})
   void listsThatAreCreatedWithOneSeedShareNoPages(String line, int length) {
     String element = "x".repeat(600);
     try (ReferenceStore store = new ReferenceStore()) {
-      store.clusterVersion(ClusterVersion.CURRENT);
+      store.clusterVersion(ClusterVersion.DISTINCT_SEEDS - 1);
+      store.seed(1);
       store.execute(0, "rpush", "{k}a", element, element);
+      store.seed(1);
       store.execute(0, line.replace("LONG", element).split(" ", -1));
       store.execute(0, "rpop", "{k}a");
       store.execute(0, "del", "{k}a");
@@ -169,8 +174,80 @@ final class OracleTest {
     Operation transaction = add(1, 4, 5, "set b 1; set c 1", array(OK, OK));
     transaction.watch = watch;
     assertEquals(INVALID, verdict());
-    transaction.reply = new Reply('*', null, List.of(), true);
+    transaction.reply = NIL_ARRAY;
     assertEquals(VALID, verdict());
+  }
+
+  @Test
+  void aNilExecNeedsAChangedKeyOrADocumentedCause() {
+    Operation watch = add(1, 2, 3, "watch a", OK);
+    Operation transaction = add(1, 6, 7, "set b 1; set c 1", NIL_ARRAY);
+    transaction.watch = watch;
+    add(2, 4, 5, "del a", Replies.integer(0));
+    Operation write = add(3, 0, 1, "set a 1 XX", NIL);
+    assertEquals(INVALID, verdict());
+    transaction.mayLoseWatch = true;
+    assertEquals(VALID, verdict());
+    transaction.mayLoseWatch = false;
+    watch.reply = error("CLUSTERDOWN no leader");
+    assertEquals(VALID, verdict());
+    watch.reply = OK;
+    write.reply = null;
+    assertEquals(INVALID, verdict());
+    Operation late = add(4, 8, 9, "set a 1", null);
+    assertEquals(INVALID, verdict());
+    late.sentAt = 5;
+    assertEquals(VALID, verdict());
+  }
+
+  @Test
+  void outOfMemoryNeedsMemoryPressure() {
+    Reply refusal = error(CommandErrors.OUT_OF_MEMORY);
+    Operation transaction = add(1, 0, 1, "set a 1; set b 1", array(OK, refusal));
+    for (Reply reply : List.of(array(OK, refusal), refusal)) {
+      transaction.reply = reply;
+      transaction.isUnderMemoryPressure = false;
+      assertEquals("OOM without memory pressure", verdict());
+      transaction.isUnderMemoryPressure = true;
+      assertEquals(VALID, verdict());
+    }
+  }
+
+  /** Each of the 32,768 subsets of these writes begins some order that real time allows. */
+  @Test
+  void aWrongHistoryWithManyOrdersIsRefuted() {
+    for (int i = 0; i < 15; i++) {
+      add(i, 0, 10, "set " + KEYS.tags().get(i % 3) + " " + i / 3, OK);
+    }
+    Operation read = add(20, 11, 12, "mget a b c", array(bulk("0"), bulk("2"), bulk("1")));
+    assertEquals(VALID, verdict());
+    read.reply = array(bulk("0"), bulk("2"), NIL);
+    assertEquals(INVALID, verdict());
+  }
+
+  /** The reductions of the search must lose no valid order, and leave no wrong round undecided. */
+  @Test
+  void drawnRoundsAreAcceptedUntilTheirLastReplyIsWrong() {
+    SimRandom random = new SimRandom(1);
+    for (int round = 0; round < 20; round++) {
+      history.clear();
+      isDisrupted = round % 2 == 0;
+      try (ReferenceStore store = new ReferenceStore()) {
+        for (int i = 0; i < 30; i++) {
+          String line =
+              random
+                  .pick(List.of("incr K", "set K 5", "del K", "get K", "rename K L", "mget K L"))
+                  .replace("K", random.pick(KEYS.tags()))
+                  .replace("L", random.pick(KEYS.tags()));
+          Reply reply = store.execute(0, line.split(" ", -1));
+          int wave = 100 * (i / 10);
+          add(random.below(4), wave, wave + 1 + random.below(50), line, reply);
+        }
+      }
+      assertEquals(VALID, verdict(), history::toString);
+      add(0, 300, 301, "get a", bulk("never written"));
+      assertEquals(INVALID, verdict(), history::toString);
+    }
   }
 
   @Test

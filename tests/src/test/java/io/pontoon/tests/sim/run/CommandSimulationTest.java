@@ -2,10 +2,13 @@ package io.pontoon.tests.sim.run;
 
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
+import io.pontoon.common.command.CommandSpec;
 import io.pontoon.tests.harness.TestSeed;
 import io.pontoon.tests.sim.Plan;
 import io.pontoon.tests.sim.base.Trace;
@@ -57,8 +60,36 @@ final class CommandSimulationTest {
       simulate(
           FIRST + world, SHARDS.get(world % SHARDS.size()), FAULTS.get(world % FAULTS.size()), 10);
     }
+    counts.addAll(sendRouterCommands());
     assertEquals(List.of(), counts.missing());
+    assertEquals(List.of(), counts.uncopied());
+    assertFalse(counts.hasTooManyUndecided());
     assertTrue(20 * counts.skippedRounds() < counts.get(Count.ROUNDS_CHECKED));
+  }
+
+  /** If this fails for a new row, add it to an episode, or its group to those without data. */
+  @Test
+  void episodesSendEveryDataCommandThatRoutersExecute() {
+    List<String> missing = sendRouterCommands().missing();
+    assertEquals(
+        List.of(),
+        CommandCounts.ROUTER_ROWS.stream()
+            .map(CommandSpec::name)
+            .filter(missing::contains)
+            .toList());
+  }
+
+  /** The world's seed is fixed, because its latency decides how many episodes fit into it. */
+  private static CommandCounts sendRouterCommands() {
+    return EpisodeSimulation.run(CommandSimulation.plan(1, 3, "none", 4));
+  }
+
+  @Tag("long")
+  @Test
+  void episodesGetTheirRepliesUnderFaults() {
+    for (int world = 0; world < 24; world++) {
+      assertNull(EpisodeSimulation.run(FIRST + world, "all", 10), "-Dsim.seed=" + FIRST);
+    }
   }
 
   private void simulate(long seed, int shards, String faults, int seconds) {

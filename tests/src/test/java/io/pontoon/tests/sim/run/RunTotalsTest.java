@@ -1,17 +1,23 @@
 package io.pontoon.tests.sim.run;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.sample.CommandSampler;
+import io.pontoon.node.store.index.ValueType;
 import io.pontoon.tests.sim.base.RareEvent;
 import io.pontoon.tests.sim.oracle.CommandCounts;
+import io.pontoon.tests.sim.oracle.CommandCounts.Count;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The verdict on a run of many worlds. */
 final class RunTotalsTest {
@@ -24,6 +30,23 @@ final class RunTotalsTest {
     totals.add(
         new Simulation.Outcome(
             1, null, null, List.of(), 0, 0, 0, 0, 0, Map.of(event, 2L), commands, List.of()));
+  }
+
+  @BeforeEach
+  void succeedInRoutersAndCopyPagedValues() {
+    CommandCounts.ROUTER_ROWS.forEach(commands::succeeded);
+    List.of(ValueType.values()).forEach(commands::copied);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"2, true", "3, false"})
+  void anyRunFailsAboveTwoPercentOfUndecidedRounds(int undecided, boolean passes) {
+    for (int i = 0; i < 100; i++) {
+      commands.add(i < undecided ? Count.ROUNDS_SKIPPED_FOR_TOO_MANY_ORDERS : Count.ROUNDS_CHECKED);
+    }
+    addWorld(RareEvent.AUTOMATIC_SPLIT);
+    assertEquals(passes, totals.report(new PrintWriter(out), false));
+    assertTrue(out.toString().contains(undecided + ".00% for too many orders"), out::toString);
   }
 
   @Test

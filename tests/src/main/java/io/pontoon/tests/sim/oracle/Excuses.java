@@ -1,0 +1,82 @@
+package io.pontoon.tests.sim.oracle;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import io.pontoon.common.topology.ClusterMap;
+import io.pontoon.node.migration.RuleStep;
+import io.pontoon.node.migration.SlotChange;
+import io.pontoon.node.replica.batch.Allowance;
+import io.pontoon.node.replica.batch.LogPayload;
+import io.pontoon.tests.sim.SimWorld;
+import java.util.HashMap;
+import java.util.Map;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Follows the documented causes of a nil {@code EXEC} and of {@code OOM} that the reference store
+ * cannot know: slot moves, rule changes, a full buffer budget and the memory limit.
+ */
+@NullMarked
+final class Excuses {
+  private static final long NEVER = Long.MIN_VALUE;
+
+  /** Without a disruption, every process learns of a change within this time. */
+  private static final long SPREADS_NANOS = 3_000_000_000L;
+
+  private final SimWorld world;
+  private final LogPayload.Reader reader = new LogPayload.Reader();
+
+  /** When a replica last appended a step of each slot's move. */
+  private final Map<Integer, Long> movedAt = new HashMap<>();
+
+  /** When a replica last appended an entry that may drop a watch of any slot. */
+  private long droppedAt = NEVER;
+
+  private boolean haveRulesChanged;
+
+  Excuses(SimWorld world) {
+    this.world = world;
+    world.watch().onCommands((_, payload) -> read(payload));
+  }
+
+  private void read(byte[] payload) {
+    reader.reset(payload);
+    while (reader.next()) {
+      if (reader.kind() == LogPayload.SLOT) {
+        movedAt.put(SlotChange.decode(payload, reader.start(), reader.end()).slot(), world.now());
+      } else if (reader.kind() == LogPayload.RULES) {
+        // Every group also logs the rules with which it begins.
+        haveRulesChanged |= RuleStep.decode(reader.content()) instanceof RuleStep.Freeze;
+        droppedAt = haveRulesChanged ? world.now() : droppedAt;
+      } else if (reader.kind() == LogPayload.ALLOWANCE
+          && Allowance.read(reader.content()).heapBytes() < Long.MAX_VALUE) {
+        droppedAt = world.now();
+      }
+    }
+  }
+
+  /** Tells an operation that has ended which of the causes may have applied to it. */
+  void mark(Operation operation) {
+    operation.isUnderMemoryPressure =
+        mayAffect(world.nemesis().memoryLimitedAt(), operation.sentAt, operation.endedAt);
+    Operation watch = operation.watch;
+    if (watch != null) {
+      long last = droppedAt;
+      ClusterMap map = world.newestMap();
+      for (String key : watch.calls.getFirst().keys()) {
+        long moved =
+            map == null
+                ? world.now()
+                : movedAt.getOrDefault(map.slotOf(key.getBytes(ISO_8859_1)), NEVER);
+        last = Math.max(last, moved);
+      }
+      operation.mayLoseWatch = mayAffect(last, watch.sentAt, operation.endedAt);
+    }
+  }
+
+  /** After a disruption, a process may still act on a state that has long ended. */
+  private boolean mayAffect(long last, long from, long to) {
+    long since = from - SPREADS_NANOS;
+    return last >= since || (last != NEVER && world.disruptions().overlap(since, to));
+  }
+}

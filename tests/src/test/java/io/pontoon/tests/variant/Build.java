@@ -39,26 +39,29 @@ final class Build {
     return at;
   }
 
-  static String read(Variant variant) {
+  /** The variant's files with its edits. */
+  static List<JavaFileObject> edited(Variant variant) {
+    return variant.sources().stream()
+        .<JavaFileObject>map(file -> new Text(file, variant.applyTo(file, read(variant, file))))
+        .toList();
+  }
+
+  private static String read(Variant variant, String file) {
     try {
-      return Files.readString(root().resolve(variant.source()));
+      return Files.readString(root().resolve(file));
     } catch (IOException e) {
       throw new IllegalStateException(
           "the variant '" + variant.name() + "' does not apply any more: " + e, e);
     }
   }
 
-  /** The classes of the variant's source file, by their name. */
+  /** The classes of the variant's source files, by their name. */
   static Map<String, byte[]> classes(Variant variant) {
-    String text = variant.applyTo(read(variant));
     JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
     DiagnosticCollector<JavaFileObject> said = new DiagnosticCollector<>();
     Memory memory = new Memory(compiler.getStandardFileManager(said, null, null));
     StringWriter out = new StringWriter();
-    boolean done =
-        compiler
-            .getTask(out, memory, said, options(), null, List.of(new Text(variant.source(), text)))
-            .call();
+    boolean done = compiler.getTask(out, memory, said, options(), null, edited(variant)).call();
     if (!done) {
       throw new IllegalStateException(
           "the variant '" + variant.name() + "' does not compile: " + said.getDiagnostics() + out);

@@ -47,6 +47,14 @@ final class CommandVariants {
                   NO_ORDER)
               .under("none", 5),
           Variant.of(
+                  "EXEC returns nil although no watched key has changed",
+                  INTERNAL + "TransactionCommands.java",
+                  "return x.watches.end(watch);",
+                  "return x.watches.end(watch) && watch % 2 == 0;",
+                  60,
+                  NO_ORDER)
+              .under("none", 5),
+          Variant.of(
                   "MSETNX over several groups ignores an existing key",
                   ROUTER + "transaction/ClientTransaction.java",
                   "? PartHeader.NEW_KEYS : 0",

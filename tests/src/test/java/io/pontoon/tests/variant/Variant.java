@@ -3,6 +3,7 @@ package io.pontoon.tests.variant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Real code with one thing wrong in it.
@@ -25,18 +26,29 @@ record Variant(
     int seeds,
     Pattern reason) {
   /** {@code find} must be there exactly once. */
-  record Edit(String find, String replace) {}
+  record Edit(String source, String find, String replace) {}
 
   static Variant of(
       String name, String source, String find, String replace, int seeds, String reason) {
     return new Variant(
-        name, source, List.of(new Edit(find, replace)), "", 0, seeds, Pattern.compile(reason));
+        name,
+        source,
+        List.of(new Edit(source, find, replace)),
+        "",
+        0,
+        seeds,
+        Pattern.compile(reason));
   }
 
   /** With one more replacement in the same file. */
   Variant and(String find, String replace) {
+    return andIn(source, find, replace);
+  }
+
+  /** With one more replacement in any file. */
+  Variant andIn(String file, String find, String replace) {
     List<Edit> more = new ArrayList<>(edits);
-    more.add(new Edit(find, replace));
+    more.add(new Edit(file, find, replace));
     return new Variant(name, source, List.copyOf(more), faults, seconds, seeds, reason);
   }
 
@@ -50,10 +62,15 @@ record Variant(
     return new Variant(name + ", unbroken", source, List.of(), faults, seconds, otherSeeds, reason);
   }
 
-  /** The source with this wrong in it. */
-  String applyTo(String text) {
+  /** The files that are compiled for it. */
+  List<String> sources() {
+    return Stream.concat(Stream.of(source), edits.stream().map(Edit::source)).distinct().toList();
+  }
+
+  /** Returns the text of one of its files with the edits of that file. */
+  String applyTo(String file, String text) {
     String changed = text;
-    for (Edit edit : edits) {
+    for (Edit edit : edits.stream().filter(each -> each.source.equals(file)).toList()) {
       int at = changed.indexOf(edit.find);
       if (at < 0 || changed.indexOf(edit.find, at + 1) >= 0) {
         throw new IllegalStateException(
@@ -62,7 +79,7 @@ record Variant(
                 + "' does not apply any more: this is "
                 + (at < 0 ? "nowhere" : "at several places")
                 + " in "
-                + source
+                + file
                 + ":\n"
                 + edit.find);
       }

@@ -66,6 +66,7 @@ class VariantsTest {
   private static final String TRANSACTIONS = "Transactions, and clients that wait";
   private static final String OVER_GROUPS = "Transactions over several groups";
   private static final String COMMANDS = "Every data command, against one keyspace";
+  private static final String PAGES = "Values that get each other's pages";
   private static final String MESSAGES = "Messages, keyspace events and client-side caching";
   private static final String SCRIPTS = "Scripts";
   private static final String RUNS = "The order of pipelines";
@@ -89,6 +90,7 @@ class VariantsTest {
           READS,
           OVER_GROUPS,
           COMMANDS,
+          PAGES,
           MESSAGES,
           SCRIPTS,
           RUNS,
@@ -187,6 +189,11 @@ class VariantsTest {
   @TestFactory
   Stream<DynamicTest> ofCommandsAreCaught() {
     return hunts(COMMANDS, CommandVariants.SIMULATION, CommandVariants.ALL);
+  }
+
+  @TestFactory
+  Stream<DynamicTest> ofPageIdsAreCaught() {
+    return hunts(PAGES, PageVariants.SIMULATION, PageVariants.ALL);
   }
 
   @TestFactory
@@ -309,6 +316,7 @@ class VariantsTest {
                 TransactionVariants.OVER_GROUPS,
                 TransactionVariants.IN_SCENARIOS,
                 CommandVariants.ALL,
+                PageVariants.ALL,
                 ReadVariants.ALL,
                 MessageVariants.ALL,
                 ScriptVariants.ALL,
@@ -318,7 +326,7 @@ class VariantsTest {
                 SearchVariants.ALL,
                 NodeVariants.ALL)
             .flatMap(List::stream)
-            .<Executable>map(variant -> () -> variant.applyTo(Build.read(variant))));
+            .<Executable>map(variant -> () -> Build.edited(variant)));
   }
 
   /** So that what is caught is the change and not the way in which it is compiled and loaded. */

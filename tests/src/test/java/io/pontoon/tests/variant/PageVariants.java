@@ -1,0 +1,57 @@
+package io.pontoon.tests.variant;
+
+import java.util.List;
+
+/**
+ * The faults by which two values have shared their pages. Each needs two edits: commands must share
+ * a seed, and the search for a free page ID must miss a value.
+ */
+final class PageVariants {
+  static final String SIMULATION = CommandVariants.SIMULATION + "$OfPages";
+
+  private static final String NODE = "node/src/main/java/io/pontoon/node/";
+  private static final String PAGES = NODE + "store/Pages.java";
+  private static final String EXECUTION = NODE + "command/Execution.java";
+  private static final String RESEEDING = "      seed = derivedSeed(id);";
+
+  /** The reference store gives each command its own seed, so only the cluster is damaged. */
+  private static final String DAMAGE = "^(a damaged store: group|no serial order|stops by itself)";
+
+  private static final int SEEDS = 60;
+
+  private PageVariants() {}
+
+  static final List<Variant> ALL =
+      List.of(
+          missingTrimmedValues(
+              "pipelined scripts draw the same seeds",
+              NODE + "replica/machine/BatchExecutor.java",
+              "return session == 0 || state.settings.followsVersion10() ? mix(stepped) : stepped;",
+              "return stepped;"),
+          missingTrimmedValues(
+              "the values that one command fetches share a seed",
+              NODE + "command/internal/ValueCommands.java",
+              "on.seed = x.derivedSeed(i);",
+              "on.seed = x.seed;"),
+          missingTrimmedValues(
+              "commands that resume together share a seed", EXECUTION, RESEEDING, ""),
+          Variant.of(
+                  "the search for a page ID misses a list that begins with page 1",
+                  PAGES,
+                  "ids.isUsed(slot, id); attempt++",
+                  "ids.isUsed(slot, id) && (find(slot, id, 1) == Keyspace.ABSENT"
+                      + " || find(slot, id, 0) != Keyspace.ABSENT || isDetached(slot, id));"
+                      + " attempt++",
+                  SEEDS,
+                  DAMAGE)
+              .andIn(EXECUTION, RESEEDING, "")
+              .under("none", 5));
+
+  /** With the search for a free ID that entries before cluster version 10 have. */
+  private static Variant missingTrimmedValues(
+      String name, String source, String find, String replace) {
+    return Variant.of(name, source, find, replace, SEEDS, DAMAGE)
+        .andIn(PAGES, "if (!uniqueIds) {", "if (slot >= 0) {")
+        .under("none", 5);
+  }
+}

@@ -23,9 +23,15 @@ import java.util.TreeMap;
  * @param cluster whose it is; empty for a dump that was written by something else
  * @param time of which its keys are, ms since 1970
  * @param options its cluster's CONFIG options, as far as they are known
+ * @param predatesOptions whether it is from a release of Pontoon that saved none
  */
 public record BackupSummary(
-    String cluster, long time, int groups, long keys, Map<String, String> options) {
+    String cluster,
+    long time,
+    int groups,
+    long keys,
+    Map<String, String> options,
+    boolean predatesOptions) {
   static final String CLUSTER = "pontoon-cluster";
   static final String TIME = "pontoon-time";
   static final String GROUPS = "pontoon-groups";
@@ -50,18 +56,22 @@ public record BackupSummary(
       throw new IOException(
           file + " is damaged: it holds " + found.keys + " keys and should " + found.said);
     }
-    if (!found.cluster.isEmpty()
-        && found.options.isEmpty()
-        && OldDumps.announcedRedis7(found.time, found.catalog)) {
+    boolean predatesOptions = !found.cluster.isEmpty() && found.options.isEmpty();
+    if (predatesOptions && OldDumps.announcedRedis7(found.time, found.catalog)) {
       found.options.put(RedisVersion.OPTION, RedisVersion.V7_4.text());
     }
     return new BackupSummary(
-        found.cluster, found.time, found.groups, found.keys, Map.copyOf(found.options));
+        found.cluster,
+        found.time,
+        found.groups,
+        found.keys,
+        Map.copyOf(found.options),
+        predatesOptions);
   }
 
   /** Whether it is a backup of Pontoon that does not tell which version its cluster announced. */
   public boolean lacksVersion() {
-    return !cluster.isEmpty() && !options.containsKey(RedisVersion.OPTION);
+    return predatesOptions && !options.containsKey(RedisVersion.OPTION);
   }
 
   @Override

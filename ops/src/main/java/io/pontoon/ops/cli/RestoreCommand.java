@@ -59,8 +59,10 @@ final class RestoreCommand implements Callable<Integer> {
   private static final String AGAIN = "run FLUSHALL there and restore again";
   private static final String NO_OPTIONS =
       "note: this backup is from release 0.6.0 or earlier, and has no CONFIG options; set them"
-          + " again. If its cluster ran 0.5.0 or earlier, or announced 7.4.0, run CONFIG SET"
-          + " redis-version 7.4.0";
+          + " again";
+  private static final String NO_VERSION =
+      ". If its cluster ran 0.5.0 or earlier, or announced 7.4.0, run CONFIG SET redis-version"
+          + " 7.4.0";
 
   @Spec private CommandSpec spec;
 
@@ -284,8 +286,8 @@ final class RestoreCommand implements Callable<Integer> {
     progress = () -> "checking that the cluster can take the keys";
     TargetFit.require(file, router);
     OptionRestore config = new OptionRestore(summary.options(), router, out::println);
-    if (summary.lacksVersion()) {
-      out.println(NO_OPTIONS);
+    if (summary.predatesOptions()) {
+      out.println(NO_OPTIONS + (summary.lacksVersion() ? NO_VERSION : ""));
     }
     config.beforeKeys();
     FileImport reading = new FileImport(file, report);

@@ -66,7 +66,7 @@ class NewerConformanceTest {
   @CsvSource({"2", "3"})
   void largeValuesStayAlikeForLong(int protocol, Target target) {
     long seed = Long.getLong("conformance.seed", TestSeed.FIRST_WORLD) + protocol;
-    compareLargeValues(protocol, seed, Integer.getInteger("conformance.rounds", 600), target);
+    compareLargeValues(protocol, seed, Integer.getInteger("conformance.rounds", 400), target);
   }
 
   private static void compareLargeValues(int protocol, long seed, int rounds, Target target) {

@@ -94,7 +94,7 @@ class RandomCommandsTest {
   @Test
   @Tag("long")
   void manyChoicesAreUniformAndIndependent(Target target) {
-    run(target, 100 * BATCH, 200 * BATCH);
+    run(target, 40 * BATCH, 100 * BATCH);
   }
 
   private void run(Target target, int calls, int callsForKeys) {

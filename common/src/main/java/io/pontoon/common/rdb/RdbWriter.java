@@ -1,6 +1,7 @@
 package io.pontoon.common.rdb;
 
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
@@ -35,9 +36,12 @@ public final class RdbWriter {
   private static final int EXPIRE_MILLIS = 252;
   private static final int DATABASE = 254;
   private static final int END = 255;
+  private static final int LEFT_OUT_NAMED_MAX = 100;
 
   private final Target to;
   private final ValueWriter small = new ValueWriter(256);
+  private final List<String> leftOut = new ArrayList<>();
+  private long leftOutCount;
   private long crc;
   private long position;
 
@@ -59,6 +63,25 @@ public final class RdbWriter {
   /** Which servers cannot load what was written, or what was left out for the target. */
   public List<String> warnings() {
     return targetSpecific.stream().flatMap(content -> content.warning(server).stream()).toList();
+  }
+
+  /** Records a key that is not written because its value is damaged. */
+  public void leftOut(String damage) {
+    if (++leftOutCount <= LEFT_OUT_NAMED_MAX) {
+      leftOut.add("left out the damaged " + damage);
+    }
+  }
+
+  /** One line for each of the first keys that were {@link #leftOut}, and one with the remedy. */
+  public List<String> damage() {
+    List<String> lines = new ArrayList<>(leftOut);
+    if (leftOutCount > 0) {
+      lines.add(
+          "the dump lacks "
+              + leftOutCount
+              + " damaged key(s); 'pontoon check' lists them, and they must be written again");
+    }
+    return lines;
   }
 
   /** Something about the dump that Redis passes over. */

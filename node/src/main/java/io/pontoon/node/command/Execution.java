@@ -123,6 +123,7 @@ public final class Execution {
   public void begin(CommandSpec spec, long now, long seed) {
     this.spec = spec;
     this.reads = spec.has(CommandSpec.Flag.READONLY);
+    keyspace.verifiesCounts(reads || settings.followsVersion10());
     reset(now, seed, reply.length());
   }
 
@@ -175,6 +176,7 @@ public final class Execution {
   /** Sets time and random seed for work that is no command: expiry, commits, waking commands. */
   public void at(long now, long seed) {
     beginBatch();
+    keyspace.verifiesCounts(settings.followsVersion10());
     reset(now, seed, 0);
   }
 

@@ -9,6 +9,7 @@ import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.node.blocked.BlockedCommands;
 import io.pontoon.node.message.EventBuffer;
 import io.pontoon.node.store.Keyspace;
+import io.pontoon.node.store.encoding.DamagedValueException;
 import io.pontoon.node.transaction.LockRequest;
 import io.pontoon.node.transaction.Transactions;
 import java.nio.ByteBuffer;
@@ -109,6 +110,17 @@ public final class KeyChanges {
     KeyCursor keys = new KeyCursor();
     for (keys.reset(x.spec(), args); !trial && keys.next(); ) {
       transactions.keyChanged(args.array(), args.offset(keys.index()), args.length(keys.index()));
+    }
+  }
+
+  /** The command has failed on a damaged value, and may have changed the keys that it writes. */
+  public void failedMidway() {
+    observer = null;
+    KeyCursor keys = new KeyCursor();
+    for (keys.reset(x.spec(), args); x.spec().isWrite() && keys.next(); ) {
+      if (keys.spec().isWritten()) {
+        changed(keys.index());
+      }
     }
   }
 
@@ -239,9 +251,16 @@ public final class KeyChanges {
             ? _ -> {}
             : name -> names.add(name, 0, name.length);
     long entry = most > 0 ? keyspace.find(key, offset, length, Long.MIN_VALUE) : Keyspace.ABSENT;
-    return entry == Keyspace.ABSENT
-        ? 0
-        : keyspace.expiry().removeExpiredFields(entry, x.now, most, removed);
+    if (entry == Keyspace.ABSENT) {
+      return 0;
+    }
+    try {
+      return keyspace.expiry().removeExpiredFields(entry, x.now, most, removed);
+    } catch (DamagedValueException damaged) {
+      // Otherwise the leader would name the hash in every sweep.
+      keyspace.expiry().stopSweepingFields(keyspace.find(key, offset, length, Long.MIN_VALUE));
+      return 0;
+    }
   }
 
   /** The bits of {@link EventClass} that somebody wants of this command. */

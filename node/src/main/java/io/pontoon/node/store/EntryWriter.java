@@ -1,5 +1,7 @@
 package io.pontoon.node.store;
 
+import static io.pontoon.node.store.encoding.Integrity.require;
+
 import io.pontoon.common.ring.PrefixRules;
 import io.pontoon.common.ring.Slots;
 import io.pontoon.node.store.index.Cell;
@@ -330,6 +332,9 @@ public final class EntryWriter {
    */
   long splice(long entry, int from, int removed, byte[] bytes, int offset, int count) {
     long cell = arena.address(entry);
+    require(
+        (from | removed) >= 0 && removed <= Cell.valueLength(cell) - from,
+        "a change lies outside its page");
     locate(entry);
     int slot = placedSlot;
     long hash = placedHash;

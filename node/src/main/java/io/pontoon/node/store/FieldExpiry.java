@@ -1,5 +1,8 @@
 package io.pontoon.node.store;
 
+import static io.pontoon.node.store.encoding.Integrity.require;
+
+import io.pontoon.node.store.encoding.DamagedValueException;
 import io.pontoon.node.store.encoding.PackedBuffer;
 import io.pontoon.node.store.encoding.ScoredMembers;
 import io.pontoon.node.store.memory.NativeMemory;
@@ -81,7 +84,16 @@ public final class FieldExpiry {
   long expireAt(long hash, long expireAt) {
     long changed = keyspace.writer().writable(hash);
     NativeMemory.putLong(keyExpiryAt(changed), expireAt);
-    return settle(changed);
+    try {
+      return settle(changed);
+    } catch (DamagedValueException damaged) {
+      return due(changed, expireAt);
+    }
+  }
+
+  /** Makes a damaged hash due only when its key expires. */
+  void stopSweeping(long hash) {
+    due(hash, expireAt(hash));
   }
 
   /** Gives a hash the longer head; a field that expires must follow. Returns its handle. */
@@ -135,17 +147,35 @@ public final class FieldExpiry {
     if (!isPaged(hash) || !isKept(hash)) {
       return Keyspace.ABSENT;
     }
-    long id = NativeMemory.getLong(keyspace.valueAddress(hash) + TIMES);
-    long times = keyspace.writer().pages().find(keyspace.writer().slotOf(hash), id, 0);
-    if (times == Keyspace.ABSENT) {
-      throw new IllegalStateException("the times of a hash are missing");
-    }
+    long times = soundTimes(hash);
+    require(times != Keyspace.ABSENT, "the expiry times of its fields are missing");
     return times;
+  }
+
+  /** As {@link #times}, but also absent if they are damaged, so that the hash can go or move. */
+  public long soundTimes(long hash) {
+    return isPaged(hash) && isKept(hash)
+        ? root(
+            keyspace.writer().slotOf(hash),
+            NativeMemory.getLong(keyspace.valueAddress(hash) + TIMES))
+        : Keyspace.ABSENT;
+  }
+
+  private long root(int slot, long id) {
+    long root = keyspace.writer().pages().find(slot, id, 0);
+    return isLongEnough(root) && NativeMemory.getLong(keyspace.valueAddress(root) + Pages.ID) == id
+        ? root
+        : Keyspace.ABSENT;
+  }
+
+  private boolean isLongEnough(long root) {
+    return root != Keyspace.ABSENT && keyspace.valueLength(root) >= Hashes.PAGED_HEAD;
   }
 
   /** All pages of times have lower numbers. */
   public int pageBound(long times) {
-    return tree.bound(keyspace.valueAddress(times));
+    boolean hasTree = keyspace.valueLength(times) >= Hashes.PAGED_HEAD + ScoreTree.ROOT;
+    return hasTree ? tree.bound(keyspace.valueAddress(times)) : 1;
   }
 
   /** Gives the copy of a large hash its own times. */
@@ -157,16 +187,18 @@ public final class FieldExpiry {
     int slot = keyspace.writer().slotOf(copied);
     long from = NativeMemory.getLong(keyspace.valueAddress(copied) + TIMES);
     long id = pages.freeId(slot, chance);
-    long root = pages.find(fromSlot, from, 0);
-    pages.copy(fromSlot, from, slot, id, pageBound(root));
+    long root = root(fromSlot, from);
+    pages.copy(fromSlot, from, slot, id, root == Keyspace.ABSENT ? 0 : pageBound(root));
     takeTimes(copied, id);
   }
 
   /** Gives a large hash whose entry was made just now the times that lie under this id. */
   public void takeTimes(long hash, long id) {
     EntryWriter writer = keyspace.writer();
-    long root = writer.writable(writer.pages().find(writer.slotOf(hash), id, 0));
-    NativeMemory.putLong(keyspace.valueAddress(root) + Pages.ID, id);
+    long root = writer.pages().find(writer.slotOf(hash), id, 0);
+    if (isLongEnough(root)) {
+      NativeMemory.putLong(keyspace.valueAddress(writer.writable(root)) + Pages.ID, id);
+    }
     NativeMemory.putLong(keyspace.valueAddress(hash) + TIMES, id);
   }
 
@@ -186,7 +218,9 @@ public final class FieldExpiry {
       return settle(hash);
     }
     if (NativeMemory.getLong(keyspace.valueAddress(times) + COUNT) == 1) {
-      keyspace.removeEntry(tree.onlyPage(times));
+      long only = tree.onlyPage(times);
+      require(only != Keyspace.ABSENT, "the expiry times disagree with its fields");
+      keyspace.removeEntry(only);
       keyspace.removeEntry(times);
       return end(hash);
     }
@@ -246,7 +280,9 @@ public final class FieldExpiry {
   long over(long hash, long now) {
     long times = times(hash);
     if (times != Keyspace.ABSENT) {
-      return tree.rank(times, now, NONE, 0, 0);
+      long over = tree.rank(times, now, NONE, 0, 0);
+      require(over <= hashes.held(hash), "the expiry times disagree with its fields");
+      return over;
     }
     long[] over = {0};
     hashes.visitTimes(hash, time -> over[0] += time < now ? 1 : 0);
@@ -276,6 +312,8 @@ public final class FieldExpiry {
       }
       tree.seek(times, 0);
       if (members.score >= now) {
+        // The hash is due, so this happens first only if its key has expired.
+        keyspace.verifyCount(removed > 0 || keyspace.expiry().dueAt(rest) == expireAt(rest));
         break;
       }
       byte[] name = new byte[members.memberLength];

@@ -30,6 +30,14 @@ public record Finding(Kind kind, int database, String key, String problem) {
     return new Finding(Kind.DAMAGED_KEY, Database.of(name, 0, name.length), key, problem);
   }
 
+  /** The text of an error reply about a damaged value, with the remedy. */
+  public static String error(String subject, String problem) {
+    return subject
+        + " is damaged: "
+        + problem
+        + "; run 'pontoon check' to list all damaged keys, then delete them and write them again";
+  }
+
   static Finding of(Kind kind, String problem) {
     return new Finding(kind, 0, "", problem);
   }

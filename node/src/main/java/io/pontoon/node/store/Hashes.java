@@ -1,5 +1,8 @@
 package io.pontoon.node.store;
 
+import static io.pontoon.node.store.encoding.Integrity.require;
+
+import io.pontoon.node.store.encoding.DamagedValueException;
 import io.pontoon.node.store.encoding.EncodingLimits;
 import io.pontoon.node.store.encoding.PackedBuffer;
 import io.pontoon.node.store.index.ValueType;
@@ -58,6 +61,9 @@ public final class Hashes {
   /** Pages looked at by chance for a field that has not expired, before one after another is. */
   private static final int PICKS_BY_CHANCE = 1024;
 
+  /** In place of a count of visited fields: the visitor has ended the visit. */
+  private static final long STOPPED = -1;
+
   /** Is shown fields one by one, by the methods of {@link Hashes}; false ends it. */
   @FunctionalInterface
   public interface FieldVisitor {
@@ -115,7 +121,7 @@ public final class Hashes {
     return keyspace
         .writer()
         .pages()
-        .draft(keyspace.rules().slot(key, offset, length), chance, EMPTY);
+        .draft(type, keyspace.rules().slot(key, offset, length), chance, EMPTY);
   }
 
   private int form(long hash) {
@@ -129,13 +135,16 @@ public final class Hashes {
 
   /** The number of fields. */
   public long size(long hash) {
+    return mayHide(hash) ? held(hash) - expiry.over(hash, now) : held(hash);
+  }
+
+  private boolean mayHide(long hash) {
     long due = keyspace.expiry().dueAt(hash);
-    boolean mayHide = expiry != null && due != Keyspace.NO_EXPIRY && due < now;
-    return mayHide && expiry.isKept(hash) ? held(hash) - expiry.over(hash, now) : held(hash);
+    return expiry != null && due != Keyspace.NO_EXPIRY && due < now && expiry.isKept(hash);
   }
 
   /** The number of fields, with those that have expired and are not removed yet. */
-  private long held(long hash) {
+  long held(long hash) {
     long value = keyspace.valueAddress(hash);
     return NativeMemory.getByte(value) == PAGED
         ? NativeMemory.getLong(value + PAGED_FIELDS)
@@ -222,11 +231,7 @@ public final class Hashes {
 
   private long page(long hash, long id, int page) {
     int slot = keyspace.writer().slotOf(hash);
-    long entry = keyspace.writer().pages().find(slot, id, number(page));
-    if (entry == Keyspace.ABSENT) {
-      throw new IllegalStateException("page " + page + " of a hash is missing");
-    }
-    return entry;
+    return keyspace.writer().pages().existing(slot, id, number(page));
   }
 
   /** The number of a page among all of the value: a sorted set has others between these. */
@@ -241,13 +246,14 @@ public final class Hashes {
   /** Reads the field at an address; returns where the next one begins. */
   private long read(long at, long end) {
     start = at;
-    nameLength = lengthAt(at);
+    nameLength = lengthAt(at, end);
+    require(nameLength >= 0, "a field is malformed");
     nameAt = at + PackedBuffer.prefix(nameLength);
     valueStart = nameAt + nameLength;
     // Not an assertion: a slip here would read foreign memory.
-    valueLength = type == ValueType.SET ? 0 : valueStart < end ? lengthAt(valueStart) : -1;
+    valueLength = type == ValueType.SET ? 0 : valueStart < end ? lengthAt(valueStart, end) : -1;
     valueAt = type == ValueType.SET ? valueStart : valueStart + PackedBuffer.prefix(valueLength);
-    if (nameLength < 0 || valueLength < 0 || valueAt + valueLength > end) {
+    if (valueLength < 0 || valueAt + valueLength > end) {
       return readExpiring(end);
     }
     return valueAt + valueLength;
@@ -256,10 +262,10 @@ public final class Hashes {
   /** What was read is a field that expires; returns where the next one begins. */
   private long readExpiring(long end) {
     valueAt = valueStart + PackedBuffer.EXPIRING_PREFIX;
-    boolean sound = type == ValueType.HASH && nameLength >= 0 && valueLength < 0 && valueAt <= end;
+    boolean sound = type == ValueType.HASH && valueLength < 0 && valueAt <= end;
     valueLength = PackedBuffer.plainLength(valueLength);
     if (!sound || valueAt + valueLength > end) {
-      throw new IllegalStateException("a hash is damaged");
+      throw new DamagedValueException("a field is malformed");
     }
     return valueAt + valueLength;
   }
@@ -274,9 +280,13 @@ public final class Hashes {
     return valueStart;
   }
 
-  private static int lengthAt(long at) {
+  private static int lengthAt(long at, long end) {
     int length = NativeMemory.getByte(at);
-    return length == LONG ? NativeMemory.getInt(at + 1) : length;
+    if (length == LONG) {
+      length = at + 5 < end ? NativeMemory.getInt(at + 1) : 0;
+      require(length < 0 || length >= LONG, "a field is malformed");
+    }
+    return length;
   }
 
   /** The page of a field's hash among so many. */
@@ -449,7 +459,10 @@ public final class Hashes {
     int last = NativeMemory.getInt(value + PAGES);
     NativeMemory.putInt(value + PAGES, last + 1);
     int first = last - Integer.highestOneBit(last);
-    byte[] fields = bytes(page(hash, id, first));
+    long page = page(hash, id, first);
+    visit(
+        keyspace.valueAddress(page), endOf(page), _ -> true); // It fails if the page is malformed.
+    byte[] fields = bytes(page);
     divide(hash, id, fields, last + 1, first, last);
   }
 
@@ -667,7 +680,7 @@ public final class Hashes {
   long removeHeld(long hash, byte[] name) {
     find(hash, name, 0, name.length);
     if (!held) {
-      throw new IllegalStateException("a field that expires is missing");
+      throw new DamagedValueException("the expiry times disagree with its fields");
     }
     return removeHeld(hash, name, 0, name.length);
   }
@@ -707,29 +720,41 @@ public final class Hashes {
 
   /** Shows all fields, or as many as the visitor wants. */
   public void visit(long hash, FieldVisitor visitor) {
+    long shown = 0;
     if (form(hash) != PAGED) {
-      visit(keyspace.valueAddress(hash) + head(hash), endOf(hash), visitor);
-      return;
+      shown = visit(keyspace.valueAddress(hash) + head(hash), endOf(hash), visitor);
+    } else {
+      long id = NativeMemory.getLong(keyspace.valueAddress(hash) + ID);
+      for (int page = 0; page < pages(hash) && shown != STOPPED; page++) {
+        long more = visitPage(hash, id, page, visitor);
+        shown = more == STOPPED ? STOPPED : shown + more;
+      }
     }
-    long id = NativeMemory.getLong(keyspace.valueAddress(hash) + ID);
-    boolean more = true;
-    for (int page = 0; page < pages(hash) && more; page++) {
-      more = visitPage(hash, id, page, visitor);
+    if (shown != STOPPED) {
+      long touched = keyspace.traffic().touched();
+      keyspace.verifyCount(shown == size(hash));
+      keyspace.traffic().forgetSince(touched);
     }
   }
 
-  private boolean visitPage(long hash, long id, int page, FieldVisitor visitor) {
+  private long visitPage(long hash, long id, int page, FieldVisitor visitor) {
     long entry = page(hash, id, page);
     return visit(keyspace.valueAddress(entry), endOf(entry), visitor);
   }
 
-  private boolean visit(long from, long end, FieldVisitor visitor) {
-    boolean more = true;
-    for (long at = from; at < end && more; ) {
+  /** Returns how many fields the visitor got, or {@link #STOPPED}. */
+  private long visit(long from, long end, FieldVisitor visitor) {
+    long shown = 0;
+    for (long at = from; at < end; ) {
       at = read(at, end);
-      more = isOver() || visitor.visit(this);
+      if (!isOver()) {
+        if (!visitor.visit(this)) {
+          return STOPPED;
+        }
+        shown++;
+      }
     }
-    return more;
+    return shown;
   }
 
   /** Tells when those fields of a hash in a cell expire that do so. */
@@ -778,7 +803,8 @@ public final class Hashes {
   public void pick(long hash, long random) {
     long size = size(hash);
     if (form(hash) != PAGED) {
-      skip(hash, head(hash), (int) Math.unsignedMultiplyHigh(random, size));
+      boolean isFound = skip(hash, head(hash), (int) Math.unsignedMultiplyHigh(random, size));
+      require(isFound, "its count of fields is wrong");
       return;
     }
     long id = NativeMemory.getLong(keyspace.valueAddress(hash) + ID);
@@ -796,7 +822,8 @@ public final class Hashes {
     }
     // Nearly all have expired and are not removed yet.
     int page = (int) Math.unsignedMultiplyHigh(chance, pages);
-    while (!skip(page(hash, id, page), 0, 0)) {
+    for (int tried = 1; !skip(page(hash, id, page), 0, 0); tried++) {
+      require(tried < pages, "its count of fields is wrong");
       page = page + 1 == pages ? 0 : page + 1;
     }
   }

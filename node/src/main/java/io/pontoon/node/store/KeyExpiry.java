@@ -1,6 +1,7 @@
 package io.pontoon.node.store;
 
 import io.pontoon.common.command.option.ClusterSettings;
+import io.pontoon.node.store.encoding.DamagedValueException;
 import io.pontoon.node.store.index.Cell;
 import io.pontoon.node.store.index.EntryVisitor;
 import io.pontoon.node.store.index.ExpiryPause;
@@ -120,8 +121,13 @@ public final class KeyExpiry {
     if (keyspace.hidden().contains(keyspace.writer().slotOf(entry))) {
       return true; // its pages may not be here yet
     }
-    expirySeen = Math.max(expirySeen, keyspace.hashes().expiry().lastOver(entry, now));
-    return !keyspace.hashes().isOver(entry, now);
+    try {
+      long last = keyspace.hashes().expiry().lastOver(entry, now);
+      expirySeen = Math.max(expirySeen, last);
+      return !keyspace.hashes().isOver(entry, now);
+    } catch (DamagedValueException damaged) {
+      return true; // Scans must get past the key, and DEL must find it.
+    }
   }
 
   /**
@@ -169,6 +175,11 @@ public final class KeyExpiry {
     return due == Keyspace.NO_EXPIRY || due >= expiryTime(now) || !hasFieldsThatExpire(entry)
         ? 0
         : keyspace.hashes().removeOver(entry, now, most, names);
+  }
+
+  /** Gives up on the expired fields of a damaged hash, which stay hidden. */
+  public void stopSweepingFields(long entry) {
+    keyspace.hashes().expiry().stopSweeping(entry);
   }
 
   /** Keys that have an expiry, or fields with one. */

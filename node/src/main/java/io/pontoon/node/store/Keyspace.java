@@ -1,5 +1,7 @@
 package io.pontoon.node.store;
 
+import static io.pontoon.node.store.encoding.Integrity.require;
+
 import io.pontoon.common.command.option.ClusterSettings;
 import io.pontoon.common.ring.PrefixRules;
 import io.pontoon.common.ring.Slots;
@@ -91,6 +93,7 @@ public final class Keyspace implements AutoCloseable {
   private final KeyUse use;
   private final KeyExpiry expiry;
   private long time = Long.MIN_VALUE;
+  private boolean verifiesCounts = true;
   private EncodingLimits encodings = EncodingLimits.DEFAULTS;
   private boolean uniquePageIds = true;
 
@@ -436,6 +439,7 @@ public final class Keyspace implements AutoCloseable {
     byte[] value = new byte[valueLength(draft)];
     readValue(draft, 0, value, 0, value.length);
     writer.remove(draft);
+    writer.pages().endDraft();
     remove(key, offset, length);
     int slot = rules.slot(key, offset, length);
     put(type, slot, key, offset, length, value, 0, value.length, NO_EXPIRY);
@@ -447,6 +451,23 @@ public final class Keyspace implements AutoCloseable {
    */
   public void discard(long draft, ValueType type) {
     writer.pages().discard(this, draft, type);
+  }
+
+  /** Discards the draft of a command that has failed midway, if it has one. */
+  public void discardDraft() {
+    writer.pages().discardDraft(this);
+  }
+
+  /**
+   * Sets whether a visit fails if a value has more or fewer elements than it says. Writes before
+   * cluster version 10 continued, and must replay so.
+   */
+  public void verifiesCounts(boolean verifies) {
+    verifiesCounts = verifies;
+  }
+
+  void verifyCount(boolean isRight) {
+    require(isRight || !verifiesCounts, "its count of elements is wrong");
   }
 
   /** From now on changes of entries are told, also those of pages; null: nobody listens. */

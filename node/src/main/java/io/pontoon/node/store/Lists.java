@@ -1,5 +1,8 @@
 package io.pontoon.node.store;
 
+import static io.pontoon.node.store.encoding.Integrity.require;
+
+import io.pontoon.node.store.encoding.DamagedValueException;
 import io.pontoon.node.store.encoding.PackedBuffer;
 import io.pontoon.node.store.index.ValueType;
 import io.pontoon.node.store.memory.KeyHash;
@@ -99,7 +102,7 @@ public final class Lists {
     return keyspace
         .writer()
         .pages()
-        .draft(keyspace.rules().slot(key, offset, length), chance, EMPTY);
+        .draft(ValueType.LIST, keyspace.rules().slot(key, offset, length), chance, EMPTY);
   }
 
   private boolean isPaged(long list) {
@@ -175,12 +178,12 @@ public final class Lists {
     elementLength = at < end ? NativeMemory.getByte(at) : -1;
     elementAt = at + 1;
     if (elementLength == LONG) {
-      elementLength = NativeMemory.getInt(at + 1);
+      elementLength = at + 5 < end ? NativeMemory.getInt(at + 1) : -1;
       elementAt = at + 5;
     }
     long next = elementAt + elementLength + PackedBuffer.prefix(elementLength);
     if (elementLength < 0 || next > end) {
-      throw new IllegalStateException("a list is damaged");
+      throw new DamagedValueException("an element is malformed");
     }
     return next;
   }
@@ -194,7 +197,7 @@ public final class Lists {
     int prefix = PackedBuffer.prefix(elementLength);
     elementAt = at - prefix - elementLength;
     if (elementLength < 0 || elementAt - prefix < begin) {
-      throw new IllegalStateException("a list is damaged");
+      throw new DamagedValueException("an element is malformed");
     }
     return elementAt - prefix;
   }
@@ -206,12 +209,14 @@ public final class Lists {
     id = NativeMemory.getLong(value + ID);
     height = NativeMemory.getByte(value + HEIGHT);
     within = index;
-    long below = NativeMemory.getLong(value + PAGED_ELEMENTS);
+    long size = NativeMemory.getLong(value + PAGED_ELEMENTS);
+    long below = size;
     long node = list;
     for (int level = 0; level < height; level++) {
       nodes[level] = node;
       long first = keyspace.valueAddress(node) + entries(level);
       long last = endOf(node) - ENTRY;
+      require(last >= first && (int) (last - first) % ENTRY == 0, "a node is malformed");
       long at = within > below / 2 ? fromEnd(first, last, below) : fromBegin(first, last);
       long elements = NativeMemory.getLong(at + 4);
       int place = (int) (at - first) / ENTRY;
@@ -219,7 +224,9 @@ public final class Lists {
       pageNumber = NativeMemory.getInt(at);
       below = elements;
       node = page(pageNumber);
+      Pages.requireOffPath(node, nodes, level + 1);
     }
+    require(within >= 0 && (within < below || index == size), "a count in its tree is wrong");
     pageElements = below;
     page = node;
   }
@@ -249,11 +256,7 @@ public final class Lists {
   }
 
   private long page(int number) {
-    long entry = keyspace.writer().pages().find(slot, id, number);
-    if (entry == Keyspace.ABSENT) {
-      throw new IllegalStateException("page " + number + " of a list is missing");
-    }
-    return entry;
+    return keyspace.writer().pages().existing(slot, id, number);
   }
 
   /** Where a node's entries begin in its value. */
@@ -571,6 +574,7 @@ public final class Lists {
         long first = at - within;
         long elements = pageElements;
         long here = filter(page, 0, elements, bytes, offset, count, most - removed, fromEnd);
+        require(removed + here <= size, "its count of elements is wrong");
         if (here > 0) {
           int length = keyspace.valueLength(page);
           replaceInPage(0, length, buffer.array(), buffer.length(), here);
@@ -637,6 +641,8 @@ public final class Lists {
     }
     long elements = NativeMemory.getLong(next + 4);
     long other = page(NativeMemory.getInt(next));
+    require(other != page, "it refers to a page twice");
+    Pages.requireOffPath(other, nodes, height);
     int bytes = keyspace.valueLength(other);
     if (bytes > PAGE_BYTES / 2) {
       return;
@@ -710,10 +716,12 @@ public final class Lists {
     long end = endOf(holder);
     long at = find(holder, head, index, count);
     boolean more = true;
-    while (at < end && more) {
+    long left = count - index;
+    for (; at < end && more; left--) {
       at = read(at, end);
       more = visitor.visit(this);
     }
+    keyspace.verifyCount(more ? left == 0 : left >= 0);
     return more;
   }
 
@@ -734,10 +742,12 @@ public final class Lists {
     long begin = keyspace.valueAddress(holder) + head;
     long at = find(holder, head, index + 1, count);
     boolean more = true;
-    while (at > begin && more) {
+    long left = index + 1;
+    for (; at > begin && more; left--) {
       at = readBack(at, begin);
       more = visitor.visit(this);
     }
+    keyspace.verifyCount(more ? left == 0 : left >= 0);
     return more;
   }
 }

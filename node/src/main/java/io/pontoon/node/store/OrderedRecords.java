@@ -1,5 +1,7 @@
 package io.pontoon.node.store;
 
+import static io.pontoon.node.store.encoding.Integrity.require;
+
 import io.pontoon.node.store.encoding.PackedBuffer;
 import io.pontoon.node.store.encoding.ScoredMembers;
 import io.pontoon.node.store.index.Cell;
@@ -47,8 +49,8 @@ public final class OrderedRecords {
   }
 
   /** Begins a value for {@link Keyspace#give} or {@link Keyspace#discard}. */
-  public long draft(byte[] key, long seed) {
-    return keyspace.writer().pages().draft(keyspace.rules().slot(key), seed, EMPTY);
+  public long draft(ValueType type, byte[] key, long seed) {
+    return keyspace.writer().pages().draft(type, keyspace.rules().slot(key), seed, EMPTY);
   }
 
   public long size(long value) {
@@ -98,7 +100,9 @@ public final class OrderedRecords {
   /** The number of records before a key. */
   public long rank(long value, long number, byte[] key, int keyLength) {
     if (isPaged(value)) {
-      return tree.rank(value, (double) number, key, 0, keyLength);
+      long rank = tree.rank(value, (double) number, key, 0, keyLength);
+      require(rank <= size(value), "its count is wrong");
+      return rank;
     }
     seekInCell(value, number, key, keyLength);
     return current.passed;

@@ -1,8 +1,11 @@
 package io.pontoon.node.store;
 
+import static io.pontoon.node.store.encoding.Integrity.require;
+
 import io.pontoon.common.codec.ByteReader;
 import io.pontoon.common.codec.ByteWriter;
 import io.pontoon.common.ring.Slots;
+import io.pontoon.node.store.encoding.DamagedValueException;
 import io.pontoon.node.store.index.Cell;
 import io.pontoon.node.store.index.KeyIndex;
 import io.pontoon.node.store.index.ValueType;
@@ -73,6 +76,11 @@ public final class Pages {
   private final PageIds ids = new PageIds();
   private boolean uniqueIds;
 
+  /** The current command's {@link #draft}, or null. */
+  private Value draft;
+
+  private ValueType draftType;
+
   Pages(CellArena arena, KeyIndex index, EntryWriter writer) {
     this.arena = arena;
     this.index = index;
@@ -123,6 +131,25 @@ public final class Pages {
     return entry;
   }
 
+  /** As {@link #find}, for a page that its value cannot do without. */
+  public long existing(int slot, long id, int page) {
+    long entry = page < 0 ? Keyspace.ABSENT : find(slot, id, page);
+    if (entry == Keyspace.ABSENT) {
+      throw DamagedValueException.missingPage(page);
+    }
+    return entry;
+  }
+
+  /**
+   * Fails if a page is one of the first {@code depth} nodes on the path through a tree. A change
+   * would otherwise free an entry whose handle is still in use.
+   */
+  static void requireOffPath(long page, long[] path, int depth) {
+    for (int level = 1; level < depth; level++) {
+      require(page != path[level], "its tree has a cycle");
+    }
+  }
+
   /** As {@link #find}, but it counts as no work and leaves no trace. */
   long peek(int slot, long id, int page) {
     name(slot, id, page);
@@ -141,10 +168,22 @@ public final class Pages {
   }
 
   /** Makes an entry for a value that no key holds yet; returns its handle. */
-  long draft(int slot, long chance, byte[] value) {
+  long draft(ValueType type, int slot, long chance, byte[] value) {
     long id = freeId(slot, chance);
+    draft = new Value(slot, id);
+    draftType = type;
     put(slot, id, 0, value, value.length);
     return find(slot, id, 0);
+  }
+
+  void endDraft() {
+    draft = null;
+  }
+
+  void discardDraft(Keyspace keyspace) {
+    if (draft != null) {
+      discard(keyspace, find(draft.slot, draft.id, 0), draftType);
+    }
   }
 
   /** Removes a {@link #draft} and all its pages, as if it had never been. */
@@ -155,6 +194,7 @@ public final class Pages {
     long id = paged ? NativeMemory.getLong(value + ID) : 0;
     int bound = paged ? bound(keyspace, type, draft) : 0;
     writer.remove(draft);
+    endDraft();
     for (int page = 0; page < bound; page++) {
       long entry = find(slot, id, page);
       if (entry != Keyspace.ABSENT) {
@@ -353,7 +393,7 @@ public final class Pages {
     int slot = writer.slotOf(entry);
     detach(slot, NativeMemory.getLong(keyspace.valueAddress(entry) + ID), bound(keyspace, entry));
     if (keyspace.type(entry) == ValueType.HASH) {
-      long times = keyspace.hashes().expiry().times(entry);
+      long times = keyspace.hashes().expiry().soundTimes(entry);
       if (times != Keyspace.ABSENT) {
         long id = NativeMemory.getLong(keyspace.valueAddress(times) + ID);
         detach(slot, id, keyspace.hashes().expiry().pageBound(times));
@@ -376,8 +416,10 @@ public final class Pages {
 
   /** Marks the pages below {@code bound} to be freed. */
   public void detach(int slot, long id, int bound) {
+    // Values of older releases can share an ID, and the second must not hide pages of the first.
+    long mark = uniqueIds ? peek(slot, id, DETACHED) : Keyspace.ABSENT;
     name(slot, id, DETACHED);
-    putInt(number, 0, bound);
+    putInt(number, 0, Math.max(bound, mark == Keyspace.ABSENT ? 0 : detachedBound(mark)));
     writer.put(ValueType.LAZY_FREE, part(slot), name, 0, NAME, number, 0, 4, Keyspace.NO_EXPIRY);
   }
 
@@ -424,7 +466,7 @@ public final class Pages {
         }
       }
       entry = find(value.slot, value.id, DETACHED);
-      if (pages == 0) {
+      if (pages <= 0) {
         writer.remove(entry);
       } else {
         putInt(number, 0, pages);

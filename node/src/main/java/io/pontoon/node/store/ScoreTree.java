@@ -1,5 +1,7 @@
 package io.pontoon.node.store;
 
+import static io.pontoon.node.store.encoding.Integrity.require;
+
 import io.pontoon.node.store.encoding.MemberScores.Member;
 import io.pontoon.node.store.encoding.PackedBuffer;
 import io.pontoon.node.store.encoding.ScoredMembers;
@@ -48,6 +50,9 @@ final class ScoreTree {
   /** Enough for more members than memory holds. */
   static final int HEIGHT_MAX = 24;
 
+  private static final String MALFORMED = "a node is malformed";
+  private static final String WRONG_COUNT = "a count in its tree is wrong";
+
   private final Keyspace keyspace;
   private final ScoredMembers members;
   private final int head;
@@ -68,6 +73,9 @@ final class ScoreTree {
 
   /** Members before the page. */
   private long before;
+
+  /** Members up to the end of the page or node that was reached last. */
+  private long limit;
 
   /** Members of the page before the one sought. */
   private long within;
@@ -95,11 +103,7 @@ final class ScoreTree {
   }
 
   private long page(int number) {
-    long entry = keyspace.writer().pages().find(slot, id, 2 * number + 1);
-    if (entry == Keyspace.ABSENT) {
-      throw new IllegalStateException("page " + number + " of a sorted set is missing");
-    }
-    return entry;
+    return keyspace.writer().pages().existing(slot, id, 2 * number + 1);
   }
 
   private int entries(int level) {
@@ -110,16 +114,26 @@ final class ScoreTree {
     return keyspace.valueAddress(entry) + keyspace.valueLength(entry);
   }
 
-  private static int entryLength(long at) {
-    return KEY + ScoredMembers.length(at + KEY);
+  private static int entryLength(long at, long end) {
+    require(at + KEY < end, MALFORMED);
+    long next = ScoredMembers.next(at + KEY, end);
+    require(next <= end, MALFORMED);
+    return (int) (next - at);
+  }
+
+  /** The length of the entry gone through at a level. */
+  private int entryLength(int level) {
+    return entryLength(keyspace.valueAddress(nodes[level]) + places[level], endOf(nodes[level]));
   }
 
   private void begin(long set) {
     long value = keyspace.valueAddress(set);
+    require(keyspace.valueLength(set) > head + ROOT, "its tree is empty");
     slot = keyspace.writer().slotOf(set);
     id = NativeMemory.getLong(value + Pages.ID);
     height = NativeMemory.getByte(value + head + HEIGHT);
     before = 0;
+    limit = Long.MAX_VALUE;
     isFirst = true;
     isLast = true;
     page = set;
@@ -130,9 +144,12 @@ final class ScoreTree {
     nodes[level] = page;
     places[level] = (int) (at - value);
     isFirst &= places[level] == entries(level);
-    isLast &= at + entryLength(at) == endOf(page);
+    isLast &= at + entryLength(at, endOf(page)) == endOf(page);
     pageMembers = NativeMemory.getLong(at + ELEMENTS);
+    require(before >= 0 && pageMembers > 0 && pageMembers <= limit - before, WRONG_COUNT);
+    limit = before + pageMembers;
     page = page(NativeMemory.getInt(at));
+    Pages.requireOffPath(page, nodes, level + 1);
   }
 
   /** Goes down to the member of a rank; the number of all leads to the end of the last page. */
@@ -141,15 +158,16 @@ final class ScoreTree {
     for (int level = 0; level < height; level++) {
       long end = endOf(page);
       long at = keyspace.valueAddress(page) + entries(level);
-      long next = at + entryLength(at);
+      long next = at + entryLength(at, end);
       while (next < end && rank - before >= NativeMemory.getLong(at + ELEMENTS)) {
         before += NativeMemory.getLong(at + ELEMENTS);
         at = next;
-        next = at + entryLength(at);
+        next = at + entryLength(at, end);
       }
       goDown(level, at);
     }
     within = rank - before;
+    require(within >= 0 && within <= pageMembers, WRONG_COUNT);
   }
 
   /** Goes down to where this member with this score stands, or belongs; returns the place there. */
@@ -159,7 +177,7 @@ final class ScoreTree {
       long end = endOf(page);
       long at = keyspace.valueAddress(page) + entries(level);
       at = strides(at, end, score, member, offset, count);
-      long next = at + entryLength(at);
+      long next = at + entryLength(at, end);
       while (next < end) {
         long behind = members.read(next + KEY, end);
         if (members.compare(score, member, offset, count) > 0) {
@@ -173,6 +191,7 @@ final class ScoreTree {
     }
     here = members.seek(keyspace.valueAddress(page), endOf(page), score, member, offset, count);
     within = members.passed;
+    keyspace.verifyCount(here < endOf(page) ? within < pageMembers : within == pageMembers);
     return here;
   }
 
@@ -182,9 +201,9 @@ final class ScoreTree {
     while (true) {
       long ahead = at;
       long passed = 0;
-      for (int i = 0; i < ScoredMembers.STRIDE && ahead < end; i++) {
+      for (int i = 0; i < ScoredMembers.STRIDE && ahead < end - KEY; i++) {
         passed += NativeMemory.getLong(ahead + ELEMENTS);
-        ahead += entryLength(ahead);
+        ahead = ScoredMembers.next(ahead + KEY, end);
       }
       if (ahead >= end) {
         return at;
@@ -264,9 +283,9 @@ final class ScoreTree {
 
   /** The last entry of a node. All that follow one of the longest length have that length too. */
   private static long lastEntry(long first, long end, int longest) {
-    int length = entryLength(first);
+    int length = entryLength(first, end);
     for (long at = first + length; at < end; at += length) {
-      length = entryLength(at);
+      length = entryLength(at, end);
       if (length == longest) {
         break;
       }
@@ -317,7 +336,7 @@ final class ScoreTree {
     }
     // The page that was the first gets a bound that means something.
     long first = keyspace.valueAddress(nodes[level]) + places[level];
-    int length = entryLength(first);
+    int length = entryLength(level);
     int old = NativeMemory.getInt(first);
     buffer.clear();
     buffer.addNumber(number, 4);
@@ -336,6 +355,7 @@ final class ScoreTree {
     bound.clear();
     bound.addScore(score);
     int common = members.score < score ? -1 : members.common(member, offset, count);
+    require(common < count, "its members are out of order");
     bound.add(member, offset, common + 1);
   }
 
@@ -344,6 +364,7 @@ final class ScoreTree {
     bound.clear();
     bound.addScore(members.score);
     int common = score < members.score ? -1 : members.common(member, offset, count);
+    require(common < members.memberLength, "its members are out of order");
     byte[] beginning = new byte[common + 1];
     NativeMemory.copyOut(members.memberAt, beginning, 0, beginning.length);
     bound.add(beginning, 0, beginning.length);
@@ -411,8 +432,7 @@ final class ScoreTree {
     entry.addNumber(number, 4);
     entry.addNumber(elements, 8);
     entry.addRaw(bound.array(), 0, bound.length());
-    long node = keyspace.valueAddress(nodes[level]);
-    int at = places[level] + entryLength(node + places[level]);
+    int at = places[level] + entryLength(level);
     nodes[level] = keyspace.writer().splice(nodes[level], at, 0, entry.array(), 0, entry.length());
     if (keyspace.valueLength(nodes[level]) - entries(level) > NODE_BYTES) {
       if (level == 0) {
@@ -428,7 +448,7 @@ final class ScoreTree {
     int length = keyspace.valueLength(nodes[level]);
     int[] starts = new int[4];
     int count = 0;
-    for (int at = 0; at < length; at += entryLength(value + at)) {
+    for (int at = 0; at < length; at += entryLength(value + at, value + length)) {
       starts = count == starts.length ? Arrays.copyOf(starts, 2 * count) : starts;
       starts[count++] = at;
     }
@@ -439,7 +459,7 @@ final class ScoreTree {
     bound.clear();
     byte[] right = new byte[length - cut];
     keyspace.readValue(nodes[level], cut, right, 0, right.length);
-    bound.addRaw(right, KEY, entryLength(value + cut) - KEY);
+    bound.addRaw(right, KEY, entryLength(value + cut, value + length) - KEY);
     long moved = 0;
     for (int i = count / 2; i < count; i++) {
       moved += NativeMemory.getLong(value + starts[i] + ELEMENTS);
@@ -454,11 +474,7 @@ final class ScoreTree {
   private void deepen() {
     byte[] all = new byte[keyspace.valueLength(nodes[0]) - head - ROOT];
     keyspace.readValue(nodes[0], head + ROOT, all, 0, all.length);
-    long elements = 0;
-    long root = keyspace.valueAddress(nodes[0]);
-    for (long at = root + head + ROOT; at < endOf(nodes[0]); at += entryLength(at)) {
-      elements += NativeMemory.getLong(at + ELEMENTS);
-    }
+    long elements = size(nodes[0]);
     int number = newPage(all, all.length);
     root(number, elements, all.length);
     long at = keyspace.valueAddress(nodes[0]) + head + HEIGHT;
@@ -555,8 +571,10 @@ final class ScoreTree {
   long size(long set) {
     long members = 0;
     long end = endOf(set);
-    for (long at = keyspace.valueAddress(set) + head + ROOT; at < end; at += entryLength(at)) {
+    for (long at = keyspace.valueAddress(set) + head + ROOT; at < end; ) {
+      int length = entryLength(at, end);
       members += NativeMemory.getLong(at + ELEMENTS);
+      at += length;
     }
     return members;
   }
@@ -587,6 +605,7 @@ final class ScoreTree {
 
   /** Removes members from the one sought on, all of the same page. */
   private void cut(long removed) {
+    require(removed > 0, WRONG_COUNT);
     count(-removed);
     if (removed == pageMembers) {
       dropPage(page);
@@ -605,12 +624,15 @@ final class ScoreTree {
   private void joinNext() {
     int level = height - 1;
     long at = keyspace.valueAddress(nodes[level]) + places[level];
-    long next = at + entryLength(at);
+    long next = at + entryLength(level);
     if (keyspace.valueLength(page) > PAGE_BYTES / 4 || next >= endOf(nodes[level])) {
       return;
     }
+    require(next + KEY < endOf(nodes[level]), MALFORMED);
     long elements = NativeMemory.getLong(next + ELEMENTS);
     long other = page(NativeMemory.getInt(next));
+    require(other != page, "it refers to a page twice");
+    Pages.requireOffPath(other, nodes, height);
     int bytes = keyspace.valueLength(other);
     if (bytes > PAGE_BYTES / 2) {
       return;
@@ -620,13 +642,13 @@ final class ScoreTree {
     dropPage(other);
     keyspace.writer().splice(page, keyspace.valueLength(page), 0, moved, 0, bytes);
     addMembers(level, elements);
-    places[level] += entryLength(keyspace.valueAddress(nodes[level]) + places[level]);
+    places[level] += entryLength(level);
     removeEntry(level);
   }
 
   /** A node names one page fewer, and goes too when that was its last. */
   private void removeEntry(int level) {
-    int length = entryLength(keyspace.valueAddress(nodes[level]) + places[level]);
+    int length = entryLength(level);
     nodes[level] =
         keyspace.writer().splice(nodes[level], places[level], length, buffer.array(), 0, 0);
     if (level > 0 && keyspace.valueLength(nodes[level]) == 0) {
@@ -653,7 +675,7 @@ final class ScoreTree {
 
   private boolean hasOneEntry() {
     long at = keyspace.valueAddress(nodes[0]) + head + ROOT;
-    return at < endOf(nodes[0]) && at + entryLength(at) == endOf(nodes[0]);
+    return at < endOf(nodes[0]) && at + entryLength(at, endOf(nodes[0])) == endOf(nodes[0]);
   }
 
   /** The handle of the only page; {@link Keyspace#ABSENT} when there are more. */
@@ -672,16 +694,17 @@ final class ScoreTree {
     boolean more = true;
     for (long at = rank; at < size && more; ) {
       descend(set, at);
-      if (within >= pageMembers) {
-        throw new IllegalStateException("a sorted set has fewer members than it says");
-      }
-      at += pageMembers - within;
+      long left = pageMembers - within;
+      require(left > 0, WRONG_COUNT);
+      at += left;
+      keyspace.verifyCount(isLast ? at == size : at < size);
       long end = endOf(page);
       long next = members.skip(keyspace.valueAddress(page), end, within);
-      while (next < end && more) {
+      for (; next < end && more; left--) {
         next = members.read(next, end);
         more = visitor.getAsBoolean();
       }
+      keyspace.verifyCount(more ? left == 0 : left >= 0);
     }
   }
 

@@ -66,7 +66,7 @@ public final class Sets {
     return keyspace
         .writer()
         .pages()
-        .draft(keyspace.rules().slot(key, offset, length), chance, EMPTY);
+        .draft(ValueType.SET, keyspace.rules().slot(key, offset, length), chance, EMPTY);
   }
 
   private boolean isIntset(long set) {

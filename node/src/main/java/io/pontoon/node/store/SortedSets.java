@@ -1,5 +1,7 @@
 package io.pontoon.node.store;
 
+import static io.pontoon.node.store.encoding.Integrity.require;
+
 import io.pontoon.node.store.encoding.MemberScores;
 import io.pontoon.node.store.encoding.MemberScores.Member;
 import io.pontoon.node.store.encoding.PackedBuffer;
@@ -79,7 +81,7 @@ public final class SortedSets {
     return keyspace
         .writer()
         .pages()
-        .draft(keyspace.rules().slot(key, offset, length), chance, EMPTY);
+        .draft(ValueType.SORTED_SET, keyspace.rules().slot(key, offset, length), chance, EMPTY);
   }
 
   private int form(long set) {
@@ -149,6 +151,7 @@ public final class SortedSets {
   }
 
   private void readField(Hashes field) {
+    require(field.valueLength() < Scores.BYTES_MAX, "a score is malformed");
     members.score = Scores.read(field.valueStart());
     members.memberAt = field.nameAt();
     members.memberLength = field.nameLength();
@@ -259,6 +262,7 @@ public final class SortedSets {
 
   private long toPages(long set, long chance) {
     long count = size(set);
+    require(members.skip(from(set), endOf(set), count) == endOf(set), "its count is wrong");
     byte[] all = new byte[keyspace.valueLength(set) - HEAD];
     keyspace.readValue(set, HEAD, all, 0, all.length);
     return putAll(tree.create(scores.emptyPages(set, chance), all, count), all);
@@ -353,11 +357,15 @@ public final class SortedSets {
 
   /** How many members stand before this one with this score, whether it is there or not. */
   public long rank(long set, double score, byte[] member, int offset, int count) {
+    long rank;
     if (form(set) == PAGED) {
-      return tree.rank(set, score, member, offset, count);
+      rank = tree.rank(set, score, member, offset, count);
+    } else {
+      members.seek(from(set), endOf(set), score, member, offset, count);
+      rank = members.passed;
     }
-    members.seek(from(set), endOf(set), score, member, offset, count);
-    return members.passed;
+    require(rank <= size(set), "its count of members is wrong");
+    return rank;
   }
 
   /** Finds the member of a rank, from 0 to the set's size less 1. */
@@ -378,10 +386,12 @@ public final class SortedSets {
     }
     long end = endOf(set);
     boolean more = true;
-    for (long at = members.skip(from(set), end, rank); at < end && more; ) {
+    long left = size(set) - rank;
+    for (long at = members.skip(from(set), end, rank); at < end && more; left--) {
       at = members.read(at, end);
       more = visitor.visit(this);
     }
+    keyspace.verifyCount(more ? left == 0 : left >= 0);
   }
 
   /** Shows members from a rank on towards the first. */

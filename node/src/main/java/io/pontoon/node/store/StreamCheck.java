@@ -1,6 +1,6 @@
 package io.pontoon.node.store;
 
-import static io.pontoon.node.store.encoding.DamagedValueException.require;
+import static io.pontoon.node.store.encoding.Integrity.require;
 
 import io.pontoon.node.store.encoding.DamagedValueException;
 import io.pontoon.node.store.encoding.OrderedBytes;
@@ -38,7 +38,9 @@ public final class StreamCheck {
   private @Nullable StreamId lastEntry;
   private long length;
   private int parts;
-  private int lastPage;
+
+  /** Whether the page that the head calls the last was met, and no entry after it. */
+  private boolean endsInLastPage;
 
   private StreamCheck(StoredValue stream) {
     this.stream = stream;
@@ -53,9 +55,7 @@ public final class StreamCheck {
     if (stream.isPaged()) {
       TreeCheck.run(stream, cell.position(Streams.PAGED_HEAD), this::record);
       require(
-          parts > 0
-              && parts == cell.getInt(Streams.PAGES)
-              && lastPage == cell.getInt(Streams.LAST_PAGE),
+          parts > 0 && parts == cell.getInt(Streams.PAGES) && endsInLastPage,
           "its head disagrees with the list of its pages");
     } else {
       require(cell.get(0) == Streams.IN_CELL, "its encoding is unknown");
@@ -79,12 +79,16 @@ public final class StreamCheck {
         "the indexes of its idempotent IDs disagree");
   }
 
+  /** After a trim and XSETID to a lower ID, {@code least} bounds only the entries' times. */
   private void entries(StreamId least, ByteBuffer part, int from, int count) {
-    require(lastEntry == null || least.isAfter(lastEntry), "its pages are out of order");
     entries.take(StoredValue.bytes(part), from, count);
+    require(
+        entries.isEmpty() || lastEntry == null || least.isAfter(lastEntry),
+        "its pages are out of order");
     for (; entries.next(); length++) {
       require(
-          !entries.isBefore(least) && (lastEntry == null || entries.isAfter(lastEntry)),
+          Long.compareUnsigned(entries.id().millis(), least.millis()) >= 0
+              && (lastEntry == null || entries.isAfter(lastEntry)),
           "its entries are out of order");
       lastEntry = entries.id();
     }
@@ -113,10 +117,12 @@ public final class StreamCheck {
   }
 
   private long page(StreamId least, long number) {
-    lastPage = Math.toIntExact(number);
+    long before = length;
     parts++;
-    ByteBuffer page = stream.page(Math.multiplyExact(2, lastPage));
+    ByteBuffer page = stream.page(Math.multiplyExact(2, Math.toIntExact(number)));
     entries(least, page, 0, page.limit());
+    endsInLastPage =
+        number == cell.getInt(Streams.LAST_PAGE) || (endsInLastPage && length == before);
     return 0;
   }
 

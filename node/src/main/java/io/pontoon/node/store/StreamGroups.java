@@ -1,5 +1,6 @@
 package io.pontoon.node.store;
 
+import io.pontoon.node.store.encoding.DamagedValueException;
 import io.pontoon.node.store.encoding.OrderedBytes;
 import io.pontoon.node.store.encoding.StreamConsumer;
 import io.pontoon.node.store.encoding.StreamGroup;
@@ -159,7 +160,7 @@ public final class StreamGroups {
     }
     key.clear().number(group.number).number(consumer);
     if (!records.find(stream.handle(), StreamRecords.NAMES, key)) {
-      throw new IllegalStateException("consumer " + consumer + " of a group is missing");
+      throw new DamagedValueException("consumer " + consumer + " of a group is missing");
     }
     return records.found().skip(key.length()).nextName();
   }

@@ -3,9 +3,12 @@ package io.pontoon.node.store;
 import io.pontoon.node.store.encoding.OrderedBytes;
 import io.pontoon.node.store.encoding.PackedBuffer;
 import io.pontoon.node.store.encoding.ScoredMembers;
+import io.pontoon.node.store.encoding.Scores;
 import io.pontoon.node.store.encoding.StreamId;
 import io.pontoon.node.store.memory.NativeMemory;
 import io.pontoon.node.store.memory.ReusedBuffers;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -223,10 +226,10 @@ final class StreamRecords {
 
   private static long count(byte[] records) {
     long count = 0;
-    for (int at = 0; at < records.length; count++) {
-      int length = at + 1 + records[at];
-      int bytes = PackedBuffer.lengthAt(records, length);
-      at = length + PackedBuffer.prefix(bytes) + bytes;
+    ByteBuffer in = ByteBuffer.wrap(records).order(ByteOrder.LITTLE_ENDIAN);
+    for (; in.hasRemaining(); count++) {
+      Scores.read(in);
+      PackedBuffer.skipString(in);
     }
     return count;
   }

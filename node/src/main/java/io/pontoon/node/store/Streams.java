@@ -1,5 +1,7 @@
 package io.pontoon.node.store;
 
+import static io.pontoon.node.store.encoding.Integrity.require;
+
 import io.pontoon.node.store.encoding.OrderedBytes;
 import io.pontoon.node.store.encoding.PackedBuffer;
 import io.pontoon.node.store.encoding.StreamEntries;
@@ -98,7 +100,7 @@ public final class Streams {
   /** Begins a stream that no key holds yet, see {@link Keyspace#give}, and opens that. */
   public Streams draft(byte[] name, int offset, int length, long chance) {
     int slot = keyspace.rules().slot(name, offset, length);
-    stream = keyspace.writer().pages().draft(slot, chance, new byte[HEAD]);
+    stream = keyspace.writer().pages().draft(ValueType.STREAM, slot, chance, new byte[HEAD]);
     return this;
   }
 
@@ -259,11 +261,7 @@ public final class Streams {
 
   private long page(int number) {
     long id = NativeMemory.getLong(at(ID));
-    long page = keyspace.writer().pages().find(keyspace.writer().slotOf(stream), id, 2 * number);
-    if (page == Keyspace.ABSENT) {
-      throw new IllegalStateException("page " + number + " of a stream is missing");
-    }
-    return page;
+    return keyspace.writer().pages().existing(keyspace.writer().slotOf(stream), id, 2 * number);
   }
 
   /** The number of the page that is part {@code i}. */
@@ -298,6 +296,12 @@ public final class Streams {
     int part = (int) records.seekBefore(stream, StreamRecords.PAGES, key.clear().id(id.next()));
     long page = page(foundPageNumber());
     entries.take(keyspace.valueAddress(page), keyspace.valueLength(page));
+    // A trim keeps one empty page, which new entries pass if XSETID has lowered the last ID.
+    // Entries
+    // before cluster version 10 did not find them.
+    while (part > 0 && entries.isEmpty() && keyspace.writer().pages().hasUniqueIds()) {
+      take(--part);
+    }
     return part;
   }
 
@@ -483,6 +487,7 @@ public final class Streams {
         to = entries.end();
         removed++;
       }
+      require(removed > 0 || parts() > 1, "its count of entries is wrong");
       cut(0, Math.max(0, from), to, !entries.next());
       keyspace.effort().spend(removed * STEPS_OF_ENTRY);
       left -= removed;

@@ -1,6 +1,6 @@
 package io.pontoon.node.store;
 
-import static io.pontoon.node.store.encoding.DamagedValueException.require;
+import static io.pontoon.node.store.encoding.Integrity.require;
 
 import io.pontoon.node.store.encoding.PackedBuffer;
 import io.pontoon.node.store.encoding.Scores;

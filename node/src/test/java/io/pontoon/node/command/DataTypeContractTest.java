@@ -34,7 +34,7 @@ class DataTypeContractTest {
    * @param add adds element number n to the key {@code k}, which it creates for number 0
    * @param read a command that returns all content of the key {@code k}
    */
-  private record Sample(String name, BiConsumer<Store, Integer> add, String read) {}
+  record Sample(String name, BiConsumer<Store, Integer> add, String read) {}
 
   private static Sample sample(ValueType type) {
     return switch (type) {
@@ -96,7 +96,7 @@ class DataTypeContractTest {
         read);
   }
 
-  private static Stream<Sample> samples(ValueType type) {
+  static Stream<Sample> samples(ValueType type) {
     return type != ValueType.SKETCH
         ? Stream.of(sample(type))
         : Stream.of(

@@ -66,11 +66,13 @@ public final class Store implements AutoCloseable {
   /** Commands execute as in a log entry of cluster version 5. */
   void atClusterVersion5() {
     execution.settings().extendedCommands(false);
+    execution.settings().followsVersion10(false);
   }
 
   /** Commands execute as in a log entry of cluster version 7. */
   public void atClusterVersion7() {
     execution.settings().moduleTypes(false);
+    execution.settings().followsVersion10(false);
   }
 
   /** Commands execute as in a log entry of this cluster version. */

@@ -126,4 +126,20 @@ class StreamCommandsTest {
     store.run("xreadgroup", "group", "g", "c", "streams", "s", ">");
     assertTrue(store.run("xinfo", "groups", "s").endsWith("$12 entries-read :5 $3 lag :0"));
   }
+
+  @Test
+  void entriesAreFoundAfterATrimmedStreamHasGoneBackToALowerId() {
+    for (int n = 0; n < 300; n++) {
+      store.run("XADD", "s", (1000 + n) + "-1", "f", "value" + n);
+    }
+    store.run("XGROUP", "CREATE", "s", "g", "0");
+    store.run("XREADGROUP", "GROUP", "g", "c", "STREAMS", "s", ">");
+    store.run("XTRIM", "s", "MAXLEN", "0");
+    store.run("XSETID", "s", "5-0");
+    store.run("XADD", "s", "6-1", "f", "v");
+    store.run("XADD", "s", "2000-1", "f", "v");
+
+    assertEquals("*1 *2 $6 2000-1 *2 $1 f $1 v", store.run("XRANGE", "s", "2000", "2000"));
+    assertEquals(":1", store.run("XDEL", "s", "2000-1"));
+  }
 }

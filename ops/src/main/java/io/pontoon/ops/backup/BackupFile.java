@@ -33,6 +33,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -241,7 +242,8 @@ public final class BackupFile {
       }
     }
     to.options(BackupOptions.at(ofRouter, ofGroups));
-    warnings = to.warnings();
+    warnings = Stream.concat(to.warnings().stream(), to.damage().stream()).toList();
+    to.damage().forEach(line -> log.warn("backup {}: {}", name, line));
     progress = "reading it again";
     return keys;
   }

@@ -6,6 +6,7 @@ import io.pontoon.ops.client.ServerException;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.io.PrintWriter;
 import java.io.UncheckedIOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
@@ -29,6 +30,15 @@ public record DumpFile(Path file, String cluster, long time, int groups, RdbTarg
   public interface Keys {
     /** Returns how many were written. */
     long write(RdbWriter to) throws IOException;
+
+    /** The same keys; it also prints the damaged ones that are left out. */
+    default Keys reportingTo(PrintWriter out) {
+      return to -> {
+        long count = write(to);
+        to.damage().forEach(line -> out.println("note: " + line));
+        return count;
+      };
+    }
   }
 
   public DumpFile(Path file, String cluster, long time, int groups) {

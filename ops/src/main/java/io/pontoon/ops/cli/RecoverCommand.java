@@ -88,9 +88,10 @@ final class RecoverCommand implements Callable<Integer> {
         confirm(plan, out);
       }
       long time = plan.groups().stream().mapToLong(SurvivingGroup::time).max().orElse(0);
+      DumpFile.Keys recovered = to -> survivors.export(plan, to);
       long keys =
           new DumpFile(file, plan.cluster(), time, plan.groups().size())
-              .save(to -> survivors.export(plan, to));
+              .save(recovered.reportingTo(out));
       out.printf("recovered: %d keys in %s, verified%n", keys, file);
       out.printf(
           "next: start an empty cluster whose cluster.name is not '%s', so that lost nodes cannot"

@@ -136,8 +136,9 @@ final class RestorePoint {
         out.flush();
         warn(cut, replay.plan(), out);
         long shift = shiftsTtls ? Math.max(0, Clock.system().wallMillis() - cut.time()) : 0;
+        DumpFile.Keys keys = to -> replay.export(to, shift);
         return new DumpFile(file, replay.cluster(), cut.time(), cut.marks().size())
-            .savePrivately(to -> replay.export(to, shift));
+            .savePrivately(keys.reportingTo(out));
       }
     } finally {
       scratch.delete(LOGS);

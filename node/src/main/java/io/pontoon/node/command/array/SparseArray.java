@@ -1,7 +1,7 @@
 package io.pontoon.node.command.array;
 
 import static io.pontoon.node.store.Keyspace.ABSENT;
-import static io.pontoon.node.store.encoding.DamagedValueException.require;
+import static io.pontoon.node.store.encoding.Integrity.require;
 
 import io.pontoon.node.command.Execution;
 import io.pontoon.node.command.collection.Rejection;
@@ -49,7 +49,8 @@ final class SparseArray {
 
   /** An array that the key in argument 0 can be given later. */
   static SparseArray draft(Execution x) {
-    return new SparseArray(x.keyspace, x.keyspace.records().draft(x.args.bytes(0), x.seed));
+    return new SparseArray(
+        x.keyspace, x.keyspace.records().draft(ValueType.ARRAY, x.args.bytes(0), x.seed));
   }
 
   static void check(StoredValue array) {
@@ -132,11 +133,14 @@ final class SparseArray {
   /** The index of the current element. */
   long index() {
     long number = (long) current.score;
+    require(number >= 0 && current.memberLength >= keyBytes(number), "an index is malformed");
     return number == HUGE ? Long.reverseBytes(NativeMemory.getLong(current.memberAt)) : number;
   }
 
   int valueLength() {
-    return current.memberLength - keyBytes((long) current.score);
+    int length = current.memberLength - keyBytes((long) current.score);
+    require(length >= 0, "an index is malformed");
+    return length;
   }
 
   private long valueAddress() {

@@ -1,6 +1,6 @@
 package io.pontoon.node.command.bloom;
 
-import static io.pontoon.node.store.encoding.DamagedValueException.require;
+import static io.pontoon.node.store.encoding.Integrity.require;
 
 import io.pontoon.common.rdb.BloomLayout;
 import io.pontoon.common.resp.Args;
@@ -195,9 +195,10 @@ final class BloomFilter {
 
   private boolean isIn(int layer, int firstPage) {
     long bits = layout.bits(layer);
+    long bytes = layout.bytes(layer);
     for (int i = 0, hashes = layout.hashes(layer); i < hashes; i++) {
       long bit = Long.remainderUnsigned(first + i * step, bits);
-      if ((readByte(firstPage, (int) (bit >>> 3)) & mask(bit)) == 0) {
+      if ((readByte(firstPage, bytes, (int) (bit >>> 3)) & mask(bit)) == 0) {
         return false;
       }
     }
@@ -220,7 +221,7 @@ final class BloomFilter {
     for (int i = 0, hashes = layout.hashes(layer); i < hashes; i++) {
       long bit = Long.remainderUnsigned(first + i * step, bits);
       int at = (int) (bit >>> 3);
-      int old = readByte(firstPage, at);
+      int old = readByte(firstPage, bytes, at);
       if ((old & mask(bit)) == 0) {
         long page =
             pages.writableAddress(firstPage + at / PAGE_BYTES, SparsePages.pageLength(bytes, at));
@@ -235,8 +236,8 @@ final class BloomFilter {
     return 1 << (int) (bit & 7);
   }
 
-  private int readByte(int firstPage, int at) {
-    long page = pages.address(firstPage + at / PAGE_BYTES);
+  private int readByte(int firstPage, long bytes, int at) {
+    long page = pages.address(firstPage + at / PAGE_BYTES, SparsePages.pageLength(bytes, at));
     return page == SparsePages.NONE ? 0 : NativeMemory.getByte(page + at % PAGE_BYTES);
   }
 
@@ -247,6 +248,6 @@ final class BloomFilter {
 
   /** Copies {@code count} bytes of a layer, from its byte {@code start} on. */
   void read(int layer, int start, byte[] to, int offset, int count) {
-    pages.read(firstPage(layout, layer), start, to, offset, count);
+    pages.read(firstPage(layout, layer), layout.bytes(layer), start, to, offset, count);
   }
 }

@@ -1,5 +1,7 @@
 package io.pontoon.node.command.collection;
 
+import static io.pontoon.node.store.encoding.Integrity.require;
+
 import java.nio.ByteBuffer;
 import java.util.BitSet;
 import java.util.LinkedHashSet;
@@ -19,6 +21,9 @@ public final class RandomElements {
     /** Makes one after another the present one, always in the same order; false ends it. */
     void visit(BooleanSupplier visitor);
   }
+
+  /** Two picks of three are new, so only a damaged value repeats its elements so often in a row. */
+  private static final int REPEATS_MAX = 4096;
 
   private RandomElements() {}
 
@@ -50,9 +55,11 @@ public final class RandomElements {
       Collection from, long wanted, SplittableRandom random, BooleanSupplier writing) {
     LinkedHashSet<ByteBuffer> names = new LinkedHashSet<>();
     boolean more = true;
-    while (names.size() < wanted && more) {
+    for (int repeats = 0; names.size() < wanted && more; ) {
       from.pick(random.nextLong());
-      more = !names.add(ByteBuffer.wrap(from.name())) || writing.getAsBoolean();
+      repeats = names.add(ByteBuffer.wrap(from.name())) ? 0 : repeats + 1;
+      require(repeats < REPEATS_MAX, "its count of elements is wrong");
+      more = repeats > 0 || writing.getAsBoolean();
     }
   }
 }

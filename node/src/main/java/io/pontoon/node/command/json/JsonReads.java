@@ -60,12 +60,9 @@ final class JsonReads {
         JsonKind.OBJECT,
         true,
         object -> {
-          call.reply.array(object.size());
-          object.forEachChild(
-              member -> {
-                call.bulk(JsonStrings.unquote(member.name()));
-                return true;
-              });
+          int size = object.size();
+          call.reply.array(size);
+          object.forEachChild(size, member -> call.bulk(JsonStrings.unquote(member.name())));
         });
   }
 
@@ -129,15 +126,16 @@ final class JsonReads {
       case STRING -> call.bulk(value.string());
       case ARRAY, OBJECT -> {
         boolean isObject = value.kind() == JsonKind.OBJECT;
-        call.reply.array(1 + (isObject ? 2 : 1) * value.size());
+        int size = value.size();
+        call.reply.array(1 + (isObject ? 2 : 1) * size);
         call.reply.simple(isObject ? "{" : "[");
         value.forEachChild(
+            size,
             child -> {
               if (isObject) {
                 call.bulk(JsonStrings.unquote(child.name()));
               }
               writeResp(call, child);
-              return true;
             });
       }
     }

@@ -53,21 +53,22 @@ enum ReplyFormat {
 
   private static void expand(JsonCall call, JsonNode value) {
     call.requireRoom(0);
+    int size = value.kind().isContainer() ? value.size() : 0;
     switch (value.kind()) {
       case NULL -> call.reply.nil();
       case BOOLEAN -> call.reply.bool(value.text().first() == 't');
       case INTEGER, NUMBER -> ScalarCommands.writeNumber(call, value.text());
       case STRING -> call.bulk(value.string());
-      case ARRAY -> call.reply.array(value.size());
-      case OBJECT -> call.reply.map(value.size());
+      case ARRAY -> call.reply.array(size);
+      case OBJECT -> call.reply.map(size);
     }
     value.forEachChild(
+        size,
         child -> {
           if (!child.isElement()) {
             call.bulk(JsonStrings.unquote(child.name()));
           }
           expand(call, child);
-          return true;
         });
   }
 }

@@ -4,6 +4,7 @@ import io.pontoon.common.command.wire.SizeClass;
 import io.pontoon.common.ring.Database;
 import io.pontoon.node.command.Execution;
 import io.pontoon.node.store.Keyspace;
+import io.pontoon.node.store.encoding.DamagedValueException;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.NullMarked;
@@ -52,8 +53,16 @@ final class KeySizes {
       case SET -> SizeClass.of(database, SizeClass.Kind.SETS_ITEMS, keys.sets().size(entry));
       case SORTED_SET ->
           SizeClass.of(database, SizeClass.Kind.ZSETS_ITEMS, keys.sortedSets().size(entry));
-      case HASH -> SizeClass.of(database, SizeClass.Kind.HASHES_ITEMS, keys.hashes().size(entry));
+      case HASH -> ofHash(keys, database, entry);
       default -> null;
     };
+  }
+
+  private static @Nullable SizeClass ofHash(Keyspace keys, int database, long hash) {
+    try {
+      return SizeClass.of(database, SizeClass.Kind.HASHES_ITEMS, keys.hashes().size(hash));
+    } catch (DamagedValueException damaged) {
+      return null; // One damaged key must not fail INFO.
+    }
   }
 }

@@ -1,5 +1,7 @@
 package io.pontoon.node.command.series;
 
+import static io.pontoon.node.store.encoding.Integrity.require;
+
 import io.pontoon.node.command.Work;
 import io.pontoon.node.store.Keyspace;
 import java.nio.ByteBuffer;
@@ -18,6 +20,7 @@ final class Blocks {
 
   private static final int LEAF_MAX = 128;
   private static final int ENTRY_BYTES = Long.BYTES + Integer.BYTES;
+  private static final String MALFORMED = "the index of its blocks is malformed";
 
   private final Keyspace keyspace;
   private final int slot;
@@ -50,7 +53,10 @@ final class Blocks {
     }
 
     int child(int index) {
-      return entries.getInt(index * ENTRY_BYTES + Long.BYTES);
+      int child =
+          index >= 0 && index < size() ? entries.getInt(index * ENTRY_BYTES + Long.BYTES) : 0;
+      require(child > 0 && child < bound, MALFORMED);
+      return child;
     }
 
     /** The index of the first key that is not less. */
@@ -102,7 +108,9 @@ final class Blocks {
       return NONE;
     }
     Node leaf = leaf(place(time));
-    return leaf.key(leaf.from(time));
+    long key = leaf.key(leaf.from(time));
+    require(key != Long.MAX_VALUE, MALFORMED); // Callers continue after the key.
+    return key;
   }
 
   /** The key of the last block that ends before this time. */
@@ -112,7 +120,9 @@ final class Blocks {
     }
     int place = place(time);
     int index = leaf(place).from(time);
-    return index > 0 ? leaf(place).key(index - 1) : root().key(place - 1);
+    long key = index > 0 ? leaf(place).key(index - 1) : root().key(place - 1);
+    require(key == NONE || key < time, MALFORMED);
+    return key;
   }
 
   byte[] get(long key) {
@@ -177,7 +187,7 @@ final class Blocks {
 
   private Node root() {
     if (root == null) {
-      root = new Node(0, read(0));
+      root = readNode(0);
     }
     return root;
   }
@@ -185,9 +195,15 @@ final class Blocks {
   private Node leaf(int place) {
     int page = root().child(place);
     if (lastLeaf == null || lastLeaf.page != page) {
-      lastLeaf = new Node(page, read(page));
+      lastLeaf = readNode(page);
     }
     return lastLeaf;
+  }
+
+  private Node readNode(int page) {
+    byte[] bytes = read(page);
+    require(bytes.length > 0 && bytes.length % ENTRY_BYTES == 0, MALFORMED);
+    return new Node(page, bytes);
   }
 
   private static byte[] entry(long key, int page) {
@@ -199,7 +215,9 @@ final class Blocks {
       return bound++;
     }
     int page = firstFree;
-    firstFree = ByteBuffer.wrap(read(page)).getInt();
+    byte[] next = read(page);
+    require(page < bound && next.length == Integer.BYTES, "its list of free pages is wrong");
+    firstFree = ByteBuffer.wrap(next).getInt();
     return page;
   }
 
@@ -210,7 +228,7 @@ final class Blocks {
 
   private byte[] read(int page) {
     keyspace.effort().spend(Work.STEPS_OF_ELEMENT);
-    long entry = keyspace.writer().pages().find(slot, id, page);
+    long entry = keyspace.writer().pages().existing(slot, id, page);
     byte[] bytes = new byte[keyspace.valueLength(entry)];
     keyspace.readValue(entry, 0, bytes, 0, bytes.length);
     return bytes;

@@ -1,5 +1,7 @@
 package io.pontoon.node.command.series;
 
+import static io.pontoon.node.store.encoding.Integrity.require;
+
 import io.pontoon.common.codec.ByteReader;
 import io.pontoon.common.codec.ByteWriter;
 import io.pontoon.common.series.DumpedChunk;
@@ -10,6 +12,7 @@ import io.pontoon.common.series.Samples;
 import io.pontoon.common.series.SeriesOptions;
 import io.pontoon.node.command.Work;
 import io.pontoon.node.store.Keyspace;
+import io.pontoon.node.store.encoding.DamagedValueException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,6 +44,7 @@ final class Series {
 
   private static final int STEPS_OF_DECODING = 2;
   private static final int STEPS_OF_ENCODING = 6;
+  private static final String MALFORMED = "a block is malformed";
 
   /** In place of a block's key. */
   static final long TAIL = Blocks.NONE;
@@ -267,7 +271,12 @@ final class Series {
   private Samples decode(long key, Samples into) {
     byte[] bytes = key == TAIL ? cell.tail() : blocks.get(key);
     into.clear();
-    SampleCodec.read(new ByteReader(bytes, key == TAIL ? 0 : Short.BYTES, bytes.length), into);
+    try {
+      SampleCodec.read(new ByteReader(bytes, key == TAIL ? 0 : Short.BYTES, bytes.length), into);
+    } catch (IllegalArgumentException malformed) {
+      throw new DamagedValueException(MALFORMED);
+    }
+    require(key == TAIL || (into.size() > 0 && into.time(into.size() - 1) == key), MALFORMED);
     if (key == TAIL && tailCount > 0) {
       into.add(lastTime, lastValue);
     }
@@ -277,7 +286,9 @@ final class Series {
   }
 
   private int size(long key) {
-    return ByteBuffer.wrap(blocks.get(key)).getShort();
+    byte[] block = blocks.get(key);
+    require(block.length > Short.BYTES, MALFORMED);
+    return ByteBuffer.wrap(block).getShort();
   }
 
   private long previous(long key) {

@@ -1,6 +1,6 @@
 package io.pontoon.node.command.series;
 
-import static io.pontoon.node.store.encoding.DamagedValueException.require;
+import static io.pontoon.node.store.encoding.Integrity.require;
 
 import io.pontoon.common.codec.ByteReader;
 import io.pontoon.common.series.Label;

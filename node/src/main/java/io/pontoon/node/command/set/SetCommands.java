@@ -137,6 +137,9 @@ public final class SetCommands {
     boolean there = find(x, from, 2);
     if (there && !x.parser.sameArgument(0, 1)) {
       Args args = x.args;
+      if (x.settings().followsVersion10()) {
+        find(x, x.find(1), 2); // A damaged destination fails before the source loses the member.
+      }
       x.keyspace.sets().remove(from, args.array(), args.offset(2), args.length(2));
       x.changes.changed(0);
       add(x, 1, x.find(1), 2);

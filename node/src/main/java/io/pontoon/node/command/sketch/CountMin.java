@@ -1,6 +1,6 @@
 package io.pontoon.node.command.sketch;
 
-import static io.pontoon.node.store.encoding.DamagedValueException.require;
+import static io.pontoon.node.store.encoding.Integrity.require;
 
 import io.pontoon.common.rdb.ModuleInput;
 import io.pontoon.common.rdb.ModuleOutput;

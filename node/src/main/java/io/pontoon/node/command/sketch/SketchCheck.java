@@ -1,7 +1,7 @@
 package io.pontoon.node.command.sketch;
 
 import static io.pontoon.node.command.sketch.SketchValue.PAGE;
-import static io.pontoon.node.store.encoding.DamagedValueException.require;
+import static io.pontoon.node.store.encoding.Integrity.require;
 
 import io.pontoon.node.store.Pages;
 import io.pontoon.node.store.StoredValue;

@@ -113,16 +113,16 @@ final class SketchValue {
 
   /** False if the page of this byte is known to have only zeros. */
   boolean hasPage(int at) {
-    return pages.address(at / PAGE) != SparsePages.NONE;
+    return pages.address(at / PAGE, PAGE) != SparsePages.NONE;
   }
 
   int getByte(int at) {
-    long page = pages.address(at / PAGE);
+    long page = pages.address(at / PAGE, PAGE);
     return page == SparsePages.NONE ? 0 : NativeMemory.getByte(page + at % PAGE);
   }
 
   int getInt(int at) {
-    long page = pages.address(at / PAGE);
+    long page = pages.address(at / PAGE, PAGE);
     return page == SparsePages.NONE ? 0 : NativeMemory.getInt(page + at % PAGE);
   }
 
@@ -131,7 +131,7 @@ final class SketchValue {
   }
 
   long getLong(int at) {
-    long page = pages.address(at / PAGE);
+    long page = pages.address(at / PAGE, PAGE);
     return page == SparsePages.NONE ? 0 : NativeMemory.getLong(page + at % PAGE);
   }
 
@@ -152,7 +152,7 @@ final class SketchValue {
   }
 
   void read(int at, byte[] to, int offset, int count) {
-    pages.read(0, at, to, offset, count);
+    pages.read(0, Long.MAX_VALUE, at, to, offset, count);
   }
 
   void write(int at, byte[] from, int offset, int count) {

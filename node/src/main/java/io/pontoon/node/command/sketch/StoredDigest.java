@@ -1,6 +1,6 @@
 package io.pontoon.node.command.sketch;
 
-import static io.pontoon.node.store.encoding.DamagedValueException.require;
+import static io.pontoon.node.store.encoding.Integrity.require;
 
 import io.pontoon.node.command.Execution;
 import org.jspecify.annotations.NullMarked;
@@ -19,6 +19,7 @@ final class StoredDigest {
   private static final int FIELDS = 8;
 
   private static final int CENTROID_BYTES = 16;
+  private static final String WRONG_WEIGHTS = "its weights do not add up";
 
   /** What TDIGEST.INFO counts beside the centroids: the size of Redis's structure. */
   private static final int HEADER_BYTES = 80;
@@ -47,7 +48,7 @@ final class StoredDigest {
     }
     require(
         weight == sketch.field(WEIGHT) && mergedWeight == sketch.field(MERGED_WEIGHT),
-        "its weights do not add up");
+        WRONG_WEIGHTS);
     return Math.max(1, size) * CENTROID_BYTES;
   }
 
@@ -81,10 +82,14 @@ final class StoredDigest {
     digest.merged = (int) value.field(MERGED);
     digest.mergedWeight = value.field(MERGED_WEIGHT);
     digest.compressions = value.field(COMPRESSIONS);
+    long left = digest.weight;
     for (int at = 0, end = size() * CENTROID_BYTES; at < end; at += CENTROID_BYTES) {
-      digest.centroids.add(
-          Double.longBitsToDouble(value.getLong(at)), value.getLong(at + Long.BYTES));
+      long weight = value.getLong(at + Long.BYTES);
+      require(weight > 0 && weight <= left, WRONG_WEIGHTS);
+      left -= weight;
+      digest.centroids.add(Double.longBitsToDouble(value.getLong(at)), weight);
     }
+    require(left == 0, WRONG_WEIGHTS);
     return digest;
   }
 

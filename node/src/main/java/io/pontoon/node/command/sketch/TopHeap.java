@@ -1,6 +1,6 @@
 package io.pontoon.node.command.sketch;
 
-import static io.pontoon.node.store.encoding.DamagedValueException.require;
+import static io.pontoon.node.store.encoding.Integrity.require;
 
 import io.pontoon.common.resp.Args;
 import io.pontoon.node.command.Work;
@@ -36,6 +36,8 @@ final class TopHeap {
    */
   private static final int LEAST = 4;
 
+  private static final String OUTSIDE = "an item lies outside its heap";
+
   private final SketchValue value;
   private final int start;
   private final int size;
@@ -49,22 +51,17 @@ final class TopHeap {
   /** Returns the end of the items. The order is not checked, since RESTORE accepts any. */
   static long check(SketchCheck sketch, long start, long size) {
     long items = start + size * ENTRY_BYTES;
-    long end = items + sketch.field(USED_BYTES);
     long itemBytes = 0;
     for (long at = start; at < items; at += ENTRY_BYTES) {
       long count = sketch.getLong(at + TAG) >>> Integer.SIZE;
       require(at > start || count == sketch.field(LEAST), "its least count is wrong");
       long place = sketch.getLong(at + OFFSET);
-      long offset = Integer.toUnsignedLong((int) place);
-      long length = place >>> Integer.SIZE;
-      require(
-          place == 0
-              || (offset >= items && offset + length <= end && length <= sketch.field(LONGEST)),
-          "an item lies outside its heap");
+      int length = (int) (place >>> Integer.SIZE);
+      require(isInHeap((int) place, length, items, sketch.field(USED_BYTES)), OUTSIDE);
       itemBytes += length;
     }
     require(itemBytes == sketch.field(ITEM_BYTES), "the size of its items is wrong");
-    return end;
+    return items + sketch.field(USED_BYTES);
   }
 
   private int at(int index) {
@@ -89,9 +86,22 @@ final class TopHeap {
   }
 
   byte[] item(int index) {
-    byte[] item = new byte[value.getInt(at(index) + LENGTH)];
-    value.read(value.getInt(at(index) + OFFSET), item, 0, item.length);
+    int length = value.getInt(at(index) + LENGTH);
+    int offset = value.getInt(at(index) + OFFSET);
+    requireInHeap(offset, length);
+    byte[] item = new byte[length];
+    value.read(offset, item, 0, length);
     return item;
+  }
+
+  private void requireInHeap(int offset, int length) {
+    require(isInHeap(offset, length, at(size), value.field(USED_BYTES)), OUTSIDE);
+  }
+
+  private static boolean isInHeap(int offset, int length, long items, long usedBytes) {
+    return offset == 0
+        ? length == 0
+        : offset >= items && length >= 0 && (long) offset + length <= items + usedBytes;
   }
 
   /** A tag is never 0, which vacant entries have. */
@@ -157,6 +167,7 @@ final class TopHeap {
   void put(int index, int count, byte[] from, int offset, int length) {
     int entry = at(index);
     int oldLength = value.getInt(entry + LENGTH);
+    requireInHeap(value.getInt(entry + OFFSET), oldLength);
     if (isVacant(index) || length > oldLength) {
       value.putInt(entry + OFFSET, at(size) + (int) value.field(USED_BYTES));
       setUsed(value.field(USED_BYTES) + length);

@@ -1,7 +1,7 @@
 package io.pontoon.node.command.suggestion;
 
 import static io.pontoon.node.store.Keyspace.ABSENT;
-import static io.pontoon.node.store.encoding.DamagedValueException.require;
+import static io.pontoon.node.store.encoding.Integrity.require;
 
 import io.pontoon.common.rdb.Suggestion;
 import io.pontoon.common.resp.Args;

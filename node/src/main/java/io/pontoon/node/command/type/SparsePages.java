@@ -1,6 +1,7 @@
 package io.pontoon.node.command.type;
 
 import static io.pontoon.node.store.Keyspace.ABSENT;
+import static io.pontoon.node.store.encoding.Integrity.require;
 
 import io.pontoon.common.resp.Args;
 import io.pontoon.node.command.Execution;
@@ -96,15 +97,15 @@ public final class SparsePages {
     }
   }
 
-  /** Where a page's bytes are, or {@link #NONE}. */
-  public long address(int page) {
-    int place = place(page);
+  /** Where the bytes of a page of this length are, or {@link #NONE}. */
+  public long address(int page, int length) {
+    int place = place(page, length);
     return states[place] >>> FLAG_BITS;
   }
 
   /** As {@link #address}, for changing the page; a missing one gets so many zero bytes. */
   public long writableAddress(int page, int length) {
-    int place = place(page);
+    int place = place(page, length);
     if ((states[place] & WRITABLE) == 0) {
       if (entries[place] == ABSENT) {
         pages.put(slot, id, page, ZEROS, length);
@@ -115,7 +116,7 @@ public final class SparsePages {
     return states[place] >>> FLAG_BITS;
   }
 
-  private int place(int page) {
+  private int place(int page, int length) {
     int place = remembersAll ? page : 0;
     if (page == lastPage) {
       return place;
@@ -126,7 +127,9 @@ public final class SparsePages {
       entries = Arrays.copyOf(entries, 2 * place);
     }
     if (!remembersAll || states[place] == 0) {
-      remember(place, pages.find(slot, id, page), KNOWN);
+      long entry = pages.find(slot, id, page);
+      require(entry == ABSENT || keyspace.valueLength(entry) >= length, "a page is too short");
+      remember(place, entry, KNOWN);
     } else if (countsEveryVisit && entries[place] != ABSENT) {
       keyspace.traffic().touch(keyspace.valueLength(entries[place]));
     }
@@ -140,7 +143,7 @@ public final class SparsePages {
 
   /** Frees a page, which then reads as zeros. */
   public void remove(int page) {
-    int place = place(page);
+    int place = place(page, 0);
     if (entries[place] != ABSENT) {
       keyspace.removeEntry(entries[place]);
       remember(place, ABSENT, KNOWN);
@@ -153,13 +156,20 @@ public final class SparsePages {
   }
 
   /**
-   * Copies bytes of the region that begins with {@code firstPage}, from its byte {@code start} on.
+   * Copies bytes of the region of so many {@code bytes} that begins with {@code firstPage}, from
+   * its byte {@code start} on.
    */
-  public void read(int firstPage, int start, byte[] to, int offset, int count) {
+  public void read(int firstPage, long bytes, int start, byte[] to, int offset, int count) {
     for (int done = 0; done < count; ) {
       int at = start + done;
       int part = Math.min(count - done, PAGE_BYTES - at % PAGE_BYTES);
-      readPage(firstPage + at / PAGE_BYTES, at % PAGE_BYTES, to, offset + done, part);
+      readPage(
+          firstPage + at / PAGE_BYTES,
+          pageLength(bytes, at),
+          at % PAGE_BYTES,
+          to,
+          offset + done,
+          part);
       done += part;
     }
   }
@@ -180,19 +190,20 @@ public final class SparsePages {
     }
   }
 
-  private void readPage(int page, int at, byte[] to, int offset, int count) {
-    long address = address(page);
+  private void readPage(int page, int length, int at, byte[] to, int offset, int count) {
+    long address = address(page, length);
     if (address == NONE) {
       System.arraycopy(ZEROS, 0, to, offset, count);
     } else {
-      keyspace.readValue(entries[place(page)], at, to, offset, count);
+      keyspace.readValue(entries[place(page, length)], at, to, offset, count);
     }
   }
 
   /** Overwrites bytes of a page of this length. Zeros create no page. */
   private void writePage(int page, int length, int at, byte[] from, int offset, int count) {
     Objects.checkFromIndexSize(at, count, length);
-    if (address(page) != NONE || !Arrays.equals(from, offset, offset + count, ZEROS, 0, count)) {
+    if (address(page, length) != NONE
+        || !Arrays.equals(from, offset, offset + count, ZEROS, 0, count)) {
       NativeMemory.copyIn(from, offset, writableAddress(page, length) + at, count);
     }
   }

@@ -1,6 +1,7 @@
 package io.pontoon.node.command.vector;
 
 import static io.pontoon.node.store.Keyspace.ABSENT;
+import static io.pontoon.node.store.encoding.Integrity.require;
 
 import io.pontoon.node.store.Keyspace;
 import io.pontoon.node.store.Pages;
@@ -31,6 +32,7 @@ public final class ElementPages {
   public static final int GRAPH_FROM = 1024;
 
   private static final int HEADER_BYTES = 44;
+  private static final String MALFORMED = "an element is malformed";
 
   private final Keyspace keyspace;
   private final Pages pages;
@@ -144,7 +146,10 @@ public final class ElementPages {
   }
 
   private long page(int number) {
-    return pages.find(slot, id, 2 * number + 2);
+    long page = pages.existing(slot, id, 2 * number + 2);
+    int texts = keyspace.valueLength(page) - format.storedBytes() - Integer.BYTES;
+    require(texts >= 0, MALFORMED);
+    return page;
   }
 
   /** The address of an element's stored vector. */
@@ -154,22 +159,29 @@ public final class ElementPages {
 
   /** An element's quantized components; null if there is no such element. */
   public byte @Nullable [] components(int number) {
-    long page = page(number);
+    long page = pages.find(slot, id, 2 * number + 2);
     return page == ABSENT || keyspace.valueLength(page) < format.storedBytes()
         ? null
         : copy(keyspace.valueAddress(page), format.vectorBytes());
   }
 
   byte[] name(int number) {
-    long at = vector(number) + format.storedBytes();
-    return copy(at + Integer.BYTES, NativeMemory.getInt(at));
+    long page = page(number);
+    return copy(
+        keyspace.valueAddress(page) + format.storedBytes() + Integer.BYTES, nameLength(page));
+  }
+
+  private int nameLength(long page) {
+    int length = NativeMemory.getInt(keyspace.valueAddress(page) + format.storedBytes());
+    int texts = keyspace.valueLength(page) - format.storedBytes() - Integer.BYTES;
+    require(length >= 0 && length <= texts, MALFORMED);
+    return length;
   }
 
   byte[] attributes(int number) {
     long page = page(number);
     long value = keyspace.valueAddress(page);
-    int from =
-        format.storedBytes() + Integer.BYTES + NativeMemory.getInt(value + format.storedBytes());
+    int from = format.storedBytes() + Integer.BYTES + nameLength(page);
     return copy(value + from, keyspace.valueLength(page) - from);
   }
 

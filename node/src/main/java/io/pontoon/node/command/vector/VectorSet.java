@@ -1,6 +1,7 @@
 package io.pontoon.node.command.vector;
 
 import static io.pontoon.node.store.Keyspace.ABSENT;
+import static io.pontoon.node.store.encoding.Integrity.require;
 
 import io.pontoon.node.command.Execution;
 import io.pontoon.node.command.collection.Rejection;
@@ -9,7 +10,6 @@ import io.pontoon.node.store.OrderedRecords;
 import io.pontoon.node.store.VectorGraphs;
 import io.pontoon.node.store.encoding.OrderedBytes;
 import io.pontoon.node.store.index.ValueType;
-import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -38,10 +38,14 @@ final class VectorSet {
     this.keyspace = keyspace;
     this.names = keyspace.records();
     this.entry = entry;
-    elements =
-        Objects.requireNonNull(
-            ElementPages.find(
-                keyspace, keyspace.writer().slotOf(entry), ElementPages.idOf(keyspace, entry)));
+    ElementPages found =
+        ElementPages.find(
+            keyspace, keyspace.writer().slotOf(entry), ElementPages.idOf(keyspace, entry));
+    if (found == null) {
+      throw ElementPages.noHeader();
+    }
+    require(found.size() == names.size(entry), "its count of elements is wrong");
+    elements = found;
   }
 
   private VectorSet(Execution x, SetFormat format, int efConstruction, VectorElement first) {
@@ -76,9 +80,12 @@ final class VectorSet {
   /** An element's number, or {@link #NONE}. */
   int find(byte[] name) {
     OrderedBytes key = key(name);
-    return names.find(entry, 0, key.array(), key.length())
-        ? (int) current().skip(key.length()).nextNumber()
-        : NONE;
+    if (!names.find(entry, 0, key.array(), key.length())) {
+      return NONE;
+    }
+    long number = current().skip(key.length()).nextNumber();
+    require(number >= 0 && number < elements.size(), "a name has an impossible number");
+    return (int) number;
   }
 
   /** The number of names before this one. */

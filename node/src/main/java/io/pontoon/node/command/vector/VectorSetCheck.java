@@ -1,6 +1,6 @@
 package io.pontoon.node.command.vector;
 
-import static io.pontoon.node.store.encoding.DamagedValueException.require;
+import static io.pontoon.node.store.encoding.Integrity.require;
 
 import io.pontoon.node.store.StoredValue;
 import io.pontoon.node.store.TreeCheck;

@@ -28,6 +28,7 @@ import io.pontoon.node.command.internal.SessionCommands;
 import io.pontoon.node.command.internal.StagingCommands;
 import io.pontoon.node.command.internal.TransactionCommands;
 import io.pontoon.node.command.internal.ValueCommands;
+import io.pontoon.node.command.key.DamagedKeys;
 import io.pontoon.node.command.key.DataTypes;
 import io.pontoon.node.command.key.DatabaseCommands;
 import io.pontoon.node.command.key.ExpiryCommands;
@@ -139,8 +140,8 @@ public final class Commands implements CommandRunner {
 
   /**
    * Carries out the command that {@code x} was told to {@linkplain Execution#begin begin}: exactly
-   * one reply is written, and nothing is changed when that is an error. Never throws because of
-   * what the arguments hold.
+   * one reply is written, and nothing is changed when that is an error, except that of {@link
+   * DamagedKeys}. Never throws because of what the arguments hold.
    */
   @Override
   public void run(Execution x) {
@@ -187,10 +188,14 @@ public final class Commands implements CommandRunner {
   }
 
   private static void run(Execution x, CommandFunction function) {
-    if (x.changes.eventClasses() != 0) {
-      KeyspaceEvents.run(x, function);
-    } else {
-      function.run(x);
+    try {
+      if (x.changes.eventClasses() != 0) {
+        KeyspaceEvents.run(x, function);
+      } else {
+        function.run(x);
+      }
+    } catch (RuntimeException thrown) {
+      DamagedKeys.reply(x, thrown);
     }
   }
 

@@ -7,15 +7,20 @@ import io.pontoon.common.rdb.ValueForm;
 import io.pontoon.common.rdb.ValueWriter;
 import io.pontoon.common.ring.Database;
 import io.pontoon.node.command.key.DataTypes;
+import io.pontoon.node.command.key.KeyspaceCheck;
 import io.pontoon.node.command.stream.StreamDump;
 import io.pontoon.node.command.type.DumpOutput;
+import io.pontoon.node.store.Finding;
 import io.pontoon.node.store.Keyspace;
 import io.pontoon.node.store.index.ValueType;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Base64;
 
-/** Writes keys of one group into a dump that Redis reads; those that have expired are left out. */
+/**
+ * Writes keys of one group into a dump that Redis reads; those that have expired or are damaged are
+ * left out.
+ */
 public final class KeyExport {
   /** A long value is handed on when so much of it is written. */
   private static final int HANDED_ON = 1 << 20;
@@ -80,6 +85,12 @@ public final class KeyExport {
     }
     if (its >= Database.COUNT) {
       return; // no client can select it, and no Redis has it
+    }
+    Finding damage =
+        keyspace.type(entry) == ValueType.STRING ? null : KeyspaceCheck.ofValue(keyspace, entry);
+    if (damage != null) {
+      to.leftOut(damage.toString());
+      return;
     }
     if (its != database) {
       database = its;

@@ -7,7 +7,6 @@ import io.pontoon.node.store.Keyspace;
 import io.pontoon.node.store.index.Effort;
 import io.pontoon.node.store.index.ValueType;
 import io.pontoon.node.store.json.JsonDocument;
-import io.pontoon.node.store.json.JsonNode;
 import io.pontoon.node.store.json.path.JsonPath;
 import io.pontoon.node.store.json.path.PathRules;
 import io.pontoon.node.store.json.text.JsonBudget;
@@ -65,11 +64,11 @@ public final class DocumentReader {
     work += 2 * UNITS_OF_VALUE;
     long expireAt = keyspace.expiry().expireAt(entry);
     long lastsUntil = expireAt == Keyspace.NO_EXPIRY ? Long.MAX_VALUE : expireAt;
-    if (!json) {
-      return new StoredHash(this, keyspace, entry, keyspace.expiry().expiryTime(now), lastsUntil);
-    }
-    JsonNode root = JsonDocument.open(keyspace, entry, budget, 0).root();
-    return new StoredJson(this, root, lastsUntil);
+    StoredDocument document =
+        json
+            ? new StoredJson(this, JsonDocument.open(keyspace, entry, budget, 0).root(), lastsUntil)
+            : new StoredHash(this, keyspace, entry, keyspace.expiry().expiryTime(now), lastsUntil);
+    return new GuardedDocument(document, keyspace, entry);
   }
 
   /** Parses a JSONPath once for all documents; throws a {@link SearchException} for a bad one. */

@@ -19,12 +19,6 @@ public final class DamagedValueException extends IllegalStateException {
     return new DamagedValueException("page " + number + " is missing");
   }
 
-  public static void require(boolean condition, String problem) {
-    if (!condition) {
-      throw new DamagedValueException(problem);
-    }
-  }
-
   /** Describes this exception, or another one that reading malformed bytes has caused. */
   public static String problem(RuntimeException thrown) {
     return thrown instanceof DamagedValueException && thrown.getMessage() != null

@@ -1,6 +1,6 @@
 package io.pontoon.node.store.encoding;
 
-import static io.pontoon.node.store.encoding.DamagedValueException.require;
+import static io.pontoon.node.store.encoding.Integrity.require;
 
 import io.pontoon.common.codec.ByteWriter;
 import io.pontoon.common.codec.Varint;

@@ -1,5 +1,7 @@
 package io.pontoon.node.store.encoding;
 
+import static io.pontoon.node.store.encoding.Integrity.require;
+
 import io.pontoon.node.store.memory.KeyHash;
 import io.pontoon.node.store.memory.NativeMemory;
 import java.util.function.BooleanSupplier;
@@ -15,6 +17,8 @@ public final class ScoredMembers {
    */
   public static final int STRIDE = 8;
 
+  private static final String MALFORMED = "a member is malformed";
+
   public double score;
   public long memberAt;
   public int memberLength;
@@ -27,19 +31,19 @@ public final class ScoredMembers {
 
   /** Reads the member at an address; returns where the next one begins. */
   public long read(long at, long end) {
-    long length = at + Scores.length(at);
-    // Not an assertion: a slip here would read foreign memory.
-    memberLength = length < end ? NativeMemory.getByte(length) : -1;
-    memberAt = length + 1;
+    int scoreLength = at < end ? Scores.length(at) : 0;
+    long prefix = at + scoreLength;
+    require(scoreLength <= Scores.BYTES_MAX && prefix < end, MALFORMED);
+    memberLength = NativeMemory.getByte(prefix);
+    memberAt = prefix + 1;
     if (memberLength == PackedBuffer.LONG) {
-      memberLength = NativeMemory.getInt(length + 1);
-      memberAt = length + 5;
+      memberLength = longLength(prefix, end);
+      memberAt = prefix + 5;
     }
-    if (memberLength < 0 || memberAt + memberLength > end) {
-      throw new IllegalStateException("a sorted set is damaged");
-    }
+    long next = memberAt + memberLength;
+    require(next <= end, MALFORMED);
     score = Scores.read(at);
-    return memberAt + memberLength;
+    return next;
   }
 
   /** Negative when what was read stands before this member with this score, 0 when it is that. */
@@ -89,17 +93,26 @@ public final class ScoredMembers {
   private static long stride(long from, long end) {
     long at = from;
     for (int i = 0; i < STRIDE && at < end; i++) {
-      at += length(at);
+      at = next(at, end);
     }
     return at;
   }
 
-  /** The bytes of the member at an address, with its score. */
-  public static int length(long at) {
-    int score = Scores.length(at);
-    int length = NativeMemory.getByte(at + score);
-    return score
-        + (length == PackedBuffer.LONG ? 5 + NativeMemory.getInt(at + score + 1) : 1 + length);
+  /**
+   * Where the member after the one at {@code at} begins, which must lie before the end. It reads
+   * nothing from the end on, but the result may lie beyond it if the value is damaged.
+   */
+  public static long next(long at, long end) {
+    long prefix = at + Scores.length(at);
+    require(prefix < end, MALFORMED);
+    int length = NativeMemory.getByte(prefix);
+    return length == PackedBuffer.LONG ? prefix + 5 + longLength(prefix, end) : prefix + 1 + length;
+  }
+
+  private static int longLength(long prefix, long end) {
+    int length = prefix + 5 < end ? NativeMemory.getInt(prefix + 1) : 0;
+    require(length >= PackedBuffer.LONG, MALFORMED);
+    return length;
   }
 
   public long skip(long from, long end, long members) {
@@ -112,6 +125,7 @@ public final class ScoredMembers {
 
   /** Reads from so many behind the first back to that, as long as the visitor wants. */
   public boolean visitBack(long from, long end, int last, BooleanSupplier visitor) {
+    require(last < end - from, MALFORMED);
     int[] starts = new int[last + 1];
     long at = from;
     for (int i = 0; i <= last; i++) {

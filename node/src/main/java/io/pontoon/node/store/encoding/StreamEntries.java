@@ -1,6 +1,6 @@
 package io.pontoon.node.store.encoding;
 
-import static io.pontoon.node.store.encoding.DamagedValueException.require;
+import static io.pontoon.node.store.encoding.Integrity.require;
 
 import io.pontoon.common.codec.Varint;
 import io.pontoon.node.store.memory.NativeMemory;
@@ -196,6 +196,11 @@ public final class StreamEntries {
       at = readNames(common);
       namesEnd = at;
     }
+  }
+
+  /** Whether the part that was just taken has no entry. */
+  public boolean isEmpty() {
+    return at >= end;
   }
 
   /** Reads the next entry; false when there is none. */

@@ -35,6 +35,11 @@ public final class Traffic {
     effort.report(STEPS_OF_ACCESS + bytes / BYTES_OF_STEP);
   }
 
+  /** Takes back the reads since {@link #touched} had this value, which only verified something. */
+  public void forgetSince(long before) {
+    touched = before - grown;
+  }
+
   public void grow(int bytes) {
     grown += Math.max(0, bytes);
     effort.report(STEPS_OF_ACCESS + Math.max(0, bytes) / BYTES_OF_STEP);

@@ -1,6 +1,6 @@
 package io.pontoon.node.store.json;
 
-import static io.pontoon.node.store.encoding.DamagedValueException.require;
+import static io.pontoon.node.store.encoding.Integrity.require;
 import static io.pontoon.node.store.json.DocumentPages.NONE;
 import static io.pontoon.node.store.json.DocumentPages.getInt;
 
@@ -190,7 +190,7 @@ public final class DocumentCheck {
     byte[] bytes = page(page);
     long sum = 0;
     if (NameIndex.isBranch(bytes)) {
-      require(used < Integer.SIZE, "the index of an object is too deep");
+      NameIndex.requireBranchAt(used);
       for (int digit = 0; digit < 1 << NameIndex.BITS; digit++) {
         int child = getInt(bytes, 1 + Integer.BYTES * digit);
         long longer = prefix << NameIndex.BITS | digit;

@@ -1,8 +1,11 @@
 package io.pontoon.node.store.json;
 
+import static io.pontoon.node.store.encoding.Integrity.require;
+
 import io.pontoon.node.store.Keyspace;
 import io.pontoon.node.store.Pages;
 import io.pontoon.node.store.json.text.JsonBudget;
+import io.pontoon.node.store.json.text.JsonText;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
@@ -44,6 +47,7 @@ final class DocumentPages {
   private final TreeMap<Integer, byte[]> written = new TreeMap<>();
   private int bound;
   private long leafBytes;
+  private int references;
 
   /** For a document that has no pages in a keyspace. */
   DocumentPages(JsonBudget budget, long seed) {
@@ -101,7 +105,7 @@ final class DocumentPages {
     byte[] bytes = written.get(page);
     if (bytes == null) {
       Keyspace from = Objects.requireNonNull(keyspace);
-      long entry = from.writer().pages().find(slot, id, page);
+      long entry = from.writer().pages().existing(slot, id, page);
       bytes = new byte[from.valueLength(entry)];
       from.readValue(entry, 0, bytes, 0, bytes.length);
     }
@@ -132,6 +136,7 @@ final class DocumentPages {
     if (page == NONE) {
       return bound++;
     }
+    require(page > 0 && page < bound, "its list of free pages is wrong");
     write(FREE_LIST, last > 0 ? Arrays.copyOf(free, last) : read(page));
     return page;
   }
@@ -143,6 +148,15 @@ final class DocumentPages {
     putInt(longer, longer.length - Integer.BYTES, page);
     write(page, isFull ? free : FREED);
     write(FREE_LIST, longer);
+  }
+
+  /** Bounds the recursion through references, which form a cycle in a damaged document. */
+  void enterReference() {
+    require(++references <= JsonText.DEPTH_MAX + 1, "it is nested too deeply");
+  }
+
+  void leaveReference() {
+    references--;
   }
 
   /** Stores the written pages. */

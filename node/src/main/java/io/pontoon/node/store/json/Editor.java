@@ -238,6 +238,7 @@ final class Editor {
     int at = JsonStrings.nextControl(text, dropped.from(), dropped.to());
     while (at < dropped.to()) {
       int page = JsonText.page(text, at);
+      pages.enterReference();
       if (text[at] == JsonText.OBJECT_REFERENCE) {
         new LargeObject(pages, page).free(this::release);
       } else {
@@ -250,6 +251,7 @@ final class Editor {
                   return new Run(Slice.EMPTY, 0);
                 });
       }
+      pages.leaveReference();
       at = JsonStrings.nextControl(text, at + JsonText.REFERENCE_LENGTH, dropped.to());
     }
   }

@@ -1,5 +1,7 @@
 package io.pontoon.node.store.json;
 
+import static io.pontoon.node.store.encoding.Integrity.require;
+
 import io.pontoon.common.codec.ByteWriter;
 import io.pontoon.node.store.json.text.JsonBudget;
 import io.pontoon.node.store.json.text.JsonNumbers;
@@ -8,6 +10,7 @@ import io.pontoon.node.store.json.text.JsonText;
 import io.pontoon.node.store.json.text.Slice;
 import io.pontoon.node.store.json.text.TextSink;
 import java.util.Arrays;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -57,6 +60,7 @@ public final class JsonNode {
     this.itemFrom = itemFrom;
     this.from = from;
     this.depth = parent.depth + 1;
+    require(depth <= JsonText.DEPTH_MAX, "it is nested too deeply");
     pages.budget.scanned(from - itemFrom);
   }
 
@@ -211,6 +215,17 @@ public final class JsonNode {
     };
   }
 
+  /** Visits all children, and fails unless they are as many as a reply has announced. */
+  public void forEachChild(int announced, Consumer<JsonNode> visitor) {
+    int[] left = {announced};
+    forEachChild(
+        child -> {
+          visitor.accept(child);
+          return left[0]-- > 0;
+        });
+    require(left[0] == 0, "a count is wrong");
+  }
+
   private boolean visitMembers(int leaf, Slice members, Predicate<JsonNode> visitor) {
     for (int at = members.from(); at < members.to(); ) {
       JsonNode member = memberAt(leaf, members.bytes(), at);
@@ -315,7 +330,9 @@ public final class JsonNode {
       int reference = JsonStrings.nextControl(text, at, stored.to());
       out.write(text, at, reference);
       if (reference < stored.to()) {
+        pages.enterReference();
         writeLarge(text[reference], JsonText.page(text, reference), out);
+        pages.leaveReference();
       }
       at = reference + JsonText.REFERENCE_LENGTH;
     }

@@ -1,5 +1,6 @@
 package io.pontoon.node.store.json;
 
+import static io.pontoon.node.store.encoding.Integrity.require;
 import static io.pontoon.node.store.json.DocumentPages.NONE;
 import static io.pontoon.node.store.json.DocumentPages.getInt;
 import static io.pontoon.node.store.json.DocumentPages.putInt;
@@ -62,6 +63,7 @@ final class LargeObject {
     this.page = page;
     this.stored = stored;
     this.head = stored.clone();
+    require(head.length == HEAD_BYTES, "an object has no valid head");
   }
 
   /** The random seed keeps clients from choosing names whose hashes collide. */
@@ -88,8 +90,10 @@ final class LargeObject {
   }
 
   boolean visit(Visitor visitor) {
-    for (int leaf = getInt(head, FIRST); leaf != NONE; ) {
+    for (int previous = NONE, leaf = getInt(head, FIRST); leaf != NONE; ) {
       byte[] bytes = pages.read(leaf);
+      require(getInt(bytes, PREVIOUS) == previous, "the leaves of an object are not linked");
+      previous = leaf;
       if (!visitor.visit(leaf, members(bytes))) {
         return false;
       }

@@ -1,5 +1,6 @@
 package io.pontoon.node.store.json;
 
+import static io.pontoon.node.store.encoding.Integrity.require;
 import static io.pontoon.node.store.json.DocumentPages.NONE;
 import static io.pontoon.node.store.json.DocumentPages.getInt;
 import static io.pontoon.node.store.json.DocumentPages.putInt;
@@ -47,8 +48,17 @@ final class LeafTree {
     this.leaves = leaves;
   }
 
+  /** Reads a branch. Heights fall on the way down, so a damaged tree cannot form a cycle. */
+  private byte[] branch(int page, int parentHeight) {
+    byte[] branch = pages.read(page);
+    require(
+        branch.length % CHILD_BYTES == 1 && branch[0] > 0 && branch[0] < parentHeight,
+        "a branch is malformed");
+    return branch;
+  }
+
   int size(int root) {
-    byte[] branch = pages.read(root);
+    byte[] branch = branch(root, HEIGHT_MAX + 1);
     int size = 0;
     for (int at = 1; at < branch.length; at += CHILD_BYTES) {
       size += getInt(branch, at + Integer.BYTES);
@@ -58,18 +68,17 @@ final class LeafTree {
 
   /** Visits the leaves that hold the items from {@code from} to before {@code to}. */
   boolean visit(int root, int from, int to, Visitor visitor) {
-    return visit(root, 0, from, to, visitor);
+    return visit(branch(root, HEIGHT_MAX + 1), 0, from, to, visitor);
   }
 
-  private boolean visit(int page, int start, int from, int to, Visitor visitor) {
-    byte[] branch = pages.read(page);
+  private boolean visit(byte[] branch, int start, int from, int to, Visitor visitor) {
     for (int at = 1, first = start; at < branch.length && first < to; at += CHILD_BYTES) {
       int child = getInt(branch, at);
       int end = first + getInt(branch, at + Integer.BYTES);
       if (end > from
           && !(branch[0] == 1
               ? visitor.visit(pages.read(child), first)
-              : visit(child, first, from, to, visitor))) {
+              : visit(branch(child, branch[0]), first, from, to, visitor))) {
         return false;
       }
       first = end;
@@ -94,7 +103,7 @@ final class LeafTree {
 
   /** Returns the new root, or {@link DocumentPages#NONE}. Indexes are those before the change. */
   int change(int root, Scope scope, Change change) {
-    byte[] branch = pages.read(root);
+    byte[] branch = branch(root, HEIGHT_MAX + 1);
     List<Child> top = new ArrayList<>(1);
     changeBranch(root, branch, 0, scope, change, top);
     return top.isEmpty() ? NONE : root(top, branch[0]);
@@ -121,7 +130,7 @@ final class LeafTree {
         if (branch[0] == 1) {
           changeLeaf(child, first, change, changed);
         } else {
-          changeBranch(child.page, pages.read(child.page), first, scope, change, changed);
+          changeBranch(child.page, branch(child.page, branch[0]), first, scope, change, changed);
         }
         if (changed.size() != 1 || !changed.getFirst().equals(child)) {
           list(branch, listed, at, children);

@@ -1,5 +1,6 @@
 package io.pontoon.node.store.json;
 
+import static io.pontoon.node.store.encoding.Integrity.require;
 import static io.pontoon.node.store.json.DocumentPages.NONE;
 import static io.pontoon.node.store.json.DocumentPages.getInt;
 import static io.pontoon.node.store.json.DocumentPages.putInt;
@@ -40,7 +41,13 @@ final class NameIndex {
 
   /** Where a branch has the child for a hash whose first {@code used} bits led to it. */
   private static int childAt(int hash, int used) {
+    requireBranchAt(used);
     return 1 + Integer.BYTES * ((hash << used) >>> (Integer.SIZE - BITS));
+  }
+
+  /** Every hash has ended at a deeper branch, so that one is part of a cycle. */
+  static void requireBranchAt(int used) {
+    require(used < Integer.SIZE, "the index of an object is too deep");
   }
 
   /** Offers each leaf that has a name with this hash, until one is accepted. */
@@ -141,11 +148,16 @@ final class NameIndex {
     return isEmpty ? NONE : page;
   }
 
-  void free(int page) {
+  void free(int root) {
+    free(root, 0);
+  }
+
+  private void free(int page, int used) {
     if (page != NONE) {
       byte[] bytes = pages.read(page);
       for (int at = 1; isBranch(bytes) && at < bytes.length; at += Integer.BYTES) {
-        free(getInt(bytes, at));
+        requireBranchAt(used);
+        free(getInt(bytes, at), used + BITS);
       }
       pages.free(page);
     }

@@ -105,10 +105,11 @@ public final class StagedValues {
     FieldExpiry expiry = keyspace.hashes().expiry();
     return switch (series) {
       case PAGES -> Pages.isPaged(keyspace, entry) ? Pages.bound(keyspace, entry) : 0;
-      case TIMES ->
-          keyspace.wholeValues().hasTimesOfTheirOwn(entry)
-              ? expiry.pageBound(expiry.times(entry))
-              : 0;
+      case TIMES -> {
+        boolean hasTimes = keyspace.wholeValues().hasTimesOfTheirOwn(entry);
+        long times = hasTimes ? expiry.soundTimes(entry) : Keyspace.ABSENT;
+        yield times == Keyspace.ABSENT ? 0 : expiry.pageBound(times);
+      }
       case ENTRY -> 1;
       default -> throw new IllegalArgumentException("no series " + series);
     };

@@ -16,6 +16,7 @@ import io.pontoon.node.search.index.DocumentTable;
 import io.pontoon.node.search.vector.Candidates;
 import io.pontoon.node.search.vector.NearestSearch;
 import io.pontoon.node.search.vector.VectorIndex;
+import io.pontoon.node.store.Damage;
 import io.pontoon.node.transaction.Transactions;
 import java.util.Collections;
 import java.util.List;
@@ -322,5 +323,27 @@ final class GroupIndexesTest {
     indexes.catalog().follow(true, true);
     Args query = Args.of(Collections.nCopies(QueryStep.WORDS + 1, new byte[] {'*'}));
     assertEquals(old, Alterations.answering(indexes.catalog().use(altered, 2, 0), query));
+  }
+
+  @Test
+  void aDamagedDocumentIsLeftOutOfItsIndex() {
+    String text = "x".repeat(3000);
+    for (String key : List.of("missing", "foreign", "healthy")) {
+      store.run("HSET", "h" + key, "t", text);
+      store.run(
+          "JSON.SET", "j" + key, "$", "{\"t\":[\"" + text + "\"" + ",\"y\"".repeat(900) + "]}");
+    }
+    for (String type : List.of("h", "j")) {
+      Damage.pages(store.keyspace, type + "missing").forEach(page -> page.remove(store.keyspace));
+      Damage.pages(store.keyspace, type + "foreign")
+          .forEach(page -> page.replace(store.keyspace, new byte[] {1, 2, 0, 0, 0, 9, 0, 0, 0}));
+    }
+
+    start(List.of("SCHEMA t TEXT", "ON JSON SCHEMA $.t TEXT"));
+    settle();
+
+    assertEquals(1, index(0).index().size());
+    assertEquals(1, index(1).index().size());
+    store.run("FLUSHALL");
   }
 }

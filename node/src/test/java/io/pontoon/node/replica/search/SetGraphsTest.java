@@ -7,8 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.pontoon.common.codec.ByteWriter;
 import io.pontoon.node.command.Limits;
 import io.pontoon.node.command.Store;
+import io.pontoon.node.store.Damage;
 import io.pontoon.node.store.SnapshotCursor;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.Collectors;
@@ -157,5 +159,20 @@ final class SetGraphsTest {
     lane.memory(false, 0);
     settle();
     assertFinds("k", 3, true);
+  }
+
+  @Test
+  void theGraphOfADamagedSetIsGivenUp() {
+    fill();
+    List<Damage.Page> pages = Damage.pages(store.keyspace, "k");
+    pages.get(200).remove(store.keyspace);
+    byte[] foreign = new byte[100];
+    Arrays.fill(foreign, (byte) -1);
+    pages.get(202).replace(store.keyspace, foreign);
+
+    settle();
+
+    assertTrue(run("VSIM k " + vector(1)).contains("is damaged"));
+    assertEquals(":1", run("DEL k"));
   }
 }

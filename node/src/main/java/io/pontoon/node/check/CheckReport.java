@@ -15,7 +15,8 @@ import java.util.List;
  * @param log every segment of the log
  * @param snapshots every snapshot, by group and index
  * @param groups what this node holds of each group, ascending
- * @param findings in the order in which they were met: small files, log, snapshots
+ * @param keys what the structural check of the keys has found; null when it has not run
+ * @param findings in the order in which they were met: small files, log, snapshots, keys
  */
 public record CheckReport(
     String directory,
@@ -24,7 +25,19 @@ public record CheckReport(
     WalReport log,
     List<SnapshotFile> snapshots,
     List<GroupState> groups,
+    Keys keys,
     List<Finding> findings) {
+
+  /**
+   * The result of the structural check. Each damaged key is among the findings too.
+   *
+   * @param groups the data groups that were checked
+   * @param unchecked the data groups whose state could not be built
+   */
+  public record Keys(long checked, int groups, List<Integer> unchecked, List<DamagedKey> damaged) {}
+
+  /** {@code finding} has the key's name and database. */
+  public record DamagedKey(int group, io.pontoon.node.store.Finding finding) {}
 
   /** The saved map in three numbers. */
   public record MapSummary(long epoch, int nodes, int groups) {}
@@ -55,7 +68,7 @@ public record CheckReport(
   /**
    * One thing that was found.
    *
-   * @param file path below the directory
+   * @param file path below the directory, or "group N" for a group's keys
    * @param from first byte, -1 when the whole file is meant
    * @param to one past the last byte, -1 likewise
    * @param what what is wrong there

@@ -6,6 +6,7 @@ import io.pontoon.common.topology.GroupInfo;
 import io.pontoon.node.check.CheckReport.Finding;
 import io.pontoon.node.check.CheckReport.GroupState;
 import io.pontoon.node.check.CheckReport.Severity;
+import io.pontoon.node.server.KeyspaceStateMachines;
 import io.pontoon.node.server.directory.NodeFiles;
 import io.pontoon.node.snapshot.SnapshotCheck;
 import io.pontoon.node.snapshot.SnapshotFile;
@@ -41,15 +42,20 @@ public final class DataCheck {
    *     message is for the user
    */
   public static CheckReport run(Path directory) throws IOException {
+    return run(directory, null);
+  }
+
+  /** As {@link #run(Path)}, and checks each data group's keys unless {@code machines} is null. */
+  public static CheckReport run(Path directory, KeyspaceStateMachines machines) throws IOException {
     try (Disk disk = Disk.readOnly(directory)) {
-      return new DataCheck(disk).run();
+      return new DataCheck(disk).run(machines);
     } catch (NoSuchFileException none) {
       throw new IOException(
           directory + " is not a node's data directory: " + none.getFile() + " is missing", none);
     }
   }
 
-  private CheckReport run() throws IOException {
+  private CheckReport run(KeyspaceStateMachines machines) throws IOException {
     readIdentity();
     Disk logs = disk.directory("wal");
     Disk snapshotFiles = disk.directory("snapshots");
@@ -83,8 +89,12 @@ public final class DataCheck {
               List.of("nothing: the log was not truncated for it"),
               ""));
     }
+    CheckReport.Keys keys =
+        machines == null || identity == null || map == null
+            ? null
+            : new KeyCheck(disk, identity, machines, findings).run(map, groups);
     return new CheckReport(
-        disk.describe(), identity, summary(), log, snapshots, groups, List.copyOf(findings));
+        disk.describe(), identity, summary(), log, snapshots, groups, keys, List.copyOf(findings));
   }
 
   private CheckReport.MapSummary summary() {

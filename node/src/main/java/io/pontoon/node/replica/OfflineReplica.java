@@ -6,6 +6,7 @@ import io.pontoon.common.ring.Slots;
 import io.pontoon.common.topology.ClusterRules;
 import io.pontoon.common.topology.GroupInfo;
 import io.pontoon.common.topology.RuleChange;
+import io.pontoon.node.command.key.KeyspaceCheck;
 import io.pontoon.node.migration.RuleStep;
 import io.pontoon.node.migration.SlotOwnership;
 import io.pontoon.node.raft.Entry;
@@ -17,6 +18,7 @@ import io.pontoon.node.replica.machine.StateMachine;
 import io.pontoon.node.replica.machine.TransactionEnd;
 import io.pontoon.node.snapshot.SnapshotReader;
 import io.pontoon.node.snapshot.SnapshotStore;
+import io.pontoon.node.store.Finding;
 import io.pontoon.node.store.index.Digest;
 import io.pontoon.node.transaction.Transactions;
 import io.pontoon.node.wal.WalEntry;
@@ -99,6 +101,15 @@ public final class OfflineReplica implements AutoCloseable {
   /** The index of the last applied entry. */
   public long index() {
     return index;
+  }
+
+  /** The result of the structural check. */
+  public List<Finding> check() {
+    return KeyspaceCheck.run(machine.keyspace());
+  }
+
+  public long keys() {
+    return machine.keys();
   }
 
   /** The digest that replicas compare. */

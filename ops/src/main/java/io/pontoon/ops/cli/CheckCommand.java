@@ -1,9 +1,11 @@
 package io.pontoon.ops.cli;
 
+import io.pontoon.common.config.NodeConfig;
 import io.pontoon.common.env.Disk;
 import io.pontoon.common.env.ErrorText;
 import io.pontoon.node.check.CheckReport;
 import io.pontoon.node.check.DataCheck;
+import io.pontoon.node.server.KeyspaceStateMachines;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.FileSystemException;
@@ -46,7 +48,7 @@ final class CheckCommand implements Callable<Integer> {
   public Integer call() {
     CheckReport report;
     try {
-      report = DataCheck.run(directory);
+      report = DataCheck.run(directory, new KeyspaceStateMachines(NodeConfig.defaults()));
     } catch (Disk.DirectoryLockedException running) {
       return refuse("a node is running on " + directory + "; stop it first");
     } catch (FileSystemException refused) {

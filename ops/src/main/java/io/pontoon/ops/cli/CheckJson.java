@@ -9,6 +9,7 @@ import io.pontoon.node.check.CheckReport.Finding;
 import io.pontoon.node.check.CheckReport.GroupState;
 import io.pontoon.node.snapshot.SnapshotFile;
 import io.pontoon.node.wal.WalReport;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.BiConsumer;
@@ -39,6 +40,7 @@ final class CheckJson {
     json.add("log", object(report.log(), CheckJson::log));
     json.add("snapshots", objects(report.snapshots(), CheckJson::snapshot));
     json.add("groups", objects(report.groups(), CheckJson::group));
+    json.add("keys", object(report.keys(), CheckJson::keys));
     json.add("findings", objects(report.findings(), CheckJson::finding));
   }
 
@@ -99,6 +101,22 @@ final class CheckJson {
   private static void range(JsonObject json, WalReport.Range range) {
     json.addProperty("first", range.first());
     json.addProperty("last", range.last());
+  }
+
+  private static void keys(JsonObject json, CheckReport.Keys keys) {
+    json.addProperty("checked", keys.checked());
+    json.addProperty("groups", keys.groups());
+    json.add("uncheckedGroups", array(keys.unchecked(), JsonPrimitive::new));
+    json.add("damaged", objects(keys.damaged(), CheckJson::damagedKey));
+  }
+
+  private static void damagedKey(JsonObject json, CheckReport.DamagedKey damaged) {
+    byte[] key = damaged.finding().key().getBytes(StandardCharsets.ISO_8859_1);
+    json.addProperty("group", damaged.group());
+    json.addProperty("database", damaged.finding().database());
+    json.addProperty("key", new String(key, StandardCharsets.UTF_8));
+    json.addProperty("quoted", damaged.finding().quotedKey());
+    json.addProperty("what", damaged.finding().problem());
   }
 
   private static void finding(JsonObject json, Finding finding) {

@@ -22,6 +22,7 @@ final class CheckText {
     made.log(report.log());
     made.snapshots(report);
     report.groups().forEach(made::group);
+    made.keys(report.keys());
     report.findings().forEach(made::finding);
     made.verdict(report);
     return made.text.toString();
@@ -135,6 +136,18 @@ final class CheckText {
         + " to "
         + log.lastIndex()
         + (missing.isEmpty() ? "" : " without " + missing);
+  }
+
+  private void keys(CheckReport.Keys keys) {
+    if (keys == null) {
+      line("keys: not checked, because the identity or the map is missing");
+      return;
+    }
+    String unchecked =
+        keys.unchecked().isEmpty() ? "" : "; not checked: groups " + keys.unchecked();
+    line(
+        "keys: %d in %d groups, %d damaged%s"
+            .formatted(keys.checked(), keys.groups(), keys.damaged().size(), unchecked));
   }
 
   private void finding(Finding finding) {

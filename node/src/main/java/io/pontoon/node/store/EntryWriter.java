@@ -223,15 +223,10 @@ public final class EntryWriter {
       NativeMemory.copyIn(value, valueOffset, Cell.valueAt(cell), valueLength);
     }
     if (before == Keyspace.ABSENT) {
-      index.insert(slot, hash, entry, expireAt);
-      databases.changed(cell, slot, 1);
+      insert(entry, cell, slot, hash, expireAt);
       if (slot >= Slots.COUNT) {
         pages.ids().add(slot - Slots.COUNT, Pages.id(key, keyOffset));
       }
-      if (journal != null) {
-        journal.made(cell, hash);
-      }
-      tell(slot, entry);
     }
     if (observer != null && type.isKey()) {
       observer.changed(key, keyOffset, keyLength);
@@ -243,6 +238,15 @@ public final class EntryWriter {
     made(entry, slot, hash);
     place(entry, slot, hash);
     return entry;
+  }
+
+  private void insert(long entry, long cell, int slot, long hash, long expireAt) {
+    index.insert(slot, hash, entry, expireAt);
+    databases.changed(cell, slot, 1);
+    if (journal != null) {
+      journal.made(cell, hash);
+    }
+    tell(slot, entry);
   }
 
   /**

@@ -331,6 +331,9 @@ public final class SimNode extends SimProcess {
       world.watch().begins(this);
       opened.onFailure(cause -> failed(processRun, cause));
       opened.start();
+      if (!isScenario) {
+        purgeLater(opened);
+      }
       if (world.plan().nodesServe()) {
         clients.serve(opened, lanes);
       }
@@ -338,6 +341,19 @@ public final class SimNode extends SimProcess {
     } catch (IOException | UncheckedIOException refused) {
       refused(refused);
     }
+  }
+
+  /**
+   * A world's data is too small to need compaction. Each node has another period, so the comparison
+   * of replicas shows any effect of it.
+   */
+  private void purgeLater(NodeCore running) {
+    main.schedule(
+        () -> {
+          running.lanes().purgeMemory();
+          purgeLater(running);
+        },
+        SECOND + id() * SECOND / 3);
   }
 
   @Override

@@ -190,13 +190,15 @@ final class CommandSource {
 
   /** The commands that give most keys a value. The others are missing, so that clients block. */
   List<Call> setup() {
+    // Two values get the same page ID most easily if they lack the same pages.
+    double trimmedShare = random.pick(List.of(0.0, 0.7, 1.0, 1.0));
     List<Call> calls = new ArrayList<>();
     for (int i = 0; i < keys.tags().size(); i++) {
       String type = keys.types().get(i);
       String key = keys.names().get(i);
       String tag = random.pick(keys.tags());
       if (isLarge && (i < SOURCES || random.chance(0.3))) {
-        calls.addAll(LargeValues.of(type, keys.home(), key, tag, random.chance(0.8)));
+        calls.addAll(LargeValues.of(type, keys.home(), key, tag, random.chance(trimmedShare)));
       } else if (!isLarge && (i == 0 || random.chance(type.equals("list") ? 0.4 : 0.8))) {
         calls.addAll(InitialValues.of(type, keys.home(), key, tag));
       }

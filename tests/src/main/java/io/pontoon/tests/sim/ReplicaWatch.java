@@ -170,6 +170,7 @@ final class ReplicaWatch {
       truth.applied(node, index, entries[at].term(), histories[at], term);
     }
     applied = now;
+    isCheckDue |= world.watch().checksEveryEntry() && replica.leads();
     if (now % STATE_EVERY == 0) {
       checkState(now % WALK_EVERY == 0);
     }

@@ -36,6 +36,7 @@ public final class Watch {
   }
 
   private final List<CommandsListener> commandsListeners = new ArrayList<>();
+  private boolean checksEveryEntry;
 
   Watch(SimWorld world) {
     this.world = world;
@@ -174,6 +175,15 @@ public final class Watch {
         .flatMap(List::stream)
         .filter(replica -> replica.shard().leads() && ofGroups.contains(replica.shard().group()))
         .forEach(ReplicaWatch::checkStructureSoon);
+  }
+
+  /** From now on leaders check their stores whenever they have applied entries; for little data. */
+  public void checkEveryEntry() {
+    checksEveryEntry = true;
+  }
+
+  boolean checksEveryEntry() {
+    return checksEveryEntry;
   }
 
   /** At the end: every replica that lives is as far as the others, and all states are equal. */

@@ -3,8 +3,8 @@ package io.pontoon.tests.variant;
 import java.util.List;
 
 /**
- * The faults by which two values have shared their pages. Each needs two edits: commands must share
- * a seed, and the search for a free page ID must miss a value.
+ * The faults by which two values have shared their pages. Each has two parts: commands must share a
+ * seed, and the search for a free page ID must miss a value.
  */
 final class PageVariants {
   static final String SIMULATION = CommandVariants.SIMULATION + "$OfPages";
@@ -12,12 +12,15 @@ final class PageVariants {
   private static final String NODE = "node/src/main/java/io/pontoon/node/";
   private static final String PAGES = NODE + "store/Pages.java";
   private static final String EXECUTION = NODE + "command/Execution.java";
+  private static final String VALUES = NODE + "command/internal/ValueCommands.java";
+  private static final String FETCH_SEED = "on.seed = x.derivedSeed(i);";
+  private static final String SHARED_SEED = "on.seed = x.seed;";
   private static final String RESEEDING = "      seed = derivedSeed(id);";
 
   /** The reference store gives each command its own seed, so only the cluster is damaged. */
   private static final String DAMAGE = "^(a damaged store: group|no serial order|stops by itself)";
 
-  private static final int SEEDS = 60;
+  private static final int SEEDS = 120;
 
   private PageVariants() {}
 
@@ -29,10 +32,7 @@ final class PageVariants {
               "return session == 0 || state.settings.followsVersion10() ? mix(stepped) : stepped;",
               "return stepped;"),
           missingTrimmedValues(
-              "the values that one command fetches share a seed",
-              NODE + "command/internal/ValueCommands.java",
-              "on.seed = x.derivedSeed(i);",
-              "on.seed = x.seed;"),
+              "the values that one command fetches share a seed", VALUES, FETCH_SEED, SHARED_SEED),
           missingTrimmedValues(
               "commands that resume together share a seed", EXECUTION, RESEEDING, ""),
           Variant.of(
@@ -45,6 +45,7 @@ final class PageVariants {
                   SEEDS,
                   DAMAGE)
               .andIn(EXECUTION, RESEEDING, "")
+              .andIn(VALUES, FETCH_SEED, SHARED_SEED)
               .under("none", 5));
 
   /** With the search for a free ID that entries before cluster version 10 have. */

@@ -92,6 +92,8 @@ public final class CommandWork {
   /** Makes all rounds copy large values among the keys of a few slots. */
   public void concentrateOnPages() {
     commands.concentrateOnPages();
+    // The next copy often replaces a damaged value before any command reads it.
+    world.watch().checkEveryEntry();
   }
 
   /** Runs rounds until the faults end. */

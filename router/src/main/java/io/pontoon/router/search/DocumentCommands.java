@@ -4,6 +4,7 @@ import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.common.ring.Database;
 import io.pontoon.common.search.SearchException;
+import io.pontoon.common.search.query.QuerySettings;
 import io.pontoon.common.search.query.SearchRequest;
 import io.pontoon.router.cluster.reply.ReplyScan;
 import java.nio.ByteBuffer;
@@ -118,7 +119,7 @@ final class DocumentCommands {
     QueryCommands.run(
         call,
         new KnownIndex(index.entry().backfilled(), index.definition()),
-        SearchRequest.parse(query, index.definition(), 1),
+        SearchRequest.parse(QuerySettings.addTo(query, Map.of(), false), index.definition(), 1),
         new RespWriter(256),
         rows -> then.accept(byKey(rows.toBytes(), loads)));
   }

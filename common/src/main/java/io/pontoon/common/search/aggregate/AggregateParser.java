@@ -58,6 +58,11 @@ final class AggregateParser {
     this.options = new QueryOptions(defaultDialect);
   }
 
+  AggregateParser followingRedis8() {
+    options.settings().followRedis8();
+    return this;
+  }
+
   AggregateRequest parse(IndexDefinition definition) {
     String text = words.next("FT.AGGREGATE");
     while (words.hasNext()) {

@@ -145,7 +145,7 @@ public final class HybridRequest {
   }
 
   private AggregateRequest parse(List<String> words) {
-    return AggregateRequest.parse(words, definition, dialect);
+    return new AggregateParser(words, dialect).followingRedis8().parse(definition);
   }
 
   /** Moves all steps behind a first barrier, so that the router runs them. */

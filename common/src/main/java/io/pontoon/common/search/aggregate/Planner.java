@@ -115,7 +115,11 @@ final class Planner {
     sortColumn = keys.isEmpty() ? sortColumn : keys.getFirst().column();
     // Redis orders equal documents in the direction of the last key, and has no rule for groups.
     boolean reversesTies =
-        query.followsRedis8() && !grouped && !keys.isEmpty() && keys.getLast().descending();
+        query.settings().arePresent()
+            && query.followsRedis8()
+            && !grouped
+            && !keys.isEmpty()
+            && keys.getLast().descending();
     endStage(new Plan.Arrange(new RowOrder(keys, reversesTies), offset, kept, false));
   }
 

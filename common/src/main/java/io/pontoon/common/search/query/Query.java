@@ -52,7 +52,7 @@ public record Query(
 
   /** So many terms are listed for a pattern: one more shows that the limit has cut it. */
   public long expansionsListed() {
-    return expansionsMax() + (followsRedis8() ? 1L : 0L);
+    return expansionsMax() + (settings.arePresent() && followsRedis8() ? 1L : 0L);
   }
 
   /** See {@link QuerySettings#followsRedis8}. */

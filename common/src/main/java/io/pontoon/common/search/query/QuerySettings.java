@@ -102,6 +102,11 @@ public final class QuerySettings {
     return followsRedis8;
   }
 
+  /** For a query without the option that belongs to a command which release 0.5.0 lacks. */
+  public void followRedis8() {
+    followsRedis8 = true;
+  }
+
   /** Whether the cluster announces Redis 8, and so refuses what release 0.5.0 has tolerated. */
   public boolean isStrict() {
     return isStrict;

@@ -58,6 +58,7 @@ public record SpellCheck(
     Words words = new Words(arguments);
     String text = words.next("FT.SPELLCHECK");
     QueryOptions options = new QueryOptions(dialect);
+    options.settings().followRedis8();
     options.accept(new Words(List.of("VERBATIM")));
     List<String> included = new ArrayList<>();
     List<String> excluded = new ArrayList<>();

@@ -14,7 +14,7 @@ import org.jspecify.annotations.NullMarked;
  * one byte, as {@code RespConnection} sends it.
  */
 @NullMarked
-final class Words {
+public final class Words {
   private final String line;
   private int at;
 
@@ -33,7 +33,7 @@ final class Words {
   }
 
   /** Throws {@link IllegalArgumentException} for unbalanced quotes. */
-  static List<String> split(String line) {
+  public static List<String> split(String line) {
     Words reader = new Words(line);
     List<String> words = new ArrayList<>();
     while (reader.at < reader.line.length()) {

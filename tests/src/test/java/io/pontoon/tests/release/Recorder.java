@@ -2,11 +2,8 @@ package io.pontoon.tests.release;
 
 import io.pontoon.ops.client.RespConnection;
 import io.pontoon.tests.harness.Await;
-import io.pontoon.tests.harness.RedisServer;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -16,48 +13,36 @@ import java.util.regex.Pattern;
  * on the class path, so checksums and names are computed by the release's own code.
  */
 public final class Recorder {
-  private static final int GROUPS = 2;
-
   private static final Pattern RUNNING =
       Pattern.compile("(?s)archive_state:running.*archive_lag_seconds:([0-9.]+)");
 
-  private final Path launcher;
+  private final ReleaseProcesses processes;
   private final Path work;
   private final Path data;
-  private final int nodePort;
   private final int routerPort;
-  private final List<Process> processes = new ArrayList<>();
 
-  private Recorder(Path launcher, Path work, int firstPort) {
-    this.launcher = launcher;
+  private Recorder(ReleaseProcesses processes, Path work) {
+    this.processes = processes;
     this.work = work;
-    this.data = work.resolve("data");
-    this.nodePort = firstPort;
-    this.routerPort = firstPort + 1;
+    this.data = processes.data();
+    this.routerPort = processes.port();
   }
 
   /** Arguments: the release's launcher, a scratch directory, the output directory, a free port. */
   public static void main(String[] args) throws Exception {
-    Recorder recorder = new Recorder(Path.of(args[0]), Path.of(args[1]), Integer.parseInt(args[3]));
-    try {
-      recorder.write(new ReleaseRecord(Files.createDirectories(Path.of(args[2]))));
-    } finally {
-      recorder.kill();
+    Path work = Path.of(args[1]);
+    try (ReleaseProcesses processes =
+        new ReleaseProcesses(Path.of(args[0]), work, Integer.parseInt(args[3]))) {
+      new Recorder(processes, work)
+          .write(new ReleaseRecord(Files.createDirectories(Path.of(args[2]))));
     }
   }
 
   private void write(ReleaseRecord release) throws Exception {
-    start(
-        "node",
-        "--data-dir=" + data,
-        "--node.port=" + nodePort,
-        "--cluster.shards=" + GROUPS,
-        "--wal.segment-bytes=1mb");
-    start("router", "--router.port=" + routerPort, "--cluster.nodes=1@127.0.0.1:" + nodePort);
-    Await.until("the cluster answers; logs are in " + work, Await.PATIENCE, this::answers);
+    processes.startCluster();
     Path archive = work.resolve("archive");
     // An encrypted archive would not compress; ArchiveFormatTest has a small one.
-    start(
+    processes.start(
         "archive",
         "run",
         archive.toString(),
@@ -70,35 +55,19 @@ public final class Recorder {
       Await.until(
           "each group has a new snapshot",
           Await.PATIENCE,
-          () -> snapshots().stream().filter(name -> !ofBase.contains(name)).count() >= GROUPS);
+          () ->
+              snapshots().stream().filter(name -> !ofBase.contains(name)).count()
+                  >= ReleaseProcesses.GROUPS);
       workload.runAfterSnapshots();
       Files.write(release.contents(), Contents.read(routerPort));
       awaitArchived();
-      kill(); // before the blocked clients disconnect, so that their waits stay in the log
+      processes
+          .close(); // before the blocked clients disconnect, so that their waits stay in the log
     }
     ReleaseRecord.pack(data, release.data());
     ReleaseRecord.pack(archive, release.archive());
     Files.write(release.checksums(), Checksums.replay(data));
     Files.write(release.surface(), Surface.names());
-  }
-
-  private void start(String verb, String... flags) throws IOException {
-    List<String> command = new ArrayList<>(List.of(launcher.toString(), verb));
-    command.addAll(List.of(flags));
-    processes.add(
-        new ProcessBuilder(command)
-            .redirectErrorStream(true)
-            .redirectOutput(work.resolve(verb + ".log").toFile())
-            .start());
-  }
-
-  private boolean answers() {
-    if (!RedisServer.answersPing(routerPort)) {
-      return false;
-    }
-    try (RespConnection client = RespConnection.open(routerPort)) {
-      return !client.call("KEYS", "*").isError();
-    }
   }
 
   private List<String> snapshots() {
@@ -119,12 +88,6 @@ public final class Recorder {
             Matcher lag = RUNNING.matcher(client.call("INFO", "archive").text());
             return lag.find() && Double.parseDouble(lag.group(1)) + 0.2 < waited;
           });
-    }
-  }
-
-  private void kill() throws InterruptedException {
-    for (Process process : processes) {
-      process.destroyForcibly().waitFor();
     }
   }
 }

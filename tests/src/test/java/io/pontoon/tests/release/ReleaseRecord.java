@@ -54,6 +54,17 @@ record ReleaseRecord(Path directory) {
     return directory.resolve("archive.zip");
   }
 
+  Path conversations() {
+    return directory.resolve("conversations.resp.gz");
+  }
+
+  /**
+   * The first release has this in place of {@link #data}, because it needs {@code pontoon migrate}.
+   */
+  Path firstFormat() {
+    return directory.resolve("first-format.zip");
+  }
+
   static void pack(Path directory, Path file) throws IOException {
     URI uri = URI.create("jar:" + file.toUri());
     try (FileSystem zip = FileSystems.newFileSystem(uri, Map.of("create", "true"))) {

@@ -106,12 +106,12 @@ final class LaneCompaction {
 
   /** After the replicas' work. A fast writer adds too much between two ticks to wait for one. */
   void review() {
+    memory.measureIfChangedBy(step);
     long change =
         Math.abs(replicas.usedBytes() - reported.used())
             + Math.abs(replicas.slackBytes() + indexSlack - reported.slack());
     if (change >= step) {
       report();
-      memory.measureIfLimited();
       beginIfDue();
     }
   }

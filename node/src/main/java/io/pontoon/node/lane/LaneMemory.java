@@ -152,6 +152,13 @@ final class LaneMemory {
     }
   }
 
+  /** Between two ticks, so that the node's figures of used and slack bytes agree. */
+  void measureIfChangedBy(long bytes) {
+    if (Math.abs(replicas.usedBytes() - reported) >= bytes) {
+      measure();
+    }
+  }
+
   private void measure() {
     long used = replicas.usedBytes();
     boolean isTight = limit.isShared() || limit.exceeds(NEARLY_FULL, used - reported);

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pontoon.common.config.NodeConfig;
 import io.pontoon.node.lane.capacity.ResidentMemory;
-import io.pontoon.node.replica.Replica;
 import io.pontoon.node.replica.machine.KeyspaceStateMachine;
 import io.pontoon.node.server.HandTurnedNode;
 import io.pontoon.node.store.Keyspace;
@@ -37,17 +36,31 @@ class LaneCompactionTest {
 
   /** Writes so many MB into the lane's group, and deletes nine keys of ten. */
   private void fragment(int megabytes) {
-    Replica replica = lane.replicas().find(1);
-    Keyspace keyspace = ((KeyspaceStateMachine) replica.machine()).keyspace();
+    fill(megabytes);
+    thin(megabytes);
+  }
+
+  private Keyspace keyspace() {
+    return ((KeyspaceStateMachine) lane.replicas().find(1).machine()).keyspace();
+  }
+
+  private void fill(int megabytes) {
     for (int i = 0; i < megabytes * 1000; i++) {
       byte[] key = ("key" + i).getBytes(US_ASCII);
-      keyspace.putString(key, 0, key.length, VALUE, 0, VALUE.length, Keyspace.NO_EXPIRY);
+      keyspace().putString(key, 0, key.length, VALUE, 0, VALUE.length, Keyspace.NO_EXPIRY);
     }
+  }
+
+  private void thin(int megabytes) {
     for (int i = 0; i < megabytes * 1000; i++) {
       byte[] key = ("key" + i).getBytes(US_ASCII);
-      assertTrue(i % 10 == 0 || keyspace.remove(key, 0, key.length));
+      assertTrue(i % 10 == 0 || keyspace().remove(key, 0, key.length));
     }
-    lane.prepare(replica);
+    cycle();
+  }
+
+  private void cycle() {
+    lane.prepare(lane.replicas().find(1));
     lane.doWork();
   }
 
@@ -70,6 +83,17 @@ class LaneCompactionTest {
     assertTrue(memory.slackBytes() > 12 * MEGABYTE);
     assertFalse(lane.awaitsMemory());
     passUntil(3_000, this::isCompact);
+  }
+
+  @Test
+  void deletedBytesAreNotCountedAsBothUsedAndSlack() {
+    fill(16);
+    cycle();
+    node.pass(100);
+    assertTrue(lane.parts().memory().usedBytes() > 15 * MEGABYTE);
+    thin(16);
+    long reported = lane.parts().memory().usedBytes() + memory.slackBytes();
+    assertTrue(Math.abs(reported - memory.residentBytes()) < MEGABYTE, "reported: " + reported);
   }
 
   @Test

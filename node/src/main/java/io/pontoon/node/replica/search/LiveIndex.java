@@ -48,7 +48,10 @@ final class LiveIndex {
   /** The documents below this ID have yet to be renumbered, if theirs are too high. */
   private int unmoved;
 
-  /** The end of the IDs at the last renumbering. If it has not changed, another would not help. */
+  /**
+   * The end of the IDs at the last renumbering, or 0 if the index has been dense since. If the end
+   * has not changed, another renumbering would not help.
+   */
   private int movedEnd;
 
   private int scanningFeeds;
@@ -278,6 +281,7 @@ final class LiveIndex {
     try {
       if (failure == null) {
         change.run();
+        movedEnd = index.documents().end() <= index.documents().denseEnd() ? 0 : movedEnd;
       }
     } catch (RuntimeException broken) {
       log.error("search index '{}' has failed", entry.name(), broken);

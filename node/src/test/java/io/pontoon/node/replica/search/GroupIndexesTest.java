@@ -156,6 +156,24 @@ final class GroupIndexesTest {
   }
 
   @Test
+  void anIndexShrinksAgainAfterGrowingToTheSameSize() {
+    start(List.of("SCHEMA n NUMERIC"));
+    DocumentTable documents = index(0).index().documents();
+    for (int round = 0; round < 2; round++) {
+      String prefix = round + ":";
+      int added = 2000 - documents.size();
+      for (int i = 0; i < added; i++) {
+        store.run("HSET", prefix + i, "n", "1");
+        settle();
+      }
+      assertEquals(2000, documents.end());
+      IntStream.range(0, added - 10).forEach(i -> store.run("DEL", prefix + i));
+      settle();
+      assertTrue(documents.end() <= documents.denseEnd(), "round " + round);
+    }
+  }
+
+  @Test
   void aStartedReplicaIsRestoringUntilItHasScannedItsKeys() {
     IntStream.range(0, 3000).forEach(i -> store.run("HSET", "k" + i, "n", "1"));
     start(List.of("SCHEMA n NUMERIC"));

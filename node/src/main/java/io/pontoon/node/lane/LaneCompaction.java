@@ -39,7 +39,7 @@ final class LaneCompaction {
 
   /**
    * Holes must last so long before a relaxed round, because new values often fill them. A round
-   * that has gained little is followed by a pause of the same length.
+   * that has gained little is followed by a pause of the same length for the holes that it left.
    */
   private static final long PATIENCE_NANOS = 1_000_000_000;
 
@@ -70,6 +70,9 @@ final class LaneCompaction {
   private long dueAt;
   private long expectedBytes;
   private long freedBytes;
+
+  /** The reclaimable bytes that the last round has failed to free. */
+  private long stuckBytes;
 
   /** {@code heldBytes}: what the lane's snapshots keep of changed values. */
   LaneCompaction(Lane lane, LaneMemory memory, LongSupplier heldBytes) {
@@ -125,16 +128,20 @@ final class LaneCompaction {
     }
   }
 
-  /** While compaction has paused, no writer should wait for it. */
+  /** During a pause, only new holes start a round or make writers wait. */
   private void report() {
     ResidentMemory.Use use =
         new ResidentMemory.Use(
             replicas.usedBytes(),
             replicas.slackBytes() + indexSlack,
-            isPaused ? 0 : replicas.reclaimableBytes() + indexReclaimable,
+            Math.max(0, reclaimableBytes() - (isPaused ? stuckBytes : 0)),
             heldBytes.getAsLong());
     node.replace(reported, use);
     reported = use;
+  }
+
+  private long reclaimableBytes() {
+    return replicas.reclaimableBytes() + indexReclaimable;
   }
 
   private void beginIfDue() {
@@ -144,7 +151,7 @@ final class LaneCompaction {
     isRunning = true;
     isPurging = wantsPurge;
     wantsPurge = false;
-    expectedBytes = reported.reclaimable();
+    expectedBytes = reclaimableBytes();
     freedBytes = 0;
     for (int i = 0; i < replicas.size(); i++) {
       pending.add(replicas.at(i));
@@ -246,6 +253,7 @@ final class LaneCompaction {
     isRunning = false;
     isPurging = false;
     isPaused = freedBytes < expectedBytes / 8;
+    stuckBytes = Math.min(expectedBytes, reclaimableBytes());
     calmAt = lane.now();
     node.compacting(-1);
     report();

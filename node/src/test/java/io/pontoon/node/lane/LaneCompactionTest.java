@@ -108,6 +108,20 @@ class LaneCompactionTest {
   }
 
   @Test
+  void newHolesHoldWritersEvenAfterARoundThatGainedLittle() {
+    fragment(16);
+    lane.purgeMemory();
+    lane.doWork();
+    assertTrue(memory.isCompacting());
+    fill(16);
+    cycle();
+    passUntil(500, () -> !memory.isCompacting());
+    fragment(40);
+    assertTrue(memory.isCompacting());
+    assertTrue(lane.awaitsMemory());
+  }
+
+  @Test
   void aboveTheLimitTheWritersOfAllLanesWaitAndNoneIsRefused() {
     fragment(40);
     assertTrue(memory.isCompacting());

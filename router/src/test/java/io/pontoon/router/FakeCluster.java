@@ -77,6 +77,7 @@ public final class FakeCluster implements AutoCloseable {
   private volatile int mute;
   private final Map<Integer, NodeData> data = new ConcurrentHashMap<>();
   private volatile boolean checksumsAskedFor;
+  private volatile boolean purgeAskedFor;
   private final CommandTable table = CommandTable.standard();
   private final CompoundCommand compound = new CompoundCommand(table);
   private final Args args = new Args();
@@ -176,6 +177,10 @@ public final class FakeCluster implements AutoCloseable {
         .awaitUninterruptibly();
   }
 
+  public boolean purgeAskedFor() {
+    return purgeAskedFor;
+  }
+
   public boolean checksumsAskedFor() {
     return checksumsAskedFor;
   }
@@ -253,6 +258,9 @@ public final class FakeCluster implements AutoCloseable {
 
     private void status(PeerChannel from, NodeStatus.Request request) {
       checksumsAskedFor |= request.checksums();
+      if (request.purge()) {
+        purgeAskedFor = true;
+      }
       if (request.id() == 0 || mute == id) {
         return;
       }

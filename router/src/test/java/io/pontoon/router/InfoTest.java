@@ -276,6 +276,16 @@ class InfoTest {
   }
 
   @Test
+  void aPurgeReachesTheNodes() throws IOException {
+    assertFalse(cluster.purgeAskedFor());
+    try (TestClient client = new TestClient(router.port())) {
+      assertEquals("+OK", client.call("MEMORY", "PURGE"));
+      client.call("INFO", "raft"); // behind it on the same connections
+    }
+    assertTrue(cluster.purgeAskedFor());
+  }
+
+  @Test
   void checksumsAreAskedForOnDemand() throws IOException {
     assertFalse(cluster.checksumsAskedFor());
     try (TestClient client = new TestClient(router.port())) {

@@ -72,7 +72,10 @@ final class AdminCommands {
     commands.bindWriting(
         "memory|purge",
         (args, client, to) -> {
-          client.clusterClient().admin().askForPurge();
+          // A tenant must not be able to keep the lanes of all others busy.
+          if (client.state().keyspace() == null) {
+            client.clusterClient().admin().askForPurge();
+          }
           to.ok();
         });
   }

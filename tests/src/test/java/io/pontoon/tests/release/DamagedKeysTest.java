@@ -33,7 +33,7 @@ final class DamagedKeysTest {
   @TempDir private Path data;
 
   static List<ReleaseRecord> releases() throws Exception {
-    return ReleaseRecord.all();
+    return ReleaseCompatibilityTest.releases();
   }
 
   @ParameterizedTest

@@ -28,7 +28,7 @@ import java.util.function.BooleanSupplier;
 
 /** Groups with one index for each lane, which are searched in rounds as a router does it. */
 final class IndexedGroups implements AutoCloseable {
-  private static final int STEPS_OF_MOVE = 1000;
+  private static final int STEPS_OF_MOVE = 20_000;
 
   final IndexDefinition definition;
   final List<Group> groups = new ArrayList<>();

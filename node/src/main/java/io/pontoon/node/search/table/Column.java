@@ -13,6 +13,7 @@ public final class Column {
   private final int width;
   private long address;
   private int capacity;
+  private int length;
 
   Column(TableMemory memory, int width) {
     this.memory = memory;
@@ -21,6 +22,8 @@ public final class Column {
 
   /** Grows or shrinks so that it holds at least {@code count} elements, and few more. */
   public void fit(int count) {
+    memory.countIdle((long) (length - count) * width);
+    length = count;
     int slack = count == 0 ? 0 : Math.min(16 + count / 4, SLACK_MAX);
     if (count <= capacity && capacity <= count + 2L * slack) {
       return;
@@ -36,6 +39,7 @@ public final class Column {
       NativeMemory.zero(address + (long) capacity * width, (long) (wanted - capacity) * width);
     }
     memory.count((long) (wanted - capacity) * width);
+    memory.countIdle((long) (wanted - capacity) * width);
     capacity = wanted;
   }
 

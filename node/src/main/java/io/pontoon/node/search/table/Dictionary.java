@@ -180,13 +180,13 @@ public final class Dictionary {
     }
     firstWordWithRoom = id >>> 6;
     used.set(id, true);
-    memory.count(rowBytes);
+    memory.countIdle(-rowBytes);
     return id;
   }
 
   private void releaseId(int id) {
     used.set(id, false);
-    memory.count(-rowBytes);
+    memory.countIdle(rowBytes);
     firstWordWithRoom = Math.min(firstWordWithRoom, id >>> 6);
     if (id + 1 == end) {
       int word = id >>> 6;
@@ -198,7 +198,7 @@ public final class Dictionary {
   }
 
   private void resize(int newEnd) {
-    memory.count((long) (end - newEnd) * rowBytes);
+    memory.countIdle((long) (newEnd - end) * rowBytes);
     end = newEnd;
     used.fit(end);
     strings.fit(end);

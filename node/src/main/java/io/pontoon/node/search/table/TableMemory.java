@@ -18,10 +18,11 @@ public final class TableMemory {
   private static final int IDS_OF_STEP = 16;
 
   private final CellArena cells = new CellArena();
-  private final Compactor compactor = new Compactor(cells, this::relocate);
+  private final Compactor compactor = new Compactor(cells, this::relocate, this::idleBytes);
   private final List<Holder> holders = new ArrayList<>();
   private final List<Column> columns = new ArrayList<>();
   private long otherBytes;
+  private long idleBytes;
   private long seed;
   private boolean cleared;
 
@@ -102,7 +103,11 @@ public final class TableMemory {
   }
 
   public long bytes() {
-    return cells.usedBytes() + otherBytes;
+    return cells.usedBytes() + otherBytes - idleBytes;
+  }
+
+  private long idleBytes() {
+    return idleBytes;
   }
 
   /** Frees a part of the memory; returns true when all is free. The tables are unusable then. */
@@ -120,6 +125,7 @@ public final class TableMemory {
     }
     cells.close();
     otherBytes = 0;
+    idleBytes = 0;
     return true;
   }
 
@@ -130,6 +136,14 @@ public final class TableMemory {
   /** Counts memory outside the cells; negative bytes are released. */
   void count(long bytes) {
     otherBytes += bytes;
+  }
+
+  /**
+   * Counts bytes of the columns that no ID uses. They are slack and not data, because no eviction
+   * frees them and a renumbering does.
+   */
+  void countIdle(long bytes) {
+    idleBytes += bytes;
   }
 
   /** Moves the first {@code used} bytes of a cell to a new one of {@code bytes}. */

@@ -2,6 +2,7 @@ package io.pontoon.node.store.memory;
 
 import static io.pontoon.node.store.memory.SlabMemory.SLABS_OF_CHUNK;
 
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -37,20 +38,27 @@ public final class Compactor {
   private final CellArena arena;
   private final Slabs slabs;
   private final Walk walk;
+  private final LongSupplier otherSlack;
   private Phase phase = Phase.IDLE;
 
   /** The next size class, position of the walk, or slab, depending on the phase. */
   private long cursor;
 
   public Compactor(CellArena arena, Walk walk) {
+    this(arena, walk, () -> 0);
+  }
+
+  /** {@code otherSlack}: the owner's unused bytes outside the arena, which no pass frees. */
+  public Compactor(CellArena arena, Walk walk, LongSupplier otherSlack) {
+    this.otherSlack = otherSlack;
     this.arena = arena;
     this.slabs = arena.slabs;
     this.walk = walk;
   }
 
-  /** The resident bytes of the arena that are in no cell. */
+  /** The resident bytes that hold no data. */
   public long slackBytes() {
-    return arena.residentBound() - arena.usedBytes();
+    return arena.residentBound() - arena.usedBytes() + otherSlack.getAsLong();
   }
 
   /** The part of {@link #slackBytes} that a pass can return to the system. */

@@ -66,16 +66,30 @@ public final class WholeValues {
   public void takeWhole(
       byte[] key, int keyOffset, int keyLength, byte[] whole, int from, long dueAt, long random) {
     keyspace.remove(key, keyOffset, keyLength);
+    int idAt = pageIdOffset(whole, from);
+    if (idAt >= 0) {
+      int slot = keyspace.rules().slot(key, keyOffset, keyLength);
+      long id = keyspace.writer().pages().freeId(slot, random);
+      ByteBuffer.wrap(whole).order(ByteOrder.nativeOrder()).putLong(idAt, id);
+    }
+    putWhole(key, keyOffset, keyLength, whole, from, whole.length - from, dueAt);
+  }
+
+  /** Zeroes the page ID in the output of {@link #writeWhole}, so that copies compare as equal. */
+  public static void clearPageId(byte[] whole, int from) {
+    int idAt = pageIdOffset(whole, from);
+    if (idAt >= 0) {
+      ByteBuffer.wrap(whole).putLong(idAt, 0);
+    }
+  }
+
+  /** Returns -1 for a value without pages. */
+  private static int pageIdOffset(byte[] whole, int from) {
     ByteReader value = new ByteReader(whole, from, whole.length);
     ValueType type = ValueType.of(value.nextByte());
     int length = value.nextLength();
     int at = value.skip(length);
-    if (type != ValueType.STRING && length > 0 && whole[at] == Pages.PAGED) {
-      int slot = keyspace.rules().slot(key, keyOffset, keyLength);
-      long id = keyspace.writer().pages().freeId(slot, random);
-      ByteBuffer.wrap(whole).order(ByteOrder.nativeOrder()).putLong(at + Pages.ID, id);
-    }
-    putWhole(key, keyOffset, keyLength, whole, from, whole.length - from, dueAt);
+    return type != ValueType.STRING && length > 0 && whole[at] == Pages.PAGED ? at + Pages.ID : -1;
   }
 
   /** Whether the times of a hash's fields do not lie with these, so that it cannot travel whole. */

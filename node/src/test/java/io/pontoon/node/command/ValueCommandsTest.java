@@ -17,6 +17,7 @@ import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Commands carried out on values that were fetched from elsewhere. */
@@ -167,6 +168,27 @@ class ValueCommandsTest {
                 .toArray(byte[][]::new));
     int reply = line(answer, 0);
     assertArrayEquals(expected, Arrays.copyOfRange(answer, reply, reply + expected.length));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "copy x y, y",
+    "xreadgroup group g c count 1 streams x >, x",
+  })
+  void aLargeStreamIsReturnedOnlyIfItHasChanged(String line, String changedKey) {
+    for (int i = 1; i <= 12; i++) {
+      owner.run("xadd", "x", i + "-1", "field", "v".repeat(1500));
+    }
+    owner.run("xgroup", "create", "x", "g", "0");
+    byte[] answer = runElsewhere(line);
+    byte[] expected =
+        owner.runRaw(
+            Arrays.stream(line.split(" ", -1))
+                .map(ValueCommandsTest::bytes)
+                .toArray(byte[][]::new));
+    List<byte[]> changed = strings(answer, line(answer, 0) + expected.length);
+    assertEquals(2, changed.size());
+    assertArrayEquals(bytes(changedKey), changed.getFirst());
   }
 
   @Test

@@ -22,6 +22,7 @@ import io.pontoon.node.command.KeyspaceEvents;
 import io.pontoon.node.command.Watches;
 import io.pontoon.node.message.EventBuffer;
 import io.pontoon.node.store.Keyspace;
+import io.pontoon.node.store.WholeValues;
 import io.pontoon.node.store.index.ValueType;
 import io.pontoon.node.store.memory.KeyHash;
 import io.pontoon.node.store.staging.MovedValues;
@@ -273,9 +274,16 @@ public final class ValueCommands {
     }
     byte[] before = args.bytes(key + 1);
     ByteWriter after = new ByteWriter(256);
-    return before.length == 0
-        || !on.keyspace.wholeValues().writeWhole(entry, GatheredCommand.BYTES_MAX, after)
-        || !Arrays.equals(before, HEAD, before.length, after.array(), 0, after.length());
+    if (before.length == 0
+        || !on.keyspace.wholeValues().writeWhole(entry, GatheredCommand.BYTES_MAX, after)) {
+      return true;
+    }
+    if (on.settings().followsVersion10() && before[HEAD] != STAGED) {
+      // A fetched value gets a new page ID in the scratch keyspace, which is not a change.
+      WholeValues.clearPageId(before, HEAD);
+      WholeValues.clearPageId(after.array(), 0);
+    }
+    return !Arrays.equals(before, HEAD, before.length, after.array(), 0, after.length());
   }
 
   private static boolean wantsEvents(Args args) {

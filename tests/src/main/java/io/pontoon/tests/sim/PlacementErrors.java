@@ -1,6 +1,8 @@
 package io.pontoon.tests.sim;
 
 import io.pontoon.common.config.RouterConfig;
+import io.pontoon.node.replica.batch.Allowance;
+import io.pontoon.node.replica.batch.LogPayload;
 import io.pontoon.tests.sim.base.PendingCommand;
 import io.pontoon.tests.sim.base.Reply;
 import io.pontoon.tests.sim.base.SimFailure;
@@ -26,6 +28,7 @@ final class PlacementErrors {
   private static final Pattern LOCKS_ALL_KEYS =
       Pattern.compile("(?i)swapdb|flushdb|flushall|dbsize");
   private static final Pattern RUNS_SCRIPT = Pattern.compile("(?i)eval|fcall");
+  private static final String NO_ROOM_TO_WAIT = "BUSY too many commands wait for transactions";
 
   private final SimWorld world;
   private final boolean applies;
@@ -33,11 +36,29 @@ final class PlacementErrors {
   /** The clients that wait for a command that locks all keys, or for a transaction with one. */
   private final Set<SimClient> locking = new HashSet<>();
 
+  private final LogPayload.Reader reader = new LogPayload.Reader();
+
   private long lockedUntil = -1;
+
+  /** When a replica last appended an entry under a full buffer budget. */
+  private long buffersFullAt = -1;
 
   PlacementErrors(SimWorld world) {
     this.world = world;
     this.applies = world.plan().isPlacementOnly();
+    if (applies) {
+      world.watch().onCommands((_, payload) -> readAllowance(payload));
+    }
+  }
+
+  private void readAllowance(byte[] payload) {
+    reader.reset(payload);
+    while (reader.next()) {
+      if (reader.kind() == LogPayload.ALLOWANCE
+          && Allowance.read(reader.content()).heapBytes() < Long.MAX_VALUE) {
+        buffersFullAt = world.now();
+      }
+    }
   }
 
   boolean applies() {
@@ -80,6 +101,7 @@ final class PlacementErrors {
     if (applies
         && reply.isError()
         && world.now() > STARTED_NANOS
+        && !(buffersFullAt >= command.sentAt() && reply.text().contains(NO_ROOM_TO_WAIT))
         && (wasLockedSince(command.sentAt()) ? PLACEMENT_ERROR : ANY_REFUSAL)
             .matcher(reply.text())
             .find()) {

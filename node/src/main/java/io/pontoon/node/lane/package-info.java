@@ -14,5 +14,16 @@
  * polls its sockets up to three times within 0.3 ms, so that one sync also covers the entries that
  * other nodes send for the same pipeline. Followers acknowledge first and apply later; while a
  * leader of the lane waits for a commit, they postpone up to two entries.
+ *
+ * <h2>Batches for followers</h2>
+ *
+ * <p>A busy leader sends each entry at once only to the followers that a majority needs. The others
+ * get batches every {@code raft.batch-interval}, which saves them syncs and messages, or sooner at
+ * 256 KiB or when a read, {@code WAIT} or a leadership transfer needs them. If a preferred follower
+ * stalls, or the leader's disk is the slowest, writes take up to one interval longer; a read at
+ * {@code ANY} can be that much older.
+ *
+ * <p>Rejected: a timer that waits for more commands, since the disk's latency is already the
+ * batching window; lanes that take turns writing, which makes batches smaller.
  */
 package io.pontoon.node.lane;

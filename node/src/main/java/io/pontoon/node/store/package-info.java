@@ -18,5 +18,36 @@
  * the page index, groups, consumers and pending entries; so pages stay full, and pending counts are
  * rank differences. A hash with expiring fields stores a time before each value, and a tree ordered
  * by time. Its key is due at its earliest field, so the normal sweep finds it.
+ *
+ * <h2>Numbered databases</h2>
+ *
+ * <p>All 16 databases share one keyspace. A key outside database 0 gets a four-byte prefix: {@code
+ * 0xfe}, the database number, and the CRC16 of those two bytes. That prefix has a CRC of zero, so a
+ * key has the same slot in every database. {@code SWAPDB} only exchanges two prefixes in a table;
+ * migrations and backups see the names that clients use.
+ *
+ * <p>Rejected: a keyspace for each database, which multiplies the fixed cost of a group; renaming
+ * every key in {@code SWAPDB}, which stops a lane for seconds.
+ *
+ * <h2>Pages</h2>
+ *
+ * <p>A small value is stored with its key. A large one is split into <em>pages</em>, which are
+ * hidden entries of the keyspace. Snapshots, checksums and slot migrations therefore handle large
+ * values page by page, with no code for each type.
+ *
+ * <p>A JSON document is stored as its compact text. An array, object or string above 2 KiB moves to
+ * pages of about 768 bytes, and leaves a reference of six bytes in its parent. Arrays and strings
+ * have a counted tree over their pages, and objects an index of their names. A large document takes
+ * about a fifth more than its text, and an object of many small members 10 bytes more for each.
+ *
+ * <p>An array keeps its elements in the counted tree of sorted sets, with about five bytes of
+ * overhead for each. A vector set has such a tree for its names, and one page for each element.
+ *
+ * <p>A page is named by its slot, the ID of its value, and its number. Each replica counts the
+ * pages under every ID, in about 14 bytes for each large value, and hands out only IDs without
+ * pages. So values cannot share pages, whatever the random seeds of their commands.
+ *
+ * <p>Page boundaries are replicated state. Deleting a large value is immediate; the leader's sweep
+ * then frees its pages through the log, 1,024 at a time.
  */
 package io.pontoon.node.store;

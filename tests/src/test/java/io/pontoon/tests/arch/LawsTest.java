@@ -397,7 +397,7 @@ class LawsTest {
   /** New state that threads share must come with its owner or guard, and its test. */
   @ArchTest
   static void stateThatThreadsShareIsListed(JavaClasses all) {
-    String page = Sources.read(Sources.root().resolve("ops/docs/threads.md"));
+    String page = Sources.read(Sources.root().resolve("tests/shared-state.md"));
     List<String> unlisted =
         all.stream()
             .filter(each -> !each.getPackageName().startsWith("io.pontoon.ops"))
@@ -407,7 +407,7 @@ class LawsTest {
             .distinct()
             .sorted()
             .toList();
-    assertEquals(List.of(), unlisted, "add these classes to ops/docs/threads.md");
+    assertEquals(List.of(), unlisted, "add these classes to tests/shared-state.md");
   }
 
   private static boolean hasSharedState(JavaClass each) {

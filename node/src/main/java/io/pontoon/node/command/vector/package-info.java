@@ -1,5 +1,20 @@
 /**
  * Vector sets and their commands. The stored value has no graph: each replica derives its own,
  * which serves only replies that are allowed to differ between replicas.
+ *
+ * <h2>Design decisions</h2>
+ *
+ * <p>A vector set stores names, vectors and attributes, and each replica derives a graph with the
+ * code above. A replicated graph would make every {@code VADD} cost a search inside apply, and
+ * would freeze the algorithm, because old entries must replay as they did. The price is a second
+ * copy of the vectors, and a rebuild after a restart.
+ *
+ * <p>The value has a digest of its vectors, and so has the graph. A search uses the graph only if
+ * both are equal, and otherwise reads the stored vectors. So rollbacks and slot moves cannot make
+ * it return an element that is gone.
+ *
+ * <p>A script can store a dump, so the links in it must be the same on all replicas. They come from
+ * a single-level graph over short hashes of the vectors. Rejected: building an HNSW graph for each
+ * dump, which takes far longer and would freeze that algorithm too.
  */
 package io.pontoon.node.command.vector;

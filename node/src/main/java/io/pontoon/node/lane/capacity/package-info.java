@@ -14,5 +14,49 @@
  * buffers, and serve followers from the WAL. Entries that a follower has yet to write are dropped
  * above a quarter of the budget, and the leader resends them. Replicated state can take the whole
  * budget, and other buffers always have half, so that commands which release it still get in.
+ *
+ * <h2>Catch-up and buffers</h2>
+ *
+ * <p>A lagging follower catches up from the WAL.
+ *
+ * <p>Buffers that are replicated state cannot be limited by each node for itself, because replicas
+ * would diverge. A leader whose node is short of heap writes the group's share into the entry, and
+ * all replicas apply that.
+ *
+ * <p>Rejected: longer log tails in memory, which multiply with the groups; slowing a group's writes
+ * for a lagging follower, which lets one slow node slow the cluster; a fixed share for each group,
+ * which starves a busy group among hundreds of idle ones.
+ *
+ * <h2>Giving up leadership</h2>
+ *
+ * <p>Heartbeats carry each node's {@code Fitness}, and each leader decides for itself. A decision
+ * by the controller would be slower, and would depend on a meta group whose leader may be the unfit
+ * node. The map keeps its preferred leader, so the usual transfer brings leadership back.
+ *
+ * <h2>Eviction</h2>
+ *
+ * <p>Above {@code memory.max}, each leader samples keys and names the victims in a log entry. Reads
+ * bypass the log, so only the leader knows the access pattern, and replicas that chose for
+ * themselves would diverge. Logging accesses would make every read a write.
+ *
+ * <p>The coldest keys may all be in a group that another node leads. So a full node compares
+ * samples from all its groups' leaders, and chooses one threshold of coldness. It asks each leader
+ * to evict the same fraction of its keys that are colder than that.
+ *
+ * <p>{@code maxmemory} is a limit for the whole cluster, and each node computes its own share of it
+ * from the sizes that leaders announce. A node must react within a tick of a burst, and also while
+ * the meta group has no majority.
+ *
+ * <p>Rejected: shares from the controller, which would arrive a load report and a log entry late.
+ * Its reports also come from different moments, so it would need the same rules against counting a
+ * moving slot twice. Also rejected are the same share from every group, which evicts hot keys
+ * beside a group of cold ones, and judging other groups by their local followers, which see no
+ * reads.
+ *
+ * <p>Clients delete keys by their idle time, so it must never be too long. A replica therefore
+ * notes until when it may have missed reads, and reports no idle time from before that. Followers
+ * send their leader the keys that they read, in the Raft frame of the same cycle, up to a budget;
+ * above it they declare all keys used. Putting reads into the log was rejected, because it would
+ * make them as expensive as writes.
  */
 package io.pontoon.node.lane.capacity;

@@ -2,5 +2,14 @@
  * The three ways to execute a command that needs in one group what another holds: by single
  * elements, by fetching whole values, and by staging large values in pieces. They decide what is
  * sent; the transaction sends it.
+ *
+ * <h2>Large values across groups</h2>
+ *
+ * <p>Above 256 KiB, or 16 MiB for a read, the router locks the keys and copies the sources in
+ * pieces to the destination's group. The pieces are marked for lazy freeing until the commit, so an
+ * abort needs no cleanup.
+ *
+ * <p>Rejected: copying without locks, which needs a change listener that outlives leaders; a hidden
+ * growing key, which eviction and backups would see half built.
  */
 package io.pontoon.router.transaction.transfer;

@@ -7,10 +7,10 @@ import io.pontoon.common.codec.Varint;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.CompoundCommand;
 import io.pontoon.common.command.wire.CommandCodec;
-import io.pontoon.common.command.wire.LockWait;
 import io.pontoon.common.command.wire.PartHeader;
 import io.pontoon.common.command.wire.Refusal;
 import io.pontoon.common.command.wire.ScanRange;
+import io.pontoon.common.command.wire.Signal;
 import io.pontoon.common.config.NodeAddress;
 import io.pontoon.common.config.RouterConfig;
 import io.pontoon.common.net.NettyLoops;
@@ -347,7 +347,9 @@ public final class FakeCluster implements AutoCloseable {
         at = CommandCodec.readArgs(commands, at, batch.length(), args);
         reply.truncate(0);
         if (batch.seq() == 0 && !group.parts.isEmpty()) {
-          reply.raw(LockWait.ORDER); // as a node does: a plain read may have overtaken the commit
+          reply.raw(
+              new Signal.NeedsOrder()
+                  .reply()); // as a node does: a plain read may have overtaken the commit
         } else if (table.byId(id).group().equals("cluster")) {
           inSlot(group);
         } else {

@@ -2,7 +2,6 @@ package io.pontoon.common.command;
 
 import io.pontoon.common.resp.Args;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 
@@ -14,17 +13,6 @@ public final class CommandErrors {
   /** For a command that may need more memory, while that is short. */
   public static final String OUT_OF_MEMORY =
       "OOM command not allowed when used memory > 'maxmemory'.";
-
-  /**
-   * A group's reply to a command that needs the series at the other end of a compaction rule. The
-   * router then plans the command. A client gets it only if one MULTI block restores a series with
-   * rules from a backup, and renames it.
-   */
-  public static final String FOLLOWS_LINKS =
-      "ERR TSDB: the key has compaction rules; send the command outside MULTI and CLIENT SESSION";
-
-  private static final byte[] FOLLOWS_LINKS_REPLY =
-      ("-" + FOLLOWS_LINKS + "\r\n").getBytes(StandardCharsets.US_ASCII);
 
   private static final int SHOWN_MAX = 128;
 
@@ -41,12 +29,6 @@ public final class CommandErrors {
           "INDETERMINATE");
 
   private CommandErrors() {}
-
-  /** Whether a reply is {@link #FOLLOWS_LINKS}. */
-  public static boolean followsLinks(byte[] reply, int offset, int length) {
-    return length == FOLLOWS_LINKS_REPLY.length
-        && Arrays.equals(reply, offset, offset + length, FOLLOWS_LINKS_REPLY, 0, length);
-  }
 
   /** Whether a reply is an error because of which the command may be sent again. */
   public static boolean isOfTheMoment(byte[] reply, int offset, int length) {

@@ -5,6 +5,7 @@ import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.command.wire.CommandTrace;
 import io.pontoon.common.command.wire.Conditions;
 import io.pontoon.common.command.wire.PartHeader;
+import io.pontoon.common.command.wire.Signal;
 import io.pontoon.common.command.wire.UploadHeader;
 import io.pontoon.common.command.wire.WriteNumber;
 import io.pontoon.common.resp.Args;
@@ -30,7 +31,7 @@ public final class CompoundCommand {
   public static final int BLOCK_ID = 16;
 
   /**
-   * The same with a ticket behind them, see {@link Blocked#again}; 0 for a command that has none
+   * The same with a ticket behind them, see {@link Signal.Resend}; 0 for a command that has none
    * yet.
    */
   public static final int BLOCK_ID_WITH_TICKET = BLOCK_ID + Long.BYTES;

@@ -20,14 +20,6 @@ public final class GatheredCommand {
    */
   public static final String TEMPORARY = "temporary";
 
-  public static final String TOO_LARGE =
-      "ERR the values are larger than 16 MiB together, the most that is gathered from several shard"
-          + " groups; give their keys one hash tag, as in {tag}key";
-
-  public static final String FIELDS_EXPIRE =
-      "ERR a large hash with fields that expire cannot go to another shard group; give the keys one"
-          + " hash tag, as in {tag}key";
-
   private final CommandTable table;
   private final KeyCursor keys = new KeyCursor();
 

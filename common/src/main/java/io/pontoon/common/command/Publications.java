@@ -2,9 +2,9 @@ package io.pontoon.common.command;
 
 import io.pontoon.common.codec.ByteWriter;
 import io.pontoon.common.command.wire.CommandCodec;
+import io.pontoon.common.command.wire.Signal;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,9 +16,6 @@ import java.util.List;
  * <p>Not thread-safe: owned by whoever runs the script.
  */
 public final class Publications {
-  private static final byte MARK = 17;
-  private static final int HEAD = 1 + Integer.BYTES;
-
   /** One after the other, as {@link CommandCodec} writes them. */
   private final ByteWriter commands = new ByteWriter(0);
 
@@ -76,22 +73,23 @@ public final class Publications {
   /** Writes what stands before the reply: nothing when there are none. */
   public void write(RespWriter to) {
     if (bytes() > 0) {
-      to.raw(ByteBuffer.allocate(HEAD).put(MARK).putInt(bytes()).array());
+      to.raw(new Signal.Publishes(bytes()).reply());
       to.raw(commands.array(), 0, bytes());
     }
   }
 
   /** How many bytes {@link #write} has put before this reply. */
-  public static int prefixLength(byte[] reply, int offset) {
-    return reply[offset] == MARK ? HEAD + ByteBuffer.wrap(reply).getInt(offset + 1) : 0;
+  public static int prefixLength(byte[] reply, int offset, int length) {
+    return Signal.of(reply, offset, length) instanceof Signal.Publishes(int bytes)
+        ? Signal.Publishes.BYTES + bytes
+        : 0;
   }
 
   /** Adds those that stand before this reply. */
-  public void read(byte[] reply, int offset) {
-    int length = prefixLength(reply, offset) - HEAD;
-    if (length > 0) {
-      int at = commands.extend(length);
-      System.arraycopy(reply, offset + HEAD, commands.array(), at, length);
+  public void read(byte[] reply, int offset, int length) {
+    if (Signal.of(reply, offset, length) instanceof Signal.Publishes(int bytes)) {
+      int at = commands.extend(bytes);
+      System.arraycopy(reply, offset + Signal.Publishes.BYTES, commands.array(), at, bytes);
     }
   }
 }

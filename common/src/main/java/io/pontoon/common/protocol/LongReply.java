@@ -1,20 +1,14 @@
 package io.pontoon.common.protocol;
 
 import io.netty.buffer.ByteBuf;
-import java.nio.ByteBuffer;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * In place of a reply that is too long for one frame: the node holds the reply, and the router
- * fetches it in pieces with {@link Frame#REPLY_FETCH}. No client sees this.
- *
- * @param id by which the replica that has replied knows it; replicas of other groups may use it too
- * @param length of the reply in bytes
- * @param ofWrite whether its command may have changed something
- * @param isString whether it is one bulk string
+ * The fetching of a reply that is too long for one frame. The node holds the reply and says so with
+ * {@code Signal.InPieces}; the router fetches it with {@link Frame#REPLY_FETCH}.
  */
 @NullMarked
-public record LongReply(long id, int length, boolean ofWrite, boolean isString) {
+public final class LongReply {
   /** Longer replies are fetched in pieces. */
   public static final int FROM = 16 << 20;
 
@@ -23,8 +17,7 @@ public record LongReply(long id, int length, boolean ofWrite, boolean isString) 
   /** In place of an offset: the router needs no more of it, or the node no longer has it. */
   public static final int GONE = -1;
 
-  private static final byte MARK = 29;
-  private static final int BYTES = 1 + Long.BYTES + Integer.BYTES + 2;
+  private LongReply() {}
 
   /** The body of a {@link Frame#REPLY_FETCH}. */
   public record Fetch(int group, long id, int offset, int count) {
@@ -62,24 +55,5 @@ public record LongReply(long id, int length, boolean ofWrite, boolean isString) 
       }
       return new Piece(body.readInt(), body.readLong(), body.readInt());
     }
-  }
-
-  public byte[] encode() {
-    return ByteBuffer.allocate(BYTES)
-        .put(MARK)
-        .putLong(id)
-        .putInt(length)
-        .put((byte) (ofWrite ? 1 : 0))
-        .put((byte) (isString ? 1 : 0))
-        .array();
-  }
-
-  public static boolean is(byte[] reply, int offset, int length) {
-    return length == BYTES && reply[offset] == MARK;
-  }
-
-  public static LongReply read(byte[] reply, int offset) {
-    ByteBuffer from = ByteBuffer.wrap(reply, offset + 1, BYTES - 1);
-    return new LongReply(from.getLong(), from.getInt(), from.get() != 0, from.get() != 0);
   }
 }

@@ -14,7 +14,7 @@ public final class ReplyBatch {
 
   /**
    * In place of a request's id: nobody has asked just now. The replies are those of commands that
-   * have waited ({@link Blocked}), each behind the id of its command, 8 bytes.
+   * have waited ({@code Signal.Blocked}), each behind the id of its command, 8 bytes.
    */
   public static final long LATE = 0;
 

@@ -3,13 +3,13 @@ package io.pontoon.common.series;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.pontoon.common.command.Across;
-import io.pontoon.common.command.CommandErrors;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.Trait;
+import io.pontoon.common.command.wire.Signal;
 import io.pontoon.common.resp.Args;
+import io.pontoon.common.resp.ReplyScan;
 import io.pontoon.common.resp.RespWriter;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -29,7 +29,7 @@ import org.jspecify.annotations.NullMarked;
  *
  * <p>The first call is the command itself. A planned write returns, in place of each reply that
  * concerns other series, an array of that reply and of pairs of a destination and its changes. Any
- * other command is refused with {@link CommandErrors#FOLLOWS_LINKS} if it needs another series.
+ * other command is refused with {@link Signal.NeedsOtherKeys} if it needs another series.
  */
 @NullMarked
 public final class LinkedCall {
@@ -103,7 +103,7 @@ public final class LinkedCall {
 
   private void unlessRefused(byte[] reply) {
     byte[] key = args.bytes(0);
-    if (!CommandErrors.followsLinks(reply, 0, reply.length)) {
+    if (!(Signal.of(reply) instanceof Signal.NeedsOtherKeys)) {
       done.accept(reply);
     } else if (spec.isWrite()) {
       validLinks(key, links -> rename(key, links, args.bytes(1)));
@@ -128,23 +128,23 @@ public final class LinkedCall {
 
   /** Takes the changes out of a write's reply, and applies them to their destinations. */
   private void compact(byte[] reply) {
-    ByteBuffer in = ByteBuffer.wrap(reply);
     RespWriter out = new RespWriter(reply.length);
     Map<Link, List<byte[]>> changes = new LinkedHashMap<>();
-    if (spec.across() == Across.SPLIT && reply[0] == '*') {
-      out.raw(line(in));
-    }
-    for (int key = 0; in.hasRemaining(); key += spec.keyStep()) {
-      int pairs = 0;
-      if (in.get(in.position()) == '*') {
+    int at = spec.across() == Across.SPLIT && reply[0] == '*' ? ReplyScan.afterLine(reply, 0) : 0;
+    out.raw(reply, 0, at);
+    for (int key = 0; at < reply.length; key += spec.keyStep()) {
+      int[] parts = {at};
+      if (reply[at] == '*') {
         calls.metRules();
-        pairs = length(in) / 2;
+        parts = ReplyScan.elements(reply, at);
       }
-      out.raw(line(in));
-      for (; pairs > 0; pairs--) {
-        Link link = new Link(args.text(key), new String(bulk(in), ISO_8859_1));
-        changes.computeIfAbsent(link, _ -> new ArrayList<>()).add(bulk(in));
+      out.raw(reply, parts[0], ReplyScan.afterLine(reply, parts[0]) - parts[0]);
+      for (int i = 1; i < parts.length; i += 2) {
+        Link link = new Link(args.text(key), ReplyScan.text(reply, parts[i]));
+        byte[] change = ReplyScan.content(reply, parts[i + 1]);
+        changes.computeIfAbsent(link, _ -> new ArrayList<>()).add(change);
       }
+      at = ReplyScan.after(reply, at);
     }
     inTurn(
         changes.entrySet().iterator(),
@@ -166,7 +166,7 @@ public final class LinkedCall {
     changes.addAll(0, List.of(destination, source));
     Consumer<byte[]> applied =
         reply -> {
-          if (reply[0] == '-') {
+          if (ReplyScan.isError(reply, 0)) {
             edit(source, links -> links.remove(link.destination), "", next);
           } else {
             next.run();
@@ -256,7 +256,7 @@ public final class LinkedCall {
   private void relink(byte[] reply, Links links, Map<String, Links> partners) {
     byte[] to = args.bytes(1);
     Runnable finish = () -> done.accept(reply);
-    if (reply[0] == '-' || reply[1] == '0') {
+    if (ReplyScan.isError(reply, 0) || reply[1] == '0') {
       store(args.bytes(0), links, "", finish);
     } else if (!SeriesNames.mayLink(args.bytes(0), to)) {
       finish.run();
@@ -275,7 +275,7 @@ public final class LinkedCall {
     call(
         "series_links",
         reply -> {
-          if (reply[0] == '-') {
+          if (ReplyScan.isError(reply, 0)) {
             done.accept(reply);
           } else {
             then.accept(decode(reply));
@@ -290,7 +290,7 @@ public final class LinkedCall {
     boolean mayLink = SeriesNames.mayLink(key, partner);
     call(
         "series_links",
-        reply -> then.accept(mayLink && reply[0] != '-' ? decode(reply) : new Links()),
+        reply -> then.accept(mayLink && !ReplyScan.isError(reply, 0) ? decode(reply) : new Links()),
         partner);
   }
 
@@ -355,27 +355,7 @@ public final class LinkedCall {
   }
 
   private static Links decode(byte[] reply) {
-    return Links.decode(bulk(ByteBuffer.wrap(reply)));
-  }
-
-  private static byte[] line(ByteBuffer in) {
-    int end = in.position();
-    while (in.get(end) != '\n') {
-      end++;
-    }
-    byte[] line = new byte[end + 1 - in.position()];
-    in.get(line);
-    return line;
-  }
-
-  private static int length(ByteBuffer in) {
-    return Integer.parseInt(new String(line(in), ISO_8859_1).substring(1).strip());
-  }
-
-  private static byte[] bulk(ByteBuffer in) {
-    byte[] content = new byte[length(in)];
-    in.get(content).position(in.position() + 2);
-    return content;
+    return Links.decode(ReplyScan.content(reply, 0));
   }
 
   private static byte[] bytes(String text) {

@@ -2,7 +2,7 @@ package io.pontoon.node.blocked;
 
 import io.pontoon.common.codec.ByteReader;
 import io.pontoon.common.codec.ByteWriter;
-import io.pontoon.common.command.wire.Blocked;
+import io.pontoon.common.command.wire.Signal;
 import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.node.transaction.LockTable;
 import java.nio.ByteBuffer;
@@ -453,7 +453,7 @@ public final class BlockedCommands {
   /** Has the router send a command again whose reply is too large to be kept here. */
   public boolean sendAgain(Command command, long now) {
     if (command.revised) {
-      reply(command, Blocked.again(command.ticket), now);
+      reply(command, new Signal.Resend(command.ticket).reply(), now);
     }
     return command.revised;
   }
@@ -676,7 +676,7 @@ public final class BlockedCommands {
       // Who has waited for this key may have left with an earlier one.
       if (leaving.test(Arrays.copyOf(key.array(), key.limit())) && waiting.containsKey(key)) {
         for (Command command : List.copyOf(waiting.get(key).all())) {
-          reply(command, Blocked.again(command.ticket), now);
+          reply(command, new Signal.Resend(command.ticket).reply(), now);
         }
       }
     }

@@ -13,16 +13,6 @@ public interface BatchOutcomes {
         }
 
         @Override
-        public boolean isTurnedAway(byte[] reply) {
-          return false;
-        }
-
-        @Override
-        public boolean isSkipped(byte[] reply) {
-          return false;
-        }
-
-        @Override
         public void keep(long session, long batch) {
           // there are none
         }
@@ -48,12 +38,6 @@ public interface BatchOutcomes {
    * @param known the index of an entry that is older than the session
    */
   Answer ask(long session, long batch, int place, long known);
-
-  /** Whether the reply says that the command was not for this group any more. */
-  boolean isTurnedAway(byte[] reply);
-
-  /** Whether the command was turned away because of an earlier one, and not for its own keys. */
-  boolean isSkipped(byte[] reply);
 
   /** Somebody may ask for the replies of this batch: they are kept though the router has them. */
   void keep(long session, long batch);

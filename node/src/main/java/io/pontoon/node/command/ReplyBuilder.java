@@ -1,6 +1,6 @@
 package io.pontoon.node.command;
 
-import io.pontoon.common.command.CommandErrors;
+import io.pontoon.common.command.wire.Signal;
 import io.pontoon.common.protocol.LongReply;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
@@ -166,9 +166,10 @@ public final class ReplyBuilder {
     return isRefusedForRoom;
   }
 
-  /** Whether the command was not executed because it needs linked time series. */
-  public boolean isRefusedForLinks() {
-    return CommandErrors.followsLinks(reply.array(), replyStart, reply.length() - replyStart);
+  /** Whether the command was not executed because it reaches keys that it does not name. */
+  public boolean needsOtherKeys() {
+    return Signal.of(reply.array(), replyStart, reply.length() - replyStart)
+        instanceof Signal.NeedsOtherKeys;
   }
 
   /** The room for the reply that {@link #limit} has left. */

@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.CompoundCommand;
-import io.pontoon.common.command.wire.Blocked;
 import io.pontoon.common.command.wire.CommandCodec;
+import io.pontoon.common.command.wire.Signal;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.ring.Slots;
 import io.pontoon.node.blocked.BlockedCommands;
@@ -89,8 +89,7 @@ class BlockingCommandsTest {
   @Test
   void whoWaitsIsServedInOrderAndEachOnce() {
     byte[] reply = blPop(1, LOOP, "k");
-    assertTrue(Blocked.is(reply, 0));
-    assertEquals(1000, Blocked.timeoutMillis(reply, 0));
+    assertEquals(1000, ((Signal.Blocked) Signal.of(reply)).timeoutMillis());
     blPop(2, OTHER_LOOP, "k");
     blPop(3, LOOP, "other");
     write("rpush", "k", "a", "b", "c");
@@ -132,8 +131,9 @@ class BlockingCommandsTest {
   void whoReadsAStreamWaitsForWhatComesBehindTheEndAsItWas() {
     store.run("xadd", "s", "5-5", "a", "b");
     byte[] reply = wait(1, 4, "xread", "block", "0", "streams", "s", "$");
-    assertEquals("*-1\r\n", new String(Blocked.nil(reply, 0, reply.length)));
-    assertTrue(new String(Blocked.changed(reply, 0)).endsWith("5-5"), "so it is sent anew");
+    Signal.Blocked signal = (Signal.Blocked) Signal.of(reply);
+    assertEquals("*-1\r\n", new String(signal.nil()));
+    assertTrue(new String(signal.rewritten()).endsWith("5-5"), "so it is sent anew");
     wait(2, 4, "xread", "block", "0", "streams", "s", "6-6");
     write("del", "s");
     write("xadd", "s", "5-4", "a", "b");
@@ -253,7 +253,7 @@ class BlockingCommandsTest {
     String said = new String(asked, StandardCharsets.ISO_8859_1);
     assertTrue(said.startsWith("*2\r\n") && said.contains("$1\r\na\r\n"), said);
     assertArrayEquals(bytes("*2\r\n$1\r\nk\r\n$1\r\na\r\n"), unblock(1));
-    assertArrayEquals(Blocked.AGAIN, unblock(1), "it may have been carried out");
+    assertArrayEquals(new Signal.Resend().reply(), unblock(1), "it may have been carried out");
     assertTrue(blocked.isEmpty());
     assertEquals(0, blocked.bytes());
   }
@@ -261,7 +261,7 @@ class BlockingCommandsTest {
   @Test
   void whoGivesUpGetsNothingLater() {
     blPop(1, LOOP, "k");
-    assertArrayEquals(Blocked.ENDED, unblock(1));
+    assertArrayEquals(new Signal.Cancelled().reply(), unblock(1));
     write("rpush", "k", "a");
     assertEquals(List.of(), replied());
     assertEquals(":1", store.run("llen", "k"));
@@ -284,7 +284,7 @@ class BlockingCommandsTest {
     blPop(1, LOOP, "k");
     blocked.hold(LOOP, true, store.now);
     blocked.expire(store.now + 9_999);
-    assertArrayEquals(Blocked.ENDED, unblock(1), "it was known");
+    assertArrayEquals(new Signal.Cancelled().reply(), unblock(1), "it was known");
     blPop(2, LOOP, "k");
     blocked.hold(LOOP, true, store.now);
     blocked.expire(store.now + 10_000);
@@ -296,7 +296,7 @@ class BlockingCommandsTest {
     blPop(1, LOOP, "k");
     int slot = Slots.plain(bytes("k"), 0, 1);
     blocked.keysLeft(key -> Slots.plain(key) == slot, store.now);
-    assertArrayEquals(Blocked.AGAIN, blocked.takeReplied().getFirst().reply());
+    assertArrayEquals(new Signal.Resend().reply(), blocked.takeReplied().getFirst().reply());
   }
 
   @Test

@@ -5,6 +5,7 @@ import io.netty.buffer.Unpooled;
 import io.pontoon.common.codec.Varint;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.wire.CommandCodec;
+import io.pontoon.common.command.wire.Signal;
 import io.pontoon.common.env.sim.SimDisk;
 import io.pontoon.common.protocol.ClientBatch;
 import io.pontoon.common.protocol.ReplyBatch.Status;
@@ -315,7 +316,7 @@ final class SlotWorld implements AutoCloseable {
   private static String text(byte[] replies) {
     int size = Varint.readLength(replies, 0, replies.length);
     int at = Varint.size(size);
-    return io.pontoon.common.protocol.Moved.is(replies, at, size)
+    return Signal.of(replies, at, size) instanceof Signal.Moved
         ? TURNED
         : new String(replies, at, size, StandardCharsets.ISO_8859_1).strip();
   }

@@ -8,11 +8,8 @@ import io.netty.buffer.Unpooled;
 import io.pontoon.common.codec.ByteReader;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.option.ClusterSettings;
-import io.pontoon.common.command.wire.LockWait;
 import io.pontoon.common.command.wire.Refusal;
-import io.pontoon.common.command.wire.RunReply;
-import io.pontoon.common.protocol.LongReply;
-import io.pontoon.common.protocol.Moved;
+import io.pontoon.common.command.wire.Signal;
 import io.pontoon.common.protocol.ReplyBatch;
 import io.pontoon.common.protocol.ReplyBatch.Status;
 import io.pontoon.node.command.Limits;
@@ -291,8 +288,8 @@ public final class TwoReplicas implements AutoCloseable {
     for (int i = 0; i < reply.count(); i++) {
       int size = reader.nextLength();
       int at = reader.skip(size);
-      if (!isLate && LockWait.is(reply.bytes(), at, size)) {
-        waiting = LockWait.id(reply.bytes(), at);
+      if (!isLate && Signal.of(reply.bytes(), at, size) instanceof Signal.LockWait wait) {
+        waiting = wait.id();
       }
       lastReply = Arrays.copyOfRange(reply.bytes(), at, at + size);
       int id = isLate ? Long.BYTES : 0;
@@ -302,26 +299,16 @@ public final class TwoReplicas implements AutoCloseable {
 
   /** Line ends are shown as blanks, and signs for routers by their names. */
   private static String text(byte[] reply, int at, int length) {
-    Refusal refusal = Refusal.of(reply, at, length);
-    if (refusal != null) {
-      return refusal.name();
-    }
-    if (RunReply.isNotTried(reply, at, length)) {
-      return NOT_TRIED;
-    }
-    if (LongReply.is(reply, at, length)) {
-      return LONG;
-    }
-    if (Moved.is(reply, at, length)) {
-      return MOVED;
-    }
-    return LockWait.is(reply, at, length)
-        ? WAITS
-        : LockWait.isOrder(reply, at, length)
-            ? ORDER
-            : new String(reply, at, length, StandardCharsets.ISO_8859_1)
-                .replace("\r\n", " ")
-                .strip();
+    return switch (Signal.of(reply, at, length)) {
+      case Refusal refusal -> refusal.name();
+      case Signal.NotTried _ -> NOT_TRIED;
+      case Signal.InPieces _ -> LONG;
+      case Signal.Moved _ -> MOVED;
+      case Signal.LockWait _ -> WAITS;
+      case Signal.NeedsOrder _ -> ORDER;
+      case null, default ->
+          new String(reply, at, length, StandardCharsets.ISO_8859_1).replace("\r\n", " ").strip();
+    };
   }
 
   @Override

@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.wire.CommandCodec;
+import io.pontoon.common.command.wire.Signal;
 import io.pontoon.common.command.wire.UploadHeader;
-import io.pontoon.common.protocol.LongReply;
 import io.pontoon.common.resp.Args;
 import io.pontoon.node.command.Limits;
 import io.pontoon.node.command.SizeLimits;
@@ -143,8 +143,7 @@ final class UploadsTest {
     assertEquals(":" + length, group.write("SETRANGE k " + (length - 1) + " x"));
     group.write("RENAME k l");
     byte[] marker = group.writeRaw(CommandLine.encode("GETDEL l"));
-    assertTrue(LongReply.is(marker, 0, marker.length));
-    LongReply reply = LongReply.read(marker, 0);
+    Signal.InPieces reply = (Signal.InPieces) Signal.of(marker);
     assertEquals(("$" + length).length() + length + 4, reply.length());
     assertEquals("$" + length + "\r\n\0", fetch(reply, 0, 12));
     assertEquals("\0x\r\n", fetch(reply, reply.length() - 4, 4));
@@ -184,7 +183,7 @@ final class UploadsTest {
     return blocks;
   }
 
-  private String fetch(LongReply reply, int at, int count) {
+  private String fetch(Signal.InPieces reply, int at, int count) {
     StringBuilder text = new StringBuilder();
     LongReplies.Held held = group.machine.longReplies().find(reply.id());
     held.writeTo(at, count, view -> text.append(StandardCharsets.ISO_8859_1.decode(view)));
@@ -198,7 +197,8 @@ final class UploadsTest {
     assertEquals("+OK", upload("SETEX k 9 " + "a".repeat(2 << 20)));
     assertEquals(":" + length, group.write("SETRANGE k " + (length - 1) + " z"));
     assertEquals("$2 a\0", group.read("GETRANGE k 2097151 2097152"));
-    LongReply reply = LongReply.read(group.writeRaw(CommandLine.encode("GETEX k PERSIST")), 0);
+    Signal.InPieces reply =
+        (Signal.InPieces) Signal.of(group.writeRaw(CommandLine.encode("GETEX k PERSIST")));
     group.write("SETRANGE k 0 b");
     group.write("APPEND k c");
     assertEquals("$1 b", group.read("GETRANGE k 0 0"));

@@ -1,8 +1,8 @@
 package io.pontoon.router.audit;
 
+import io.pontoon.common.resp.ReplyScan;
 import io.pontoon.router.audit.AuditRecord.Command;
 import io.pontoon.router.audit.AuditRecord.Outcome;
-import io.pontoon.router.cluster.reply.ReplyScan;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

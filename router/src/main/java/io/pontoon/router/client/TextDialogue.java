@@ -1,7 +1,7 @@
 package io.pontoon.router.client;
 
 import io.pontoon.common.resp.Args;
-import io.pontoon.router.cluster.reply.ReplyScan;
+import io.pontoon.common.resp.ReplyScan;
 import io.pontoon.router.request.ClientContext;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;

@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBufAllocator;
 import io.pontoon.common.codec.ByteReader;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.wire.CommandCodec;
+import io.pontoon.common.command.wire.Signal;
 import io.pontoon.common.env.Clock;
 import io.pontoon.common.env.Randomness;
 import io.pontoon.common.env.Scheduler;
@@ -12,7 +13,6 @@ import io.pontoon.common.message.NoticeBatch;
 import io.pontoon.common.net.PeerNetwork;
 import io.pontoon.common.protocol.Hello;
 import io.pontoon.common.protocol.LeaderInfo;
-import io.pontoon.common.protocol.LongReply;
 import io.pontoon.common.protocol.ReadTerms;
 import io.pontoon.common.protocol.ReplyBatch;
 import io.pontoon.common.resp.Args;
@@ -227,7 +227,7 @@ public final class ClusterClient implements NodeSender {
   }
 
   @Override
-  public void download(LongReply reply, ReplySink sink) {
+  public void download(Signal.InPieces reply, ReplySink sink) {
     transfers.downloads.add(reply, sink, now());
   }
 

@@ -1,6 +1,7 @@
 package io.pontoon.router.cluster;
 
 import io.netty.buffer.ByteBuf;
+import io.pontoon.common.command.wire.Signal;
 import io.pontoon.common.protocol.LongReply;
 import io.pontoon.router.cluster.group.LargeLimits;
 import io.pontoon.router.cluster.reply.Failure;
@@ -32,7 +33,7 @@ final class Downloads {
   private final List<Download> downloads = new ArrayList<>();
 
   private static final class Download {
-    final LongReply reply;
+    final Signal.InPieces reply;
     final ReplySource source;
     final ReplySink sink;
     final long began;
@@ -46,7 +47,7 @@ final class Downloads {
     int asked;
     int received;
 
-    Download(LongReply reply, ReplySource source, ReplySink sink, long now) {
+    Download(Signal.InPieces reply, ReplySource source, ReplySink sink, long now) {
       this.reply = reply;
       this.source = source;
       this.sink = sink;
@@ -66,7 +67,7 @@ final class Downloads {
   }
 
   /** Fetches a reply from the replica whose batch is being delivered. */
-  void add(LongReply reply, ReplySink sink, long now) {
+  void add(Signal.InPieces reply, ReplySink sink, long now) {
     Download download = new Download(reply, cluster.replySource().copy(), sink, now);
     downloads.add(download);
     begin(download, now);

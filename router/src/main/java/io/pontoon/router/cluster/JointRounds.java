@@ -1,6 +1,6 @@
 package io.pontoon.router.cluster;
 
-import io.pontoon.common.command.wire.RunReply;
+import io.pontoon.common.command.wire.Signal;
 import io.pontoon.router.cluster.group.GroupLink;
 import io.pontoon.router.cluster.reply.ReplySink;
 import java.util.ArrayDeque;
@@ -77,7 +77,7 @@ final class JointRounds {
     paused = pause;
     List<ReplySink> sinks = new ArrayList<>();
     round.links.forEach(link -> link.joint().refused(id, sinks));
-    byte[] reply = RunReply.notTried();
+    byte[] reply = new Signal.NotTried().reply();
     sinks.forEach(sink -> sink.onReply(reply, 0, reply.length));
   }
 }

@@ -2,10 +2,10 @@ package io.pontoon.router.dispatch;
 
 import io.pontoon.common.command.Across;
 import io.pontoon.common.command.CommandSpec;
-import io.pontoon.common.command.wire.Blocked;
+import io.pontoon.common.command.wire.Refusal;
 import io.pontoon.common.command.wire.ScriptRefusal;
+import io.pontoon.common.command.wire.Signal;
 import io.pontoon.router.cluster.group.RouteTable;
-import io.pontoon.router.command.multi.Transactions;
 import io.pontoon.router.scatter.FanOut;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -76,9 +76,9 @@ enum CrossGroupPath {
   /** The reply that tells the sender of a bounced command to choose another way. */
   static byte[] bounceReply(CommandSpec spec) {
     return switch (spec.across()) {
-      case WATCH -> Transactions.PARTED;
+      case WATCH -> Refusal.MOVED.reply();
       case SCRIPT -> ScriptRefusal.NOT_LOCAL.reply();
-      case WAIT -> Blocked.AGAIN;
+      case WAIT -> new Signal.Resend().reply();
       default -> throw new IllegalArgumentException(spec.quoted() + " is never bounced");
     };
   }

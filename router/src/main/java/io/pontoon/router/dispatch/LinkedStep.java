@@ -1,7 +1,7 @@
 package io.pontoon.router.dispatch;
 
-import io.pontoon.common.command.CommandErrors;
 import io.pontoon.common.command.Trait;
+import io.pontoon.common.command.wire.Signal;
 import io.pontoon.common.series.LinkedCall;
 import io.pontoon.router.cluster.group.RouteTable;
 import io.pontoon.router.cluster.reply.Failure;
@@ -50,7 +50,7 @@ final class LinkedStep extends KeyStep {
 
   @Override
   protected Result take(byte[] from, int offset, int length) {
-    mustPlan = CommandErrors.followsLinks(from, offset, length);
+    mustPlan = Signal.of(from, offset, length) instanceof Signal.NeedsOtherKeys;
     return mustPlan ? Result.REFUSED : super.take(from, offset, length);
   }
 
@@ -80,7 +80,7 @@ final class LinkedStep extends KeyStep {
 
     @Override
     public void onReply(byte[] from, int offset, int length) {
-      if (CommandErrors.followsLinks(from, offset, length)) {
+      if (Signal.of(from, offset, length) instanceof Signal.NeedsOtherKeys) {
         mustPlan = true;
         requeue();
       } else {

@@ -37,7 +37,7 @@ final class ApiException extends RuntimeException {
           case OOM, MISCONF -> 507;
           case WRONGPASS -> 401;
           case WRONGTYPE -> 409;
-          case TOO_LARGE, FOLLOWS_LINKS -> 413;
+          case TOO_LARGE, NEEDS_OTHER_KEYS -> 413;
           case ERR -> text.startsWith("ERR max number of clients") ? 429 : 400;
           case NOSESSION, OTHER -> statusOfOther(text);
         };

@@ -2,7 +2,7 @@ package io.pontoon.router.http;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.pontoon.router.cluster.reply.ReplyScan;
+import io.pontoon.common.resp.ReplyScan;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

@@ -1,10 +1,10 @@
 package io.pontoon.router.message;
 
 import io.pontoon.common.message.ChannelKind;
+import io.pontoon.common.resp.ReplyScan;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.common.ring.Slots;
 import io.pontoon.router.cluster.group.RouteTable;
-import io.pontoon.router.cluster.reply.ReplyScan;
 import io.pontoon.router.cluster.reply.ReplySink;
 import io.pontoon.router.scatter.ScatterGather;
 import java.nio.ByteBuffer;

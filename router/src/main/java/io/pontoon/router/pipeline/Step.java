@@ -2,7 +2,7 @@ package io.pontoon.router.pipeline;
 
 import io.pontoon.common.command.CommandCost;
 import io.pontoon.common.command.wire.CommandCodec;
-import io.pontoon.common.command.wire.RunReply;
+import io.pontoon.common.command.wire.Signal;
 import io.pontoon.router.cluster.group.GroupLink;
 import io.pontoon.router.cluster.group.RouteTable;
 import io.pontoon.router.cluster.reply.Failure;
@@ -257,7 +257,7 @@ public abstract class Step implements ReplySink {
   @Override
   public final void onReply(byte[] from, int offset, int length) {
     settle();
-    if (RunReply.isNotTried(from, offset, length)) {
+    if (Signal.of(from, offset, length) instanceof Signal.NotTried) {
       if (mayBeDeferred) {
         pipeline().deferred(this);
       } else {
@@ -280,7 +280,7 @@ public abstract class Step implements ReplySink {
 
   @Override
   public final void onError(Failure failure) {
-    if (failure.is(Failure.Kind.FOLLOWS_LINKS)) { // A slot move has made it a transaction.
+    if (failure.is(Failure.Kind.NEEDS_OTHER_KEYS)) { // A slot move has made it a transaction.
       byte[] refusal = failure.reply();
       onReply(refusal, 0, refusal.length);
       return;

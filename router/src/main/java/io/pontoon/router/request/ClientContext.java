@@ -2,8 +2,8 @@ package io.pontoon.router.request;
 
 import io.pontoon.common.command.CommandErrors;
 import io.pontoon.common.config.choice.CommandOrder;
+import io.pontoon.common.resp.ReplyScan;
 import io.pontoon.router.cluster.ClusterClient;
-import io.pontoon.router.cluster.reply.ReplyScan;
 import io.pontoon.router.cluster.reply.ReplySink;
 import io.pontoon.router.limit.ClientQuota;
 import io.pontoon.router.read.Consistency;

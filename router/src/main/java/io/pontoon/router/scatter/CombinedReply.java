@@ -1,8 +1,8 @@
 package io.pontoon.router.scatter;
 
 import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.resp.ReplyScan;
 import io.pontoon.common.resp.RespWriter;
-import io.pontoon.router.cluster.reply.ReplyScan;
 
 /** Makes one reply of those that several groups gave to their parts of a command. */
 public final class CombinedReply {

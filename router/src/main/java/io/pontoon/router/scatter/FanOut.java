@@ -6,8 +6,10 @@ import io.pontoon.common.command.GatheredCommand;
 import io.pontoon.common.command.KeyCursor;
 import io.pontoon.common.command.Trait;
 import io.pontoon.common.command.wire.CommandCodec;
+import io.pontoon.common.command.wire.Signal;
 import io.pontoon.common.env.Randomness;
 import io.pontoon.common.resp.Args;
+import io.pontoon.common.resp.ReplyScan;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.common.ring.Database;
 import io.pontoon.common.ring.Slots;
@@ -16,7 +18,6 @@ import io.pontoon.router.cluster.ClusterClient;
 import io.pontoon.router.cluster.Submitter;
 import io.pontoon.router.cluster.group.RouteTable;
 import io.pontoon.router.cluster.reply.Failure;
-import io.pontoon.router.cluster.reply.ReplyScan;
 import io.pontoon.router.cluster.reply.ReplySink;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -108,7 +109,7 @@ public final class FanOut {
             }
             Args all = withValues(spec, args, from, offset, length);
             if (all == null) {
-              sink.onError(Failure.of(GatheredCommand.TOO_LARGE));
+              sink.onError(Failure.of(Signal.TooLarge.VALUES));
             } else if (!client.compute(
                 computing, compute, flags, all, submitter.timing().timed(sink))) {
               sink.onError(Failure.busy(computing));

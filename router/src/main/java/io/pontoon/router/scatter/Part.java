@@ -1,7 +1,7 @@
 package io.pontoon.router.scatter;
 
+import io.pontoon.common.resp.ReplyScan;
 import io.pontoon.router.cluster.reply.Failure;
-import io.pontoon.router.cluster.reply.ReplyScan;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -1,7 +1,7 @@
 package io.pontoon.router.scatter;
 
+import io.pontoon.common.resp.ReplyScan;
 import io.pontoon.common.resp.RespWriter;
-import io.pontoon.router.cluster.reply.ReplyScan;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 

@@ -2,8 +2,8 @@ package io.pontoon.router.scatter;
 
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.env.Randomness;
+import io.pontoon.common.resp.ReplyScan;
 import io.pontoon.common.resp.RespWriter;
-import io.pontoon.router.cluster.reply.ReplyScan;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.resp.Args;
-import io.pontoon.router.cluster.reply.ReplyScan;
+import io.pontoon.common.resp.ReplyScan;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -1,8 +1,8 @@
 package io.pontoon.router.script;
 
 import io.pontoon.common.command.Publications;
+import io.pontoon.common.resp.ReplyScan;
 import io.pontoon.common.resp.RespWriter;
-import io.pontoon.router.cluster.reply.ReplyScan;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.TreeMap;
@@ -22,7 +22,8 @@ public final class PublishingReply {
   /** Copies a group's reply without the {@link Publications} in front of it. */
   public PublishingReply(byte[] from, int offset, int length) {
     reply =
-        Arrays.copyOfRange(from, offset + Publications.prefixLength(from, offset), offset + length);
+        Arrays.copyOfRange(
+            from, offset + Publications.prefixLength(from, offset, length), offset + length);
   }
 
   /** A message has been published with this reply, which is kept. */

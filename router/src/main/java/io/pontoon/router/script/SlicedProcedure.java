@@ -2,6 +2,7 @@ package io.pontoon.router.script;
 
 import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.command.wire.ScriptRefusal;
+import io.pontoon.common.command.wire.Signal;
 import io.pontoon.common.script.Invocation;
 import io.pontoon.router.transaction.plan.Planner;
 import io.pontoon.router.transaction.plan.Procedure;
@@ -88,8 +89,7 @@ public final class SlicedProcedure implements Procedure {
     }
 
     private void sliced(byte[] reply) {
-      ScriptRefusal refusal = ScriptRefusal.of(reply, 0, reply.length);
-      if (refusal == null) {
+      if (!(Signal.of(reply) instanceof ScriptRefusal refusal)) {
         planner.onGiveUp(() -> {});
         run.close();
         if (slices == 0) {

@@ -1,12 +1,12 @@
 package io.pontoon.router.search;
 
 import io.pontoon.common.resp.Args;
+import io.pontoon.common.resp.ReplyScan;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.common.ring.Database;
 import io.pontoon.common.search.SearchException;
 import io.pontoon.common.search.query.QuerySettings;
 import io.pontoon.common.search.query.SearchRequest;
-import io.pontoon.router.cluster.reply.ReplyScan;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,11 +2,11 @@ package io.pontoon.router.search;
 
 import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.resp.Args;
+import io.pontoon.common.resp.ReplyScan;
 import io.pontoon.common.search.catalog.StepReply;
 import io.pontoon.router.cluster.group.ClientReads;
 import io.pontoon.router.cluster.group.GroupLink;
 import io.pontoon.router.cluster.reply.Failure;
-import io.pontoon.router.cluster.reply.ReplyScan;
 import io.pontoon.router.cluster.reply.ReplySink;
 import io.pontoon.router.scatter.Countdown;
 import java.util.List;

@@ -2,9 +2,9 @@ package io.pontoon.router.search;
 
 import io.pontoon.common.acl.Permissions;
 import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.resp.ReplyScan;
 import io.pontoon.router.cluster.OwnSubmitter;
 import io.pontoon.router.cluster.reply.Failure;
-import io.pontoon.router.cluster.reply.ReplyScan;
 import io.pontoon.router.cluster.reply.ReplySink;
 import io.pontoon.router.limit.MemoryQuota;
 import io.pontoon.router.transaction.plan.PlannedTransaction;

@@ -1,5 +1,6 @@
 package io.pontoon.router.search;
 
+import io.pontoon.common.resp.ReplyScan;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.common.search.NestedReply;
 import io.pontoon.common.search.SearchException;
@@ -7,7 +8,6 @@ import io.pontoon.common.search.SearchSetting;
 import io.pontoon.common.search.Words;
 import io.pontoon.common.search.result.ClauseProfile;
 import io.pontoon.common.search.result.Survey;
-import io.pontoon.router.cluster.reply.ReplyScan;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -4,13 +4,14 @@ import io.pontoon.common.command.CommandErrors;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.command.wire.PartHeader;
+import io.pontoon.common.command.wire.Signal;
 import io.pontoon.common.protocol.SlowCall;
 import io.pontoon.common.resp.Args;
+import io.pontoon.common.resp.ReplyScan;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.router.cluster.Submitter;
 import io.pontoon.router.cluster.group.GroupLink;
 import io.pontoon.router.cluster.reply.Failure;
-import io.pontoon.router.cluster.reply.ReplyScan;
 import io.pontoon.router.cluster.reply.ReplySink;
 import io.pontoon.router.scatter.Part;
 import io.pontoon.router.scatter.TransactionParts;
@@ -219,7 +220,7 @@ final class ClientTransaction extends QueuedTransaction<ClientTransaction> {
   void changedNothing(byte[] reply) {
     if (numbered == null
         || findsNothing(reply)
-        || CommandErrors.followsLinks(reply, 0, reply.length)
+        || Signal.of(reply) instanceof Signal.NeedsOtherKeys
         || CommandErrors.isOfTheMoment(reply, 0, reply.length)) {
       sink.onReply(reply, 0, reply.length);
       return;
@@ -265,7 +266,7 @@ final class ClientTransaction extends QueuedTransaction<ClientTransaction> {
     boolean whole =
         error.isIndeterminate()
             || error.is(Failure.Kind.NOSESSION)
-            || error.is(Failure.Kind.FOLLOWS_LINKS);
+            || error.is(Failure.Kind.NEEDS_OTHER_KEYS);
     Failure failure = isExec() ? error.ofExec() : error;
     if (numbered == null || whole) {
       sink.onError(failure);

@@ -5,6 +5,7 @@ import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.CompoundCommand;
 import io.pontoon.common.command.GatheredCommand;
 import io.pontoon.common.command.wire.CommandCodec;
+import io.pontoon.common.command.wire.Signal;
 import io.pontoon.common.env.Randomness;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
@@ -68,7 +69,7 @@ public final class TransactionContext {
   public void evaluate(int group, boolean resp3, Args command, ReplySink sink) {
     int flags = resp3 ? CommandCodec.RESP3 : 0;
     if (CommandCodec.sizeBound(command) > GatheredCommand.BYTES_MAX) {
-      sink.onError(Failure.of(GatheredCommand.TOO_LARGE));
+      sink.onError(Failure.of(Signal.TooLarge.VALUES));
     } else if (!loop.clusterClient().compute(group, rows.evaluate(), flags, command, sink)) {
       sink.onError(Failure.busy(group));
     }

@@ -1,8 +1,9 @@
 package io.pontoon.router.transaction;
 
 import io.pontoon.common.command.wire.Refusal;
+import io.pontoon.common.command.wire.Signal;
+import io.pontoon.common.resp.ReplyScan;
 import io.pontoon.router.cluster.reply.Failure;
-import io.pontoon.router.cluster.reply.ReplyScan;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -34,8 +35,7 @@ public sealed interface Veto {
 
   /** Reads a group's reply to a part or a trial; null when it is the replies of its commands. */
   static @Nullable Veto in(byte[] from, int offset, int length) {
-    Refusal refusal = Refusal.of(from, offset, length);
-    if (refusal != null) {
+    if (Signal.of(from, offset, length) instanceof Refusal refusal) {
       return new Refused(refusal);
     }
     if (ReplyScan.isError(from, offset)) {

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.pontoon.common.command.wire.Blocked;
+import io.pontoon.common.command.wire.Signal;
 import io.pontoon.common.config.RouterConfig;
 import io.pontoon.common.config.StartupException;
 import io.pontoon.common.metrics.MetricName;
@@ -123,8 +123,8 @@ class AdmissionTest {
     world.internal(
         (group, name, args) ->
             switch (name) {
-              case "block" -> Blocked.reply(0, null, NIL, 0, NIL.length);
-              case "unblock" -> Blocked.ENDED;
+              case "block" -> new Signal.Blocked(0, null, NIL).reply();
+              case "unblock" -> new Signal.Cancelled().reply();
               case "await" -> NIL;
               case "late" -> "*0\r\n".getBytes(StandardCharsets.US_ASCII);
               default -> "*1\r\n+OK\r\n".getBytes(StandardCharsets.US_ASCII);

@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pontoon.common.codec.MessageCodec;
-import io.pontoon.common.command.wire.LockWait;
 import io.pontoon.common.command.wire.PartHeader;
 import io.pontoon.common.command.wire.Refusal;
+import io.pontoon.common.command.wire.Signal;
 import io.pontoon.common.config.RouterConfig;
 import io.pontoon.common.protocol.BackupPart;
 import io.pontoon.common.protocol.BackupReply;
@@ -205,7 +205,8 @@ class BackupCutTest {
   void aBackupThatHasFailedIsNotTakenWhenAnotherGroupAnswersAfterAll() {
     world.sizesAreInternal();
     answers.put("dbsize 1", "");
-    answers.put("dbsize 2", new String(LockWait.reply(9), StandardCharsets.ISO_8859_1));
+    answers.put(
+        "dbsize 2", new String(new Signal.LockWait(9).reply(), StandardCharsets.ISO_8859_1));
     answers.put("unblock 2", ":0\r\n");
     client.send(BEGIN);
     world.pass(10);

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.CompoundCommand;
-import io.pontoon.common.command.wire.Blocked;
+import io.pontoon.common.command.wire.Signal;
 import io.pontoon.common.config.RouterConfig;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
@@ -43,11 +43,11 @@ class BlockedClientTest {
     return switch (name) {
       case "block" -> {
         waiting++;
-        yield Blocked.reply(HOUR * 1_000, null, NIL, 0, NIL.length);
+        yield new Signal.Blocked(HOUR * 1_000, null, NIL).reply();
       }
       case "unblock" -> {
         waiting -= args.count();
-        yield Blocked.ENDED;
+        yield new Signal.Cancelled().reply();
       }
       case "await" -> NIL;
       case "late" -> bytes("*0\r\n");
@@ -244,12 +244,12 @@ class BlockedClientTest {
   void aKeptReplyWhoseIdWasLostWithItsSessionIsReleased() {
     client.send("BLPOP a 3600\r\n");
     List<Long> released = new ArrayList<>();
-    byte[] marker = Blocked.reply(0, null, NIL, 0, NIL.length);
+    byte[] marker = new Signal.Blocked(0, null, NIL).reply();
     world.internal(
         (group, name, args) -> {
           if (name.equals("unblock")) {
             released.add(ByteBuffer.wrap(args.bytes(0)).getLong());
-            return Blocked.ENDED;
+            return new Signal.Cancelled().reply();
           }
           RespWriter late = new RespWriter(64);
           late.array(1);
@@ -300,7 +300,9 @@ class BlockedClientTest {
     world.internal(
         (group, name, args) -> {
           if (!name.equals("late") || waiting > 1) {
-            return name.equals("unblock") ? Blocked.ENDED : answer(group, name, args);
+            return name.equals("unblock")
+                ? new Signal.Cancelled().reply()
+                : answer(group, name, args);
           }
           RespWriter late = new RespWriter(64);
           late.array(1);
@@ -355,7 +357,7 @@ class BlockedClientTest {
           if (!name.equals("block")) {
             return answer(group, name, args);
           }
-          return group == silent[0] ? null : Blocked.reply(200, null, NIL, 0, NIL.length);
+          return group == silent[0] ? null : new Signal.Blocked(200, null, NIL).reply();
         });
     client.send("BLPOP a b c d e f 0.2\r\n");
     world.passMillis(500);
@@ -378,7 +380,7 @@ class BlockedClientTest {
           if (!name.equals("block")) {
             return answer(group, name, args);
           }
-          return group == first ? turn[0] : Blocked.reply(200, null, NIL, 0, NIL.length);
+          return group == first ? turn[0] : new Signal.Blocked(200, null, NIL).reply();
         });
     world.answering(false);
     client.send("BLPOP a b c d e f 0.2\r\n");

@@ -10,7 +10,7 @@ import io.pontoon.common.codec.Varint;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.wire.CommandCodec;
-import io.pontoon.common.command.wire.RunReply;
+import io.pontoon.common.command.wire.Signal;
 import io.pontoon.common.config.RouterConfig;
 import io.pontoon.common.env.Clock;
 import io.pontoon.common.env.Scheduler;
@@ -439,7 +439,7 @@ final class RouterWorld implements Clock, Scheduler, PeerNetwork {
       at = CommandCodec.readArgs(commands, at, commands.length, args);
       byte[] reply =
           deferred
-              ? RunReply.notTried()
+              ? new Signal.NotTried().reply()
               : spec.isInternal() || sizesAreInternal && spec.name().equals("dbsize")
                   ? internal.reply(group, spec.name(), args)
                   : reply(spec.name(), args).getBytes(StandardCharsets.ISO_8859_1);

@@ -2,9 +2,9 @@ package io.pontoon.router.cluster;
 
 import io.pontoon.common.codec.Varint;
 import io.pontoon.common.command.wire.CommandCodec;
+import io.pontoon.common.command.wire.Signal;
 import io.pontoon.common.metrics.MetricName;
 import io.pontoon.common.metrics.Metrics;
-import io.pontoon.common.protocol.Moved;
 import io.pontoon.common.protocol.ReplyBatch.Status;
 import io.pontoon.common.resp.Args;
 import io.pontoon.router.cluster.group.Batch;
@@ -355,7 +355,7 @@ final class MovingWorld implements NodeSender {
       if (session.turned || !group.holds[slot] || request.epoch < group.since[slot]) {
         session.turned = true;
         returned.add(name);
-        reply = Moved.reply(slot);
+        reply = new Signal.Moved(slot).reply();
       } else {
         if (write) {
           applied.get(slot).add(name);

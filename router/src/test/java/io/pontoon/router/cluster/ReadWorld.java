@@ -3,9 +3,9 @@ package io.pontoon.router.cluster;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.pontoon.common.codec.Varint;
+import io.pontoon.common.command.wire.Signal;
 import io.pontoon.common.metrics.MetricName;
 import io.pontoon.common.metrics.Metrics;
-import io.pontoon.common.protocol.Moved;
 import io.pontoon.common.protocol.ReadTerms;
 import io.pontoon.common.protocol.ReplyBatch;
 import io.pontoon.common.protocol.ReplyBatch.Status;
@@ -184,7 +184,7 @@ public final class ReadWorld implements NodeSender {
     for (int i = 0; i < texts.length; i++) {
       replies[i] =
           texts[i] == null
-              ? Moved.reply(0)
+              ? new Signal.Moved(0).reply()
               : (texts[i] + "\r\n").getBytes(StandardCharsets.US_ASCII);
     }
     answer(request, Status.OK, 0, 100, 0, replies);

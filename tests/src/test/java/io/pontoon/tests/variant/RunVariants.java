@@ -17,8 +17,8 @@ final class RunVariants {
           Variant.of(
                   "a run goes on behind a refusal",
                   NODE + "replica/machine/BatchExecutor.java",
-                  "stopped = spec.isWrite() && ScriptRefusal",
-                  "stopped = false && ScriptRefusal",
+                  "stopped = spec.isWrite() && isRefusal",
+                  "stopped = false && isRefusal",
                   20,
                   ORDER)
               .under("none", 3),

@@ -276,7 +276,7 @@ final class TransactionVariants {
           Variant.of(
                   "a WATCH whose keys were split is rejected",
                   ROUTER + "dispatch/CrossGroupPath.java",
-                  "WATCH -> Transactions.PARTED",
+                  "WATCH -> Refusal.MOVED.reply()",
                   "WATCH ->"
                       + " io.pontoon.router.cluster.reply.Failure.of(KeyGroups.crossSlot(spec)).reply()",
                   10,
@@ -294,7 +294,7 @@ final class TransactionVariants {
                   "a command whose reply is claimed is carried out again",
                   NODE + "command/internal/BlockingCommands.java",
                   "withId(command.id(), command.told())",
-                  "withId(command.id(), Blocked.AGAIN)",
+                  "withId(command.id(), new Signal.Resend().reply())",
                   10,
                   "BLPOP .* was: .*y.>")
               .under("lost-late-reply", 0),

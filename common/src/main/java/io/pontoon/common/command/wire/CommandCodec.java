@@ -52,7 +52,7 @@ public final class CommandCodec {
   public static final int NO_TOUCH = 0x80;
 
   /**
-   * The command neither waits for a lock nor is redirected: it gets {@link RunReply#NOT_TRIED}
+   * The command neither waits for a lock nor is redirected: it gets {@link Signal.NotTried}
    * instead. This flag and the next are stored in the two highest bits of the id, and {@link
    * #flags} leaves them out.
    */
@@ -67,7 +67,7 @@ public final class CommandCodec {
 
   /**
    * In the bit of {@link #FOLLOWS}, without {@link #NO_WAIT}: the command gets {@link
-   * RunReply#NOT_TRIED} if its batch has taken too long or its replies are too large already.
+   * Signal.NotTried} if its batch has taken too long or its replies are too large already.
    */
   public static final int DEFERRABLE = FOLLOWS;
 

@@ -5,7 +5,7 @@ package io.pontoon.common.command.wire;
  * its commands. Nothing of them was done, and nothing will be. An error of RESP in that place is a
  * refusal, too, and meant for the client.
  */
-public enum Refusal {
+public enum Refusal implements Signal {
   /** Others have its keys. */
   LOCKED,
   /** A watched key has changed, or a key is there that must not be. */
@@ -15,15 +15,8 @@ public enum Refusal {
   /** The transaction has been given up, since its router was taken for dead. */
   ENDED;
 
-  private static final byte MARK = 8;
-  private static final Refusal[] ALL = values();
-
+  @Override
   public byte[] reply() {
-    return new byte[] {MARK, (byte) ordinal()};
-  }
-
-  /** Null when the reply is none of these. */
-  public static Refusal of(byte[] reply, int offset, int length) {
-    return length == 2 && reply[offset] == MARK ? ALL[reply[offset + 1]] : null;
+    return Marker.REFUSAL.begin(0).put((byte) ordinal()).array();
   }
 }

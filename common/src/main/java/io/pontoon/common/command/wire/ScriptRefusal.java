@@ -4,7 +4,7 @@ package io.pontoon.common.command.wire;
  * Why a group has not run a script, in place of its reply. Nothing of it was done. No client sees
  * this: the router sends the source, or runs the script itself.
  */
-public enum ScriptRefusal {
+public enum ScriptRefusal implements Signal {
   /** The group does not have the source. */
   NO_SOURCE,
   /** A transaction holds a key that the script has not declared. */
@@ -21,15 +21,8 @@ public enum ScriptRefusal {
   /** It has spent much of its budget on keys of the group, which can run it in slices. */
   TOO_LONG;
 
-  private static final byte MARK = 16;
-  private static final ScriptRefusal[] ALL = values();
-
+  @Override
   public byte[] reply() {
-    return new byte[] {MARK, (byte) ordinal()};
-  }
-
-  /** Null when the reply is none of these. */
-  public static ScriptRefusal of(byte[] reply, int offset, int length) {
-    return length == 2 && reply[offset] == MARK ? ALL[reply[offset + 1]] : null;
+    return Marker.SCRIPT_REFUSAL.begin(0).put((byte) ordinal()).array();
   }
 }

@@ -378,7 +378,7 @@ final class AppliedScript {
       each.script.reachAllKeys();
     }
     commands.run(each);
-    if (each.result.isRefusedForLinks()) {
+    if (each.result.needsOtherKeys()) {
       return ScriptRefusal.NOT_LOCAL;
     }
     long before = x.lookedAt();

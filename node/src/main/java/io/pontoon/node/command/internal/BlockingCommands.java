@@ -4,9 +4,10 @@ import static io.pontoon.node.store.Keyspace.ABSENT;
 
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.CompoundCommand;
-import io.pontoon.common.command.wire.Blocked;
 import io.pontoon.common.command.wire.CommandCodec;
+import io.pontoon.common.command.wire.Signal;
 import io.pontoon.common.resp.Args;
+import io.pontoon.common.resp.ReplyScan;
 import io.pontoon.node.blocked.BlockedCommands;
 import io.pontoon.node.blocked.WaitKind;
 import io.pontoon.node.blocked.WaitQueue;
@@ -75,11 +76,9 @@ public final class BlockingCommands {
     byte[] waiting = changed == null ? args.bytes(command) : changed;
     boolean revised = args.length(0) == CompoundCommand.BLOCK_ID_REVISED;
     if (x.blocked.add(id(args, 0, 0), loop, List.copyOf(keys), waiting, ticket(x, keys), revised)) {
-      int length = x.reply.length() - begin;
-      byte[] reply =
-          Blocked.reply(held.parser.timeoutMillis(), changed, x.reply.array(), begin, length);
+      byte[] nil = Arrays.copyOfRange(x.reply.array(), begin, x.reply.length());
       x.reply.truncate(begin);
-      x.reply.raw(reply);
+      x.reply.raw(new Signal.Blocked(held.parser.timeoutMillis(), changed, nil).reply());
     } else {
       x.result.fail(TOO_MANY);
     }
@@ -166,7 +165,7 @@ public final class BlockingCommands {
       }
     }
     if (command == null || command.reply() == null) {
-      x.reply.raw(command == null ? Blocked.AGAIN : Blocked.ENDED);
+      x.reply.raw(command == null ? new Signal.Resend().reply() : new Signal.Cancelled().reply());
     } else {
       x.reply.raw(command.reply());
       x.result.repliedAs(command);
@@ -185,7 +184,7 @@ public final class BlockingCommands {
       long id = id(x.args, 1, at);
       BlockedCommands.Command command = x.blocked.find(id);
       if (command == null) {
-        replies.add(withId(id, Blocked.AGAIN));
+        replies.add(withId(id, new Signal.Resend().reply()));
       } else if (command.reply() != null && command.from().id() != loop) {
         replies.add(withId(id, command.reply())); // it has waited for a lock
       } else {
@@ -288,7 +287,7 @@ public final class BlockingCommands {
     byte[] told = x.reply.toBytes();
     if (held.spec().isInternal() && !isReader) {
       x.blocked.turn(command, told);
-    } else if (held.spec().isInternal() && Blocked.isTurn(told, 0)) {
+    } else if (held.spec().isInternal() && ReplyScan.isString(told, 0)) {
       x.blocked.consumerTurn(command, told, x.now);
     } else {
       x.blocked.reply(command, told, x.now);

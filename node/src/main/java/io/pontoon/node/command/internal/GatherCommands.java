@@ -7,6 +7,7 @@ import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.GatheredCommand;
 import io.pontoon.common.command.KeyCursor;
+import io.pontoon.common.command.wire.Signal;
 import io.pontoon.common.resp.Args;
 import io.pontoon.node.blocked.BlockedCommands;
 import io.pontoon.node.command.Binder;
@@ -42,7 +43,7 @@ public final class GatherCommands {
       long entry = x.use(i);
       whole.clear();
       if (entry != ABSENT && !x.keyspace.wholeValues().writeWhole(entry, left, whole)) {
-        x.result.fail(GatheredCommand.TOO_LARGE);
+        x.result.fail(Signal.TooLarge.VALUES);
         return;
       }
       left -= whole.length();

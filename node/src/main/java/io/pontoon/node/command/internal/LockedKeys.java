@@ -7,9 +7,9 @@ import io.pontoon.common.command.KeyCursor;
 import io.pontoon.common.command.KeyReach;
 import io.pontoon.common.command.Trait;
 import io.pontoon.common.command.wire.CommandCodec;
-import io.pontoon.common.command.wire.LockWait;
 import io.pontoon.common.command.wire.PartHeader;
 import io.pontoon.common.command.wire.Refusal;
+import io.pontoon.common.command.wire.Signal;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.ring.PrefixRules;
 import io.pontoon.node.blocked.BlockedCommands;
@@ -95,7 +95,7 @@ public final class LockedKeys {
     if (ofPart && x.transactions.isLeaving(of(spec, x.args), now)) {
       x.reply.raw(Refusal.LOCKED.reply());
     } else if (session == 0) {
-      x.reply.raw(LockWait.ORDER);
+      x.reply.raw(new Signal.NeedsOrder().reply());
     } else if (ofPart && !PartHeader.has(x.args, PartHeader.WAITS)) {
       x.reply.raw(Refusal.LOCKED.reply());
     } else if (spec == compound.block()) {
@@ -121,7 +121,7 @@ public final class LockedKeys {
     } else {
       x.transactions.await(id, awaited(x, spec), compound.isPart(spec) ? partId(x.args) : null);
     }
-    x.reply.raw(LockWait.reply(id));
+    x.reply.raw(new Signal.LockWait(id).reply());
   }
 
   private LockRequest awaited(Execution x, CommandSpec spec) {

@@ -2,11 +2,10 @@ package io.pontoon.node.command.internal;
 
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.Publications;
-import io.pontoon.common.command.wire.Blocked;
 import io.pontoon.common.command.wire.CommandTrace;
-import io.pontoon.common.command.wire.LockWait;
 import io.pontoon.common.command.wire.Outcome;
 import io.pontoon.common.command.wire.ScriptRefusal;
+import io.pontoon.common.command.wire.Signal;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.node.blocked.BlockedCommands;
@@ -39,6 +38,7 @@ public final class OutcomeCommands {
             ? new BatchOutcomes.Answer(Outcome.FORGOTTEN)
             : x.outcomes().ask(trace.session(), trace.batch(), trace.place(), trace.known());
     byte[] reply = answer.reply();
+    Signal signal = reply == null ? null : Signal.of(reply);
     if (reply == null) {
       boolean waits = trace.waiting() != 0 && (answer.outcome() != Outcome.NEVER || trace.ends());
       if (waits) {
@@ -46,12 +46,12 @@ public final class OutcomeCommands {
       } else {
         x.reply.raw(answer.outcome().word());
       }
-    } else if (LockWait.is(reply, 0, reply.length)) {
-      waiting(x, LockWait.id(reply, 0));
-    } else if (Blocked.is(reply, 0) || Blocked.is(Blocked.AGAIN, reply, 0, reply.length)) {
+    } else if (signal instanceof Signal.LockWait(long id)) {
+      waiting(x, id);
+    } else if (signal instanceof Signal.Blocked || signal instanceof Signal.Resend) {
       waiting(x, trace.waiting());
     } else if (trace.ends()
-        && x.outcomes().isSkipped(reply)
+        && isSkipped(signal)
         && x.settings().entryVersion() >= ClusterVersion.REDIRECTED_CANCELLATIONS) {
       // Only the cancellation was redirected, so the command may have been executed since.
       waiting(x, trace.waiting());
@@ -66,13 +66,21 @@ public final class OutcomeCommands {
     }
   }
 
+  /** Whether the command was passed over because of an earlier command of its batch. */
+  private static boolean isSkipped(Signal signal) {
+    return signal instanceof Signal.NotTried
+        || (signal instanceof Signal.Moved(int slot) && slot == Signal.Moved.FOLLOWS);
+  }
+
   private static void done(Execution x, byte[] reply) {
-    if (x.outcomes().isTurnedAway(reply)
-        || ScriptRefusal.of(reply, 0, reply.length) != null
-        || Blocked.is(Blocked.ENDED, reply, 0, reply.length)) {
+    Signal signal = Signal.of(reply);
+    if (signal instanceof Signal.Moved
+        || signal instanceof Signal.NotTried
+        || signal instanceof ScriptRefusal
+        || signal instanceof Signal.Cancelled) {
       x.reply.raw(Outcome.NEVER.word());
     } else if (x.result.fits(reply.length)) {
-      int prefix = reply.length == 0 ? 0 : Publications.prefixLength(reply, 0);
+      int prefix = Publications.prefixLength(reply, 0, reply.length);
       x.reply.raw(Outcome.DONE.word());
       x.reply.raw(reply, prefix, reply.length - prefix);
     }
@@ -87,7 +95,7 @@ public final class OutcomeCommands {
     }
     if (command.reply() == null) {
       x.transactions.remove(id);
-      x.blocked.reply(command, Blocked.ENDED, x.now);
+      x.blocked.reply(command, new Signal.Cancelled().reply(), x.now);
     }
     done(x, command.reply());
     x.result.repliedAs(command);

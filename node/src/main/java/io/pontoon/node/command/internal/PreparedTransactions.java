@@ -1,12 +1,12 @@
 package io.pontoon.node.command.internal;
 
-import io.pontoon.common.command.CommandErrors;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.CompoundCommand;
 import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.command.wire.PartHeader;
 import io.pontoon.common.command.wire.Refusal;
+import io.pontoon.common.command.wire.Signal;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.ring.Database;
 import io.pontoon.common.topology.ClusterVersion;
@@ -203,10 +203,10 @@ public final class PreparedTransactions {
     boolean isTried = !header.has(PartHeader.ALL_KEYS) || header.has(PartHeader.HOLDS);
     String error = isTried ? tried(x, id) : DatabaseCommands.refusal(x, compound);
     if (!isTried && transactions.renamesLinked(x)) {
-      error = CommandErrors.FOLLOWS_LINKS;
+      error = Signal.NeedsOtherKeys.ERROR;
     }
     if (error != null && (!isTried || header.has(PartHeader.NO_ERRORS))
-        || CommandErrors.FOLLOWS_LINKS.equals(error)) {
+        || error != null && Signal.ofError(error) instanceof Signal.NeedsOtherKeys) {
       x.result.fail(error);
       return;
     }

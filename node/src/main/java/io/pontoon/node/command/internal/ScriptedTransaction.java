@@ -93,7 +93,7 @@ final class ScriptedTransaction {
     }
     if (spec.route() != CommandSpec.Route.ROUTER) {
       commands.run(each);
-      return each.result.isRefusedForLinks() ? ScriptRefusal.NOT_LOCAL : null;
+      return each.result.needsOtherKeys() ? ScriptRefusal.NOT_LOCAL : null;
     } else if (!Publications.takes(spec)) {
       scope.replyTime(scope.nextTime(ByteBuffer.wrap(each.args.bytes(0)).getLong()));
     } else {

@@ -107,7 +107,7 @@ public final class SessionCommands {
     x.endWithin(held);
     int length = x.reply.length() - begin;
     if (!CommandErrors.isOfTheMoment(x.reply.array(), begin, length)
-        && !held.result.isRefusedForLinks()) {
+        && !held.result.needsOtherKeys()) {
       keep(x, key, write, x.reply.array(), begin, x.result.isAlike() ? length : -1);
     }
   }

@@ -1,10 +1,10 @@
 package io.pontoon.node.command.internal;
 
-import io.pontoon.common.command.CommandErrors;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.CompoundCommand;
 import io.pontoon.common.command.KeyHashes;
 import io.pontoon.common.command.wire.CommandCodec;
+import io.pontoon.common.command.wire.Signal;
 import io.pontoon.common.resp.Args;
 import io.pontoon.node.command.Binder;
 import io.pontoon.node.command.CommandRunner;
@@ -102,7 +102,7 @@ public final class TransactionCommands {
 
   private void run(Execution x) {
     if (renamesLinked(x)) {
-      x.reply.error(CommandErrors.FOLLOWS_LINKS);
+      x.reply.error(Signal.NeedsOtherKeys.ERROR);
       return;
     }
     Args args = x.args;
@@ -134,8 +134,8 @@ public final class TransactionCommands {
       x.endWithin(each);
       // An error that another replica may not have must not decide the vote of a part.
       boolean isReplicated = each.result.isAlike() || !x.hasConstantCharges();
-      if (each.result.isRefusedForLinks()) {
-        error = CommandErrors.FOLLOWS_LINKS;
+      if (each.result.needsOtherKeys()) {
+        error = Signal.NeedsOtherKeys.ERROR;
       } else if (error == null && isReplicated && x.reply.array()[begin] == '-') {
         int length = x.reply.length() - begin - 3;
         error = new String(x.reply.array(), begin + 1, length, StandardCharsets.ISO_8859_1);

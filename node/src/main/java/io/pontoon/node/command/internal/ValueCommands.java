@@ -9,6 +9,7 @@ import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.CompoundCommand;
 import io.pontoon.common.command.GatheredCommand;
 import io.pontoon.common.command.wire.CommandCodec;
+import io.pontoon.common.command.wire.Signal;
 import io.pontoon.common.message.EventClass;
 import io.pontoon.common.message.Notice;
 import io.pontoon.common.resp.Args;
@@ -97,7 +98,7 @@ public final class ValueCommands {
     ByteBuffer.wrap(to.array()).putLong(at + Integer.BYTES, x.keyspace.expiry().dueAt(entry));
     boolean isStaged = x.keyspace.wholeValues().hasTimesOfTheirOwn(entry);
     if (isStaged && !x.settings().followsRedis8()) {
-      x.result.fail(GatheredCommand.FIELDS_EXPIRE);
+      x.result.fail(Signal.TooLarge.EXPIRING_FIELDS);
       return false;
     }
     if (isStaged) {
@@ -106,7 +107,7 @@ public final class ValueCommands {
     if (!(isStaged
         ? new MovedValues(x.keyspace).write(entry, most, to)
         : x.keyspace.wholeValues().writeWhole(entry, most, to))) {
-      x.result.fail(GatheredCommand.TOO_LARGE);
+      x.result.fail(Signal.TooLarge.VALUES);
       return false;
     }
     ByteBuffer.wrap(to.array()).putInt(at, checksum(to.array(), at, to.length() - at));
@@ -203,7 +204,7 @@ public final class ValueCommands {
       on.begin(spec, beforeExpiries(x, values), x.seed);
       on.unixAhead(x.unixAhead());
       commands.run(on);
-      if (compound.isTransaction(spec) && on.result.isRefusedForLinks()) {
+      if (compound.isTransaction(spec) && on.result.needsOtherKeys()) {
         return;
       }
       byte[] reply = Arrays.copyOfRange(x.reply.array(), begin, x.reply.length());

@@ -2,7 +2,7 @@ package io.pontoon.node.command.key;
 
 import static io.pontoon.node.store.Keyspace.ABSENT;
 
-import io.pontoon.common.command.CommandErrors;
+import io.pontoon.common.command.wire.Signal;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.ring.Database;
 import io.pontoon.node.command.Binder;
@@ -39,7 +39,7 @@ public final class NameCommands {
       return;
     }
     if (!same && DataTypes.of(x.keyspace, entry).isLinked(x, entry)) {
-      x.reply.error(CommandErrors.FOLLOWS_LINKS);
+      x.reply.error(Signal.NeedsOtherKeys.ERROR);
       return;
     }
     if (!same) {

@@ -2,9 +2,9 @@ package io.pontoon.node.command.series;
 
 import static io.pontoon.node.store.Keyspace.ABSENT;
 
-import io.pontoon.common.command.CommandErrors;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
+import io.pontoon.common.command.wire.Signal;
 import io.pontoon.common.rdb.RdbException;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.series.Links;
@@ -109,7 +109,7 @@ final class SeriesCall {
 
   /** Makes the router execute the command as a {@link io.pontoon.common.series.LinkedCall}. */
   static SeriesException followsLinks() {
-    return new SeriesException(CommandErrors.FOLLOWS_LINKS);
+    return new SeriesException(Signal.NeedsOtherKeys.ERROR);
   }
 
   /** Counts samples that the command reads, and refuses it once they are too many. */

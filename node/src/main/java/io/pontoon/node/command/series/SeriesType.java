@@ -5,8 +5,8 @@ import static io.pontoon.node.command.series.SeriesCall.internal;
 
 import io.pontoon.common.codec.ByteReader;
 import io.pontoon.common.codec.ByteWriter;
-import io.pontoon.common.command.CommandErrors;
 import io.pontoon.common.command.CommandTable;
+import io.pontoon.common.command.wire.Signal;
 import io.pontoon.common.rdb.ModuleInput;
 import io.pontoon.common.rdb.ModuleOutput;
 import io.pontoon.common.rdb.ModuleType;
@@ -53,8 +53,8 @@ public final class SeriesType implements ModuleDataType {
     binder.bind("ts.decrby", guarded(x -> SeriesWrites.increment(x, -1)));
     binder.bind("ts.del", guarded(SeriesWrites::delete));
     // Links appear only under a transaction's locks, so no reserved key gains one.
-    binder.bind("ts.createrule", x -> x.reply.error(CommandErrors.FOLLOWS_LINKS));
-    binder.bind("ts.deleterule", x -> x.reply.error(CommandErrors.FOLLOWS_LINKS));
+    binder.bind("ts.createrule", x -> x.reply.error(Signal.NeedsOtherKeys.ERROR));
+    binder.bind("ts.deleterule", x -> x.reply.error(Signal.NeedsOtherKeys.ERROR));
     SeriesReads.COMMANDS.forEach(
         (name, read) ->
             binder.bind(

@@ -3,7 +3,7 @@ package io.pontoon.node.replica.batch;
 import io.pontoon.common.codec.ByteReader;
 import io.pontoon.common.codec.ByteWriter;
 import io.pontoon.common.codec.Varint;
-import io.pontoon.common.command.wire.RunReply;
+import io.pontoon.common.command.wire.Signal;
 import io.pontoon.common.resp.RespWriter;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -18,6 +18,8 @@ import java.util.Arrays;
  * kept.
  */
 public final class Replies {
+  private static final byte[] CHANGED = new Signal.Changed().reply();
+
   private static final int KEEP_MAX = 1 << 20;
 
   /** Replies to reads are kept up to this length in any case, and each counts for it. */
@@ -88,12 +90,12 @@ public final class Replies {
     }
   }
 
-  /** Adds the reply to a plain read behind {@link RunReply#CHANGED}. */
+  /** Adds the reply to a plain read behind {@link Signal.Changed}. */
   public void addChanged(RespWriter reply) {
-    buffer.putVarint(reply.length() + 1);
-    int at = buffer.extend(reply.length() + 1);
-    buffer.array()[at] = RunReply.CHANGED;
-    System.arraycopy(reply.array(), 0, buffer.array(), at + 1, reply.length());
+    buffer.putVarint(CHANGED.length + reply.length());
+    int at = buffer.extend(CHANGED.length + reply.length());
+    System.arraycopy(CHANGED, 0, buffer.array(), at, CHANGED.length);
+    System.arraycopy(reply.array(), 0, buffer.array(), at + CHANGED.length, reply.length());
     count++;
   }
 

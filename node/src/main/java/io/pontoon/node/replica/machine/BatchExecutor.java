@@ -8,13 +8,10 @@ import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.CompoundCommand;
 import io.pontoon.common.command.ScriptRequest;
 import io.pontoon.common.command.wire.CommandCodec;
-import io.pontoon.common.command.wire.LockWait;
 import io.pontoon.common.command.wire.Outcome;
 import io.pontoon.common.command.wire.Refusal;
-import io.pontoon.common.command.wire.RunReply;
 import io.pontoon.common.command.wire.ScriptRefusal;
-import io.pontoon.common.protocol.LongReply;
-import io.pontoon.common.protocol.Moved;
+import io.pontoon.common.command.wire.Signal;
 import io.pontoon.common.protocol.ReplyBatch.Status;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
@@ -44,7 +41,6 @@ import io.pontoon.node.store.Keyspace;
 import io.pontoon.node.store.memory.KeyHash;
 import io.pontoon.node.transaction.Transactions;
 import java.nio.ByteBuffer;
-import java.util.Arrays;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.NullMarked;
@@ -172,22 +168,11 @@ final class BatchExecutor {
       byte[] kept = recorded == null ? null : Replies.one(recorded, place);
       if (recorded == null) {
         return new Answer(outcome);
-      } else if (kept == null || LongReply.is(kept, 0, kept.length)) {
+      } else if (kept == null || Signal.of(kept) instanceof Signal.InPieces) {
         return new Answer(outcome, null, recorded.alike(), 0);
       }
       int share = Math.max(0, recorded.charge()) / recorded.count();
       return new Answer(outcome, kept, recorded.alike(), share);
-    }
-
-    @Override
-    public boolean isTurnedAway(byte[] reply) {
-      return Moved.is(reply, 0, reply.length) || RunReply.isNotTried(reply, 0, reply.length);
-    }
-
-    @Override
-    public boolean isSkipped(byte[] reply) {
-      return Arrays.equals(reply, Moved.reply(Moved.FOLLOWS))
-          || RunReply.isNotTried(reply, 0, reply.length);
     }
 
     @Override
@@ -473,11 +458,14 @@ final class BatchExecutor {
       execution.database(flags >>> CommandCodec.DATABASE_SHIFT);
       execute(spec, at - began, now, commandSeed(seed, i), overMemory);
       // The reply to a read may differ between replicas, so it must not decide what follows.
-      stopped = spec.isWrite() && ScriptRefusal.of(reply.array(), 0, reply.length()) != null;
-      stopped |= spec.isWrite() && CommandErrors.followsLinks(reply.array(), 0, reply.length());
+      stopped = spec.isWrite() && isRefusal(Signal.of(reply.array(), 0, reply.length()));
       afterCommand(now, seed + i);
     }
     endLarge();
+  }
+
+  private static boolean isRefusal(@Nullable Signal signal) {
+    return signal instanceof ScriptRefusal || signal instanceof Signal.NeedsOtherKeys;
   }
 
   /**
@@ -612,7 +600,7 @@ final class BatchExecutor {
                 ? isSpent && budget.hasStalled() && !state.settings.hasUnbrokenRuns()
                 : isSpent || replies.charge() > KEPT_REPLIES_ENOUGH);
     if (deferred) {
-      reply.raw(RunReply.notTried());
+      reply.raw(new Signal.NotTried().reply());
     }
     return deferred;
   }
@@ -626,7 +614,7 @@ final class BatchExecutor {
                 && slots.firstRedirected(spec, execution.args(), flags, epoch) >= 0)
             || (!transactions.locks().isIdle() && lockedKeys.mustWait(execution, spec, now));
     if (notTried) {
-      reply.raw(RunReply.notTried());
+      reply.raw(new Signal.NotTried().reply());
     }
     return notTried;
   }
@@ -636,7 +624,7 @@ final class BatchExecutor {
     if (!strong || !runs.hides(spec, flags, execution.args(), applied)) {
       return false;
     }
-    reply.raw(LockWait.ORDER);
+    reply.raw(new Signal.NeedsOrder().reply());
     return true;
   }
 
@@ -689,7 +677,9 @@ final class BatchExecutor {
   private byte @Nullable [] movedNow(CommandSpec spec, Args args, int flags) {
     boolean looks = spec.hasKeys() || slots.table().mustCheck(Long.MAX_VALUE);
     int slot = looks ? slots.firstRedirected(spec, args, flags, Long.MAX_VALUE) : -1;
-    return slot < 0 ? null : compound.isPart(spec) ? Refusal.MOVED.reply() : Moved.reply(slot);
+    return slot < 0
+        ? null
+        : compound.isPart(spec) ? Refusal.MOVED.reply() : new Signal.Moved(slot).reply();
   }
 
   /** Whether the current command is not for this group; its reply then says so. */
@@ -700,7 +690,7 @@ final class BatchExecutor {
     Args args = execution.args();
     int slot =
         redirected
-            ? Moved.FOLLOWS
+            ? Signal.Moved.FOLLOWS
             : compound.isOfAllKeys(spec, args)
                 ? Slots.COUNT
                 : slots.firstRedirected(spec, args, flags, epoch);
@@ -715,7 +705,7 @@ final class BatchExecutor {
       return true;
     }
     redirected |= spec.isWrite() || (flags & CommandCodec.ORDERED_READ) != 0;
-    reply.raw(Moved.reply(slot));
+    reply.raw(new Signal.Moved(slot).reply());
     return true;
   }
 

@@ -1,6 +1,7 @@
 package io.pontoon.node.replica.machine;
 
 import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.command.wire.Signal;
 import io.pontoon.common.protocol.LongReply;
 import io.pontoon.node.command.Execution;
 import io.pontoon.node.command.ReplyBuilder;
@@ -165,7 +166,7 @@ final class ReplyAccounting {
     execution.result.discard();
     execution.result.repliedInAnyOrder();
     execution.reply.raw(
-        new LongReply(execution.seed, length, execution.spec().isWrite(), isString).encode());
+        new Signal.InPieces(execution.seed, length, execution.spec().isWrite(), isString).reply());
   }
 
   /** Adds the current reply; {@code changed}: a plain read has met a recent write. */

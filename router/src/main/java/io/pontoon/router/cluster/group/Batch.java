@@ -2,11 +2,8 @@ package io.pontoon.router.cluster.group;
 
 import io.pontoon.common.codec.Varint;
 import io.pontoon.common.command.wire.CommandCodec;
-import io.pontoon.common.command.wire.LockWait;
-import io.pontoon.common.command.wire.RunReply;
+import io.pontoon.common.command.wire.Signal;
 import io.pontoon.common.protocol.BatchTimes;
-import io.pontoon.common.protocol.LongReply;
-import io.pontoon.common.protocol.Moved;
 import io.pontoon.common.protocol.ReplyBatch;
 import io.pontoon.common.protocol.ReplyBatch.Status;
 import io.pontoon.common.resp.Args;
@@ -332,7 +329,7 @@ public final class Batch {
     void needsOrder(MovedCommand command);
 
     /** It was executed, and its reply must be fetched. */
-    void isLong(LongReply reply, ReplySink sink);
+    void isLong(Signal.InPieces reply, ReplySink sink);
   }
 
   /** Passes on the fetched reply to a read whose changes are marked. */
@@ -448,36 +445,39 @@ public final class Batch {
       }
       times = times.with(report, ordered);
       sinks[i].timing().replied(times);
-      int mark = marked && size > 0 && replies[at] == RunReply.CHANGED ? 1 : 0;
-      if (LongReply.is(replies, at + mark, size - mark)) {
-        ReplySink sink = marked ? new Marked(sinks[i], mark > 0, reply.moment()) : sinks[i];
-        notDone.isLong(LongReply.read(replies, at + mark), sink);
-        continue;
+      Signal signal = Signal.of(replies, at, size);
+      boolean changed = marked && signal instanceof Signal.Changed;
+      if (changed) {
+        at += Signal.Changed.BYTES;
+        size -= Signal.Changed.BYTES;
+        signal = Signal.of(replies, at, size);
       }
-      if (mark > 0) {
-        sinks[i].onChanged(replies, at + 1, size - 1, reply.moment());
-        continue;
-      }
-      boolean moved = Moved.is(replies, at, size);
-      if (!moved && !LockWait.is(replies, at, size) && !LockWait.isOrder(replies, at, size)) {
-        if (marked) {
-          sinks[i].onUnchanged(replies, at, size, reply.moment());
-        } else {
-          sinks[i].onReply(replies, at, size);
-        }
-        continue;
-      }
-      copier = copier == null ? new Copier() : copier;
-      sinks[i].timing().waits(moved ? Timing.Wait.RETRY : Timing.Wait.LOCK);
-      if (moved && expired) {
-        sinks[i].onMoved();
-      } else if (moved) {
-        notDone.moved(i, copier.copy(i));
-      } else if (LockWait.is(replies, at, size)) {
-        notDone.waits(LockWait.id(replies, at), copier.copy(i));
+      if (signal instanceof Signal.InPieces held) {
+        notDone.isLong(held, marked ? new Marked(sinks[i], changed, reply.moment()) : sinks[i]);
+      } else if (changed) {
+        sinks[i].onChanged(replies, at, size, reply.moment());
+      } else if (signal instanceof Signal.Moved
+          || signal instanceof Signal.LockWait
+          || signal instanceof Signal.NeedsOrder) {
+        copier = copier == null ? new Copier() : copier;
+        handBack(i, signal, copier, notDone);
+      } else if (marked) {
+        sinks[i].onUnchanged(replies, at, size, reply.moment());
       } else {
-        notDone.needsOrder(copier.copy(i));
+        sinks[i].onReply(replies, at, size);
       }
+    }
+  }
+
+  /** Passes on a command that the group has not executed yet. */
+  private void handBack(int place, Signal signal, Copier copier, NotDone notDone) {
+    ReplySink sink = sinks[place];
+    sink.timing().waits(signal instanceof Signal.Moved ? Timing.Wait.RETRY : Timing.Wait.LOCK);
+    switch (signal) {
+      case Signal.Moved _ when expired -> sink.onMoved();
+      case Signal.Moved _ -> notDone.moved(place, copier.copy(place));
+      case Signal.LockWait(long id) -> notDone.waits(id, copier.copy(place));
+      default -> notDone.needsOrder(copier.copy(place));
     }
   }
 }

@@ -2,10 +2,9 @@ package io.pontoon.router.cluster.group;
 
 import io.pontoon.common.codec.Varint;
 import io.pontoon.common.command.wire.CommandCodec;
+import io.pontoon.common.command.wire.Signal;
 import io.pontoon.common.env.Randomness;
 import io.pontoon.common.protocol.ClientBatch;
-import io.pontoon.common.protocol.LongReply;
-import io.pontoon.common.protocol.Moved;
 import io.pontoon.common.protocol.ReadTerms;
 import io.pontoon.common.protocol.ReplyBatch.Status;
 import io.pontoon.common.protocol.ReserveRequest;
@@ -573,7 +572,7 @@ public final class GroupLink {
     for (int i = 0; i < reply.count(); i++) {
       int size = Varint.readLength(reply.bytes(), offset, end);
       offset += Varint.size(size);
-      if (Moved.is(reply.bytes(), offset, size)) {
+      if (Signal.of(reply.bytes(), offset, size) instanceof Signal.Moved) {
         return true;
       }
       offset += size;
@@ -600,7 +599,7 @@ public final class GroupLink {
           }
 
           @Override
-          public void isLong(LongReply held, ReplySink sink) {
+          public void isLong(Signal.InPieces held, ReplySink sink) {
             nodeSender.download(held, sink);
           }
 

@@ -1,7 +1,7 @@
 package io.pontoon.router.cluster.group;
 
+import io.pontoon.common.command.wire.Signal;
 import io.pontoon.common.protocol.ClientBatch;
-import io.pontoon.common.protocol.LongReply;
 import io.pontoon.common.protocol.ReadTerms;
 import io.pontoon.common.protocol.ReplyBatch.Status;
 import io.pontoon.common.resp.Args;
@@ -294,7 +294,7 @@ final class GroupReads {
           }
 
           @Override
-          public void isLong(LongReply held, ReplySink sink) {
+          public void isLong(Signal.InPieces held, ReplySink sink) {
             nodeSender.download(held, sink);
           }
 

@@ -1,6 +1,6 @@
 package io.pontoon.router.cluster.group;
 
-import io.pontoon.common.protocol.LongReply;
+import io.pontoon.common.command.wire.Signal;
 import io.pontoon.router.cluster.reply.MovedCommand;
 import io.pontoon.router.cluster.reply.ReplySink;
 import java.util.List;
@@ -57,7 +57,7 @@ public interface NodeSender {
   }
 
   /** The batch that is being delivered has this in place of a reply. */
-  default void download(LongReply reply, ReplySink sink) {
+  default void download(Signal.InPieces reply, ReplySink sink) {
     throw new IllegalArgumentException("nobody fetches long replies");
   }
 

@@ -1,7 +1,7 @@
 package io.pontoon.router.cluster.reply;
 
-import io.pontoon.common.command.CommandErrors;
-import io.pontoon.common.command.GatheredCommand;
+import io.pontoon.common.command.wire.Signal;
+import io.pontoon.common.resp.ReplyScan;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
@@ -28,7 +28,7 @@ public record Failure(Kind kind, String text) {
     for (Kind kind : Kind.values()) {
       BY_CODE.put(kind.name(), kind);
     }
-    List.of(Kind.SLOTS_MOVED, Kind.TOO_LARGE, Kind.FOLLOWS_LINKS)
+    List.of(Kind.SLOTS_MOVED, Kind.TOO_LARGE, Kind.NEEDS_OTHER_KEYS)
         .forEach(kind -> BY_CODE.remove(kind.name()));
   }
 
@@ -55,19 +55,20 @@ public record Failure(Kind kind, String text) {
     SLOTS_MOVED,
     /** Values cannot travel between groups in one message. Its code is ERR. */
     TOO_LARGE,
-    /** The command must be planned, because it needs linked time series. Its code is ERR. */
-    FOLLOWS_LINKS,
+    /**
+     * The command must be planned, because it reaches keys that it does not name. Its code is ERR.
+     */
+    NEEDS_OTHER_KEYS,
     /** Any other error code. */
     OTHER
   }
 
   /** Classifies an error text by its code. */
   public static Failure of(String text) {
-    if (text.equals(GatheredCommand.TOO_LARGE) || text.equals(GatheredCommand.FIELDS_EXPIRE)) {
-      return new Failure(Kind.TOO_LARGE, text); // nodes have no code of its own for this
-    }
-    if (text.equals(CommandErrors.FOLLOWS_LINKS)) {
-      return new Failure(Kind.FOLLOWS_LINKS, text);
+    Signal signal = Signal.ofError(text);
+    if (signal != null) {
+      return new Failure(
+          signal instanceof Signal.TooLarge ? Kind.TOO_LARGE : Kind.NEEDS_OTHER_KEYS, text);
     }
     int space = text.indexOf(' ');
     return new Failure(
@@ -119,7 +120,7 @@ public record Failure(Kind kind, String text) {
   /** The failure as the reply to an EXEC. */
   public Failure ofExec() {
     return switch (kind) {
-      case INDETERMINATE, NOSESSION, FOLLOWS_LINKS -> this;
+      case INDETERMINATE, NOSESSION, NEEDS_OTHER_KEYS -> this;
       case ERR -> execAborted(detail());
       case TOO_LARGE -> new Failure(kind, execAborted(detail()).text());
       default -> execAborted(text);

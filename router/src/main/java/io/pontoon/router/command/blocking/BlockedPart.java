@@ -2,10 +2,10 @@ package io.pontoon.router.command.blocking;
 
 import io.pontoon.common.command.Across;
 import io.pontoon.common.command.CommandSpec;
-import io.pontoon.common.command.wire.Blocked;
 import io.pontoon.common.command.wire.CommandCodec;
+import io.pontoon.common.command.wire.Signal;
+import io.pontoon.common.resp.ReplyScan;
 import io.pontoon.router.cluster.reply.Failure;
-import io.pontoon.router.cluster.reply.ReplyScan;
 import io.pontoon.router.request.BlockedClient;
 import io.pontoon.router.request.Request;
 import io.pontoon.router.scatter.StreamParts;
@@ -78,13 +78,13 @@ final class BlockedPart implements GroupWait.Owner {
   }
 
   @Override
-  public void blocked(byte[] from, int offset, int length) {
+  public void blocked(Signal.Blocked signal) {
     hasBlocked = true;
-    byte[] changed = Blocked.changed(from, offset);
+    byte[] changed = signal.rewritten();
     if (changed != null) {
       CommandCodec.readArgs(changed, 0, changed.length, request.args());
     }
-    owner.onBlocked(Blocked.timeoutMillis(from, offset), Blocked.nil(from, offset, length));
+    owner.onBlocked(signal.timeoutMillis(), signal.nil());
     retryIfClaiming();
   }
 
@@ -107,15 +107,15 @@ final class BlockedPart implements GroupWait.Owner {
 
   @Override
   public void finished(byte[] from, int offset, int length) {
-    if (Blocked.is(Blocked.AGAIN, from, offset, length)) {
+    if (Signal.of(from, offset, length) instanceof Signal.Resend(long ticket)) {
       BlockedClient client = request.client().blocked();
-      client.ticket(Blocked.ticket(from, offset, length, client.ticket()));
+      client.ticket(ticket == 0 ? client.ticket() : ticket);
       owner.resend(this);
     } else if (hasBlocked
         && request.spec().group().equals("list")
         && ReplyScan.isNil(from, offset)) {
       owner.resend(this); // before cluster version 6, a push to its destination ends a move's wait
-    } else if (blocking.awaitsTurn(request.spec()) && Blocked.isTurn(from, offset)) {
+    } else if (blocking.awaitsTurn(request.spec()) && ReplyScan.isString(from, offset)) {
       turn(from, offset, length);
     } else {
       owner.onReply(Objects.requireNonNull(wait).pop(), from, offset, length);

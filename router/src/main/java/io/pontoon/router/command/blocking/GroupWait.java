@@ -1,9 +1,9 @@
 package io.pontoon.router.command.blocking;
 
-import io.pontoon.common.command.wire.Blocked;
+import io.pontoon.common.command.wire.Signal;
+import io.pontoon.common.resp.ReplyScan;
 import io.pontoon.router.cluster.reply.Failure;
 import io.pontoon.router.cluster.reply.OutcomeToken;
-import io.pontoon.router.cluster.reply.ReplyScan;
 import io.pontoon.router.cluster.reply.ReplySink;
 import io.pontoon.router.request.PendingReply;
 import io.pontoon.router.request.RouterLoop;
@@ -36,13 +36,13 @@ final class GroupWait implements PendingReply.Follower, LateCommands.Receiver {
 
   /** Acts for the client. After {@link #finished}, {@link #ended} or {@link #failed} it is done. */
   interface Owner {
-    /** The command waits at its group; the reply is a {@link Blocked} marker. */
-    default void blocked(byte[] from, int offset, int length) {}
+    /** The command waits at its group. */
+    default void blocked(Signal.Blocked signal) {}
 
     /** See {@link Effect#TURN}. */
     default void turn(byte[] from, int offset, int length) {}
 
-    /** The command's reply, or {@link Blocked#AGAIN} if it must be sent again. */
+    /** The command's reply, or {@link Signal.Resend} if it must be sent again. */
     void finished(byte[] from, int offset, int length);
 
     /** After {@link #end}: the group has cancelled the wait without executing the command. */
@@ -188,7 +188,7 @@ final class GroupWait implements PendingReply.Follower, LateCommands.Receiver {
 
   @Override
   public void onReply(byte[] from, int offset, int length) {
-    if (!Blocked.is(from, offset)) {
+    if (!(Signal.of(from, offset, length) instanceof Signal.Blocked blocked)) {
       finish(from, offset, length);
       return;
     }
@@ -199,7 +199,7 @@ final class GroupWait implements PendingReply.Follower, LateCommands.Receiver {
     }
     late.waits(group, id);
     if (owner != null) {
-      owner.blocked(from, offset, length);
+      owner.blocked(blocked);
     }
     if (ending) {
       cancel();
@@ -208,11 +208,11 @@ final class GroupWait implements PendingReply.Follower, LateCommands.Receiver {
 
   @Override
   public boolean onLate(byte[] from, int offset, int length) {
-    boolean again = Blocked.is(Blocked.AGAIN, from, offset, length);
+    boolean again = Signal.of(from, offset, length) instanceof Signal.Resend;
     if (again && unblockInFlight) {
       return false; // the group may have removed it with an element, which that reply brings
     }
-    if (effect == Effect.TURN && Blocked.isTurn(from, offset)) {
+    if (effect == Effect.TURN && ReplyScan.isString(from, offset)) {
       if (owner != null) {
         owner.turn(from, offset, length);
       }
@@ -304,9 +304,10 @@ final class GroupWait implements PendingReply.Follower, LateCommands.Receiver {
       if (done) {
         return;
       }
-      if (Blocked.is(Blocked.ENDED, from, offset, length)) {
+      Signal signal = Signal.of(from, offset, length);
+      if (signal instanceof Signal.Cancelled) {
         cancelled(Owner::ended);
-      } else if (Blocked.is(Blocked.AGAIN, from, offset, length)) {
+      } else if (signal instanceof Signal.Resend) {
         cancelled(Owner::forgotten);
       } else if (owner == null && ReplyScan.isError(from, offset)) {
         onMoved(); // the error may be for the cancellation itself

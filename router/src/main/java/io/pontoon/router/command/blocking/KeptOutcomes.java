@@ -1,7 +1,7 @@
 package io.pontoon.router.command.blocking;
 
-import io.pontoon.common.command.wire.Blocked;
 import io.pontoon.common.command.wire.Outcome;
+import io.pontoon.common.command.wire.Signal;
 import io.pontoon.router.cluster.reply.Failure;
 import io.pontoon.router.cluster.reply.ReplySink;
 import io.pontoon.router.request.RouterLoop;
@@ -85,7 +85,7 @@ final class KeptOutcomes {
 
     @Override
     public boolean onLate(byte[] from, int offset, int length) {
-      if (Blocked.is(Blocked.AGAIN, from, offset, length)) {
+      if (Signal.of(from, offset, length) instanceof Signal.Resend) {
         forget(); // it has expired
       }
       return false;

@@ -2,10 +2,11 @@ package io.pontoon.router.command.blocking;
 
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
-import io.pontoon.common.command.wire.Blocked;
 import io.pontoon.common.command.wire.CommandTrace;
+import io.pontoon.common.command.wire.Signal;
 import io.pontoon.common.env.Randomness;
 import io.pontoon.common.resp.Args;
+import io.pontoon.common.resp.ReplyScan;
 import io.pontoon.router.cluster.ClusterClient;
 import io.pontoon.router.cluster.group.ClientReads;
 import io.pontoon.router.cluster.group.GroupLink;
@@ -13,7 +14,6 @@ import io.pontoon.router.cluster.reply.Failure;
 import io.pontoon.router.cluster.reply.LateReplies;
 import io.pontoon.router.cluster.reply.MovedCommand;
 import io.pontoon.router.cluster.reply.OutcomeToken;
-import io.pontoon.router.cluster.reply.ReplyScan;
 import io.pontoon.router.cluster.reply.ReplySink;
 import io.pontoon.router.request.RouterLoop;
 import java.nio.ByteBuffer;
@@ -43,10 +43,7 @@ public final class LateCommands implements LateReplies {
 
   /** Gets the reply of one command. */
   interface Receiver {
-    /**
-     * The reply, or a sign of {@link Blocked} in its place. Returns whether the group may forget
-     * it.
-     */
+    /** The reply, or a {@link Signal} in its place. Returns whether the group may forget it. */
     boolean onLate(byte[] from, int offset, int length);
   }
 
@@ -379,7 +376,8 @@ public final class LateCommands implements LateReplies {
   private void resendWaits(int removed) {
     for (long id : List.copyOf(of(removed).waiting.keySet())) {
       if (!locked.containsKey(id)) {
-        onLate(removed, id, Blocked.AGAIN, 0, Blocked.AGAIN.length);
+        byte[] resend = new Signal.Resend().reply();
+        onLate(removed, id, resend, 0, resend.length);
       }
     }
   }

@@ -1,8 +1,7 @@
 package io.pontoon.router.command.blocking;
 
-import io.pontoon.common.command.wire.Blocked;
 import io.pontoon.common.command.wire.CommandCodec;
-import io.pontoon.common.protocol.Moved;
+import io.pontoon.common.command.wire.Signal;
 import io.pontoon.router.cluster.ClusterClient;
 import io.pontoon.router.cluster.group.GroupLink;
 import io.pontoon.router.cluster.reply.Failure;
@@ -58,13 +57,14 @@ final class LockedCommand implements GroupWait.Owner {
 
   @Override
   public void finished(byte[] from, int offset, int length) {
-    if (Blocked.is(Blocked.AGAIN, from, offset, length)) {
+    Signal signal = Signal.of(from, offset, length);
+    if (signal instanceof Signal.Resend) {
       forgotten();
       return;
     }
     leaveLink();
     sink.timing().replied(cluster.replySource().lateTimes(loop.clockNow()));
-    if (!Moved.is(from, offset, length)) {
+    if (!(signal instanceof Signal.Moved)) {
       sink.onReply(from, offset, length);
     } else if (!isOverdue) {
       cluster.reroute(command, loop.now());

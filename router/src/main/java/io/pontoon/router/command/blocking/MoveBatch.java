@@ -2,11 +2,11 @@ package io.pontoon.router.command.blocking;
 
 import io.pontoon.common.command.Across;
 import io.pontoon.common.command.wire.CommandCodec;
-import io.pontoon.common.command.wire.RunReply;
+import io.pontoon.common.command.wire.Signal;
+import io.pontoon.common.resp.ReplyScan;
 import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.router.cluster.group.GroupLink;
 import io.pontoon.router.cluster.reply.Failure;
-import io.pontoon.router.cluster.reply.ReplyScan;
 import io.pontoon.router.cluster.reply.ReplySink;
 import io.pontoon.router.request.BlockedClient;
 import io.pontoon.router.request.ClientContext;
@@ -95,7 +95,9 @@ final class MoveBatch implements BlockedClient.Waiting {
   private record Move(MoveBatch batch, int index) implements ReplySink {
     @Override
     public void onReply(byte[] from, int offset, int length) {
-      boolean found = !RunReply.isNotTried(from, offset, length) && !ReplyScan.isNil(from, offset);
+      boolean found =
+          !(Signal.of(from, offset, length) instanceof Signal.NotTried)
+              && !ReplyScan.isNil(from, offset);
       batch.take(index, found ? Arrays.copyOfRange(from, offset, offset + length) : null);
     }
 

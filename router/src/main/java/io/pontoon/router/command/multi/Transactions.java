@@ -10,14 +10,16 @@ import io.pontoon.common.command.ScriptRequest;
 import io.pontoon.common.command.Trait;
 import io.pontoon.common.command.WriteSize;
 import io.pontoon.common.command.wire.CommandCodec;
+import io.pontoon.common.command.wire.Refusal;
+import io.pontoon.common.command.wire.Signal;
 import io.pontoon.common.env.Randomness;
 import io.pontoon.common.resp.Args;
+import io.pontoon.common.resp.ReplyScan;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.router.cluster.ClusterClient;
 import io.pontoon.router.cluster.group.RouteTable;
 import io.pontoon.router.cluster.reply.Failure;
-import io.pontoon.router.cluster.reply.ReplyScan;
 import io.pontoon.router.cluster.reply.ReplySink;
 import io.pontoon.router.command.retry.NumberedWrites;
 import io.pontoon.router.limit.Holdings;
@@ -47,13 +49,6 @@ import java.util.stream.Stream;
 public final class Transactions {
   public static final String ONE_LEVEL =
       "ERR commands in a transaction cannot have their own consistency level; not queued";
-
-  /**
-   * In place of a group's reply to a WATCH whose keys have come to lie in several groups on its
-   * way. They are not watched, and each is asked for at EXEC: so that answers nil, as after any
-   * move.
-   */
-  public static final byte[] PARTED = "+PARTED\r\n".getBytes(StandardCharsets.US_ASCII);
 
   private static final String ABORTED =
       "EXECABORT Transaction discarded because of previous errors.";
@@ -250,7 +245,9 @@ public final class Transactions {
         new ScatterGather()
             .observe(
                 each -> {
-                  if (Arrays.equals(each, PARTED)) {
+                  // A move has spread the keys on the way. They are not watched, so EXEC answers
+                  // nil.
+                  if (Signal.of(each) == Refusal.MOVED) {
                     transaction.watchesSeveral();
                   }
                 });

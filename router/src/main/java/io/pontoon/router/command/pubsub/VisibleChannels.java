@@ -1,9 +1,9 @@
 package io.pontoon.router.command.pubsub;
 
 import io.pontoon.common.acl.Permissions;
+import io.pontoon.common.resp.ReplyScan;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.router.cluster.reply.Failure;
-import io.pontoon.router.cluster.reply.ReplyScan;
 import io.pontoon.router.cluster.reply.ReplySink;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,8 @@
 package io.pontoon.router.command.script;
 
 import io.pontoon.common.command.CommandErrors;
+import io.pontoon.common.resp.ReplyScan;
 import io.pontoon.router.cluster.reply.Failure;
-import io.pontoon.router.cluster.reply.ReplyScan;
 import io.pontoon.router.cluster.reply.ReplySink;
 import io.pontoon.router.request.Request;
 import io.pontoon.router.transaction.plan.Planner;

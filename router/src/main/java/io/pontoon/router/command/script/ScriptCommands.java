@@ -312,7 +312,7 @@ public final class ScriptCommands {
 
       @Override
       public void onError(Failure failure) {
-        if (failure.is(Failure.Kind.FOLLOWS_LINKS)
+        if (failure.is(Failure.Kind.NEEDS_OTHER_KEYS)
             || (failure.is(Failure.Kind.TOO_LARGE)
                 && compound.isTransaction(own.spec())
                 && takesElements(own.args()))) {

@@ -6,10 +6,10 @@ import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.Publications;
 import io.pontoon.common.protocol.ClientBatch;
 import io.pontoon.common.resp.Args;
+import io.pontoon.common.resp.ReplyScan;
 import io.pontoon.router.audit.AuditRecord;
 import io.pontoon.router.audit.PendingCalls;
 import io.pontoon.router.cluster.reply.Failure;
-import io.pontoon.router.cluster.reply.ReplyScan;
 import io.pontoon.router.cluster.reply.ReplySink;
 import io.pontoon.router.command.search.SearchHandlers;
 import io.pontoon.router.locality.UsageObserver;
@@ -219,7 +219,7 @@ final class ScriptResult implements ScriptCaller, ReplySink {
       usage.end();
     }
     writes.committed();
-    publications.read(from, offset);
+    publications.read(from, offset, length);
     boolean watchFailed = isExec && ReplyScan.isNil(from, offset);
     audit(watchFailed ? "EXECABORT" : null);
     if (publications.bytes() == 0 || watchFailed) {

@@ -1,7 +1,7 @@
 package io.pontoon.router.command.script;
 
-import io.pontoon.common.command.Publications;
 import io.pontoon.common.command.wire.ScriptRefusal;
+import io.pontoon.common.command.wire.Signal;
 import io.pontoon.router.cluster.group.RouteTable;
 import io.pontoon.router.cluster.reply.Failure;
 import io.pontoon.router.pipeline.Step;
@@ -88,8 +88,8 @@ abstract class ScriptStep extends Step {
     if (sent == null) {
       throw new IllegalStateException("a reply to a script that was not sent");
     }
-    ScriptRefusal refusal = ScriptRefusal.of(from, offset, length);
-    if (refusal != null) {
+    Signal signal = Signal.of(from, offset, length);
+    if (signal instanceof ScriptRefusal refusal) {
       isRefused = !sent.refused(refusal, request.client().now());
       if (mayBeOvertaken && isFollowed()) { // Executing it now would reorder the connection.
         byte[] error = failure(Failure.of(OVERTAKEN)).reply();
@@ -99,7 +99,7 @@ abstract class ScriptStep extends Step {
       return Result.REFUSED;
     }
     sent.finished();
-    if (Publications.prefixLength(from, offset) == 0) {
+    if (!(signal instanceof Signal.Publishes)) {
       answer(from, offset, length);
       return Result.ANSWERED;
     }

@@ -2,11 +2,11 @@ package io.pontoon.router.command.server;
 
 import io.pontoon.common.protocol.ReadTerms;
 import io.pontoon.common.resp.Args;
+import io.pontoon.common.resp.ReplyScan;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.common.topology.GroupInfo;
 import io.pontoon.router.cluster.ClusterClient;
 import io.pontoon.router.cluster.reply.Failure;
-import io.pontoon.router.cluster.reply.ReplyScan;
 import io.pontoon.router.cluster.reply.ReplySink;
 import io.pontoon.router.read.SessionIndexes;
 import io.pontoon.router.request.BlockedClient;

@@ -4,7 +4,7 @@ import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.command.wire.SizeClass;
 import io.pontoon.common.resp.Args;
-import io.pontoon.router.cluster.reply.ReplyScan;
+import io.pontoon.common.resp.ReplyScan;
 import io.pontoon.router.read.Consistency;
 import io.pontoon.router.request.ClientContext;
 import io.pontoon.router.scatter.ScatterGather;

@@ -4,7 +4,7 @@ import io.pontoon.common.command.Across;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.wire.CommandCodec;
-import io.pontoon.router.cluster.reply.ReplyScan;
+import io.pontoon.common.resp.ReplyScan;
 import io.pontoon.router.transaction.plan.Plan.Call;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

@@ -3,7 +3,7 @@ package io.pontoon.router.transaction.transfer;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.resp.Args;
-import io.pontoon.router.cluster.reply.ReplyScan;
+import io.pontoon.common.resp.ReplyScan;
 import io.pontoon.router.scatter.FetchedValues;
 import io.pontoon.router.scatter.TransactionParts;
 import java.util.Arrays;

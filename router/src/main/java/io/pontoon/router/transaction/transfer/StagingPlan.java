@@ -8,7 +8,7 @@ import io.pontoon.common.command.KeyCursor;
 import io.pontoon.common.command.Trait;
 import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.resp.Args;
-import io.pontoon.router.cluster.reply.ReplyScan;
+import io.pontoon.common.resp.ReplyScan;
 import io.pontoon.router.scatter.Part;
 import io.pontoon.router.scatter.TransactionParts;
 import java.nio.ByteBuffer;

@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pontoon.common.command.wire.CommandCodec;
+import io.pontoon.common.command.wire.Signal;
 import io.pontoon.common.protocol.LongReply;
-import io.pontoon.common.protocol.Moved;
 import io.pontoon.common.protocol.ReplyBatch;
 import io.pontoon.common.protocol.ReplyBatch.Status;
 import io.pontoon.common.resp.Args;
@@ -67,14 +67,14 @@ class BatchMarksTest implements Batch.NotDone {
   @Test
   void aReadIsUnchangedOnlyByTheIndexOfItsFirstBatch() {
     answer(read, 5, OK);
-    answer(read, 5, Moved.reply(7));
+    answer(read, 5, new Signal.Moved(7).reply());
     answer(later.getFirst(), 900, OK);
     assertEquals(List.of("unchanged", "unmarked"), heard);
   }
 
   @Test
   void aLongReplyInAMarkedBatchIsStillPassedOnWithoutACopy() {
-    answer(read, 5, new LongReply(1, LongReply.FROM, false, false).encode());
+    answer(read, 5, new Signal.InPieces(1, LongReply.FROM, false, false).reply());
     assertTrue(later.getFirst().passesOn());
   }
 
@@ -94,7 +94,7 @@ class BatchMarksTest implements Batch.NotDone {
   }
 
   @Override
-  public void isLong(LongReply reply, ReplySink sink) {
+  public void isLong(Signal.InPieces reply, ReplySink sink) {
     later.add(sink);
   }
 }

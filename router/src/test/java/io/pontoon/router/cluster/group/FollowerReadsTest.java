@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.pontoon.common.command.wire.LockWait;
+import io.pontoon.common.command.wire.Signal;
 import io.pontoon.common.protocol.ReadTerms;
 import io.pontoon.common.protocol.ReadTerms.Mode;
 import io.pontoon.common.protocol.ReplyBatch.Status;
@@ -65,7 +65,7 @@ class FollowerReadsTest {
     world.add(Mode.ALL, "key");
     Request first = world.only();
     world.now += 60_000_000;
-    world.answer(first, Status.OK, 0, 100, 0, LockWait.ORDER);
+    world.answer(first, Status.OK, 0, 100, 0, new Signal.NeedsOrder().reply());
     world.throughLog.getFirst().sink().onReply(new byte[] {':', '1', '\r', '\n'}, 0, 4);
     world.pass(10);
     assertEquals(List.of(), world.heard);
@@ -73,7 +73,7 @@ class FollowerReadsTest {
     MovedCommand again = world.sentOn.getFirst();
     assertEquals(Mode.ALL, again.mode());
     world.resend(again);
-    world.answer(world.only(), Status.OK, 0, 101, 0, LockWait.ORDER);
+    world.answer(world.only(), Status.OK, 0, 101, 0, new Signal.NeedsOrder().reply());
     assertEquals(List.of(":1"), world.heard);
   }
 

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.pontoon.common.command.wire.LockWait;
+import io.pontoon.common.command.wire.Signal;
 import io.pontoon.common.protocol.ReplyBatch.Status;
 import io.pontoon.router.cluster.GroupWorld;
 import io.pontoon.router.cluster.reply.GroupReply;
@@ -597,7 +597,7 @@ class GroupLinkTest {
     world.add("r", false, false);
     world.flush();
     world.link.mapChanged(new int[] {1, 2, 3}, 2);
-    byte[] reply = {1, LockWait.ORDER[0]};
+    byte[] reply = {1, new Signal.NeedsOrder().reply()[0]};
     long request = world.requests.poll().requestId();
     world.link.onReply(
         1, new GroupReply(request, Status.OK, 1, 1, 0, 1, reply, 0, 2, 0), world.now);

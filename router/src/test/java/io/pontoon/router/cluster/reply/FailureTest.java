@@ -3,7 +3,7 @@ package io.pontoon.router.cluster.reply;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
-import io.pontoon.common.command.GatheredCommand;
+import io.pontoon.common.command.wire.Signal;
 import io.pontoon.router.cluster.reply.Failure.Kind;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
@@ -15,7 +15,7 @@ class FailureTest {
     assertEquals(Kind.OTHER, Failure.of("BUSYGROUP Consumer Group name already exists").kind());
     assertEquals(Kind.OTHER, Failure.of("TOO_LARGE a script's own code").kind());
     assertEquals(Kind.OTHER, Failure.of("").kind());
-    assertEquals(Kind.TOO_LARGE, Failure.of(GatheredCommand.FIELDS_EXPIRE).kind());
+    assertEquals(Kind.TOO_LARGE, Failure.of(Signal.TooLarge.EXPIRING_FIELDS).kind());
   }
 
   @Test

@@ -9,6 +9,7 @@ import io.pontoon.common.command.KeyNames;
 import io.pontoon.common.command.ScriptRequest;
 import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.command.wire.ScriptRefusal;
+import io.pontoon.common.command.wire.Signal;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.common.script.Script;
@@ -137,9 +138,9 @@ final class CountingStore implements Stage.Server, AutoCloseable {
     String tail =
         new String(
             reply.array(), Math.max(0, reply.length() - SHOWN_MAX), head.length(), ISO_8859_1);
-    ScriptRefusal refusal = ScriptRefusal.of(reply.array(), 0, reply.length());
+    Signal signal = Signal.of(reply.array(), 0, reply.length());
     boolean fails =
-        refusal == null
+        !(signal instanceof ScriptRefusal refusal)
             ? head.startsWith("-") || (head + tail).matches("(?s).*\r\n-[A-Z]{3,} .*")
             : refusal != ScriptRefusal.OVER_BUDGET && refusal != ScriptRefusal.TOO_LONG;
     if (fails) {

@@ -1,8 +1,8 @@
 package io.pontoon.tests.sim.oracle;
 
 import io.pontoon.common.command.Across;
-import io.pontoon.common.command.GatheredCommand;
 import io.pontoon.common.command.RedisVersion;
+import io.pontoon.common.command.wire.Signal;
 import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.tests.sim.base.Reply;
 import io.pontoon.tests.sim.base.SimFailure;
@@ -124,7 +124,7 @@ final class Oracle {
     if (reply.elements() != null) {
       return reply.elements().stream().anyMatch(Oracle::refusesExpiringFields);
     }
-    return reply.isError() && reply.text().startsWith(GatheredCommand.FIELDS_EXPIRE);
+    return reply.isError() && reply.text().startsWith(Signal.TooLarge.EXPIRING_FIELDS);
   }
 
   /** In a transaction, an {@code XREADGROUP} that fails still reads other groups' streams. */

@@ -3,8 +3,8 @@ package io.pontoon.tests.sim.oracle;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.pontoon.common.command.CommandErrors;
-import io.pontoon.common.command.GatheredCommand;
 import io.pontoon.common.command.RedisVersion;
+import io.pontoon.common.command.wire.Signal;
 import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.tests.sim.base.Reply;
 import io.pontoon.tests.sim.base.SimFailure;
@@ -300,7 +300,7 @@ final class OracleTest {
   void onlyAnOlderVersionMayRefuseToCopyAHashWithExpiringFields() {
     add(1, 0, 1, "hset a f 1", Replies.integer(1));
     Operation copy =
-        add(1, 2, 3, "set c 1; copy a b", array(OK, error(GatheredCommand.FIELDS_EXPIRE)));
+        add(1, 2, 3, "set c 1; copy a b", array(OK, error(Signal.TooLarge.EXPIRING_FIELDS)));
     assertEquals(INVALID, verdict());
     clusterVersion = ClusterVersion.REDIS_8 - 1;
     assertEquals("skipped", verdict());

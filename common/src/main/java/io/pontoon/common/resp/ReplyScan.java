@@ -1,14 +1,18 @@
-package io.pontoon.router.cluster.reply;
+package io.pontoon.common.resp;
 
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import org.jspecify.annotations.NullMarked;
 
-/** Parses RESP replies of nodes. */
+/** Reads complete RESP replies in place, by their offsets. */
+@NullMarked
 public final class ReplyScan {
   private ReplyScan() {}
 
-  /** Whether the reply that begins at {@code at} is an error; {@link Failure} classifies it. */
+  /** Whether the reply that begins at {@code at} is an error. */
   public static boolean isError(byte[] from, int at) {
     return from[at] == '-';
   }
@@ -17,6 +21,11 @@ public final class ReplyScan {
   public static boolean isNil(byte[] from, int at) {
     byte type = from[at];
     return type == '_' || (type == '*' || type == '$') && from[at + 1] == '-';
+  }
+
+  /** Whether the reply that begins at {@code at} is a bulk string, or RESP2's nil for one. */
+  public static boolean isString(byte[] from, int at) {
+    return from[at] == '$';
   }
 
   /** The number after the type byte at {@code at}. */
@@ -61,6 +70,28 @@ public final class ReplyScan {
         return next;
       }
     }
+  }
+
+  /** Copies the content of the string, number or error at {@code at}; empty for nil. */
+  public static byte[] content(byte[] from, int at) {
+    int next = afterLine(from, at);
+    return isString(from, at)
+        ? Arrays.copyOfRange(from, next, next + (int) Math.max(0, number(from, at)))
+        : Arrays.copyOfRange(from, at + 1, next - 2);
+  }
+
+  /** The {@link #content}, with one character for each byte. */
+  public static String text(byte[] from, int at) {
+    return new String(content(from, at), StandardCharsets.ISO_8859_1);
+  }
+
+  /** The offsets of the elements of the array at {@code at}; of a map, its names and values. */
+  public static int[] elements(byte[] from, int at) {
+    int[] offsets = new int[(int) Math.max(0, number(from, at)) * (from[at] == '%' ? 2 : 1)];
+    for (int i = 0; i < offsets.length; i++) {
+      offsets[i] = i == 0 ? afterLine(from, at) : after(from, offsets[i - 1]);
+    }
+    return offsets;
   }
 
   /** The strings of the array that begins at {@code at}. */

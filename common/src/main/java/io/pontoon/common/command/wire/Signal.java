@@ -1,0 +1,211 @@
+package io.pontoon.common.command.wire;
+
+import java.nio.ByteBuffer;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A group's message to a router, in place of a command's RESP reply or in front of it. {@link #of}
+ * is the only decoder, and {@link Marker} is the table of the bytes.
+ */
+@NullMarked
+public sealed interface Signal
+    permits Refusal,
+        ScriptRefusal,
+        Signal.Moved,
+        Signal.NotTried,
+        Signal.NeedsOtherKeys,
+        Signal.TooLarge,
+        Signal.NeedsOrder,
+        Signal.LockWait,
+        Signal.Blocked,
+        Signal.Resend,
+        Signal.Cancelled,
+        Signal.InPieces,
+        Signal.Changed,
+        Signal.Publishes {
+  /**
+   * Decodes a group's reply. Returns null for a plain reply or error, and allocates nothing then.
+   */
+  static @Nullable Signal of(byte[] reply, int offset, int length) {
+    if (length <= 0) {
+      return null;
+    }
+    int first = reply[offset] & 0xff;
+    if (first < ' ') {
+      return Marker.read(reply, offset, length);
+    }
+    return first == '-' ? Marker.readError(reply, offset, length) : null;
+  }
+
+  static @Nullable Signal of(byte[] reply) {
+    return of(reply, 0, reply.length);
+  }
+
+  /** Decodes the text of an error; null for an ordinary error. */
+  static @Nullable Signal ofError(String text) {
+    return Marker.ERRORS.get(text);
+  }
+
+  /** Encodes the signal. */
+  byte[] reply();
+
+  /**
+   * The command was not executed, because the group does not own its slot, or the router's map is
+   * too old. The router sends it to the slot's owner.
+   */
+  record Moved(int slot) implements Signal {
+    /** In place of the slot: the command was skipped because an earlier one has moved. */
+    public static final int FOLLOWS = 0xffff;
+
+    @Override
+    public byte[] reply() {
+      return Marker.MOVED.begin(0).putChar((char) slot).array();
+    }
+  }
+
+  /** A command of a run was not executed. The router sends it again. */
+  record NotTried() implements Signal {
+    @Override
+    public byte[] reply() {
+      return Marker.NOT_TRIED.begin(0).array();
+    }
+  }
+
+  /**
+   * The command was not executed, because it reaches keys that it does not name and that its group
+   * may not hold. The router plans it as a transaction.
+   */
+  record NeedsOtherKeys() implements Signal {
+    /**
+     * The text is replicated, so it stays that of its first use. A client gets it only if one MULTI
+     * block restores a series with rules from a backup, and renames it.
+     */
+    public static final String ERROR =
+        "ERR TSDB: the key has compaction rules; send the command outside MULTI and CLIENT SESSION";
+
+    @Override
+    public byte[] reply() {
+      return Marker.error(ERROR);
+    }
+  }
+
+  /**
+   * The values cannot travel to another group in one message. The router copies them in pieces
+   * where it can, and otherwise passes the error on.
+   */
+  record TooLarge(String error) implements Signal {
+    public static final String VALUES =
+        "ERR the values are larger than 16 MiB together, the most that is gathered from several"
+            + " shard groups; give their keys one hash tag, as in {tag}key";
+
+    public static final String EXPIRING_FIELDS =
+        "ERR a large hash with fields that expire cannot go to another shard group; give the keys"
+            + " one hash tag, as in {tag}key";
+
+    @Override
+    public byte[] reply() {
+      return Marker.error(error);
+    }
+  }
+
+  /** A plain read has met a transaction's lock. The router sends it again through the log. */
+  record NeedsOrder() implements Signal {
+    @Override
+    public byte[] reply() {
+      return Marker.NEEDS_ORDER.begin(0).array();
+    }
+  }
+
+  /** The command waits for a transaction's lock. Its reply will come late, under this id. */
+  record LockWait(long id) implements Signal {
+    @Override
+    public byte[] reply() {
+      return Marker.LOCK_WAIT.begin(0).putLong(id).array();
+    }
+  }
+
+  /**
+   * A blocking command has found nothing and waits at its group. Its reply will come late.
+   *
+   * @param timeoutMillis 0 for no timeout
+   * @param rewritten the command in the form in which it must be resent; null if it is unchanged
+   * @param nil the client's reply at the timeout
+   */
+  @SuppressWarnings("ArrayRecordComponent") // It is never compared.
+  record Blocked(long timeoutMillis, byte @Nullable [] rewritten, byte[] nil) implements Signal {
+    @Override
+    public byte[] reply() {
+      if (rewritten == null) {
+        return Marker.BLOCKED.begin(nil.length).putLong(timeoutMillis).put(nil).array();
+      }
+      ByteBuffer to = Marker.BLOCKED_REWRITTEN.begin(rewritten.length + nil.length);
+      return to.putLong(timeoutMillis).putInt(rewritten.length).put(rewritten).put(nil).array();
+    }
+  }
+
+  /**
+   * In place of a late reply: the group does not know the waiting command, or has given its slot
+   * away. The router sends it again.
+   *
+   * @param ticket restores the command's place among the blocked ones; 0 if it has none
+   */
+  record Resend(long ticket) implements Signal {
+    public Resend() {
+      this(0);
+    }
+
+    @Override
+    public byte[] reply() {
+      return ticket == 0
+          ? Marker.RESEND.begin(0).array()
+          : Marker.RESEND.begin(Long.BYTES).putLong(ticket).array();
+    }
+  }
+
+  /** A waiting command was cancelled before it was executed. */
+  record Cancelled() implements Signal {
+    @Override
+    public byte[] reply() {
+      return Marker.CANCELLED.begin(0).array();
+    }
+  }
+
+  /**
+   * The reply is too long for one frame. The node holds it, and the router fetches it in pieces.
+   *
+   * @param id by which the replica that has replied knows it; replicas of other groups may use it
+   *     too
+   * @param length of the reply in bytes
+   * @param ofWrite whether its command may have changed something
+   * @param isString whether it is one bulk string
+   */
+  record InPieces(long id, int length, boolean ofWrite, boolean isString) implements Signal {
+    @Override
+    public byte[] reply() {
+      ByteBuffer to = Marker.IN_PIECES.begin(0);
+      to.putLong(id).putInt(length);
+      return to.put((byte) (ofWrite ? 1 : 0)).put((byte) (isString ? 1 : 0)).array();
+    }
+  }
+
+  /** Precedes the reply to a read whose keys may have changed since the index that it names. */
+  record Changed() implements Signal {
+    public static final int BYTES = 1;
+
+    @Override
+    public byte[] reply() {
+      return Marker.CHANGED.begin(0).array();
+    }
+  }
+
+  /** Precedes so many bytes of PUBLISH commands, which precede the reply of a script or an EXEC. */
+  record Publishes(int length) implements Signal {
+    public static final int BYTES = 1 + Integer.BYTES;
+
+    @Override
+    public byte[] reply() {
+      return Marker.PUBLISHES.begin(0).putInt(length).array();
+    }
+  }
+}

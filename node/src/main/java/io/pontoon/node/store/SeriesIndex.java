@@ -4,14 +4,14 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.pontoon.common.command.KeyHashes;
 import io.pontoon.common.series.Label;
-import io.pontoon.node.search.table.Column;
-import io.pontoon.node.search.table.Dictionary;
-import io.pontoon.node.search.table.Postings;
-import io.pontoon.node.search.table.TableMemory;
 import io.pontoon.node.store.index.Cell;
 import io.pontoon.node.store.index.Effort;
 import io.pontoon.node.store.memory.Compactor;
 import io.pontoon.node.store.memory.NativeMemory;
+import io.pontoon.node.store.table.Column;
+import io.pontoon.node.store.table.Dictionary;
+import io.pontoon.node.store.table.Postings;
+import io.pontoon.node.store.table.TableMemory;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Set;
@@ -21,7 +21,7 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Finds time series by their labels, with the tables of search's tag index.
+ * Finds time series by their labels.
  *
  * <p>Behind {@link Pages#HEAD}, a series' value has the length of its links and the number and
  * length of its labels in native order, and then the labels.

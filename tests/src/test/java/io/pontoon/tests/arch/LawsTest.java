@@ -212,6 +212,20 @@ class LawsTest {
           .dependOnClassesThat()
           .resideInAPackage("io.pontoon.node.command..");
 
+  /** The label index is the only part of the store that reads the values of time series. */
+  @ArchTest
+  static final ArchRule ONLY_SERIES_CLASSES_OF_THE_NODE_KNOW_SERIES =
+      noClasses()
+          .that()
+          .resideInAPackage("io.pontoon.node..")
+          .and()
+          .resideOutsideOfPackage("io.pontoon.node.command.series..")
+          .and()
+          .doNotHaveSimpleName("SeriesIndex")
+          .should()
+          .dependOnClassesThat()
+          .resideInAPackage("io.pontoon.common.series..");
+
   @ArchTest
   static final ArchRule PROTOCOL_KNOWS_NO_SOCKET =
       noClasses()
@@ -248,7 +262,6 @@ class LawsTest {
                           "io.pontoon.common.rdb..",
                           "io.pontoon.common.resp..",
                           "io.pontoon.common.series..",
-                          "io.pontoon.node.search.table..",
                           "io.pontoon.common.script..",
                           "io.pontoon.common.ring..")));
 

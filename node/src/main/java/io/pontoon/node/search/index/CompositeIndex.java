@@ -1,8 +1,8 @@
 package io.pontoon.node.search.index;
 
-import io.pontoon.node.search.table.OrderedIds;
-import io.pontoon.node.search.table.TableMemory;
 import io.pontoon.node.search.task.Budget;
+import io.pontoon.node.store.table.OrderedIds;
+import io.pontoon.node.store.table.TableMemory;
 import java.util.Arrays;
 import java.util.Deque;
 import org.jspecify.annotations.NullMarked;

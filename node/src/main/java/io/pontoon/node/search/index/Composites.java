@@ -1,7 +1,7 @@
 package io.pontoon.node.search.index;
 
-import io.pontoon.node.search.table.TableMemory;
 import io.pontoon.node.search.task.Budget;
+import io.pontoon.node.store.table.TableMemory;
 import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.Map;

@@ -1,9 +1,9 @@
 package io.pontoon.node.search.index;
 
-import io.pontoon.node.search.table.Bits;
-import io.pontoon.node.search.table.Column;
-import io.pontoon.node.search.table.TableMemory;
-import io.pontoon.node.search.table.Window;
+import io.pontoon.node.store.table.Bits;
+import io.pontoon.node.store.table.Column;
+import io.pontoon.node.store.table.TableMemory;
+import io.pontoon.node.store.table.Window;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.NullMarked;
 

@@ -1,13 +1,13 @@
 package io.pontoon.node.search.index;
 
 import io.pontoon.common.ring.Slots;
-import io.pontoon.node.search.table.Bits;
-import io.pontoon.node.search.table.CodeColumn;
-import io.pontoon.node.search.table.Column;
-import io.pontoon.node.search.table.Dictionary;
-import io.pontoon.node.search.table.TableMemory;
-import io.pontoon.node.search.table.Window;
 import io.pontoon.node.search.task.Budget;
+import io.pontoon.node.store.table.Bits;
+import io.pontoon.node.store.table.CodeColumn;
+import io.pontoon.node.store.table.Column;
+import io.pontoon.node.store.table.Dictionary;
+import io.pontoon.node.store.table.TableMemory;
+import io.pontoon.node.store.table.Window;
 import java.util.BitSet;
 import java.util.List;
 import java.util.function.IntPredicate;

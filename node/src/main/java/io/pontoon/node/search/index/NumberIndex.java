@@ -1,11 +1,11 @@
 package io.pontoon.node.search.index;
 
-import io.pontoon.node.search.table.Bits;
-import io.pontoon.node.search.table.CodeColumn;
-import io.pontoon.node.search.table.OrderedIds;
-import io.pontoon.node.search.table.TableMemory;
 import io.pontoon.node.store.memory.CellArena;
 import io.pontoon.node.store.memory.NativeMemory;
+import io.pontoon.node.store.table.Bits;
+import io.pontoon.node.store.table.CodeColumn;
+import io.pontoon.node.store.table.OrderedIds;
+import io.pontoon.node.store.table.TableMemory;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.function.IntPredicate;

@@ -1,6 +1,6 @@
 package io.pontoon.node.search.index;
 
-import io.pontoon.node.search.table.Window;
+import io.pontoon.node.store.table.Window;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.LinkedHashMap;

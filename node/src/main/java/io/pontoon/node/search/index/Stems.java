@@ -5,8 +5,8 @@ import io.pontoon.common.search.FieldType;
 import io.pontoon.common.search.IndexDefinition;
 import io.pontoon.common.search.Language;
 import io.pontoon.common.search.text.WordForms;
-import io.pontoon.node.search.table.Column;
-import io.pontoon.node.search.table.TableMemory;
+import io.pontoon.node.store.table.Column;
+import io.pontoon.node.store.table.TableMemory;
 import org.jspecify.annotations.NullMarked;
 
 /**

@@ -2,10 +2,10 @@ package io.pontoon.node.search.index;
 
 import io.pontoon.common.search.ByteStrings;
 import io.pontoon.common.search.Field;
-import io.pontoon.node.search.table.Column;
-import io.pontoon.node.search.table.TableMemory;
 import io.pontoon.node.store.memory.CellArena;
 import io.pontoon.node.store.memory.NativeMemory;
+import io.pontoon.node.store.table.Column;
+import io.pontoon.node.store.table.TableMemory;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;

@@ -2,11 +2,11 @@ package io.pontoon.node.search.index;
 
 import io.pontoon.common.search.ByteStrings;
 import io.pontoon.common.search.text.WordForms;
-import io.pontoon.node.search.table.Dictionary;
-import io.pontoon.node.search.table.OrderedIds;
-import io.pontoon.node.search.table.Postings;
-import io.pontoon.node.search.table.TableMemory;
 import io.pontoon.node.search.task.Budget;
+import io.pontoon.node.store.table.Dictionary;
+import io.pontoon.node.store.table.OrderedIds;
+import io.pontoon.node.store.table.Postings;
+import io.pontoon.node.store.table.TableMemory;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.NullMarked;
 

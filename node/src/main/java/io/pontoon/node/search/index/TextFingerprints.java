@@ -2,9 +2,9 @@ package io.pontoon.node.search.index;
 
 import io.pontoon.common.search.ByteStrings;
 import io.pontoon.common.search.Field;
-import io.pontoon.node.search.table.Column;
-import io.pontoon.node.search.table.TableMemory;
 import io.pontoon.node.store.memory.KeyHash;
+import io.pontoon.node.store.table.Column;
+import io.pontoon.node.store.table.TableMemory;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 

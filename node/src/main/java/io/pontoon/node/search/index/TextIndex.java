@@ -1,11 +1,11 @@
 package io.pontoon.node.search.index;
 
 import io.pontoon.common.codec.ByteWriter;
-import io.pontoon.node.search.table.Column;
-import io.pontoon.node.search.table.TableMemory;
 import io.pontoon.node.search.task.Budget;
 import io.pontoon.node.store.memory.CellArena;
 import io.pontoon.node.store.memory.NativeMemory;
+import io.pontoon.node.store.table.Column;
+import io.pontoon.node.store.table.TableMemory;
 import java.util.Arrays;
 import java.util.Deque;
 import org.jspecify.annotations.NullMarked;

@@ -2,7 +2,7 @@ package io.pontoon.node.search.match;
 
 import io.pontoon.common.search.query.Clause;
 import io.pontoon.common.search.query.Operator;
-import io.pontoon.node.search.table.Window;
+import io.pontoon.node.store.table.Window;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

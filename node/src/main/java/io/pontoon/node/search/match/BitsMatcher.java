@@ -1,7 +1,7 @@
 package io.pontoon.node.search.match;
 
-import io.pontoon.node.search.table.Bits;
-import io.pontoon.node.search.table.Window;
+import io.pontoon.node.store.table.Bits;
+import io.pontoon.node.store.table.Window;
 import org.jspecify.annotations.NullMarked;
 
 /** Matches the documents in one of the index's bit sets: all of them, or those without a field. */

@@ -1,8 +1,8 @@
 package io.pontoon.node.search.match;
 
 import io.pontoon.node.search.index.IndexContents;
-import io.pontoon.node.search.table.Window;
 import io.pontoon.node.search.task.Budget;
+import io.pontoon.node.store.table.Window;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;

@@ -1,6 +1,6 @@
 package io.pontoon.node.search.match;
 
-import io.pontoon.node.search.table.Window;
+import io.pontoon.node.store.table.Window;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;

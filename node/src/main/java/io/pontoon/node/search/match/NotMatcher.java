@@ -1,6 +1,6 @@
 package io.pontoon.node.search.match;
 
-import io.pontoon.node.search.table.Window;
+import io.pontoon.node.store.table.Window;
 import org.jspecify.annotations.NullMarked;
 
 /** Matches the documents that its child does not. It adds nothing to a score. */

@@ -1,6 +1,6 @@
 package io.pontoon.node.search.match;
 
-import io.pontoon.node.search.table.Window;
+import io.pontoon.node.store.table.Window;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

@@ -4,7 +4,7 @@ import io.pontoon.node.search.index.CompositeIndex;
 import io.pontoon.node.search.index.Composites;
 import io.pontoon.node.search.index.NumberIndex;
 import io.pontoon.node.search.index.Terms;
-import io.pontoon.node.search.table.OrderedIds;
+import io.pontoon.node.store.table.OrderedIds;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,7 @@
 package io.pontoon.node.search.match;
 
 import io.pontoon.node.search.index.FieldIndex;
-import io.pontoon.node.search.table.Postings;
+import io.pontoon.node.store.table.Postings;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 

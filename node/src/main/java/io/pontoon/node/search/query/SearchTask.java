@@ -11,10 +11,10 @@ import io.pontoon.node.search.document.StoredDocument;
 import io.pontoon.node.search.index.DocumentTable;
 import io.pontoon.node.search.index.IndexContents;
 import io.pontoon.node.search.match.Matches;
-import io.pontoon.node.search.table.Dictionary;
 import io.pontoon.node.search.task.Budget;
 import io.pontoon.node.search.task.QueryTask;
 import io.pontoon.node.search.task.Scope;
+import io.pontoon.node.store.table.Dictionary;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 

@@ -7,10 +7,10 @@ import io.pontoon.common.search.result.TagValues;
 import io.pontoon.node.search.index.IndexContents;
 import io.pontoon.node.search.index.Terms;
 import io.pontoon.node.search.match.Visibility;
-import io.pontoon.node.search.table.OrderedIds;
 import io.pontoon.node.search.task.Budget;
 import io.pontoon.node.search.task.QueryTask;
 import io.pontoon.node.search.task.Scope;
+import io.pontoon.node.store.table.OrderedIds;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 

@@ -1,9 +1,9 @@
 package io.pontoon.node.search.shape;
 
-import io.pontoon.node.search.table.Column;
-import io.pontoon.node.search.table.TableMemory;
 import io.pontoon.node.store.memory.CellArena;
 import io.pontoon.node.store.memory.NativeMemory;
+import io.pontoon.node.store.table.Column;
+import io.pontoon.node.store.table.TableMemory;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.locationtech.jts.geom.Envelope;

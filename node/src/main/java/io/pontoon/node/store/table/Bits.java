@@ -1,4 +1,4 @@
-package io.pontoon.node.search.table;
+package io.pontoon.node.store.table;
 
 import java.util.Arrays;
 import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,4 @@
-package io.pontoon.node.search.table;
+package io.pontoon.node.store.table;
 
 import io.pontoon.node.store.memory.CellArena;
 import io.pontoon.node.store.memory.NativeMemory;

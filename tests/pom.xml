@@ -18,7 +18,8 @@
     <!-- The tests of node use these, and the lint step compiles them against this module's class path. -->
     <dependency><groupId>tools.jackson.core</groupId><artifactId>jackson-core</artifactId><scope>test</scope></dependency>
     <dependency><groupId>tools.jackson.dataformat</groupId><artifactId>jackson-dataformat-cbor</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>redis.clients</groupId><artifactId>jedis</artifactId></dependency>
+    <!-- The benchmark driver uses it too. No release contains it. -->
+    <dependency><groupId>redis.clients</groupId><artifactId>jedis</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>io.lettuce</groupId><artifactId>lettuce-core</artifactId></dependency>
     <dependency><groupId>com.bucket4j</groupId><artifactId>bucket4j_jdk17-lettuce</artifactId></dependency>
     <dependency><groupId>org.redisson</groupId><artifactId>redisson</artifactId></dependency>
@@ -54,6 +55,18 @@
               <stripVersion>true</stripVersion>
               <overWriteReleases>true</overWriteReleases>
               <outputDirectory>${project.build.directory}</outputDirectory>
+            </configuration>
+          </execution>
+          <execution>
+            <!-- Jedis and its libraries, which ops/bench/run adds to the driver's class path. -->
+            <id>bench-libraries</id>
+            <phase>prepare-package</phase>
+            <goals><goal>copy-dependencies</goal></goals>
+            <configuration>
+              <includeScope>provided</includeScope>
+              <stripVersion>true</stripVersion>
+              <overWriteReleases>true</overWriteReleases>
+              <outputDirectory>${project.build.directory}/bench-lib</outputDirectory>
             </configuration>
           </execution>
           <execution>

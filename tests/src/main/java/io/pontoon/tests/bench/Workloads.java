@@ -2,6 +2,7 @@ package io.pontoon.tests.bench;
 
 import io.pontoon.tests.bench.cost.LaneWaits;
 import io.pontoon.tests.bench.cost.LaneWork;
+import io.pontoon.tests.bench.everyday.Everyday;
 import io.pontoon.tests.bench.harness.Workload;
 import io.pontoon.tests.bench.harness.Writer;
 import java.util.List;
@@ -75,6 +76,7 @@ final class Workloads {
           Documents.WORKLOAD,
           NewerTypes.WORKLOAD,
           Search.WORKLOAD,
+          Everyday.WORKLOAD,
           Import.WORKLOAD,
           Failover.WORKLOAD,
           Detection.WORKLOAD,

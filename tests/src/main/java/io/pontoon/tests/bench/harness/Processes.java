@@ -61,7 +61,7 @@ public final class Processes {
     return (Long.parseLong(fields[11]) + Long.parseLong(fields[12])) / TICKS_PER_SECOND;
   }
 
-  static double processorSeconds(List<Long> pids) throws IOException {
+  public static double processorSeconds(List<Long> pids) throws IOException {
     double seconds = 0;
     for (long pid : pids) {
       seconds += processorSeconds(pid);

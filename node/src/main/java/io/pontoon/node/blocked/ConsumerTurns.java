@@ -10,14 +10,15 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The turns of stream consumers for which the later consumers still wait. That wait has a deadline
- * in log time, so that a silent router or an unavailable group cannot stall a consumer group.
+ * Tracks the stream consumers that have been given a turn to read, while later consumers wait for
+ * them. The wait has a deadline in log time, so that a silent router or an unavailable group cannot
+ * stall a consumer group.
  */
 @NullMarked
 final class ConsumerTurns {
   static final long TURN_MILLIS = 500;
 
-  /** The deadline of a turn for which nobody waits any longer. */
+  /** Marks a turn that has expired, so that later consumers no longer wait for it. */
   static final long EXPIRED = 0;
 
   private record Turn(Command command, long deadline) {}

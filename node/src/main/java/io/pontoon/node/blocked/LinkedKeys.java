@@ -10,15 +10,15 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The keys of blocked commands that name several, by their hashes. A write to one of them can wake
- * a command that uses the others. Owned by the group's lane.
+ * Indexes, by hash, the keys of blocked commands that name several keys. A write to one such key
+ * can wake a command that then uses the others. Owned by the group's lane.
  */
 @NullMarked
 public final class LinkedKeys {
   private final Map<Integer, Integer> counts = new LinkedHashMap<>();
   private final CRC32C crc = new CRC32C();
 
-  /** Counts a command's keys up for a {@code sign} of 1, and down for -1. */
+  /** Increments ({@code sign} 1) or decrements (-1) the count of each of a command's keys. */
   void count(List<ByteBuffer> keys, int sign) {
     for (ByteBuffer key : keys) {
       count(KeyHashes.accessByName(crc, key.array(), key.arrayOffset(), key.limit(), true), sign);
@@ -33,7 +33,7 @@ public final class LinkedKeys {
     counts.merge(access, sign, (a, b) -> a + b == 0 ? null : a + b);
   }
 
-  /** Whether the key of an access, as {@link KeyHashes} defines it, is one of them. */
+  /** Whether this index has the key of an access, which is encoded as in {@link KeyHashes}. */
   public boolean contains(int access) {
     return !counts.isEmpty() && counts.containsKey(access | KeyHashes.WRITE);
   }

@@ -9,16 +9,19 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** What must be in a key to wake a blocked command. */
+/** The kind of data that a key must receive to wake a blocked command. */
 @NullMarked
 public enum WaitKind {
   LIST,
   SORTED_SET,
 
-  /** New stream entries. Readers take nothing from each other, except within a consumer group. */
+  /** New stream entries. Readers compete for them only within a consumer group. */
   STREAM,
 
-  /** Nothing: the key is the destination of a move, or the command waits for a lock. */
+  /**
+   * No data wakes the command: the key is the destination of a move, or the command waits for a
+   * lock.
+   */
   NONE;
 
   /** The kind of a blocking command, encoded by {@link CommandCodec}. */
@@ -49,7 +52,7 @@ public enum WaitKind {
     };
   }
 
-  /** The group for which an encoded command reads; null when it reads for none. */
+  /** The consumer group that an encoded command reads from; null if it uses none. */
   static @Nullable ByteBuffer consumerGroup(byte[] encoded) {
     Args args = new Args();
     CommandCodec.readArgs(encoded, 0, encoded.length, args);

@@ -31,10 +31,13 @@ public final class WaitQueue {
 
   /** The commands that pop from one type of value. */
   private static final class Poppers {
-    /** Without a turn. Includes those of an expected router, which nobody may overtake. */
+    /**
+     * Commands that have not been offered an element. This includes those of a router that is
+     * expected to reconnect, which must not be overtaken.
+     */
     final NavigableSet<Command> waiting = new TreeSet<>(IN_ORDER);
 
-    /** With a turn: one element is reserved for each until its router takes it. */
+    /** Commands that have a turn: one element is reserved for each until its router takes it. */
     final NavigableSet<Command> called = new TreeSet<>(IN_ORDER);
   }
 
@@ -142,13 +145,16 @@ public final class WaitQueue {
     return null;
   }
 
-  /** The number of turns ahead of a command, or any number on the same side of {@code limit}. */
+  /**
+   * Counts the turns ahead of a command. The count is only exact enough to be compared with {@code
+   * limit}.
+   */
   private long reservedAhead(
       Command command, NavigableSet<Command> called, long limit, LockTable locks) {
     if (called.size() < limit) {
       return called.size();
     }
-    // Turns are usually all ahead of the command or all behind it: count from both ends.
+    // Usually all turns precede the command or all follow it, so count from both ends.
     boolean noneLocked =
         !locks.hasHolders()
             || (keyCounts.size() < called.size()

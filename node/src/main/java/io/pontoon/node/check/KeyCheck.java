@@ -38,7 +38,7 @@ final class KeyCheck {
   private @Nullable ReadOnlyWal wal;
   private long keys;
 
-  /** {@code findings} holds those about the files, and receives those about the keys. */
+  /** {@code findings} contains the problems found in the files; problems in the keys are added. */
   KeyCheck(
       Disk disk,
       NodeFiles.Identity identity,
@@ -58,14 +58,14 @@ final class KeyCheck {
     for (GroupState group : groups) {
       GroupInfo info = map.group(group.group());
       if (info == null || info.id() == GroupInfo.META || group.log() == null) {
-        continue; // It has no keys, or the node would not open it.
+        continue; // the group has no keys, or the node would not open it
       }
       try {
         check(info);
         checked++;
       } catch (IOException | RuntimeException failed) {
         unchecked.add(info.id());
-        if (filesAreIntact) { // Otherwise another finding has the cause and the remedy.
+        if (filesAreIntact) { // otherwise a finding about the files names the cause
           String todo = "run the check with the release that wrote this directory, or a newer one";
           add(Severity.DAMAGE, info.id(), "its keys cannot be loaded: " + failed, todo);
         }

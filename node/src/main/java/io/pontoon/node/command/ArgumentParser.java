@@ -15,7 +15,7 @@ public final class ArgumentParser {
   private final Args args;
   private final RespWriter reply;
 
-  /** What the last {@link #integer} read. */
+  /** The value that {@link #integer} parsed last. */
   public long number;
 
   private long timeoutMillis;
@@ -26,8 +26,8 @@ public final class ArgumentParser {
   }
 
   /**
-   * Whether argument {@code i} is a whole number as Redis wants it; it is in {@link #number} then.
-   * Else the error is the reply.
+   * Parses argument {@code i} as an integer by Redis's rules into {@link #number}. Returns false
+   * after writing an error reply.
    */
   public boolean integer(int i) {
     long parsed = Numbers.parse(args.array(), args.offset(i), args.length(i));
@@ -41,8 +41,8 @@ public final class ArgumentParser {
   }
 
   /**
-   * Whether argument {@code i} is a whole number and no less than {@code least}; it is in {@link
-   * #number} then. Else the reply is {@code error}.
+   * Parses argument {@code i} as an integer of at least {@code least} into {@link #number}. Returns
+   * false after replying with {@code error}.
    */
   public boolean isInteger(int i, long least, String error) {
     number = Numbers.parse(args.array(), args.offset(i), args.length(i));
@@ -56,8 +56,8 @@ public final class ArgumentParser {
   }
 
   /**
-   * Whether argument {@code i} is a timeout, in seconds, that Redis would accept. Else the error is
-   * the reply.
+   * Parses argument {@code i} as a timeout in seconds by Redis's rules. Returns false after writing
+   * an error reply.
    */
   public boolean isTimeout(int i) {
     ExtendedFloat seconds = ExtendedFloat.parse(args.array(), args.offset(i), args.length(i));
@@ -67,13 +67,13 @@ public final class ArgumentParser {
     }
     timeoutMillis = seconds.thousandfold();
     if (timeoutMillis < 0 || timeoutMillis == Long.MAX_VALUE) {
-      reply.error("ERR timeout is negative"); // Redis says so of those that are too large, too
+      reply.error("ERR timeout is negative"); // Redis also uses this text on overflow
       return false;
     }
     return true;
   }
 
-  /** As {@link #isTimeout}, in whole milliseconds. */
+  /** Like {@link #isTimeout}, for an integer number of milliseconds. */
   public boolean isTimeoutInMillis(int i) {
     if (!isInteger(i, Long.MIN_VALUE, "ERR timeout is not an integer or out of range")) {
       return false;
@@ -86,7 +86,7 @@ public final class ArgumentParser {
     return true;
   }
 
-  /** What {@link #isTimeout} has read, ms; 0: no end. */
+  /** The timeout that {@link #isTimeout} parsed, in ms; 0 means no timeout. */
   public long timeoutMillis() {
     return timeoutMillis;
   }
@@ -102,7 +102,7 @@ public final class ArgumentParser {
             args.offset(j) + args.length(j));
   }
 
-  /** The key that argument {@code i} names, as the client knows it, for errors. */
+  /** The key in argument {@code i} without its database prefix, for error messages. */
   public String keyText(int i) {
     return args.text(i)
         .substring(Database.prefixLength(args.array(), args.offset(i), args.length(i)));

@@ -20,7 +20,7 @@ public final class Binder {
     CommandSpec spec = table.find(name);
     if (spec == null || spec.route() == Route.ROUTER) {
       throw new IllegalStateException(
-          "the command table has no row '" + name + "' that nodes carry out");
+          "the command table has no row '" + name + "' that nodes execute");
     }
     bind(spec, function);
   }
@@ -36,7 +36,7 @@ public final class Binder {
     for (CommandSpec spec : table.rows()) {
       if (spec.route() != Route.ROUTER && byId[spec.id()] == null) {
         throw new IllegalStateException(
-            "command " + spec.quoted() + " is in the table but nothing carries it out");
+            "command " + spec.quoted() + " is in the table but has no implementation");
       }
     }
     return byId;

@@ -13,7 +13,7 @@ public final class BlockingState {
 
   private @Nullable Args waitsAs;
 
-  /** For a command that has waited: the key that has changed. */
+  /** The changed key that woke the command; null if the command was not blocked. */
   private @Nullable ByteBuffer wokenBy;
 
   BlockingState(Args args) {
@@ -26,24 +26,28 @@ public final class BlockingState {
     wokenBy = null;
   }
 
-  /** The command has waited for its keys, and this one has changed: no other is looked at. */
+  /** Records which key woke the blocked command. The command ignores its other keys. */
   public void wokenBy(ByteBuffer key) {
     wokenBy = key;
   }
 
-  /** Whether the command has waited. */
+  /** Whether the command was blocked and has been woken. */
   public boolean isWoken() {
     return wokenBy != null;
   }
 
-  /** Whether the key that argument {@code i} names is to be looked at. */
+  /**
+   * Whether the command should examine the key in argument {@code i}. A woken command examines only
+   * the key that woke it.
+   */
   public boolean looksAt(int i) {
     return wokenBy == null
         || wokenBy.equals(ByteBuffer.wrap(args.array(), args.offset(i), args.length(i)));
   }
 
   /**
-   * A command that may wait has found nothing to do; its reply is that for a client that gives up.
+   * Records that a blocking command found no data. The reply that it has written is the one for a
+   * timeout.
    */
   public void findNothing() {
     foundNothing = true;
@@ -53,12 +57,15 @@ public final class BlockingState {
     return foundNothing;
   }
 
-  /** With {@link #findNothing}: other arguments, which are to wait in the place of these. */
+  /**
+   * After {@link #findNothing}, sets the arguments that the command is stored with while it is
+   * blocked.
+   */
   public void waitsAs(Args other) {
     waitsAs = other;
   }
 
-  /** Null when the command waits as it is. */
+  /** The arguments to store while the command is blocked; null if they are the original ones. */
   public @Nullable Args waitsAs() {
     return waitsAs;
   }

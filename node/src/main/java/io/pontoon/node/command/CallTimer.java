@@ -6,8 +6,8 @@ import io.pontoon.common.resp.Args;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Is told of the commands that a transaction or a script executes. It returns nothing, so no time
- * can reach replicated state.
+ * Observes the commands that a transaction or a script executes, in order to time them. Its methods
+ * return nothing, so no measured time can affect replicated state.
  */
 @NullMarked
 public interface CallTimer {
@@ -17,9 +17,9 @@ public interface CallTimer {
 
   default void afterCall(CommandSpec spec, Args args, boolean failed) {}
 
-  /** A transaction begins one of its scripts, whose calls follow. */
+  /** Called when a transaction starts one of its scripts, before the script's calls. */
   default void beforeScript() {}
 
-  /** {@code request}: the arguments of a {@link ScriptRequest}. */
+  /** {@code request} holds the arguments of a {@link ScriptRequest}. */
   default void afterScript(CommandSpec spec, Args request, boolean failed) {}
 }

@@ -15,16 +15,19 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public final class IndexDefinitions {
-  /** Is told of each change, between the same two commands on every replica. */
+  /** Notified of each change, at the same point in the log on every replica. */
   public interface Listener {
-    /** {@code isFresh}: whether the client that has made the change still waits for its reply. */
+    /**
+     * {@code isFresh} is true if the client that made the change is still waiting for its reply.
+     */
     void changed(boolean isFresh);
   }
 
   /**
-   * What the indexes of one private keyspace take at this replica, which is not replicated state.
+   * The memory that the indexes of one private keyspace use on this replica. It is not replicated.
    *
-   * @param pending the bytes that they are expected to add when they have read all keys
+   * @param pending the additional bytes that the indexes are expected to use once all keys are
+   *     indexed
    */
   public record Usage(int count, long bytes, long pending) {
     public static final Usage NONE = new Usage(0, 0, 0);
@@ -100,14 +103,17 @@ public final class IndexDefinitions {
     }
   }
 
-  /** Database 0 was flushed; the key itself changes in the same way. */
+  /** Drops all definitions after a flush of database 0, which does the same to the key's value. */
   public void dropAll() {
     if (SearchKey.indexesAt(catalog) < catalog.length) {
       read(SearchKey.flushed(catalog));
     }
   }
 
-  /** For snapshots and checksums; no bytes if no copy has arrived. Must not be modified. */
+  /**
+   * Encodes the definitions for snapshots and checksums; empty if none have arrived. The caller
+   * must not modify the result.
+   */
   public byte[] write() {
     return catalog;
   }

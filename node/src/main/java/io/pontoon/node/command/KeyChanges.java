@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * the argument that names the key.
  */
 @NullMarked
-@SuppressWarnings("ByteBufferBackingArray") // each key wraps a whole array of its own
+@SuppressWarnings("ByteBufferBackingArray") // each key buffer wraps its own entire array
 public final class KeyChanges {
   private final Execution x;
   private final Keyspace keyspace;
@@ -37,10 +37,10 @@ public final class KeyChanges {
   /** Derives the current command's keyspace events; null when there is no subscriber. */
   @Nullable KeyspaceEvents observer;
 
-  /** The changes will be undone, so they are not reported. */
+  /** True during a trial, whose changes are undone and therefore not reported. */
   private boolean trial;
 
-  /** Any key may have changed since {@link #takeAllChanged}. */
+  /** Whether a flush or swap may have changed any key since {@link #takeAllChanged}. */
   private boolean allChanged;
 
   KeyChanges(Execution x) {
@@ -56,7 +56,9 @@ public final class KeyChanges {
     trial = false;
   }
 
-  /** Changes are not reported until the next {@link Execution#begin}: they will be undone. */
+  /**
+   * Suppresses reports until the next {@link Execution#begin}, because the changes will be undone.
+   */
   public void beginTrial() {
     trial = true;
   }
@@ -69,7 +71,7 @@ public final class KeyChanges {
     allChanged |= inner.takeAllChanged();
   }
 
-  /** The key was modified in Redis's sense, which includes being set to the value that it had. */
+  /** Reports a key as modified. As in Redis, setting a key to its current value counts too. */
   public void changed(int key) {
     if (observer != null) {
       observer.changed(key);
@@ -77,7 +79,7 @@ public final class KeyChanges {
     changedByCommand(args.array(), args.offset(key), args.length(key));
   }
 
-  /** As {@link #changed(int)}, for a key that no argument names. */
+  /** Like {@link #changed(int)}, for a key that no argument names. */
   public void changed(byte[] key) {
     if (observer != null) {
       observer.changed(key);
@@ -93,7 +95,7 @@ public final class KeyChanges {
     }
   }
 
-  /** Fails the snapshot reads and the watches that have seen the key, and tells the indexes. */
+  /** Invalidates the snapshot reads and watches of the key, and notifies the search indexes. */
   private void invalidateReads(byte[] key, int offset, int length) {
     transactions.keyChanged(key, offset, length);
     keyspace.edited(key, offset, length);
@@ -103,8 +105,8 @@ public final class KeyChanges {
   }
 
   /**
-   * Fails the snapshot reads of all keys of the current command. Changes to consumer groups need
-   * this, because they are no modifications in Redis's sense.
+   * Invalidates the snapshot reads of all keys of the current command. Changes to consumer groups
+   * need this, because Redis does not count them as modifications.
    */
   public void mayChangeKeys() {
     KeyCursor keys = new KeyCursor();
@@ -113,7 +115,9 @@ public final class KeyChanges {
     }
   }
 
-  /** The command has failed on a damaged value, and may have changed the keys that it writes. */
+  /**
+   * Reports all keys that the command writes as changed, after it has failed on a damaged value.
+   */
   public void failedMidway() {
     observer = null;
     KeyCursor keys = new KeyCursor();
@@ -124,7 +128,7 @@ public final class KeyChanges {
     }
   }
 
-  /** The key has not changed, but commands that are blocked on it may be able to proceed. */
+  /** Wakes the commands that are blocked on a key, without reporting the key as changed. */
   public void signalReady(int key) {
     if (!trial) {
       signalReady(args.array(), args.offset(key), args.length(key));
@@ -137,32 +141,35 @@ public final class KeyChanges {
     }
   }
 
-  /** Reports a change that no command has made to subscribers and client caches. */
-  private void announce(EventClass of, String event, byte[] key, int offset, int length) {
+  /** Reports an expiry or eviction to subscribers and client caches. */
+  private void notifySubscribers(EventClass of, String event, byte[] key, int offset, int length) {
     x.events.invalidate(key, offset, length);
     if (eventClasses() != 0) {
       event(of, event, Arrays.copyOfRange(key, offset, offset + length), 0);
     }
   }
 
-  /** All keys are about to be removed, or with {@code onlyOwn} those of the selected database. */
-  public void removingAll(boolean onlyOwn) {
-    changingAll((key, time) -> isRemoved(key, onlyOwn, time));
+  /**
+   * Called before a flush removes all keys, or with {@code selectedOnly} those of the selected
+   * database.
+   */
+  public void removingAll(boolean selectedOnly) {
+    invalidateAffected((key, time) -> isRemoved(key, selectedOnly, time));
   }
 
-  /** Two databases are about to exchange their keys. */
+  /** Called before two databases exchange their keys. */
   public void swapping(int one, int other) {
-    changingAll((key, time) -> isSwapped(key, one, other, time));
+    invalidateAffected((key, time) -> isSwapped(key, one, other, time));
   }
 
-  private void changingAll(BiPredicate<ByteBuffer, Long> isAffected) {
+  private void invalidateAffected(BiPredicate<ByteBuffer, Long> isAffected) {
     if (trial) {
       return;
     }
     x.events.invalidateAll();
     allChanged = true;
     transactions.allKeysChanged();
-    // A watched key that has expired will not be swept, which would have failed its watches.
+    // Expired keys count too, because no later sweep will find them and fail their watches.
     long watchedAt = transactions.isStrict() ? Long.MIN_VALUE : x.now;
     for (ByteBuffer key : watches.all()) {
       if (isAffected.test(key, watchedAt)) {
@@ -182,7 +189,7 @@ public final class KeyChanges {
    */
   public int removeExpired(byte[] key, int offset, int length, int fieldsMax) {
     if (transactions.locks().isHeld(key, offset, length)) {
-      return 0; // its transaction has seen it
+      return 0; // the transaction that holds the lock has seen the key
     }
     long entry = keyspace.find(key, offset, length, Long.MIN_VALUE);
     if (entry == Keyspace.ABSENT) {
@@ -200,9 +207,9 @@ public final class KeyChanges {
     if (fields > 0) {
       transactions.recentExpiries().add(key, offset, length, x.now - 1);
       x.counts().fieldsExpired(fields);
-      announce(EventClass.HASH, names.behind("hexpired"), key, offset, length);
+      notifySubscribers(EventClass.HASH, names.behind("hexpired"), key, offset, length);
       if (keyspace.find(key, offset, length, Long.MIN_VALUE) == Keyspace.ABSENT) {
-        announce(EventClass.GENERIC, "del", key, offset, length);
+        notifySubscribers(EventClass.GENERIC, "del", key, offset, length);
       }
       invalidateReads(key, offset, length);
     }
@@ -220,18 +227,17 @@ public final class KeyChanges {
   private void removed(EventClass of, String event, byte[] key, int offset, int length) {
     invalidateReads(key, offset, length);
     signalReady(key, offset, length);
-    announce(of, event, key, offset, length);
+    notifySubscribers(of, event, key, offset, length);
   }
 
   /**
-   * Removes a key if its time is over at {@code now}: what an entry of the replicated sweep does
-   * for each key it names.
+   * Removes a key if it has expired at {@code now}. The replicated expiry sweep calls this for each
+   * key in its log entry.
    *
-   * @return whether it was removed
+   * @return whether the key was removed
    */
   static boolean sweep(Keyspace keyspace, byte[] key, int offset, int length, long now) {
-    long entry =
-        keyspace.find(key, offset, length, Long.MIN_VALUE); // sees a key whose time is up too
+    long entry = keyspace.find(key, offset, length, Long.MIN_VALUE); // also finds an expired key
     if (entry == Keyspace.ABSENT
         || keyspace.expiry().expireAt(entry) == Keyspace.NO_EXPIRY
         || keyspace.expiry().expireAt(entry) >= keyspace.expiry().expiryTime(now)) {
@@ -242,20 +248,21 @@ public final class KeyChanges {
   }
 
   /**
-   * Removes fields of a hash whose time is over, about so many; returns how many. The key goes with
-   * its last field.
+   * Removes about {@code fieldsMax} expired fields of a hash, and returns how many it removed.
+   * Removing the last field removes the key.
    */
-  int sweepFields(byte[] key, int offset, int length, int most, EventFields names) {
+  int sweepFields(byte[] key, int offset, int length, int fieldsMax, EventFields names) {
     Consumer<byte[]> removed =
         (eventClasses() & EventClass.FIELD_CHANNELS) == 0
             ? _ -> {}
             : name -> names.add(name, 0, name.length);
-    long entry = most > 0 ? keyspace.find(key, offset, length, Long.MIN_VALUE) : Keyspace.ABSENT;
+    long entry =
+        fieldsMax > 0 ? keyspace.find(key, offset, length, Long.MIN_VALUE) : Keyspace.ABSENT;
     if (entry == Keyspace.ABSENT) {
       return 0;
     }
     try {
-      return keyspace.expiry().removeExpiredFields(entry, x.now, most, removed);
+      return keyspace.expiry().removeExpiredFields(entry, x.now, fieldsMax, removed);
     } catch (DamagedValueException damaged) {
       // Otherwise the leader would name the hash in every sweep.
       keyspace.expiry().stopSweepingFields(keyspace.find(key, offset, length, Long.MIN_VALUE));
@@ -263,26 +270,26 @@ public final class KeyChanges {
     }
   }
 
-  /** The bits of {@link EventClass} that somebody wants of this command. */
+  /** The {@link EventClass} bits of the events that this command must publish. */
   public int eventClasses() {
     return trial ? 0 : x.events.classes(x.settings().current());
   }
 
-  /** Names a keyspace event that {@link KeyspaceEvents} cannot tell from the changed keys. */
+  /** Names a keyspace event that {@link KeyspaceEvents} cannot derive from the changed keys. */
   public void event(String event, int key) {
     if (observer != null) {
       observer.named(event, key);
     }
   }
 
-  /** Adds the hash field in this argument to those of a keyspace event. */
+  /** Adds the hash field in argument {@code field} to the fields that a keyspace event lists. */
   public void field(String event, int field) {
     if (observer != null) {
       observer.field(event, field);
     }
   }
 
-  /** A key that no argument names is about to get another value. */
+  /** Called before the command overwrites a key that is not among its arguments. */
   public void replacing(byte[] key) {
     if (observer != null && (eventClasses() & EventClass.OF_REDIS_8) != 0) {
       observer.replacing(key);
@@ -297,7 +304,8 @@ public final class KeyChanges {
   }
 
   /**
-   * A transaction holds these keys no longer: whoever was passed over because of that may go on.
+   * Called when a transaction releases these keys, to retry the blocked commands that were skipped
+   * because of its locks.
    */
   public void unlocked(LockRequest keys) {
     if (keys.isEverything()) {
@@ -311,14 +319,17 @@ public final class KeyChanges {
     }
   }
 
-  /** Whether any key may have changed since the last call, also those of slots on their way. */
+  /**
+   * Whether a flush or swap may have changed any key since the last call, including the keys of
+   * migrating slots.
+   */
   public boolean takeAllChanged() {
     boolean changed = allChanged;
     allChanged = false;
     return changed;
   }
 
-  /** Whether there is anything under this name, or will be. */
+  /** Whether the swap affects the key, because it exists before the swap or after it. */
   private boolean isSwapped(ByteBuffer key, int one, int other, long time) {
     byte[] name = key.array();
     int database = Database.of(name, 0, name.length);
@@ -328,21 +339,21 @@ public final class KeyChanges {
             || keyspace.find(counterpart, 0, counterpart.length, x.now) != Keyspace.ABSENT);
   }
 
-  private boolean isRemoved(ByteBuffer key, boolean onlyOwn, long time) {
-    return (!onlyOwn || Database.of(key.array(), 0, key.limit()) == x.database())
+  private boolean isRemoved(ByteBuffer key, boolean selectedOnly, long time) {
+    return (!selectedOnly || Database.of(key.array(), 0, key.limit()) == x.database())
         && keyspace.find(key.array(), 0, key.limit(), time) != Keyspace.ABSENT;
   }
 
   public void put(int key, int value, long expireAt) {
     put(key, args.array(), args.offset(value), args.length(value), expireAt);
-    if (x.isUploaded(value) && x.find(key) != Keyspace.ABSENT) { // in place of the empty string
+    if (x.isUploaded(value) && x.find(key) != Keyspace.ABSENT) { // replaces the empty placeholder
       x.large().store(keyspace, args, key, expireAt);
     }
   }
 
-  /** A key whose time is up already is removed instead: nobody could see it any more. */
+  /** Stores a string, or removes the key if the new expiry time has already passed. */
   public void put(int key, byte[] value, int offset, int length, long expireAt) {
-    if (keyspace.expiry().hasPassed(expireAt, x.now) && !livesUntil(key, expireAt)) {
+    if (keyspace.expiry().hasPassed(expireAt, x.now) && !alreadyExpiresAt(key, expireAt)) {
       countExpiredAtOnce();
       remove(key);
     } else {
@@ -352,15 +363,18 @@ public final class KeyChanges {
     }
   }
 
-  /** A value was not stored, because its expiry has passed. Redis counts it as an expired key. */
+  /**
+   * Counts a value that was not stored, because its expiry time had passed, as an expired key.
+   * Redis does the same.
+   */
   public void countExpiredAtOnce() {
     if (!trial) {
       x.counts().expired();
     }
   }
 
-  /** Whether the key has this deadline already, and is in its last millisecond. */
-  private boolean livesUntil(int key, long expireAt) {
+  /** Whether the key already has this expiry time, and is in its last millisecond. */
+  private boolean alreadyExpiresAt(int key, long expireAt) {
     if (x.settings().entryVersion() < ClusterVersion.LAST_MILLISECOND) {
       return false;
     }
@@ -368,7 +382,7 @@ public final class KeyChanges {
     return entry != Keyspace.ABSENT && keyspace.expiry().expireAt(entry) == expireAt;
   }
 
-  /** Removes the key, also one whose time is up. */
+  /** Removes the key, even if it has expired. */
   public void remove(int key) {
     if (keyspace.remove(args.array(), args.offset(key), args.length(key))) {
       changed(key);

@@ -18,25 +18,25 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The uploaded command that a group is executing, if any. Commands take their arguments from the
- * heap, so it is copied there for that time. The value of a SET is the exception: it goes from the
- * upload straight into the keyspace, whatever the size of the heap.
+ * The uploaded command that a group is executing, if any. Commands read their arguments from the
+ * heap, so the upload is copied there during execution. The exception is the value of a SET, which
+ * is copied directly into the keyspace and so may be larger than the heap.
  */
 @NullMarked
 public final class LargeCommand {
-  /** Marks a prepared part that was tried with {@code GroupSettings.moduleTypes}. */
+  /** Marks a prepared part whose trial ran with {@code GroupSettings.moduleTypes} set. */
   public static final int TRIED_WITH_MODULES = CommandCodec.ORDERED_READ;
 
-  /** Marks a prepared part that was tried with {@code GroupSettings.followsRedis8}. */
+  /** Marks a prepared part whose trial ran with {@code GroupSettings.followsRedis8} set. */
   public static final int TRIED_AS_REDIS_8 = CommandCodec.NO_TOUCH;
 
-  /** Marks a prepared part that was tried with {@code GroupSettings.followsVersion10}. */
+  /** Marks a prepared part whose trial ran with {@code GroupSettings.followsVersion10} set. */
   public static final int TRIED_AT_VERSION_10 = CommandCodec.FOLLOWS;
 
   /** A key must fit one block of a snapshot. */
   private static final int KEY_MAX = 15 << 20;
 
-  /** Heap that an argument takes beside its bytes; in a transaction's part most are locked keys. */
+  /** The heap overhead of one argument. In a transaction's part, most arguments are locked keys. */
   private static final int ARGUMENT_COST = 24;
 
   private static final int PART_ARGUMENT_COST = 256;
@@ -57,7 +57,7 @@ public final class LargeCommand {
   private byte[] reference = NOTHING;
   private byte[] array = NOTHING;
 
-  /** The argument that was left in the upload, and where it is there; -1 for none. */
+  /** The index of the argument that was left in the upload, or -1. The next fields locate it. */
   private int value = -1;
 
   private int valueAt;
@@ -74,7 +74,10 @@ public final class LargeCommand {
     beforeLongWork = listener;
   }
 
-  /** A command is about to work on so many bytes; if they are many, other nodes are told. */
+  /**
+   * Called before a command processes {@code bytes}. If that is a large amount, other nodes are
+   * warned of a pause.
+   */
   public void announce(long bytes) {
     if (bytes >= LONG_WORK) {
       announced = true;
@@ -82,7 +85,10 @@ public final class LargeCommand {
     }
   }
 
-  /** What was announced is done, and its heap is free. Returns whether there was anything. */
+  /**
+   * Reports that the announced work has ended and its heap is free. Returns false if no work was
+   * announced.
+   */
   public boolean announceEnd() {
     if (!announced) {
       return false;
@@ -96,17 +102,17 @@ public final class LargeCommand {
     return uploads;
   }
 
-  /** Whether commands of this row stand for an uploaded one. */
+  /** Whether commands of this row are references to an uploaded command. */
   public boolean isReference(CommandSpec spec) {
     return spec.id() == run.id();
   }
 
-  /** The epoch of the map by which the command of a reference was routed. */
+  /** The epoch of the map that was used to route the uploaded command. */
   public static long epoch(Args reference) {
     return ByteBuffer.wrap(reference.array()).getLong(reference.offset(1));
   }
 
-  /** Why a command that begins to arrive could not be executed; null if it may be. */
+  /** The error for a new upload that could not be executed; null if the upload is acceptable. */
   @Nullable String refusal(UploadHeader header, int id) {
     CommandSpec spec = table.byId(id);
     boolean isSet = valueArgument(spec) >= 0 && header.arguments() <= SET_ARGUMENTS_MAX;
@@ -137,9 +143,9 @@ public final class LargeCommand {
 
   /**
    * Replaces the reference in {@code x.args} by the arguments of its command, until {@link #end}.
-   * Returns that command's row; null when it cannot be executed, and the error is the reply.
+   * Returns that command's row, or null after writing an error reply.
    *
-   * @param flags of the reference
+   * @param flags the flags of the reference
    */
   public @Nullable CommandSpec begin(Execution x, int flags) {
     Upload found = uploads.complete(Uploads.id(x.args));
@@ -240,7 +246,7 @@ public final class LargeCommand {
     return at;
   }
 
-  /** Reads a length, which must not be more than the bytes behind it. */
+  /** Reads a length, which must not exceed the remaining bytes. */
   private static int length(Upload in, int at) {
     int left = in.bytes.length() - at;
     byte[] encoded = new byte[VARINT_MAX];
@@ -252,7 +258,7 @@ public final class LargeCommand {
     return upload != null && isLoaded(args);
   }
 
-  @SuppressWarnings("ReferenceEquality") // the same array, not the same bytes
+  @SuppressWarnings("ReferenceEquality") // compares the arrays' identity, not their content
   private boolean isLoaded(Args args) {
     return args.array() == array;
   }
@@ -270,10 +276,10 @@ public final class LargeCommand {
   }
 
   /**
-   * Encodes the current command to be executed later, see {@link #decode}. An uploaded one is kept,
-   * and its reference is returned.
+   * Encodes the current command for later execution; see {@link #decode}. For an uploaded command
+   * it keeps the upload and returns a reference.
    *
-   * @param waiting the id under which it will wait for locks; 0 for a prepared part
+   * @param waiting the id under which the command will wait for locks; 0 for a prepared part
    */
   public byte[] encode(CommandSpec spec, int flags, Args args, long waiting) {
     if (upload == null || !isLoaded(args)) {
@@ -307,7 +313,7 @@ public final class LargeCommand {
     return loaded;
   }
 
-  /** The command is done: frees its upload, unless that is kept, and forgets its arguments. */
+  /** Ends the command: clears its arguments, and frees its upload unless that is kept for later. */
   public void end(Execution x) {
     if (upload == null) {
       return;

@@ -32,14 +32,14 @@ public final class ReplyBuilder {
   private final BooleanSupplier isStrict;
   private final BooleanSupplier hasConstantCharges;
 
-  /** What a reply counts for that may differ between replicas, from cluster version 9. */
-  public static final int UNLIKE_CHARGE = 256;
+  /** The fixed charge for a reply that may differ between replicas, from cluster version 9. */
+  public static final int REPLICA_SPECIFIC_CHARGE = 256;
 
-  private static final int KEPT_ALWAYS = 128;
-  private static final int ELEMENT_FRAME = 64 << 10;
+  private static final int KEEP_MIN = 128;
+  private static final int ELEMENT_FRAMING_MAX = 64 << 10;
 
-  /** What an empty string takes in a reply. */
-  private static final int ELEMENT_LEAST = 6;
+  /** The size of an empty string in a reply. */
+  private static final int ELEMENT_BYTES_MIN = 6;
 
   private int replyStart;
 
@@ -47,23 +47,26 @@ public final class ReplyBuilder {
 
   private long replyMax;
 
-  /** Bytes that differ between replicas. Only entries before cluster version 9 use their number. */
-  private int ownBytes;
+  /**
+   * The number of reply bytes that may differ between replicas. From cluster version 9, it only
+   * matters whether this is zero.
+   */
+  private int replicaSpecificBytes;
 
-  /** What the replies of the commands within this one count for. It only grows by their charges. */
+  /** The sum of the charges of the commands nested in this one. */
   private int innerCharges;
 
-  /** What the replies before this one count for, within the command that holds them. */
+  /** The sum of the charges of the earlier replies in the enclosing command. */
   private int outerCharge;
 
   private boolean isRefusedForRoom;
   private LongConsumer beforeLongWork = bytes -> {};
-  private long announced;
-  private int longFrom;
+  private long announcedBytes;
+  private int longStringThreshold;
   private @Nullable LongStrings longStrings;
 
-  /** On another replica the reply may hold the same in another order. */
-  private boolean inAnyOrder;
+  /** Whether another replica may return the same elements in a different order. */
+  private boolean orderMayDiffer;
 
   ReplyBuilder(
       RespWriter reply,
@@ -85,13 +88,13 @@ public final class ReplyBuilder {
   /** Begins a reply at offset {@code start} of the buffer. */
   void reset(int start) {
     replyStart = start;
-    announced = start == 0 ? 0 : announced;
+    announcedBytes = start == 0 ? 0 : announcedBytes;
     keepMax = Integer.MAX_VALUE;
     replyMax = limits.replyMax();
-    ownBytes = 0;
+    replicaSpecificBytes = 0;
     innerCharges = 0;
     outerCharge = 0;
-    inAnyOrder = false;
+    orderMayDiffer = false;
     isRefusedForRoom = false;
     longStrings = null;
   }
@@ -102,13 +105,16 @@ public final class ReplyBuilder {
     boolean write(long entry, int from, int count);
   }
 
-  /** After {@link Execution#begin}: a string longer than {@code from} is left to {@code writer}. */
+  /**
+   * Delegates strings longer than {@code from} to {@code writer}. Call it after {@link
+   * Execution#begin}.
+   */
   public void longStrings(int from, LongStrings writer) {
-    longFrom = from;
+    longStringThreshold = from;
     longStrings = writer;
   }
 
-  /** Limits this reply to what is left of the reply that contains it. */
+  /** Limits this reply to the space that is left in the enclosing reply. */
   void beginWithin(ReplyBuilder outer) {
     int used = outer.charge();
     outerCharge = outer.outerCharge + used;
@@ -118,8 +124,8 @@ public final class ReplyBuilder {
 
   void endWithin(ReplyBuilder inner) {
     innerCharges += inner.charge();
-    ownBytes += inner.ownBytes;
-    inAnyOrder |= inner.inAnyOrder;
+    replicaSpecificBytes += inner.replicaSpecificBytes;
+    orderMayDiffer |= inner.orderMayDiffer;
   }
 
   /** Restores a limit that {@link #room} returned. */
@@ -128,37 +134,39 @@ public final class ReplyBuilder {
   }
 
   /**
-   * After {@link Execution#begin}: the reply will be kept, and there is room for so many bytes. A
-   * command that would answer with a longer value is refused; what is short always passes.
+   * Limits a reply that will be stored to {@code room} bytes. A command with a longer reply is
+   * refused, but very short replies always pass. Call it after {@link Execution#begin}.
    */
   public void limit(int room) {
     keepMax = keepMax(room);
   }
 
   private static int keepMax(int room) {
-    return Math.max(room, KEPT_ALWAYS);
+    return Math.max(room, KEEP_MIN);
   }
 
   /**
-   * What the reply counts for against replicated bounds, which is the same on all replicas. From
-   * cluster version 9 the length of a reply that is not {@link #isAlike} has no part in it.
+   * The size that the reply counts against replicated limits, which is the same on all replicas.
+   * From cluster version 9, a reply that may differ between replicas has a fixed charge instead of
+   * its length.
    */
   public int charge() {
     if (!isAlike() && hasConstantCharges.getAsBoolean()) {
-      return UNLIKE_CHARGE + innerCharges;
+      return REPLICA_SPECIFIC_CHARGE + innerCharges;
     }
-    assert ownBytes <= reply.length() || !isStrict.getAsBoolean() : "a removed reply is counted";
-    return reply.length() - replyStart - ownBytes;
+    assert replicaSpecificBytes <= reply.length() || !isStrict.getAsBoolean()
+        : "a removed reply is counted";
+    return reply.length() - replyStart - replicaSpecificBytes;
   }
 
-  /** As {@link #fits}, for the whole reply of a command that holds others. */
+  /** Like {@link #fits}, for the complete reply of a command that contains other commands. */
   public boolean fitsCharge() {
     return fits((long) charge() - (reply.length() - replyStart));
   }
 
   /** Whether the reply is the same on all replicas. */
   public boolean isAlike() {
-    return ownBytes == 0 && !inAnyOrder;
+    return replicaSpecificBytes == 0 && !orderMayDiffer;
   }
 
   /** Whether the command was not executed because its reply exceeds the {@link #limit}. */
@@ -172,52 +180,55 @@ public final class ReplyBuilder {
         instanceof Signal.NeedsOtherKeys;
   }
 
-  /** The room for the reply that {@link #limit} has left. */
+  /** The size limit that {@link #limit} has set. */
   public int room() {
     return keepMax;
   }
 
-  /** Writes a number that only this replica knows. */
-  public void ownInteger(long number) {
+  /** Writes an integer that may differ between replicas. */
+  public void replicaSpecificInteger(long number) {
     int before = reply.length();
     reply.integer(number);
-    ownBytes += reply.length() - before;
+    replicaSpecificBytes += reply.length() - before;
   }
 
   /**
-   * The reply holds that of a command which has waited, and may be another one on another replica.
-   * It counts for as much as that did.
+   * Gives this reply the charge of the woken command whose reply it contains, because that reply
+   * may differ between replicas.
    */
   public void repliedAs(BlockedCommands.Command waited) {
     countsFor(waited.charge());
   }
 
-  /** The reply may be another one on another replica, and counts for so many bytes on all. */
+  /**
+   * Marks the reply as possibly different between replicas, and charges {@code bytes} on all of
+   * them.
+   */
   public void countsFor(int bytes) {
-    ownBytes = reply.length() - replyStart - bytes;
-    inAnyOrder = true;
+    replicaSpecificBytes = reply.length() - replyStart - bytes;
+    orderMayDiffer = true;
   }
 
-  /** Another replica may answer the same in another order. */
+  /** Marks the order of the reply's elements as possibly different between replicas. */
   public void repliedInAnyOrder() {
-    inAnyOrder = true;
+    orderMayDiffer = true;
   }
 
-  /** Another replica may answer something else to this command. */
+  /** Marks the entire reply as possibly different between replicas. */
   public void repliedAtRandom() {
-    ownBytes = reply.length() - replyStart;
+    replicaSpecificBytes = reply.length() - replyStart;
   }
 
-  /** Answers an error that another replica may not. */
-  public void failOwn(String error) {
+  /** Writes an error that other replicas might not produce. */
+  public void replicaSpecificError(String error) {
     int before = reply.length();
     reply.error(error);
-    ownBytes += reply.length() - before;
+    replicaSpecificBytes += reply.length() - before;
   }
 
   /**
-   * Writes a string value, or nil for no entry; false when it does not fit, or is {@link
-   * Execution#WRONG_TYPE}: then the error is the reply.
+   * Writes a string value, or nil for a missing key. Returns false if the value does not fit or the
+   * entry is {@link Execution#WRONG_TYPE}; the reply is then an error.
    */
   public boolean value(long entry) {
     if (entry == Execution.WRONG_TYPE) {
@@ -232,7 +243,7 @@ public final class ReplyBuilder {
   }
 
   public boolean part(long entry, int from, int count) {
-    if (longStrings != null && count > longFrom && reply.length() == 0) {
+    if (longStrings != null && count > longStringThreshold && reply.length() == 0) {
       return longStrings.write(entry, from, count);
     }
     if (!fits(count, true)) {
@@ -243,7 +254,7 @@ public final class ReplyBuilder {
     return true;
   }
 
-  /** Writes the name of a field that was found; false when the error is the reply. */
+  /** Writes the current field's name. Returns false after writing an error reply. */
   public boolean name(Hashes field) {
     if (!fits(field.nameLength())) {
       return false;
@@ -253,7 +264,7 @@ public final class ReplyBuilder {
     return true;
   }
 
-  /** Writes the value of a field that was found; false when the error is the reply. */
+  /** Writes the current field's value. Returns false after writing an error reply. */
   public boolean value(Hashes field) {
     if (!fits(field.valueLength(), true)) {
       return false;
@@ -263,7 +274,7 @@ public final class ReplyBuilder {
     return true;
   }
 
-  /** Writes stored bytes; false when the error is the reply. */
+  /** Writes bytes from native memory. Returns false after writing an error reply. */
   public boolean bulk(long address, int length) {
     if (!fits(length, true)) {
       return false;
@@ -273,7 +284,7 @@ public final class ReplyBuilder {
     return true;
   }
 
-  /** Writes an element that was sought; false when the error is the reply. */
+  /** Writes the current list element. Returns false after writing an error reply. */
   public boolean element(Lists element) {
     if (!fits(element.length(), true)) {
       return false;
@@ -283,7 +294,7 @@ public final class ReplyBuilder {
     return true;
   }
 
-  /** Writes a member that was found; false when the error is the reply. */
+  /** Writes the current member. Returns false after writing an error reply. */
   public boolean member(Sets member) {
     if (!fits(member.length())) {
       return false;
@@ -293,7 +304,7 @@ public final class ReplyBuilder {
     return true;
   }
 
-  /** Writes a member that was found; false when the error is the reply. */
+  /** Writes the current member. Returns false after writing an error reply. */
   public boolean member(SortedSets member) {
     if (!fits(member.length())) {
       return false;
@@ -303,26 +314,26 @@ public final class ReplyBuilder {
     return true;
   }
 
-  /** As {@link #member}, with the score behind it; {@code asPair}: both in an array. */
+  /** Writes the current member and its score; with {@code asPair}, as an array of two. */
   public boolean scored(SortedSets member, boolean asPair) {
     if (asPair) {
       reply.array(2);
     }
     double score = member.score();
-    boolean fitted = member(member);
-    if (fitted) {
+    boolean written = member(member);
+    if (written) {
       number(score);
     }
-    return fitted;
+    return written;
   }
 
-  /** Writes the key that argument {@code i} names, as the client knows it. */
+  /** Writes the key in argument {@code i} without its database prefix. */
   public void key(int i) {
     int prefix = Database.prefixLength(args.array(), args.offset(i), args.length(i));
     reply.bulk(args.array(), args.offset(i) + prefix, args.length(i) - prefix);
   }
 
-  /** Writes the key of an entry as the client knows it; false when it does not fit. */
+  /** Writes an entry's key without its database prefix. Returns false if it does not fit. */
   public boolean key(long entry) {
     byte[] name = scratch.bytes(keyspace.keyLength(entry));
     int length = keyspace.keyLength(entry);
@@ -341,18 +352,20 @@ public final class ReplyBuilder {
   }
 
   /**
-   * Whether {@code more} bytes of content may be added to this command's reply; if not, the error
-   * replaces all of it.
+   * Whether {@code more} bytes may be added to this command's reply. If not, the reply is replaced
+   * by an error.
    */
   public boolean fits(long more) {
     return fits(more, false);
   }
 
-  /** {@code isElement}: whether the bytes go straight from the keyspace into the reply. */
+  /**
+   * {@code isElement} is true if the bytes are copied directly from the keyspace into the reply.
+   */
   private boolean fits(long more, boolean isElement) {
     keyspace.effort().spend(Work.STEPS_OF_VISIT);
     long length = reply.length() - replyStart + more;
-    // Without a limit for keeping it, such a reply is too long whenever it is sent.
+    // If no storage limit is set, a retry would not help, so the size error below applies.
     if (length > keepMax && (keepMax < Integer.MAX_VALUE || !hasConstantCharges.getAsBoolean())) {
       fail(Errors.NOT_KEPT);
       isRefusedForRoom = true;
@@ -360,9 +373,9 @@ public final class ReplyBuilder {
     }
     if (length + 32 <= replyMax || (isElement && isOneElement(more))) {
       long all = reply.length() + more;
-      if (all > LongReply.FROM && all > announced) {
-        announced = 2 * all;
-        beforeLongWork.accept(announced);
+      if (all > LongReply.FROM && all > announcedBytes) {
+        announcedBytes = 2 * all;
+        beforeLongWork.accept(announcedBytes);
       }
       return true;
     }
@@ -375,23 +388,23 @@ public final class ReplyBuilder {
     beforeLongWork = listener;
   }
 
-  /** Whether the reply is little else than one element: its buffer then grows only once. */
+  /**
+   * Whether the reply consists almost entirely of one element, so that its buffer grows only once.
+   */
   private boolean isOneElement(long more) {
     int before =
         hasConstantCharges.getAsBoolean()
             ? outerCharge + reply.length() - replyStart
             : reply.length();
-    return more <= limits.elementMax() && more > replyMax / 2 && before < ELEMENT_FRAME;
+    return more <= limits.elementMax() && more > replyMax / 2 && before < ELEMENT_FRAMING_MAX;
   }
 
-  /**
-   * As {@link #fits}, for so many elements of which nothing is known but that they are answered.
-   */
+  /** Like {@link #fits}, for {@code count} elements of the smallest possible size. */
   public boolean fitsElements(long count) {
-    return fits(Math.min(count, Integer.MAX_VALUE) * ELEMENT_LEAST);
+    return fits(Math.min(count, Integer.MAX_VALUE) * ELEMENT_BYTES_MIN);
   }
 
-  /** Whether a string may be so long; if not, the error is the reply. */
+  /** Whether a string may have this length. If not, writes an error reply. */
   public boolean stringFits(long length) {
     if (length <= limits.stringMax()) {
       return true;
@@ -400,34 +413,38 @@ public final class ReplyBuilder {
     return false;
   }
 
-  /** Removes whatever this command has answered so far. */
+  /** Removes the reply that this command has written so far. */
   public void discard() {
     reply.truncate(replyStart);
-    ownBytes = 0;
+    replicaSpecificBytes = 0;
     innerCharges = 0;
-    inAnyOrder = false;
+    orderMayDiffer = false;
   }
 
   /**
-   * Removes the reply that begins at {@code start}, to make room for another. Its own bytes differ
-   * between replicas, so from cluster version 8 they do not reduce what the new reply counts for.
+   * Removes the reply that begins at {@code start}, so that another can replace it. From cluster
+   * version 8, its replica-specific bytes are not subtracted from the new reply's charge, because
+   * their number differs between replicas.
    */
   public void replaceFrom(int start) {
     reply.truncate(start);
     if (isStrict.getAsBoolean()) {
-      inAnyOrder = !isAlike();
-      ownBytes = 0;
+      orderMayDiffer = !isAlike();
+      replicaSpecificBytes = 0;
       innerCharges = 0;
     }
   }
 
-  /** Replaces whatever this command has answered so far by an error. */
+  /** Replaces the reply that this command has written so far with an error. */
   public void fail(String error) {
     replaceFrom(replyStart);
     reply.error(error);
   }
 
-  /** Writes what was found as numbers: all in an array, or one, which may be nil. */
+  /**
+   * Writes the numbers collected in {@link Scratch}: as an array if {@code all} is set, and
+   * otherwise as one integer or nil.
+   */
   public void foundNumbers(boolean all) {
     if (all) {
       reply.array(scratch.foundCount());
@@ -439,7 +456,7 @@ public final class ReplyBuilder {
     }
   }
 
-  /** Writes the names of the entries found as an array. */
+  /** Writes the keys of the entries collected in {@link Scratch} as an array. */
   public boolean foundKeys() {
     reply.array(scratch.foundCount());
     for (int i = 0; i < scratch.foundCount(); i++) {

@@ -11,8 +11,7 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 public final class Scratch {
-  private static final int SCRATCH_KEPT =
-      64 << 10; // larger ones are left to the collector after use
+  private static final int SCRATCH_KEPT = 64 << 10; // larger buffers are not reused
 
   private static final int FOUND_KEPT = 8 << 10;
 
@@ -28,9 +27,7 @@ public final class Scratch {
 
   Scratch() {}
 
-  /**
-   * At least {@code size} bytes to work with; what an earlier call gave is worthless afterwards.
-   */
+  /** A buffer of at least {@code size} bytes. The call invalidates the buffer returned before. */
   public byte[] bytes(int size) {
     if (size <= scratch.length) {
       return scratch;
@@ -42,7 +39,7 @@ public final class Scratch {
     return larger;
   }
 
-  /** For distances between vectors. Its results are the same on every processor. */
+  /** Computes distances between vectors, with the same results on every processor. */
   public Sums sums() {
     if (sums == null) {
       sums = new Sums();

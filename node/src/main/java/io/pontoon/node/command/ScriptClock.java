@@ -4,34 +4,38 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * TIME for the scripts of one group. A script's first call returns the time at which its router
- * sent it, so that it agrees with that router's own TIME and with scripts in other groups. Every
- * call returns more than the one before it, also when that was in another script.
+ * Provides TIME for the scripts of one group. A script's first call returns the time at which its
+ * router sent the script, so that it agrees with that router's own TIME and with scripts in other
+ * groups. The results increase strictly, also from one script to the next.
  *
  * <p>The last time that a writing script has seen is replicated state. Read-only scripts run on one
- * replica, so what they have seen is kept apart. Owned by the lane of its group.
+ * replica, so their last time is stored separately. Owned by the group's lane.
  */
 @NullMarked
 public final class ScriptClock {
   /**
-   * A router's wrong clock, or a long wait, moves TIME at most this far from the entry's time, by
-   * which keys expire. That time itself can be some tens of milliseconds off after a start.
+   * The most that TIME may differ from the log entry's time, by which keys expire. It limits the
+   * effect of a router's wrong clock or a long wait. The entry's time can itself be off by tens of
+   * milliseconds after a start.
    */
   private static final long SKEW_MAX_MICROS = 250_000;
 
-  /** When Unix time falls behind the log's by so much more, the wall clocks were set back. */
+  /** If Unix time drops by this much relative to log time, the wall clocks have been set back. */
   private static final long SET_BACK_MILLIS = 1_000;
 
   /**
    * A time that a script has seen.
    *
    * @param micros Unix time
-   * @param unixAhead how far Unix time was ahead of the log's then, ms
+   * @param unixAhead how far Unix time was ahead of log time at that moment, in ms
    */
   private record Reading(long micros, long unixAhead) {
     static final Reading NONE = new Reading(0, 0);
 
-    /** The least time that may follow. Like Redis, TIME follows a clock that is set back. */
+    /**
+     * The earliest time that the next call may return. As in Redis, TIME follows a clock that is
+     * set back.
+     */
     long successor(long unixAheadNow) {
       return unixAhead - unixAheadNow >= SET_BACK_MILLIS ? 0 : micros + 1;
     }
@@ -48,7 +52,7 @@ public final class ScriptClock {
     return x.spec().isWrite() ? time : Math.max(time, ofReads.successor(x.unixAhead()));
   }
 
-  /** The current script has ended, and {@code micros} was its last TIME. */
+  /** Records the last TIME of the script that has just ended. */
   public void advance(Execution x, long micros) {
     Reading reading = new Reading(micros, x.unixAhead());
     if (x.spec().isWrite()) {

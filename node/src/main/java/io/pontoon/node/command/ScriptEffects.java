@@ -31,9 +31,9 @@ public final class ScriptEffects {
   private static final int NONE = -1;
 
   /**
-   * What a script has counted, which decides the fate of later commands in its entry.
+   * The counters of a script, which affect the limits of later commands in the same entry.
    *
-   * @param spent steps of its scope's budget
+   * @param spent the steps used of its scope's budget
    * @param work see {@link Work}
    * @param lookedAt see {@link Execution#lookedAt}
    * @param lastTime the last result of TIME in its scope; 0 for none
@@ -53,8 +53,8 @@ public final class ScriptEffects {
   private @Nullable ByteBuffer received;
 
   /**
-   * The replicated scripts that have begun in this entry. It is reset before the entry, because
-   * recovery runs scripts outside any.
+   * The number of replicated scripts that have started in this entry. It is reset before each
+   * entry, because recovery runs scripts outside of any entry.
    */
   private int ordinal;
 
@@ -98,8 +98,8 @@ public final class ScriptEffects {
   }
 
   /**
-   * Begins a script that every replica reaches. Returns its effects, or null if it must run; then
-   * {@link #end} or {@link #abandon} follows.
+   * Begins a script that every replica applies. Returns its recorded effects, or null if the script
+   * must be run; the caller then calls {@link #end} or {@link #abandon}.
    */
   public @Nullable Script begin(long seed) {
     ordinal++;
@@ -123,7 +123,7 @@ public final class ScriptEffects {
     return start != NONE;
   }
 
-  /** Adds a call of the script that {@link #isRecorded}; {@code flags}: of {@link CommandCodec}. */
+  /** Records a call of the running script. {@code flags} are those of {@link CommandCodec}. */
   public void call(CommandSpec spec, int flags, Args args, long seed) {
     int bound = CommandCodec.sizeBound(args);
     if (hasRoom(bound)) {
@@ -133,7 +133,7 @@ public final class ScriptEffects {
     }
   }
 
-  /** The script has finished, and its reply begins at {@code replyAt}. */
+  /** Completes the record of a finished script, whose reply begins at {@code replyAt}. */
   public void end(Totals totals, RespWriter reply, int replyAt) {
     int length = reply.length() - replyAt;
     if (isRecorded() && hasRoom(length)) {

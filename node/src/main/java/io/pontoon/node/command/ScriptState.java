@@ -9,7 +9,7 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public final class ScriptState {
-  /** The budget that a script has used up when it is undone. */
+  /** The steps that are counted for a script that exceeds its budget and is undone. */
   private static final long OVERRUN_STEPS = 2_000_000;
 
   private final Execution x;
@@ -26,7 +26,10 @@ public final class ScriptState {
   private boolean calledByScript;
   private boolean isPlanned;
 
-  /** See {@link #overruns}. Those that only read count apart, since not all replicas run them. */
+  /**
+   * See {@link #overruns}. Read-only scripts are counted separately, because not all replicas run
+   * them.
+   */
   private int readOverruns;
 
   private int writeOverruns;
@@ -80,7 +83,8 @@ public final class ScriptState {
   }
 
   /**
-   * After {@link Execution#beginCall}: the group has all keys of the cluster, and none is locked.
+   * Declares that this group has all keys of the cluster and that none is locked. Call it after
+   * {@link Execution#beginCall}.
    */
   public void reachAllKeys() {
     reachesAllKeys = true;
@@ -101,21 +105,24 @@ public final class ScriptState {
   }
 
   /**
-   * After {@link Execution#begin}: whether the leader was short of memory. A script decides what
-   * follows.
+   * Sets whether the leader was over its memory limit, which a script checks for itself. Call it
+   * after {@link Execution#begin}.
    */
   public void overMemory(boolean isOver) {
     overMemory = isOver;
   }
 
-  /** After {@link Execution#begin}: whether later commands execute in other groups meanwhile. */
+  /**
+   * Sets whether the connection's later commands are already executing in other groups. Call it
+   * after {@link Execution#begin}.
+   */
   public void inReservedRun(boolean isReserved) {
     inReservedRun = isReserved;
   }
 
   /**
-   * Whether a refusal of the current script would not stop the commands behind it. That of a read
-   * never does, because only one replica executes it.
+   * Whether the connection's later commands would be executed even if this script were refused.
+   * That always holds for a read, because only one replica executes it.
    */
   public boolean mayBeOvertaken() {
     return (x.isRead() || inReservedRun) && x.settings().hasUnbrokenRuns();
@@ -126,7 +133,7 @@ public final class ScriptState {
     return x.isRead() ? readOverruns : writeOverruns;
   }
 
-  /** The current script has exceeded its budget. */
+  /** Records that the current script has exceeded its budget. */
   public void overrun() {
     x.work().add(OVERRUN_STEPS);
     if (x.isRead()) {
@@ -136,7 +143,10 @@ public final class ScriptState {
     }
   }
 
-  /** After {@link Execution#begin}: a router has planned the command, and reads its reply. */
+  /**
+   * Marks the command as part of a router's plan, so its reply goes to that router. Call it after
+   * {@link Execution#begin}.
+   */
   public void markPlanned() {
     isPlanned = true;
   }

@@ -15,7 +15,10 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public record SizeLimits(int stringMax, int replyMax, int heapMax, long uploadsMax) {
-  /** Of a group whose log has none: {@link Limits} apply as built, and nothing is uploaded. */
+  /**
+   * The limits of a group whose log has set none: the built-in {@link Limits} apply, and uploads
+   * are disabled.
+   */
   public static final SizeLimits NONE = new SizeLimits(0, 0, 0, 0);
 
   public static final int BYTES = 3 * Integer.BYTES + Long.BYTES;
@@ -23,7 +26,7 @@ public record SizeLimits(int stringMax, int replyMax, int heapMax, long uploadsM
   /** Redis's default {@code proto-max-bulk-len}. */
   private static final int STRING_MAX = 512 << 20;
 
-  /** What cluster version 5 allows whatever the memory. */
+  /** The string length that cluster version 5 allows regardless of memory. */
   static final int STRING_MIN = 64 << 20;
 
   private static final int REPLY_MIN = 66 << 20;

@@ -17,9 +17,9 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Commands that reach a group in pieces, one log entry each; see {@link UploadHeader}. They lie
- * outside the heap and have no effect until one entry executes the whole command. Part of the
- * group's replicated state.
+ * Commands that reach a group in pieces, one log entry each; see {@link UploadHeader}. They are
+ * stored outside the heap and have no effect until one entry executes the whole command. Part of
+ * the group's replicated state.
  *
  * <p>An upload is freed when it has been executed, when its router drops it, or when no piece has
  * come for a while. A command that waits for a lock, or that is a prepared part of a transaction,
@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 public final class Uploads {
-  /** An upload without a new piece for this long is abandoned, ms of the log's time. */
+  /** An upload that gets no new piece for this long is abandoned, in ms of log time. */
   public static final long IDLE_MILLIS = 15_000;
 
   private static final int COUNT_MAX = 1_000;
@@ -38,14 +38,16 @@ public final class Uploads {
   private static final String TOO_MANY =
       "BUSY large commands under way take half of memory.max; not executed, try again";
 
-  /** One command. Its first {@link #filled} bytes never change. */
+  /** One uploaded command. Its first {@link #filled} bytes never change. */
   static final class Upload {
     final long id;
     final NativeBytes bytes;
     int filled;
     long usedAt;
 
-    /** The {@code run_upload} command that stands for it while it is kept; else empty. */
+    /**
+     * The {@code run_upload} command that refers to this upload while it is kept; otherwise empty.
+     */
     byte[] reference = {};
 
     /** The id under which it waits for locks; 0 for none. */
@@ -62,7 +64,10 @@ public final class Uploads {
     private final NativeBytes bytes;
     private final int length;
 
-    /** A copy of what a SET may overwrite meanwhile; see {@link NativeBytes#HEAD}. */
+    /**
+     * A copy of the bytes that a SET may overwrite during the snapshot; see {@link
+     * NativeBytes#HEAD}.
+     */
     private final byte[] head;
 
     private Content(NativeBytes bytes, int length) {
@@ -93,7 +98,7 @@ public final class Uploads {
   private long bytes;
   private long allowed = Long.MAX_VALUE;
 
-  /** While a snapshot is loaded: how many bytes each upload has yet to get, in their order. */
+  /** The bytes that each upload still lacks while a snapshot is loaded, in loading order. */
   private final Map<Upload, Integer> loading = new LinkedHashMap<>();
 
   public static void bind(Binder binder, CommandTable table) {
@@ -104,7 +109,8 @@ public final class Uploads {
           x.large().uploads().drop(id(x.args));
           x.reply.ok();
         });
-    // The state machine puts the uploaded command in its place, if it has it.
+    // This is only reached if the upload is gone; otherwise the state machine executes the uploaded
+    // command instead.
     binder.bind(
         table.internal("run_upload"),
         x -> x.reply.error("TRYAGAIN the pieces of a large command have expired; not executed"));
@@ -128,12 +134,14 @@ public final class Uploads {
     allowed = bytes;
   }
 
-  /** Bytes of all uploads, each at its full length. */
+  /** The total size of all uploads, including the pieces that have not arrived yet. */
   public long bytes() {
     return bytes;
   }
 
-  /** Adds a piece if it is the next one. Replies how many bytes of the command are here. */
+  /**
+   * Appends a piece if it is the next one, and replies with the number of bytes received so far.
+   */
   private void add(Execution x) {
     UploadHeader header = UploadHeader.read(x.args);
     Upload upload = uploads.get(header.id());
@@ -183,7 +191,7 @@ public final class Uploads {
     return upload;
   }
 
-  /** Null unless all its pieces are here. */
+  /** Returns the upload if all its pieces have arrived, and otherwise null. */
   @Nullable Upload complete(long id) {
     Upload upload = uploads.get(id);
     return upload != null && upload.filled == upload.bytes.length() ? upload : null;
@@ -212,7 +220,7 @@ public final class Uploads {
     return upload.reference.length == 0 && now - upload.usedAt >= IDLE_MILLIS;
   }
 
-  /** After each entry: frees what is abandoned, and what nothing refers to any more. */
+  /** Frees the uploads that are abandoned or no longer referenced. Called after each entry. */
   public void expire(long now, Transactions transactions, BlockedCommands blocked) {
     if (uploads.isEmpty()) {
       return;
@@ -233,7 +241,10 @@ public final class Uploads {
             .anyMatch(part -> Arrays.equals(part.command(), upload.reference));
   }
 
-  /** Encodes all but the uploads' bytes, for snapshots and digests; empty before any limits. */
+  /**
+   * Encodes the state except for the uploads' content, for snapshots and digests. The result is
+   * empty until limits have been set.
+   */
   public byte[] write() {
     if (limits.isNone()) {
       return new byte[0];
@@ -258,7 +269,9 @@ public final class Uploads {
     return contents;
   }
 
-  /** Replaces everything by what {@link #write} encoded; {@link #load} must follow. */
+  /**
+   * Replaces the state with what {@link #write} encoded. The caller must then call {@link #load}.
+   */
   public void read(byte[] encoded) {
     clear();
     ByteBuffer from = ByteBuffer.wrap(encoded);
@@ -274,15 +287,15 @@ public final class Uploads {
   }
 
   /**
-   * Takes the next bytes of the {@link #contents}, all of one upload.
+   * Loads the next bytes of the {@link #contents}, which must belong to one upload.
    *
-   * @throws IllegalArgumentException when no upload lacks so many
+   * @throws IllegalArgumentException if no upload is missing that many bytes
    */
   public void load(byte[] from, int offset, int count) {
     Upload upload = loading.keySet().stream().findFirst().orElse(null);
     int missing = upload == null ? 0 : loading.getOrDefault(upload, 0);
     if (upload == null || count > missing) {
-      throw new IllegalArgumentException("damaged snapshot: a piece of no upload");
+      throw new IllegalArgumentException("damaged snapshot: a piece belongs to no upload");
     }
     upload.bytes.write(upload.filled, from, offset, count);
     upload.filled += count;

@@ -4,18 +4,22 @@ import io.pontoon.common.resp.Args;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * A running estimate of the time that commands have taken, in steps of about one Lua instruction. A
- * write adds the same on every replica, so only the share of writes may decide anything.
+ * A running estimate of the time that commands have taken, in steps of about one Lua instruction.
+ * Only writes add the same amount on every replica, so replicated decisions may depend only on
+ * their share.
  */
 @NullMarked
 public final class Work {
-  /** What any command may take without counting: the size of an entry bounds their number. */
+  /**
+   * The steps that each command may take uncounted. The entry's size already limits the number of
+   * commands.
+   */
   public static final int STEPS_OF_COMMAND = 2_000;
 
-  /** For looking up, adding or removing one element or key. */
+  /** The cost of looking up, adding or removing one element or key. */
   public static final int STEPS_OF_ELEMENT = 50;
 
-  /** For passing one element in a scan, comparing two, or writing one to a reply. */
+  /** The cost of visiting one element in a scan, comparing two, or writing one to a reply. */
   public static final int STEPS_OF_VISIT = 10;
 
   private static final int BYTES_OF_STEP = 16;
@@ -32,12 +36,12 @@ public final class Work {
     steps += more;
   }
 
-  /** A command has put a member into a sorted set, which costs far more than reading it. */
+  /** Counts an insertion into a sorted set, which costs far more than reading the member. */
   public void addInsertion() {
     steps += STEPS_OF_INSERTION;
   }
 
-  /** A command has touched so many bytes of the keyspace and examined so many elements. */
+  /** Counts the keyspace bytes that a command has touched and the elements that it has examined. */
   public void add(long bytes, long elements) {
     steps += of(bytes, elements);
   }
@@ -47,7 +51,7 @@ public final class Work {
     steps += Math.max(0, ofCommand - STEPS_OF_COMMAND);
   }
 
-  /** The steps for copying so many bytes and examining so many elements. */
+  /** The steps for copying {@code bytes} and examining {@code elements}. */
   public static long of(long bytes, long elements) {
     return bytes / BYTES_OF_STEP + elements * STEPS_OF_ELEMENT;
   }
@@ -61,7 +65,7 @@ public final class Work {
     return of(4 * bytes, args.count());
   }
 
-  /** The steps for sorting so many elements. */
+  /** The steps for sorting {@code count} elements. */
   public static long ofSorting(long count) {
     return count * (Long.SIZE - Long.numberOfLeadingZeros(count)) * STEPS_OF_VISIT;
   }

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 final class LoadReports {
   private static final long POLL_NANOS = 1_000_000_000;
 
-  /** A report is used, and a node's first report is waited for, this long. */
+  /** How long a report stays valid, and how long a node's first report is awaited. */
   private static final long VALID_NANOS = 5 * POLL_NANOS;
 
   private record Received(LoadReport report, long at) {}
@@ -60,7 +60,7 @@ final class LoadReports {
     }
   }
 
-  /** This node no longer leads the meta group. */
+  /** Called when this node stops leading the meta group. */
   void clear() {
     polling = false;
     groupsCounted = false;

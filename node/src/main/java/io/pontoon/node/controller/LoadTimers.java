@@ -10,9 +10,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Measures how long overloads have lasted, and how long no slot has moved. A slot that moves
- * changes the groups' loads, so it restarts all timers. Pins restart them only now and then: an
- * application that keeps creating queues would otherwise prevent every split and all balancing.
- * Used on the controller's thread.
+ * changes the groups' loads, so it restarts all timers. Pins restart them only at intervals,
+ * because an application that keeps creating queues would otherwise prevent every split and all
+ * balancing. Used on the controller's thread.
  */
 @NullMarked
 final class LoadTimers {
@@ -50,7 +50,7 @@ final class LoadTimers {
     slotsEpoch = map.slotsEpoch();
   }
 
-  /** Takes the groups that the latest plan has found in an overload. */
+  /** Records the groups that the latest plan found to be overloaded. */
   void overloaded(List<Integer> groups) {
     overloadedSince.keySet().retainAll(new TreeSet<>(groups));
     groups.forEach(group -> overloadedSince.putIfAbsent(group, now));

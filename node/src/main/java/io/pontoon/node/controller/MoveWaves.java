@@ -6,22 +6,22 @@ import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Starts slot moves in waves, with a pause after each. A shared connection waits for every frozen
- * slot that it meets, so it loses the time in which any slots are frozen, however many they are.
- * Used on the controller's thread; times are monotonic nanoseconds.
+ * Starts slot moves in waves, with a pause after each. A multiplexed connection stalls whenever it
+ * uses a frozen slot, so freezing many slots together costs it no more than freezing one. Used on
+ * the controller's thread; times are monotonic nanoseconds.
  */
 @NullMarked
 final class MoveWaves {
   /** A pause is this many times as long as the wave before it. */
   private static final int PAUSE_FACTOR = 4;
 
-  /** A longer wave spends its time on copying large slots, which clients can use meanwhile. */
+  /** The longest pause. A long wave mostly copies large slots, which stay available to clients. */
   private static final long PAUSE_MAX_NANOS = 600_000_000;
 
   /** After this time the next wave starts anyway, because a move may be stuck or lost. */
   private static final long WAVE_MAX_NANOS = 1_000_000_000;
 
-  /** Clients are likely to meet a wave of this many slots; a smaller one gets a shorter pause. */
+  /** Clients are likely to notice a wave of this many slots; a smaller one gets a shorter pause. */
   private static final int NOTICED_SLOTS = 64;
 
   private List<MapChange.Depart> moving = List.of();

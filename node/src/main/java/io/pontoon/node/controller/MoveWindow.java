@@ -15,15 +15,18 @@ final class MoveWindow {
   /** The window holds the moves that complete in this time, so a move takes about as long. */
   private static final long MOVE_NANOS = 125_000_000;
 
-  /** Without clients it is this much larger. */
+  /** Without clients, the window is larger by this factor. */
   private static final int IDLE_FACTOR = 3;
 
   private static final int PER_NODE_MIN = 4;
 
-  /** Fewer slots would not share their messages and syncs. */
+  /** The smallest window. With fewer slots, moves would not share their messages and syncs. */
   private static final int SIZE_MIN = 64;
 
-  /** An overload lasts until the slots have moved, and fewer waves have fewer pauses. */
+  /**
+   * The window is larger by this factor during an overload, which lasts until the slots have moved.
+   * Fewer waves mean fewer pauses.
+   */
   private static final int OVERLOAD_FACTOR = 2;
 
   private boolean isOverloaded;
@@ -42,7 +45,10 @@ final class MoveWindow {
     isOverloaded = now;
   }
 
-  /** A wave has ended. The pauses between waves say nothing about the rate of moves. */
+  /**
+   * Records the duration of a wave, so that the pauses between waves do not lower the measured
+   * rate.
+   */
   void waveTook(long nanos) {
     waveNanos += nanos;
   }

@@ -13,8 +13,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The controller's part in pins: takes the routers' reports and the operator's requests, and plans
- * once in each window of the {@link UsageHistory}.
+ * Manages pins for the controller: it receives the routers' reports and the operator's requests,
+ * and plans once in each window of the {@link UsageHistory}.
  */
 @NullMarked
 final class PinControl {
@@ -23,7 +23,8 @@ final class PinControl {
   private UsageHistory history;
 
   /**
-   * {@code automatic}: whether hot sets are pinned; otherwise reports only keep pins from expiring.
+   * If {@code automatic} is set, hot sets are pinned. Otherwise reports only keep pins from
+   * expiring.
    */
   PinControl(boolean automatic, LongSupplier monotonicNanos) {
     this.automatic = automatic;

@@ -13,8 +13,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The controller's latest decisions and what it cannot remedy, for the log, the metrics and {@code
- * REBALANCE STATUS}. Used on the controller's thread, except where stated.
+ * The controller's latest decisions and the problems that it cannot solve, for the log, the metrics
+ * and {@code REBALANCE STATUS}. Used on the controller's thread, except where stated.
  */
 @NullMarked
 final class PlacementStatus {
@@ -56,19 +56,19 @@ final class PlacementStatus {
     }
   }
 
-  /** This node no longer leads the meta group. */
+  /** Called when this node stops leading the meta group. */
   void clear() {
     blocked = Plan.Blocked.NOTHING;
     hotSlots = List.of();
     decisions.clear();
   }
 
-  /** Any thread. */
+  /** May be called on any thread. */
   Plan.Blocked blocked() {
     return blocked;
   }
 
-  /** Any thread. */
+  /** May be called on any thread. */
   List<Plan.HotSlot> hotSlots() {
     return hotSlots;
   }
@@ -114,7 +114,7 @@ final class PlacementStatus {
         + hot.group()
         + " serves "
         + hot.work()
-        + " commands a second and takes "
+        + " commands per second and takes "
         + Math.round(100 * hot.busy())
         + "% of a lane";
   }

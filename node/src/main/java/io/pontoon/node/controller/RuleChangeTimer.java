@@ -9,14 +9,14 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * Aborts a change of the prefix rules whose phase takes too long, so that one group without a
- * leader does not keep the others frozen. A new controller starts the time again.
+ * leader does not keep the others frozen. A new controller restarts the timer.
  */
 @NullMarked
 final class RuleChangeTimer {
   private RuleChange seen = RuleChange.NONE;
   private long since;
 
-  /** The abort, if it is due. {@code now}: monotonic nanoseconds. */
+  /** Returns the abort if it is due. {@code now} is in monotonic nanoseconds. */
   Optional<MapChange> tick(ClusterMap map, long now) {
     RuleChange change = map.rules().change();
     if (change.number() != seen.number() || change.phase() != seen.phase()) {

@@ -25,7 +25,7 @@ final class SilentZones {
   private final long zoneNanos;
   private final TreeMap<String, Long> silentSince = new TreeMap<>();
 
-  /** {@code zoneMillis}: 0 for the default, a multiple of {@code nodeMillis}. */
+  /** A {@code zoneMillis} of 0 selects the default, which is a multiple of {@code nodeMillis}. */
   SilentZones(long nodeMillis, long zoneMillis) {
     nodeNanos = nodeMillis * MILLI;
     zoneNanos = zoneMillis == 0 ? DEFAULT_FACTOR * nodeNanos : zoneMillis * MILLI;
@@ -33,7 +33,7 @@ final class SilentZones {
 
   /**
    * Restarts the timers of the dead nodes in silent zones. When a zone returns, its slower nodes
-   * therefore still have the whole of {@code placement.dead-after}.
+   * therefore still have the full {@code placement.dead-after}.
    */
   void postpone(ClusterMap map, Map<Integer, Long> deadSince, long now) {
     Set<String> silent = deadSince.isEmpty() ? Set.of() : silent(map, deadSince.keySet());
@@ -41,7 +41,7 @@ final class SilentZones {
     for (String zone : silent) {
       if (silentSince.putIfAbsent(zone, now) == null) {
         log.warn(
-            "all nodes of zone {} are dead: their replicas are rebuilt elsewhere if it stays so for"
+            "all nodes of zone {} are dead: their replicas are rebuilt elsewhere if that lasts for"
                 + " {} s",
             zone,
             Math.max(nodeNanos, zoneNanos) / MILLI / 1_000);

@@ -19,7 +19,10 @@ interface Kernels {
   /** The products of two arrays of {@link SplitFloats}, in the order of {@link #floats}. */
   void splitProducts(long a, long b, int halfBytes, float[] partialSums);
 
-  /** The squared differences of such arrays, from the upper halves of their elements only. */
+  /**
+   * The squared differences of two {@link SplitFloats} arrays, using only the upper 16 bits of each
+   * element.
+   */
   void coarseSquares(long a, long b, int halfBytes, float[] partialSums);
 
   void doubles(long a, long b, int bytes, boolean squares, double[] partialSums);

@@ -131,7 +131,7 @@ final class SimdKernels implements Kernels {
     }
   }
 
-  /** Each lane holds four elements, which shifts take out one after the other. */
+  /** Each SIMD lane holds four elements, which are extracted one at a time by shifting. */
   @Override
   public int bytes(long a, long b, int bytes, boolean squares, boolean signed) {
     MemorySegment first = Sums.ALL.asSlice(a, bytes);

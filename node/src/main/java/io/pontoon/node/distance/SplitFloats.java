@@ -15,7 +15,7 @@ public final class SplitFloats {
 
   private SplitFloats() {}
 
-  /** Whether the kernels take so many floats in this layout. */
+  /** Whether the kernels support this layout for {@code count} floats. */
   public static boolean fits(int count) {
     return count * Float.BYTES % (2 * Kernels.BLOCK) == 0;
   }

@@ -42,13 +42,18 @@ public final class Sums {
     return sum;
   }
 
-  /** The dot product of two arrays of {@link SplitFloats}, with the bits of {@link #floats}. */
+  /**
+   * The dot product of two arrays of {@link SplitFloats}, bit-identical to that of {@link #floats}.
+   */
   public float splitProducts(long a, long b, int count) {
     kernels(count * Float.BYTES).splitProducts(a, b, count * Short.BYTES, floatSums);
     return total(floatSums);
   }
 
-  /** Their squared distance if each element is cut to eight significant bits. */
+  /**
+   * The squared distance of two {@link SplitFloats} arrays, with each element truncated to eight
+   * significant bits.
+   */
   public float coarseSquares(long a, long b, int count) {
     kernels(count * Float.BYTES).coarseSquares(a, b, count * Short.BYTES, floatSums);
     return total(floatSums);
@@ -62,7 +67,7 @@ public final class Sums {
     return sum;
   }
 
-  /** As {@link #floats}, for doubles. */
+  /** Like {@link #floats}, for doubles. */
   public double doubles(long a, long b, int count, boolean squares) {
     int bytes = count * Double.BYTES;
     int whole = bytes & -Kernels.BLOCK;
@@ -82,7 +87,7 @@ public final class Sums {
     return sum;
   }
 
-  /** As {@link #floats}, for 8-bit integers. */
+  /** Like {@link #floats}, for 8-bit integers. */
   public int bytes(long a, long b, int count, boolean squares, boolean signed) {
     int whole = count & -Kernels.BLOCK;
     int sum = 0;

@@ -17,10 +17,10 @@ final class DelayedFrames {
   /** Above this, the oldest frames are delivered early. */
   private static final long BYTES_MAX = 16 << 20;
 
-  /** What a waiting frame takes besides its body, about. */
+  /** The approximate heap overhead of a delayed frame. */
   private static final int OVERHEAD = 128;
 
-  /** How soon the end of the fault is noticed. */
+  /** The interval of the checks whether the fault has ended. */
   private static final long POLL_NANOS = 50_000_000;
 
   private record Held(PeerChannel from, byte kind, ByteBuf body, long due) {}
@@ -48,7 +48,7 @@ final class DelayedFrames {
     deliverDue();
   }
 
-  /** The connection is gone, and with it what was in flight. */
+  /** Drops the delayed frames when the connection is closed. */
   void discard() {
     held.forEach(frame -> frame.body.release());
     held.clear();

@@ -28,10 +28,12 @@ final class InjectedFaults {
 
   private record Timed(LinkFault fault, long end) {}
 
-  /** What all faults together do to this node's links, until the first of them expires. */
+  /**
+   * The combined effect of all faults on this node's links, valid until the first fault expires.
+   */
   private record Effect(boolean isolated, int delay, int jitter, int drops, long end) {}
 
-  /** Replaced as a whole. {@code effect}: null without faults. */
+  /** Immutable, so that it can be replaced atomically. {@code effect} is null without faults. */
   private record State(
       boolean enabled,
       List<Timed> faults,
@@ -98,7 +100,8 @@ final class InjectedFaults {
     List<Timed> active = faults.values().stream().filter(each -> each.end - now > 0).toList();
     boolean enabled =
         switch (action) {
-          // Before INJECT the router has seen injection enabled; this node may have started since.
+          // The router has checked that injection is enabled, but this node may have restarted
+          // since.
           case ENABLE, INJECT -> true;
           case DISABLE -> false;
           case STATUS, CLEAR -> before.enabled;

@@ -5,8 +5,8 @@ import java.util.LinkedHashSet;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Runs the leaders of a lane when their batches for followers are due. One timer serves all, since
- * their intervals end together. Owned by the lane.
+ * Wakes a lane's leaders when their batches for followers are due. One timer serves all leaders,
+ * because their intervals end together. Owned by the lane.
  */
 @NullMarked
 final class BatchTimer {
@@ -17,7 +17,7 @@ final class BatchTimer {
     this.lane = lane;
   }
 
-  /** Remembers a replica that has done its work, if it has a batch. */
+  /** Tracks a replica that has a pending batch. Called after the replica's work. */
   void track(Replica replica) {
     if (replica.hasBatch() && waiting.add(replica) && waiting.size() == 1) {
       long delay = Math.max(0, replica.batchDue() - lane.now());

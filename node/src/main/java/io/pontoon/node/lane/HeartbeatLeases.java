@@ -8,17 +8,21 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@link NodeLeases} carried by node heartbeats. A heartbeat with a token supports the receiver for
- * one promise, and vouches for the sender's leaders. The token changes at each withdrawal and each
- * start, which tells the receiver that its followers here may have voted meanwhile. Thread-safe.
+ * Implements {@link NodeLeases} with node heartbeats. A heartbeat with a token grants the receiver
+ * lease support for one promise period, and confirms that the sender's leaders are alive. The token
+ * changes at each withdrawal and each restart, which tells the receiver that its followers on this
+ * node may have voted in between. Thread-safe.
  */
 @NullMarked
 final class HeartbeatLeases implements NodeLeases {
-  /** The token of a heartbeat that neither supports nor vouches; older builds send only this. */
+  /**
+   * Marks a heartbeat that carries no lease support and confirms no leaders. Older builds send only
+   * this token.
+   */
   static final long NO_TOKEN = 0;
 
   private static final class Peer {
-    /** The support that this node gives; guarded by the lock. */
+    /** The token of the support that this node gives; guarded by the lock. */
     long token = NO_TOKEN;
 
     boolean given;
@@ -48,7 +52,7 @@ final class HeartbeatLeases implements NodeLeases {
     laneTicks.put(lane, now);
   }
 
-  /** The token for a heartbeat that is about to leave. */
+  /** The token for an outgoing heartbeat. */
   synchronized long give(int node, Heartbeat heartbeat, boolean isHeard) {
     Peer peer = peers.computeIfAbsent(node, _ -> new Peer());
     long now = heartbeat.sent();
@@ -67,7 +71,10 @@ final class HeartbeatLeases implements NodeLeases {
     return peer.token;
   }
 
-  /** Support counts from when it is sent, but for a node that has fallen silent it stops moving. */
+  /**
+   * How long the sender held the echoed heartbeat before it replied. The result is capped at one
+   * interval, so that support for a silent node is not extended.
+   */
   private long held(Heartbeat heartbeat) {
     return Math.clamp(heartbeat.sent() - heartbeat.echoArrived(), 0, settings.interval());
   }
@@ -78,9 +85,9 @@ final class HeartbeatLeases implements NodeLeases {
   }
 
   /**
-   * A heartbeat has come. It counts at once, because the next tick may be an interval away. The
-   * sender's promise began after it had held the echoed heartbeat for some time. Both spans are by
-   * its clock, so both shrink by the allowed drift.
+   * Processes a heartbeat immediately, because the next tick may be an interval away. The sender's
+   * promise began after it had held the echoed heartbeat for some time. Both durations were
+   * measured by the sender's clock, so both are reduced by the allowed drift.
    */
   synchronized void take(int node, Heartbeat heartbeat, long token, long at) {
     Peer peer = peers.computeIfAbsent(node, _ -> new Peer());
@@ -94,12 +101,17 @@ final class HeartbeatLeases implements NodeLeases {
     }
   }
 
-  /** The token of a node's latest heartbeat; on the first lane, in order with {@link #lost}. */
+  /**
+   * Records the token of a node's latest heartbeat. Called on the first lane, which orders it with
+   * {@link #lost}.
+   */
   void heard(int node, long token) {
     peers.computeIfAbsent(node, _ -> new Peer()).vouchedBy = token != NO_TOKEN;
   }
 
-  /** A node is unreachable, or shares no group with this one any more; on the first lane. */
+  /**
+   * Called on the first lane when a node is unreachable, or no longer shares a group with this one.
+   */
   synchronized void lost(int node) {
     Peer peer = peers.get(node);
     if (peer != null) {

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Compacts the memory of a lane's replicas and search indexes in short turns between cycles. A
- * round makes one pass over each arena that has enough to gain. The turns grow with the node's
- * {@link Pressure}, which also slows the replicas that follow. Owned by the lane.
+ * round makes one pass over each arena that has enough reclaimable memory. The turns grow with the
+ * node's {@link Pressure}, which also slows the lane's followers. Owned by the lane.
  */
 @NullMarked
 final class LaneCompaction {
@@ -34,12 +34,12 @@ final class LaneCompaction {
   private static final Pace CRITICAL = new Pace(1_000_000, 1_000, 4, URGENT.gain);
   private static final long TURN_NANOS_MAX = 20_000_000;
 
-  /** Bounds a turn where the clock stands still, as in the simulator. */
+  /** Bounds a turn when the clock does not advance, as in the simulator. */
   private static final long NANOS_OF_STEP = 100;
 
   /**
-   * Holes must last so long before a relaxed round, because new values often fill them. A round
-   * that has gained little is followed by a pause of the same length for the holes that it left.
+   * How long fragmentation must persist before a relaxed round starts, because new values often
+   * fill the holes. A round that frees little is followed by a pause of the same length.
    */
   private static final long PATIENCE_NANOS = 1_000_000_000;
 
@@ -64,7 +64,7 @@ final class LaneCompaction {
   private boolean wantsPurge;
   private boolean isPaused;
 
-  /** When the pressure was last seen to be none, or the last round ended. */
+  /** When the node last had no memory pressure, or the last round ended. */
   private long calmAt;
 
   private long dueAt;
@@ -74,7 +74,7 @@ final class LaneCompaction {
   /** The reclaimable bytes that the last round has failed to free. */
   private long stuckBytes;
 
-  /** {@code heldBytes}: what the lane's snapshots keep of changed values. */
+  /** {@code heldBytes} supplies the size of the old values that the lane's snapshots retain. */
   LaneCompaction(Lane lane, LaneMemory memory, LongSupplier heldBytes) {
     this.lane = lane;
     this.replicas = lane.replicas();
@@ -91,7 +91,7 @@ final class LaneCompaction {
     return node.pressure() == Pressure.CRITICAL;
   }
 
-  /** Compacts everything soon, however little there is to gain. */
+  /** Schedules a compaction of all arenas, however little it would free. */
   void purge() {
     wantsPurge = true;
     beginIfDue();
@@ -107,7 +107,10 @@ final class LaneCompaction {
     beginIfDue();
   }
 
-  /** After the replicas' work. A fast writer adds too much between two ticks to wait for one. */
+  /**
+   * Checks the memory after the replicas' work, because a fast writer can add too much between two
+   * ticks.
+   */
   void review() {
     memory.measureIfChangedBy(step);
     long change =
@@ -128,7 +131,10 @@ final class LaneCompaction {
     }
   }
 
-  /** During a pause, only new holes start a round or make writers wait. */
+  /**
+   * Reports the lane's memory use. During a pause only new holes count as reclaimable, so the old
+   * ones neither start a round nor delay writers.
+   */
   private void report() {
     ResidentMemory.Use use =
         new ResidentMemory.Use(

@@ -12,7 +12,7 @@ import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Gives the archive's classes what they need of a lane. */
+/** Adapts a lane to the interface that the archive's classes use. */
 @NullMarked
 record LaneForArchive(Lane lane) implements ArchiveLane {
   private static final Logger log = LoggerFactory.getLogger(LaneForArchive.class);

@@ -6,9 +6,10 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * What a lane does around work on megabytes. It tells nodes and routers that it will be silent, see
- * {@link PeerPauses}. And it lets one lane of the process at a time fill the heap: the size limits
- * leave room for one large command, and apply cannot refuse a second, or replicas would differ.
+ * Coordinates a lane's work on very large commands. It warns nodes and routers that the lane will
+ * pause; see {@link PeerPauses}. It also lets only one lane of the process run such a command at a
+ * time: the heap has room for one, and apply cannot refuse a second without making replicas
+ * diverge.
  */
 @NullMarked
 final class LanePause {
@@ -18,17 +19,20 @@ final class LanePause {
   private final LaneContext parts;
   private boolean hasTurn;
 
-  /** The group whose command began the announced pause, and stands for this lane; else -1. */
+  /**
+   * The group whose command started the announced pause, and which identifies this lane; -1 if
+   * there is no pause.
+   */
   private int group = -1;
 
-  /** The most that was announced for this pause: a later announcement must not shorten it. */
+  /** The longest duration announced for this pause. A later announcement must not shorten it. */
   private long longest;
 
   LanePause(LaneContext parts) {
     this.parts = parts;
   }
 
-  /** A command of this group is about to work on so many bytes. */
+  /** Called before a command of group {@code of} processes {@code bytes}. */
   void begin(int of, long bytes) {
     group = group < 0 ? of : group;
     longest = Math.max(longest, bytes);
@@ -39,7 +43,7 @@ final class LanePause {
     }
   }
 
-  /** The command has given back its heap. */
+  /** Lets other lanes run a large command, once this lane's has freed its heap. */
   void endTurn() {
     if (hasTurn) {
       hasTurn = false;
@@ -47,7 +51,9 @@ final class LanePause {
     }
   }
 
-  /** The lane has sent its messages again. Returns whether it had announced a pause. */
+  /**
+   * Called when the lane has resumed sending messages. Returns whether it had announced a pause.
+   */
   boolean end() {
     if (group < 0) {
       return false;

@@ -23,14 +23,16 @@ final class LaneSearch {
   private static final long WAITING_BYTES_MAX = 16 << 20;
 
   /**
-   * For each so many bytes of backlog a turn is a slice longer, which slows a follower's leader.
+   * Each multiple of this indexing backlog makes a turn one slice longer. On a follower, that also
+   * slows the leader.
    */
   private static final int BACKLOG_OF_SLICE = 2 << 20;
 
   private static final int SLICES_MAX = 50;
 
   /**
-   * A turn lasts as long as it has waited, up to this, so that long cycles do not starve search.
+   * A turn may last as long as it has waited, up to this many slices, so that long cycles do not
+   * starve search.
    */
   private static final int FAIR_SLICES_MAX = 10;
 
@@ -50,7 +52,9 @@ final class LaneSearch {
   private boolean isScheduled;
   private boolean updatesNext;
 
-  /** Shared by the steps that run at once in this cycle; null before the first. */
+  /**
+   * The slice shared by the steps that run immediately in this cycle; null before the first step.
+   */
   private @Nullable Slice ofCycle;
 
   LaneSearch(Lane lane, LaneMemory memory) {
@@ -96,14 +100,17 @@ final class LaneSearch {
     return true;
   }
 
-  /** Remembers a replica that has done its work, if its indexes are behind. */
+  /** Tracks a replica whose indexes lag. Called after the replica's work. */
   void track(Replica replica) {
     if (replica.search().review()) {
       waiting.add(replica);
     }
   }
 
-  /** After the replicas' work. The next write is judged by the memory that indexes take by then. */
+  /**
+   * Measures the indexes after the replicas' work, so that the next write is checked against their
+   * current memory use.
+   */
   void review() {
     if (indexes.needsReview()) {
       if (indexes.review()) {
@@ -182,7 +189,7 @@ final class LaneSearch {
         slice((int) Math.min(SLICES_MAX, length + indexes.backlogBytes() / BACKLOG_OF_SLICE)));
   }
 
-  /** The next cycle tracks each replica again. */
+  /** Wakes the waiting replicas. The next cycle tracks them again if they still lag. */
   private void wakeWaiting() {
     if (waiting.isEmpty()) {
       return;

@@ -25,7 +25,8 @@ final class LeaderHandover {
   private static final long PATIENCE_NANOS = 1_000_000_000;
 
   /**
-   * An unfit replica's election timer counts one tick in so many. It still wins if no other can.
+   * An unfit replica's election timer is slower by this factor. It still wins if no other replica
+   * can.
    */
   private static final int ELECTION_SLOWDOWN = 3;
 
@@ -37,10 +38,10 @@ final class LeaderHandover {
   private final LaneContext parts;
   private final LaneReplicas replicas;
 
-  /** By group: when its next handover is due. */
+  /** When each group's next handover is due. */
   private final TreeMap<Integer, Long> due = new TreeMap<>();
 
-  /** By group: since when its leader's node has been unreachable. */
+  /** Since when the node of each group's leader has been unreachable. */
   private final TreeMap<Integer, Long> leaderLostAt = new TreeMap<>();
 
   private Fitness own = Fitness.FIT;
@@ -83,7 +84,9 @@ final class LeaderHandover {
     }
   }
 
-  /** Whether a write that this node cannot take will soon find a leader that can. */
+  /**
+   * Whether leadership will soon move to a node that can accept the writes which this node refuses.
+   */
   boolean isImminent(Replica replica) {
     Fitness current = parts.fitness().own();
     return current.refusesWrites() && successor(replica, current) != 0;
@@ -97,7 +100,10 @@ final class LeaderHandover {
         && anyBetterOff(replica, own);
   }
 
-  /** A dead leader's lease may already be over, and then a slower timer delays nothing. */
+  /**
+   * Whether this replica should let others campaign first. A slower timer is not enough, because
+   * the dead leader's lease may already have expired.
+   */
   private boolean givesHeadStart(Replica replica) {
     int leader = replica.leaderNode();
     if (!(own.refusesWrites() || own.has(Fitness.INDEXING))
@@ -128,7 +134,10 @@ final class LeaderHandover {
         && fitness.yieldsTo(parts.fitness().of(other.node()));
   }
 
-  /** The replica that should lead instead; 0 if there is none. Groups take turns among equals. */
+  /**
+   * The replica that should lead instead; 0 if there is none. Equally fit candidates are spread
+   * over the groups.
+   */
   private int successor(Replica replica, Fitness fitness) {
     if (!replica.leads()
         || !anyBetterOff(replica, fitness)

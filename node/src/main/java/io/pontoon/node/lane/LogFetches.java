@@ -112,7 +112,7 @@ final class LogFetches {
     lane.call(() -> onRead(request, entries));
   }
 
-  /** See {@link WalReader#read}; on the disk thread. */
+  /** See {@link WalReader#read}. Runs on the disk thread. */
   static List<Entry> read(Wal wal, int group, long first, long last, long bytes)
       throws IOException {
     List<Entry> entries = new ArrayList<>();

@@ -9,7 +9,10 @@ import org.jspecify.annotations.NullMarked;
 public final class QuarantineHalt {
   private QuarantineHalt() {}
 
-  /** Halts the quarantined replicas of a lane, also those that get no frames. Any thread. */
+  /**
+   * Halts the quarantined replicas of a lane, also those that get no frames. May be called on any
+   * thread.
+   */
   public static void enforce(Quarantine quarantine, Lane lane) {
     lane.call(
         () -> {
@@ -19,7 +22,10 @@ public final class QuarantineHalt {
         });
   }
 
-  /** Halts a replica if it is quarantined, and returns whether it is halted. On its lane. */
+  /**
+   * Halts a replica if it is quarantined, and returns whether it is halted. Called on the replica's
+   * lane.
+   */
   static boolean halts(Quarantine quarantine, Lane lane, Replica replica) {
     Quarantine.State now = quarantine.state();
     if (!now.isEmpty() && !replica.isHalted() && now.holds(replica.info(), replica.replica())) {

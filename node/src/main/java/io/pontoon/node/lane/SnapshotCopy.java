@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 final class SnapshotCopy {
-  /** The earlier snapshot or an entry cannot be read. The disk may still be fit for writing. */
+  /** Thrown if the earlier snapshot or an entry cannot be read. The disk may still be writable. */
   static final class UnreadableException extends IOException {
     UnreadableException(IOException cause) {
       super(cause.getMessage(), cause);
@@ -47,7 +47,7 @@ final class SnapshotCopy {
     return hasBase && copiedIndex == lastIndex;
   }
 
-  /** The next blocks, of about so many bytes. */
+  /** Returns the next blocks, about {@code bytes} in total. */
   List<byte[]> next(int bytes) throws UnreadableException {
     try {
       if (hasBase) {

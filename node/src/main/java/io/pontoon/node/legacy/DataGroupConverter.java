@@ -19,8 +19,8 @@ import org.jspecify.annotations.NullMarked;
 /**
  * Converts a data group. It tracks sessions and slot ownership as the first format's state machine
  * did, and keeps only the commands that were executed: no duplicates, nothing redirected or refused
- * for lack of memory. The result has no sessions, so it is the same on all replicas, wherever each
- * one had taken its snapshot.
+ * for lack of memory. The result has no sessions, so it is the same on all replicas, regardless of
+ * where each took its snapshot.
  */
 @NullMarked
 final class DataGroupConverter implements GroupConverter {
@@ -29,7 +29,7 @@ final class DataGroupConverter implements GroupConverter {
   private static final byte LEGACY_HEAD_VERSION = 3;
   private static final byte HEAD_VERSION = 1;
 
-  /** So many zero bytes stand for no sessions. */
+  /** The length of an empty session table, which consists of zero bytes. */
   private static final int NO_SESSIONS = Long.BYTES + 2 * Integer.BYTES;
 
   private static final byte[] NO_KEYS = {};
@@ -140,7 +140,8 @@ final class DataGroupConverter implements GroupConverter {
             !Objects.equals(before, slots.table().incoming().get(piece.slot()))
                 || (!wasOwned && slots.table().since(piece.slot()) >= piece.move());
         if (isAccepted && piece.number() == 0) {
-          to.addClearSlot(piece.slot()); // today's first piece waits for a large slot to be empty
+          to.addClearSlot(
+              piece.slot()); // the current format's first piece waits until a large slot is empty
         }
         to.add(withKeys(piece, LegacyKeys.slotKeys(piece.keys())));
       }

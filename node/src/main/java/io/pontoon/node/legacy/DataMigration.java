@@ -44,7 +44,7 @@ public final class DataMigration {
   private final NodeConfig config;
   private final Runnable afterStep;
 
-  /** {@code config}: the settings with which the node applied its log. */
+  /** {@code config} must be the settings with which the node applied its log. */
   public DataMigration(Path directory, NodeConfig config) {
     this(directory, config, () -> {});
   }

@@ -31,10 +31,10 @@ import java.nio.file.Path;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** Writes today's form of an old data directory into an empty one, and verifies it. */
+/** Writes the current format of an old data directory into an empty one, and verifies it. */
 @NullMarked
 final class DirectoryConversion {
-  /** The kind of log entry that belongs to the state machine; the others are Raft's own. */
+  /** The kind of the log entries that hold commands. All other kinds belong to Raft. */
   private static final byte COMMANDS = 1;
 
   private static final int BATCH_BYTES = 4 << 20;
@@ -102,7 +102,9 @@ final class DirectoryConversion {
     return map == null ? null : map.group(group);
   }
 
-  /** Whether the map has taken the replica away; the node would delete it at its next start. */
+  /**
+   * Whether the map has removed the replica, so that the node would delete it at its next start.
+   */
   private boolean wasRemoved(WalGroup log) {
     GroupInfo info = info(log.group());
     if (info == null) {
@@ -154,7 +156,9 @@ final class DirectoryConversion {
     }
   }
 
-  /** False if the log ends before the snapshot or holds another history there. */
+  /**
+   * Whether the log continues the snapshot. It does not if it ends earlier or conflicts with it.
+   */
   private static boolean continues(WalGroup log, SnapshotId base) {
     return base.index() <= log.settledIndex()
         || log.entries().stream()

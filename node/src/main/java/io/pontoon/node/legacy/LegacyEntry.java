@@ -38,9 +38,9 @@ final class LegacyEntry {
   }
 
   /**
-   * The numbers are 0 unless it is a batch.
+   * One section. The numbers are 0 unless it is a batch.
    *
-   * @param epoch of the map by which the batch was routed
+   * @param epoch the epoch of the map that was used to route the batch
    */
   record Section(Kind kind, long session, long seq, long acked, long epoch, ByteBuffer content) {
     Section(Kind kind, ByteBuffer content) {
@@ -58,7 +58,7 @@ final class LegacyEntry {
   final long stamp;
   final long seed;
 
-  /** Without the requests for a checksum, which change no state. */
+  /** Omits checksum requests, because they change no state. */
   final List<Section> sections = new ArrayList<>();
 
   LegacyEntry(byte[] payload) {
@@ -100,7 +100,7 @@ final class LegacyEntry {
     return sized(in);
   }
 
-  /** Reads a length of four bytes and as many bytes. */
+  /** Reads a four-byte length and then that many bytes. */
   static ByteBuffer sized(ByteBuffer in) {
     int length = in.getInt();
     ByteBuffer content = in.slice(in.position(), length);

@@ -11,8 +11,8 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * A read-only view of the first format's log that today's recovery can read. The records are the
- * same; only the version in the segment header differs, which the view replaces.
+ * A read-only view of the first format's log that the current recovery code can read. The records
+ * are the same; only the version in the segment header differs, which the view replaces.
  */
 @NullMarked
 record LegacyWalDisk(Disk disk) implements UnwritableDisk {

@@ -11,7 +11,7 @@ import org.jspecify.annotations.NullMarked;
 /** Converts the meta group, whose snapshot and entries hold cluster maps. */
 @NullMarked
 record MetaGroupConverter(LegacyMaps maps) implements GroupConverter {
-  /** As {@code MetaStateMachine} reads it. */
+  /** The meta group's snapshot, in the form that {@code MetaStateMachine} reads. */
   private record Snapshot(long stamp, List<ClusterMap> map) {}
 
   /** The only block is a version byte, the timestamp, and the map if there is one. */

@@ -12,16 +12,16 @@ import org.jspecify.annotations.NullMarked;
 /** A group's subscriptions, by the slot that they move with. Owned by the group's lane. */
 @NullMarked
 final class SlotSubscriptions {
-  /** The heap that the tables of shard channels may always take together. */
+  /** The minimum heap that the shard channel tables may use together. */
   private static final long HEAP_MIN = 16 << 20;
 
   /** The heap of a table without its subscriptions. */
   private static final long TABLE_BYTES = 512;
 
-  /** Of {@link ChannelKind#SLOT}. */
+  /** The subscriptions of {@link ChannelKind#SLOT}. */
   private final SubscriptionTable channels = new SubscriptionTable();
 
-  /** Of the other slots; none is empty. */
+  /** The subscriptions of all other slots. Empty tables are removed. */
   private final TreeMap<Integer, SubscriptionTable> shards = new TreeMap<>();
 
   private final SubscriptionTable none = new SubscriptionTable();

@@ -12,16 +12,16 @@ import java.util.TreeMap;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The prefix rules of one group, and its part in a change of them: replicated state, changed only
- * by its log.
+ * The prefix rules of one group, and its state during a change of the rules. It is replicated, and
+ * only the log changes it.
  *
- * <p>A group starts without rules, and its leader puts those of the map before the first command or
- * slot. For a change the group freezes and collects the transfers of the other groups beside its
+ * <p>A group starts without rules, and its leader logs the map's rules before the first command or
+ * slot. For a change, the group freezes and collects the other groups' transfers outside its
  * keyspace. Its keys stay untouched until one entry switches rules and keys together.
  */
 @NullMarked
 public final class GroupRules {
-  /** The transfer from one group, as far as it has arrived. */
+  /** The pieces received so far of the transfer from one group. */
   private static final class Received {
     private final ByteWriter bytes = new ByteWriter(256);
     private final long attempt;
@@ -33,12 +33,15 @@ public final class GroupRules {
     }
   }
 
-  /** The order is that of snapshots. */
+  /** Snapshots depend on the order of these constants. */
   private enum State {
     SERVING,
     /** No key is served and none is locked. */
     FROZEN,
-    /** Keys are served, but no transaction is prepared, so that their locks end. */
+    /**
+     * Keys are served, but no new transaction is prepared, so that the group can wait for its locks
+     * to be released.
+     */
     DRAINING
   }
 
@@ -79,7 +82,10 @@ public final class GroupRules {
     return number > latest || (number == latest && isDraining());
   }
 
-  /** Whether the group waits for its locks to end in order to freeze, and prepares nothing more. */
+  /**
+   * Whether the group is waiting for its locks to be released before it freezes. It prepares no new
+   * transactions.
+   */
   public boolean isDraining() {
     return state == State.DRAINING;
   }
@@ -99,7 +105,10 @@ public final class GroupRules {
         || (state != State.SERVING && latest <= map.rules().decided());
   }
 
-  /** How much of the transfer from a group is here, for the reply of {@code group} to it. */
+  /**
+   * Builds the reply of {@code group} that tells how much of the transfer from group {@code from}
+   * has arrived.
+   */
   public RuleReply progress(long number, int from, int group, int leader) {
     Received transfer = takesPartIn(number) ? received.get(from) : null;
     return transfer == null
@@ -107,7 +116,7 @@ public final class GroupRules {
         : new RuleReply(number, group, leader, transfer.attempt, transfer.next, transfer.complete);
   }
 
-  /** Bytes on the heap, about. */
+  /** The approximate heap size in bytes. */
   public long bytes() {
     return received.isEmpty()
         ? 0
@@ -198,7 +207,10 @@ public final class GroupRules {
     return time;
   }
 
-  /** For snapshots and digests; empty if the group never had to do with rules. */
+  /**
+   * Encodes the state for snapshots and digests; empty if the group has never had rules or a
+   * change.
+   */
   public byte[] write() {
     if (revision == 0 && latest == 0) {
       return new byte[0];

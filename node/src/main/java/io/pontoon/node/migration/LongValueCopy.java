@@ -5,8 +5,9 @@ import java.util.BitSet;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * What the destination of a migrating slot has of one value that is longer than a piece: a prefix,
- * of which some blocks may be stale. So a write to a large bitmap costs one block, not a new copy.
+ * Tracks the destination's copy of a migrating value that is longer than one piece. The copy is a
+ * prefix in which some blocks may be stale, so a write to a large bitmap resends one block instead
+ * of the entire value.
  */
 @NullMarked
 final class LongValueCopy {
@@ -24,7 +25,7 @@ final class LongValueCopy {
     this.sent = sent;
   }
 
-  /** These bytes are about to change; returns how many bytes that adds to what must be sent. */
+  /** Called before these bytes change. Returns how many additional bytes must be sent. */
   long changed(int from, int count) {
     isHeaderStale = true;
     if (count == 0 || from >= sent) {
@@ -37,7 +38,7 @@ final class LongValueCopy {
     return (long) (end - first - known) * BLOCK;
   }
 
-  /** About how many bytes must be sent of a value that now has this length. */
+  /** The approximate number of bytes left to send, given the value's current length. */
   long backlog(int length) {
     return Math.max(0, length - sent) + (long) stale.cardinality() * BLOCK;
   }

@@ -9,7 +9,10 @@ import java.nio.ByteBuffer;
 import java.util.BitSet;
 import org.jspecify.annotations.NullMarked;
 
-/** What a group's log says about prefix rules. The encoding is durable. */
+/**
+ * A log entry that changes a group's prefix rules or their transfers. The encoding is stored on
+ * disk.
+ */
 @NullMarked
 public sealed interface RuleStep {
   byte SETTLE = 1;
@@ -17,14 +20,15 @@ public sealed interface RuleStep {
   byte PIECE = 3;
 
   /**
-   * What the leader's map has decided. A group that is frozen for the change with the number {@code
-   * revision} switches to the rules; one that is frozen for another decided change resumes.
+   * Applies the outcome of a rule change from the leader's map. A group that is frozen for the
+   * change with the number {@code revision} switches to the rules; one that is frozen for another
+   * decided change resumes.
    *
    * @param decided all changes up to this number are committed or aborted
    * @param epoch the map's slots epoch: commands routed by an older map are redirected
    * @param owned the group's slots in the map, as {@link BitSet#toByteArray}
    */
-  @SuppressWarnings("ArrayRecordComponent") // never compared
+  @SuppressWarnings("ArrayRecordComponent") // the record is never compared
   record Settle(long revision, PrefixRules rules, long decided, long epoch, byte[] owned)
       implements RuleStep {
     /** The step that brings a group up to this map. */
@@ -44,9 +48,10 @@ public sealed interface RuleStep {
   }
 
   /**
-   * The group serves no key until this change is settled. If it holds locks it only stops preparing
-   * transactions, and its leader repeats the step when they have ended: a frozen group redirects
-   * commands, and a router's commit could wait behind those indefinitely.
+   * Stops the group from serving keys until this change is settled. A group that holds locks only
+   * stops preparing transactions, and its leader repeats the step once the locks are released.
+   * Otherwise a router's commit could wait indefinitely behind the commands that a frozen group
+   * redirects.
    */
   record Freeze(long number, PrefixRules next) implements RuleStep {}
 
@@ -55,7 +60,7 @@ public sealed interface RuleStep {
    *
    * @param attempt the term of the leader that sends it; a later one starts again at index 0
    */
-  @SuppressWarnings("ArrayRecordComponent") // never compared
+  @SuppressWarnings("ArrayRecordComponent") // the record is never compared
   record Piece(long number, int from, long attempt, int index, boolean last, byte[] bytes)
       implements RuleStep {}
 

@@ -10,13 +10,16 @@ import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Finds, at a leader, the keys to which other prefix rules give another slot. It scans the keyspace
- * in steps while commands go on, and is told of every key that is written meanwhile. So from the
- * end of the scan on it knows all such keys, until it is closed.
+ * Finds the keys whose slot would change under new prefix rules. It runs on a leader, scans the
+ * keyspace incrementally while commands continue, and is notified of every key that is written
+ * meanwhile. From the end of the scan until it is closed, it therefore knows all such keys.
  */
 @NullMarked
 public final class RuleSurvey implements AutoCloseable {
-  /** Names include those of keys that were removed since; above this many those are dropped. */
+  /**
+   * The set can contain keys that have since been removed. They are pruned when it exceeds this
+   * size.
+   */
   private static final int NAMES_MAX = 2 * RuleChange.KEYS_MAX;
 
   private static final long NAME_BYTES_MAX = 2L * RuleChange.BYTES_MAX;
@@ -28,7 +31,7 @@ public final class RuleSurvey implements AutoCloseable {
   private final Keyspace keyspace;
   private final PrefixRules next;
 
-  /** As they are stored, because SWAPDB renames keys without writing them. */
+  /** The keys in their stored form, because SWAPDB renames keys without writing them. */
   private final Set<ByteBuffer> names = new LinkedHashSet<>();
 
   private long nameBytes;
@@ -36,7 +39,7 @@ public final class RuleSurvey implements AutoCloseable {
   private boolean scanned;
   private boolean overflowed;
 
-  /** No slot may be arriving or left over: scans skip those. */
+  /** The group must have no arriving or leftover slots, because scans skip those. */
   public RuleSurvey(SlotStateMachine slots, PrefixRules next) {
     assert slots.isAtRest();
     this.slots = slots;
@@ -85,7 +88,7 @@ public final class RuleSurvey implements AutoCloseable {
     nameBytes = names.stream().mapToLong(ByteBuffer::limit).sum();
   }
 
-  /** Whether it found more than a change may move, and gave up. */
+  /** Whether the survey gave up, because it found more keys than a change may move. */
   public boolean hasOverflowed() {
     return overflowed;
   }
@@ -96,7 +99,7 @@ public final class RuleSurvey implements AutoCloseable {
     return names.stream().map(this::visible).toList();
   }
 
-  /** The size of these keys and their values, about. */
+  /** The approximate size of these keys and their values. */
   public long bytes() {
     dropRemoved();
     return names.stream().mapToLong(name -> keyspace.memory().usedBytes(find(name), SAMPLES)).sum();

@@ -27,7 +27,7 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public final class RuleTransfer {
-  /** For {@link Mailboxes}: keys move, but not the slot of the channels. */
+  /** Passed to {@link Mailboxes} to say that keys move, but the channels' slot does not. */
   private static final int NO_SLOT = Slots.COUNT;
 
   /**
@@ -95,7 +95,9 @@ public final class RuleTransfer {
     return to;
   }
 
-  /** While the keyspace still has the old rules. */
+  /**
+   * Removes the keys that change their slot. Call it while the keyspace still has the old rules.
+   */
   void removeLeaving(Keyspace keyspace) {
     for (ByteReader names = new ByteReader(leaving, 0, leaving.length); names.hasMore(); ) {
       int length = names.nextLength();
@@ -104,8 +106,8 @@ public final class RuleTransfer {
   }
 
   /**
-   * Once, when the keyspace has the new rules. Returns the source's time: what had expired there
-   * must not come back to life here.
+   * Stores the arriving keys. Call it once, after the keyspace has the new rules. Returns the
+   * source's time, because keys that had expired there must not reappear here.
    */
   long storeArriving(Keyspace keyspace, Mailboxes into, long now, long seed) {
     into.takeOver(NO_SLOT, source, mailboxes, now);

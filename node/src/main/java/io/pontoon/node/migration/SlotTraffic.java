@@ -38,7 +38,7 @@ public final class SlotTraffic {
 
   private final KeyCursor keys = new KeyCursor();
 
-  /** By period, the current one first. */
+  /** One count for each period, starting with the current one. */
   private final long[] served = new long[PERIODS + 1];
 
   private final long[] executed = new long[PERIODS + 1];
@@ -46,7 +46,10 @@ public final class SlotTraffic {
   private final long[] nanos = new long[PERIODS + 1];
   private long commands;
 
-  /** A ring of slots in the upper and work in the lower half; empty while there is no traffic. */
+  /**
+   * A ring buffer of samples, each with a slot in its upper half and work in its lower half. It is
+   * empty while there is no traffic.
+   */
   private int[] samples = {};
 
   private int next;
@@ -56,7 +59,10 @@ public final class SlotTraffic {
   private int slot = NOT_SAMPLED;
   private boolean serves;
 
-  /** A command is about to be executed; {@code asLeader}: a router waits for it at the leader. */
+  /**
+   * Called before a command is executed. {@code asLeader} is true if this replica serves it to a
+   * router as the leader.
+   */
   public void begin(CommandSpec spec, Args args, PrefixRules rules, boolean asLeader) {
     serves = asLeader;
     slot = NOT_SAMPLED;
@@ -72,7 +78,7 @@ public final class SlotTraffic {
     }
   }
 
-  /** The command has ended; {@code bytes}: its own and those of its reply. */
+  /** Called after a command. {@code bytes} is the size of the command and its reply. */
   public void end(int bytes, long steps) {
     long work = 1 + bytes / BYTES_OF_COMMAND + steps / STEPS_OF_COMMAND;
     executed[0] += work;
@@ -120,12 +126,12 @@ public final class SlotTraffic {
     return sum;
   }
 
-  /** The work a second that this replica has served as the leader. */
+  /** The work per second that this replica has served as the leader. */
   public long servedPerSecond() {
     return perSecond(served);
   }
 
-  /** The work a second that this replica has executed in any role. */
+  /** The work per second that this replica has executed in any role. */
   public long executedPerSecond() {
     return perSecond(executed);
   }

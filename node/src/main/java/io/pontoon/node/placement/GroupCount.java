@@ -30,7 +30,7 @@ final class GroupCount {
 
   private static final int ADDED_AT_ONCE = 256;
 
-  /** Shares are passed to the ring as weights, in this fraction of a slot. */
+  /** Shares are passed to the ring as weights, and one slot has this weight. */
   private static final int WEIGHT_OF_SLOT = 64;
 
   private final PlanBuilder plan;
@@ -45,7 +45,10 @@ final class GroupCount {
   private final int minimum;
   private final long bytesMax;
 
-  /** The groups that the nodes can keep busy; while a node leaves, further ones merge at once. */
+  /**
+   * The number of groups that the nodes can keep busy. While a node leaves, surplus groups merge
+   * immediately.
+   */
   private int wanted;
 
   private long replicasMax;
@@ -220,8 +223,8 @@ final class GroupCount {
   }
 
   /**
-   * Takes the smallest groups out of {@code small}. Those that stay share a lane if leaders are
-   * packed, and use all lanes otherwise.
+   * Removes the smallest groups from {@code small} and returns them. The remaining groups share a
+   * lane if leaders are packed, and use all lanes otherwise.
    */
   private List<Integer> retire(List<Integer> small, int count) {
     int node =
@@ -248,7 +251,10 @@ final class GroupCount {
         group, (int) (WEIGHT_OF_SLOT * Math.clamp(slots, 1, SlotOwners.SLOTS)));
   }
 
-  /** The ring for the level, in slots of one group, at which the shares add up to all slots. */
+  /**
+   * Builds the ring, after a binary search for the number of slots per group at which the shares
+   * add up to all slots.
+   */
   private SlotOwners ring(DoubleFunction<List<HashRing.Member>> shares) {
     double low = 0;
     double high = SlotOwners.SLOTS;

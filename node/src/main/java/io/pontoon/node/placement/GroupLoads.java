@@ -12,7 +12,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The work of each group, and of each node once it leads what the plan says. A group's work is the
+ * The work of each group, and of each node after the planned leader changes. A group's work is the
  * sum over all its replicas, so it stays the same while its leadership moves.
  */
 @NullMarked
@@ -107,9 +107,7 @@ final class GroupLoads {
     return totalWork;
   }
 
-  /**
-   * The work a second of these groups at which the busiest of their lanes would have no time left.
-   */
+  /** The work per second of these groups at which the busiest of their lanes would be saturated. */
   long capacity(Set<Integer> ids) {
     int[] groups =
         ids.stream()
@@ -194,7 +192,7 @@ final class GroupLoads {
     return Math.round(100 * share) + "%";
   }
 
-  /** Where in its slots a group's work lies; empty if that was not reported. */
+  /** How a group's work is distributed over its slots; empty if that was not reported. */
   List<SlotRange> ranges(int g) {
     return SlotRange.of(served[g].workQuantiles());
   }
@@ -209,7 +207,7 @@ final class GroupLoads {
     return level(node, 0);
   }
 
-  /** As {@link #level(int)}, with so much more work. */
+  /** Like {@link #level(int)}, after adding {@code more} work. */
   double level(int node, double more) {
     return (led[node] + more) / plan.shares.lanes(node);
   }
@@ -220,7 +218,7 @@ final class GroupLoads {
     led[to] += amount;
   }
 
-  /** Whether so much work is enough to act on. */
+  /** Whether this amount of work justifies a change. */
   boolean matters(double amount) {
     int floor = plan.placementLimits.thresholds().workMin();
     return floor > 0 && amount >= floor;
@@ -253,7 +251,7 @@ final class GroupLoads {
 
   /**
    * The nodes whose load is nearly all in one slot. No move relieves them, so their overload is not
-   * timed: its delay would have passed as soon as some other traffic appears.
+   * timed. Otherwise the delay would already have expired when other traffic appears.
    */
   private BitSet busyWithOneSlot() {
     BitSet nodes = new BitSet();

@@ -5,7 +5,7 @@ import org.jspecify.annotations.NullMarked;
 /** The size above which a group is split. */
 @NullMarked
 public final class GroupSize {
-  /** With so many groups to a node's memory, placement can fill all nodes about evenly. */
+  /** With this many groups in a node's memory, placement can fill all nodes about evenly. */
   private static final int GROUPS_PER_NODE = 8;
 
   /** A replica is rebuilt from one snapshot, which takes minutes at this size. */
@@ -16,12 +16,17 @@ public final class GroupSize {
 
   private static final long BYTES_MIN = 1L << 20;
 
-  /** The limit follows the smallest node, which may be so many times smaller than a leader's. */
+  /**
+   * The limit depends on the smallest node, which may be smaller than a leader's by this factor.
+   */
   private static final int SMALLER_NODE = 4;
 
   private GroupSize() {}
 
-  /** The size from which a leader reports where a group's bytes lie; 0 stands for not set. */
+  /**
+   * The size from which a leader reports how a group's bytes are distributed over its slots. An
+   * argument of 0 means that the setting is unset.
+   */
   public static long describedFrom(long configured, long memoryMax) {
     return configured > 0 ? configured : ofMemory(memoryMax) / SMALLER_NODE;
   }

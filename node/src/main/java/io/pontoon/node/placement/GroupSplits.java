@@ -22,7 +22,10 @@ final class GroupSplits {
   /** Above this multiple of the threshold a lane no longer shows how much load is waiting. */
   private static final double EXHAUSTED = 1.3;
 
-  /** The most parts of one split. Each round moves slots for half a minute, so it is generous. */
+  /**
+   * The maximum number of parts in one split. It is high, because each round of splits moves slots
+   * for half a minute.
+   */
   private static final int PARTS_MAX = 12;
 
   /** A lane whose leaders take less than this part of the threshold is busy with followers. */
@@ -41,7 +44,7 @@ final class GroupSplits {
   private final List<MapChange.AddGroup> added = new ArrayList<>();
   private final List<Integer> split = new ArrayList<>();
 
-  /** By group: why the nodes have no room for a part of it. */
+  /** For each group, why the nodes have no room for a part of it. */
   private final Map<Integer, String> refusals = new TreeMap<>();
 
   private String reason = "";
@@ -147,7 +150,10 @@ final class GroupSplits {
     return unproven;
   }
 
-  /** Why a busy or large group stays whole, after a semicolon; empty if there is no such group. */
+  /**
+   * Explains why a busy or large group is not split. The text starts with a semicolon, and is empty
+   * if there is no such group.
+   */
   String explain() {
     if (!PlacementOptions.hasAutoShards(layout.map)) {
       return "";
@@ -174,8 +180,8 @@ final class GroupSplits {
   }
 
   /**
-   * The groups that each saturated lane leads, the busiest first; only that one if it has half of
-   * the load.
+   * Lists the groups that each saturated lane leads, busiest first. If one group has half of a
+   * lane's load, only that group is listed.
    */
   private List<List<Integer>> busyLanes() {
     TreeMap<Long, List<Integer>> byLane = new TreeMap<>();
@@ -252,7 +258,7 @@ final class GroupSplits {
     return ranges.stream().mapToDouble(SlotRange::share).sum();
   }
 
-  /** Returns how many of the parts have got a new group. */
+  /** Returns how many of the parts were given a new group. */
   private int split(
       int g,
       List<List<SlotRange>> parts,
@@ -285,7 +291,10 @@ final class GroupSplits {
     return added.size() - before;
   }
 
-  /** A group's ID decides its lane. IDs are not reused, so only their lower half is skipped. */
+  /**
+   * Chooses a new group's ID, which determines its lane. IDs are never reused, so they are skipped
+   * only in the lower half of their range.
+   */
   private int nextId(int g, boolean keepsLane) {
     int next = added.isEmpty() ? layout.map.nextGroup() : added.getLast().group() + 1;
     int lanes = plan.shares.lanes(layout.holders[g][0]);

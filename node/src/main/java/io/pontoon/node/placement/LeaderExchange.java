@@ -27,7 +27,10 @@ final class LeaderExchange {
   private final ClusterLayout layout;
   private final int[] leads;
 
-  /** The lanes of all nodes are numbered in a row; this is the number of each node's first. */
+  /**
+   * The lanes of all nodes are numbered consecutively. This holds the number of each node's first
+   * lane.
+   */
   private final int[] firstLane;
 
   private final int[] laneLeads;
@@ -86,7 +89,7 @@ final class LeaderExchange {
    * The shortest exchange that takes a group from its node and is {@code wanted}; empty if the
    * search finds none.
    *
-   * @param others the groups that may move besides
+   * @param others the other groups that may move
    */
   List<Step> find(int g, IntPredicate others, Predicate<List<Step>> wanted) {
     int source = layout.holders[g][0];

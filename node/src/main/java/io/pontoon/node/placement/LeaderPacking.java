@@ -17,10 +17,10 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class LeaderPacking {
-  /** Leaders gather after this multiple of the delay after which they spread. */
+  /** The delay before leaders are packed, as a multiple of the delay before they are spread. */
   private static final int GATHER_AFTER = 15;
 
-  /** One slot in so many is enough to find the node that leads most of them. */
+  /** Sampling every n-th slot is enough to find the node that leads the most slots. */
   private static final int SAMPLED_SLOT = 16;
 
   private final PlanBuilder plan;
@@ -69,7 +69,7 @@ final class LeaderPacking {
         why);
   }
 
-  /** Why leaders cannot be packed whatever their load; empty if they can. */
+  /** Why leaders cannot be packed regardless of their load; empty if they can. */
   private String obstacle() {
     if (!thresholds.packsLeaders()) {
       return "placement.leaders is spread";
@@ -84,7 +84,7 @@ final class LeaderPacking {
         .filter(g -> layout.groupId(g) != GroupInfo.META && layout.holders[g].length > 0);
   }
 
-  /** The active nodes that hold all groups that stay. */
+  /** The active nodes that have a replica of every group that is not leaving. */
   private IntStream homes() {
     return IntStream.range(0, layout.takes.length)
         .filter(node -> !layout.unfit[node])
@@ -125,7 +125,7 @@ final class LeaderPacking {
 
   String explain() {
     if (!layout.map.ring().manualLeaders().isEmpty()) {
-      return "as FAILOVER has chosen, until REBALANCE START";
+      return "as chosen by FAILOVER, until REBALANCE START";
     } else if (!obstacle().isEmpty()) {
       return "spread, because " + obstacle();
     }

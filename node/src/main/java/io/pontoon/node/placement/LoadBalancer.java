@@ -12,7 +12,9 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class LoadBalancer {
-  /** The number of a node's busiest groups, and of the coolest nodes, that a step considers. */
+  /**
+   * The number of a node's busiest groups, and of the least loaded nodes, that a step considers.
+   */
   private static final int CANDIDATES = 8;
 
   private static final double REPLICAS_AFTER = 1.5;
@@ -84,7 +86,7 @@ final class LoadBalancer {
     }
   }
 
-  /** The nodes whose overload has lasted so many times the usual delay, the worst first. */
+  /** The nodes whose overload has lasted {@code delays} times the usual delay, worst first. */
   private List<Integer> overloaded(double delays) {
     return loads.coolestFirst().reversed().stream()
         .filter(loads::isOverloaded)
@@ -104,7 +106,7 @@ final class LoadBalancer {
     return loads.work(one) <= loads.work(other) / 2;
   }
 
-  /** Whether the first node loses work, and all that gain some stay clearly below it. */
+  /** Whether the first node loses work, and all nodes that gain work stay clearly below it. */
   private boolean relieves(List<Step> steps) {
     TreeMap<Integer, Long> gains = new TreeMap<>();
     for (Step step : steps) {

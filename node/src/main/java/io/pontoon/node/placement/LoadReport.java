@@ -32,7 +32,9 @@ public record LoadReport(
     int replicasMax,
     List<Integer> laneMillis) {
 
-  /** Stands for a node of a cluster whose version has no reports: everything fits there. */
+  /**
+   * The report that is assumed if the cluster version has no reports. It has room for everything.
+   */
   public static final LoadReport UNLIMITED = new LoadReport(0, 0, false, 0, 0, false, List.of());
 
   /** In quantiles, the slot of commands without a key. */
@@ -48,8 +50,8 @@ public record LoadReport(
    * equal part of the whole; only the node's busiest and largest groups have them.
    *
    * @param bytes the memory that it uses
-   * @param work what it has served as the leader in the last seconds, in plain commands a second
-   * @param busyMillis the processor time that it takes of its lane in a second
+   * @param work what it has served as the leader in the last seconds, in plain commands per second
+   * @param busyMillis its processor time on its lane per second
    * @param largeSlots the slots that take a notable part of the node's memory; only at the leader
    * @param hasLateReplies whether it is leaving, and keeps blocked commands or their replies
    */

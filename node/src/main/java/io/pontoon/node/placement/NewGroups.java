@@ -11,7 +11,7 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * Chooses the nodes of groups that are added: those with the fewest replicas among the nodes that
- * have room, each in a zone of its own as far as there are zones.
+ * have room, each in a different zone if possible.
  */
 @NullMarked
 public final class NewGroups {
@@ -23,7 +23,9 @@ public final class NewGroups {
   /** The bytes that each new group is expected to take over from the others. */
   private long share;
 
-  /** The bytes that each node will hand to the new groups, and has not been given back. */
+  /**
+   * The bytes that each node will hand to the new groups, less those that are placed on it again.
+   */
   private final long[] freed;
 
   private int nextId;
@@ -37,7 +39,7 @@ public final class NewGroups {
     nextId = layout.map.nextGroup();
   }
 
-  /** For so many groups that take their slots from all others. */
+  /** Plans {@code count} groups that take their slots from all other groups. */
   public NewGroups(ClusterMap map, Liveness liveness, Load load, int count) {
     this(
         new PlanBuilder(
@@ -47,7 +49,7 @@ public final class NewGroups {
     takeFromAll(count);
   }
 
-  /** The next {@code count} groups take their slots from all others. */
+  /** Declares that the next {@code count} groups take their slots from all other groups. */
   void takeFromAll(int count) {
     long weights = count;
     for (GroupInfo group : layout.groups) {
@@ -62,7 +64,7 @@ public final class NewGroups {
     }
   }
 
-  /** The next group, which has this ID, takes so many bytes from one other. */
+  /** Declares that the next group, which has this ID, takes {@code bytes} from group {@code g}. */
   void takeFrom(int g, long bytes, int id) {
     nextId = id;
     share = bytes;

@@ -10,8 +10,8 @@ import org.jspecify.annotations.NullMarked;
  * How large each node is, and how its replicas are spread over its lanes. Replicas are shared by
  * memory, or by lanes among nodes of equal memory; leaders are shared by lanes.
  *
- * <p>The balancers even out counts. A smaller node gets a head start in them, of as many replicas
- * or leaders as it should have fewer than the largest node.
+ * <p>The balancers even out counts. A smaller node's count therefore starts with an offset, its
+ * head start: the number of replicas or leaders that it should have fewer than the largest node.
  */
 @NullMarked
 final class NodeShares {
@@ -113,7 +113,7 @@ final class NodeShares {
     return replicas[node][lane(g, node)];
   }
 
-  /** Whether a node's lanes differ by enough replicas to be worth copying some. */
+  /** Whether a node's lanes are unbalanced enough to justify moving replicas. */
   boolean hasUnevenLanes(int node) {
     int most = Arrays.stream(replicas[node]).max().orElse(0);
     return most - Arrays.stream(replicas[node]).min().orElse(0) >= Math.max(2, most / 4);

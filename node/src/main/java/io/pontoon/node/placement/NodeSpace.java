@@ -32,7 +32,7 @@ final class NodeSpace {
   /** A tenth of a disk stays free for the WAL, but no more than this. */
   private static final long DISK_RESERVE_MAX = 1L << 30;
 
-  /** A node that evicts keys counts as full from this share on. */
+  /** The fill ratio at which a node that evicts keys counts as full. */
   private static final double FULL = 0.97;
 
   /** The share that a node may reach while it has a migrating slot in two groups. */
@@ -141,12 +141,12 @@ final class NodeSpace {
         : Math.max(0, size(g) - inLargeSlots.getOrDefault(g, 0L)) / Math.max(1, owned);
   }
 
-  /** Where in its slots a large group's data lies; empty if that was not reported. */
+  /** How a large group's data is distributed over its slots; empty if that was not reported. */
   List<Integer> sizeQuantiles(int g) {
     return sizeQuantiles.getOrDefault(g, List.of());
   }
 
-  /** The report of a node that is alive; null if it has sent none lately. */
+  /** The report of a node that is alive; null if it has sent none recently. */
   @Nullable LoadReport report(int node) {
     return reports[node];
   }
@@ -237,7 +237,9 @@ final class NodeSpace {
     return evicts(node) ? EVICTING_FILL_MAX : 1;
   }
 
-  /** The share of its memory that a node will use with so many more bytes; 0 without a limit. */
+  /**
+   * The share of its memory that a node will use with {@code bytes} more bytes; 0 without a limit.
+   */
   private double fill(int node, long bytes) {
     LoadReport report = reports[node];
     return report == null || report.memoryMax() == 0
@@ -268,7 +270,7 @@ final class NodeSpace {
     largest[to] = Math.max(largest[to], sizes[g]);
   }
 
-  /** Counts keys that are on their way to a node. */
+  /** Counts keys that are migrating to a node. */
   void add(int node, long bytes) {
     incoming[node] += bytes;
   }
@@ -280,7 +282,7 @@ final class NodeSpace {
         : whyNot(node, layout.holds(g, node) ? 0 : sizes[g]);
   }
 
-  /** Why so many more bytes do not fit on a node, and the remedy. */
+  /** Explains why {@code bytes} more bytes do not fit on a node, and names the remedy. */
   String whyNot(int node, long bytes) {
     LoadReport report = reports[node];
     String name = "node " + layout.nodeIds[node];

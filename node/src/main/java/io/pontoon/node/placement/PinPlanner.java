@@ -29,7 +29,7 @@ import org.jspecify.annotations.NullMarked;
 public final class PinPlanner {
   static final long EXPIRY_MILLIS = 24 * 3_600_000;
 
-  /** The expiry while a hot set finds no room. */
+  /** The shorter expiry time of pins that applies while there is no room for a hot set. */
   static final long CROWDED_EXPIRY_MILLIS = 10 * 60_000;
 
   /** A pin that was used this recently counts as load on its group. */
@@ -50,7 +50,7 @@ public final class PinPlanner {
   private final List<GroupInfo> groups;
   private final UsageHistory history;
 
-  /** With the pins planned so far. */
+  /** The ring, including the pins planned so far. */
   private ClusterMap.Ring ring;
 
   public PinPlanner(ClusterMap map, UsageHistory history) {
@@ -165,7 +165,8 @@ public final class PinPlanner {
   }
 
   /**
-   * A group takes twice its share of all pinned slots, and at least one pin of the largest size.
+   * A group has room for twice its share of all pinned slots, and for at least one pin of the
+   * largest size.
    */
   private boolean hasRoom(GroupInfo group, Set<Integer> pin) {
     long weights = groups.stream().mapToLong(GroupInfo::weight).sum();
@@ -198,7 +199,10 @@ public final class PinPlanner {
                         slots.stream().filter(slot -> ring.target(slot) != group.id()).count()));
   }
 
-  /** A position of the group on the ring that is no anchor yet; one of the slots if possible. */
+  /**
+   * A position of the group on the ring that is not an anchor yet, preferably one of the given
+   * slots.
+   */
   private Optional<Integer> freeAnchor(int group, List<Integer> slots) {
     Set<Integer> taken = ring.pins().byAnchor().keySet();
     Stream<Integer> scattered =

@@ -9,10 +9,10 @@ public final class PlacementOptions {
   /** Whether the controller adds, splits and merges groups. */
   public static final String AUTO_SHARDS = "auto-shards";
 
-  /** The zone in which groups should be led; empty for none. */
+  /** The zone that should hold the leaders; empty for no preference. */
   public static final String LEADER_ZONE = "leader-zone";
 
-  /** The least number of groups that {@link #AUTO_SHARDS} keeps. */
+  /** The minimum number of groups that {@link #AUTO_SHARDS} keeps. */
   public static final String MIN_SHARDS = "min-shards";
 
   private PlacementOptions() {}

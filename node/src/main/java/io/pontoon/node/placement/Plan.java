@@ -5,7 +5,7 @@ import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The changes that placement asks for, and what it cannot remedy.
+ * The changes that placement asks for, and the problems that it cannot solve.
  *
  * @param decisions what the changes do and why, one sentence each; slots that follow the ring have
  *     none
@@ -23,13 +23,13 @@ public record Plan(
   /**
    * A slot with more work than a lane should have. It cannot be split.
    *
-   * @param work in plain commands a second
+   * @param work in plain commands per second
    * @param busy the share of a lane's time that it takes
    */
   public record HotSlot(int slot, int group, long work, double busy) {}
 
   /**
-   * Replicas and slots that have to move and fit nowhere.
+   * Replicas and slots that must move, but for which no node has room.
    *
    * @param reason why the first of them does not fit; empty if there is none
    */

@@ -8,9 +8,9 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Exchanges replicas between two nodes, first so that each node's lanes hold as many, then so that
- * the nodes hold their shares of the bytes. An exchange keeps the counts of replicas even and moves
- * no leader, so no other balancer undoes it.
+ * Exchanges replicas between two nodes, first to balance the replicas over each node's lanes, then
+ * to balance the bytes over the nodes. An exchange keeps the counts of replicas even and moves no
+ * leader, so no other balancer undoes it.
  */
 @NullMarked
 final class ReplicaExchange {
@@ -23,11 +23,11 @@ final class ReplicaExchange {
   /** The number of partners that are tried for one node. */
   private static final int PARTNERS = 24;
 
-  /** Stands for no replica: a node that holds more may give one without getting one back. */
+  /** Means no replica: a node that has more replicas may give one away without receiving one. */
   private static final int NONE = -1;
 
   private interface Gain {
-    /** What it is worth that one replica leaves the node and another arrives. */
+    /** The gain if one replica leaves the node and another arrives. */
     double of(int leaves, int arrives);
   }
 
@@ -37,7 +37,9 @@ final class ReplicaExchange {
   private final List<List<Integer>> followers = new ArrayList<>();
   private final long[] bytes;
 
-  /** A node takes part in one exchange of a plan. */
+  /**
+   * Marks the nodes that are already in an exchange, because a plan allows only one for each node.
+   */
   private final boolean[] taken;
 
   ReplicaExchange(PlanBuilder plan) {
@@ -70,7 +72,8 @@ final class ReplicaExchange {
     List<Integer> partners = new ArrayList<>(uneven);
     takers().stream().filter(node -> !shares.hasUnevenLanes(node)).forEach(partners::add);
     for (int node : uneven) {
-      String reason = "the replicas of node " + layout.nodeIds[node] + " crowd some of its lanes";
+      String reason =
+          "the replicas of node " + layout.nodeIds[node] + " are spread unevenly over its lanes";
       for (int other : available(partners, node)) {
         exchange(node, other, (g, h) -> h == NONE ? 0 : laneGain(node, other, g, h), reason);
       }
@@ -98,7 +101,10 @@ final class ReplicaExchange {
     }
   }
 
-  /** By how much the fuller of the two nodes is relieved; 0 unless that is worth the copies. */
+  /**
+   * How much the exchange relieves the fuller node; 0 if that does not justify copying the
+   * replicas.
+   */
   private double byteGain(int node, int other, int g, int h) {
     long moved = size(g) - size(h);
     double gain = fill(node, 0) - Math.max(fill(node, -moved), fill(other, moved));

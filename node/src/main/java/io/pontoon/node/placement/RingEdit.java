@@ -6,7 +6,10 @@ import io.pontoon.node.meta.MapChange;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
-/** The ring while a plan gives ranges of slots to other groups. Groups are named by their IDs. */
+/**
+ * A mutable copy of the ring, in which a plan gives slot ranges to other groups. Groups are
+ * identified by their IDs.
+ */
 @NullMarked
 final class RingEdit {
   private final SlotOwners found;
@@ -35,7 +38,9 @@ final class RingEdit {
     return count;
   }
 
-  /** Whether a group has slots in this range, and would keep one without them. */
+  /**
+   * Whether a group has slots in this range, and would still have a slot after giving them away.
+   */
   boolean canGive(int group, SlotRange range) {
     int count = count(group, range);
     return count > 0 && count < counts[group];

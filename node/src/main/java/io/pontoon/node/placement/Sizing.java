@@ -4,8 +4,8 @@ import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * What one plan has found about the number of groups and the place of their leaders. The controller
- * keeps it in a {@link SizingHistory}, since both change only for reasons that have lasted.
+ * One plan's assessment of the number of groups and of leader packing. The controller keeps it in a
+ * {@link SizingHistory}, because it changes either only when the reason has persisted.
  *
  * @param isQuiet whether the load would fit one node with room to spare
  * @param surplus how many groups could be merged now; {@link #UNKNOWN} while a report is missing
@@ -18,11 +18,11 @@ public record Sizing(boolean isQuiet, int surplus, Split split, String groups, S
   public static final int UNKNOWN = -1;
 
   /**
-   * What has held over time.
+   * A summary of the recent plans.
    *
    * @param quietMillis for how long every plan was {@link Sizing#isQuiet}
    * @param surplus the smallest surplus within the merge delay; 0 until that delay has passed
-   * @param split that of the latest plan, while it is recent
+   * @param split the latest plan's split, while it is recent
    */
   public record Past(long quietMillis, int surplus, Split split) {
     public static final Past NONE = new Past(0, 0, Split.NONE);
@@ -32,7 +32,7 @@ public record Sizing(boolean isQuiet, int surplus, Split split, String groups, S
    * Busy groups that were split.
    *
    * @param groups their IDs, and those of their parts
-   * @param capacity the work a second that they could serve before
+   * @param capacity the work per second that they could serve before the split
    */
   public record Split(Set<Integer> groups, long capacity) {
     public static final Split NONE = new Split(Set.of(), 0);

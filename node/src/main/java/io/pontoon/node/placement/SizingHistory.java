@@ -13,7 +13,10 @@ public final class SizingHistory {
 
   private final long mergeAfterMillis;
 
-  /** The minima of the sliding window: ascending by time and by number, so at most one for each. */
+  /**
+   * The candidates for the sliding window's minimum, ascending in both time and value, so that each
+   * value occurs once.
+   */
   private final ArrayDeque<Surplus> minima = new ArrayDeque<>();
 
   private boolean isQuiet;
@@ -53,7 +56,7 @@ public final class SizingHistory {
         now - splitMillis < SPLIT_MILLIS ? split : Sizing.Split.NONE);
   }
 
-  /** Other nodes have other lanes, so a split may help now. */
+  /** Forgets the failed splits, because a split may help on the new set of nodes. */
   public void nodesChanged() {
     split = Sizing.Split.NONE;
   }

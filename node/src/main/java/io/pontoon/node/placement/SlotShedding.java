@@ -55,7 +55,9 @@ final class SlotShedding {
     }
   }
 
-  /** The node's ranges, the busiest first, without one that would overload any other node too. */
+  /**
+   * The node's ranges, busiest first, except any range that would overload every other node too.
+   */
   private List<Piece> movable(int node) {
     List<Piece> pieces = new ArrayList<>();
     for (int g : exchange.led(node)) {

@@ -24,16 +24,16 @@ import org.jspecify.annotations.NullMarked;
 public final class UsageHistory {
   static final long WINDOW_MILLIS = 200;
 
-  /** Uses count less by a factor of e after this time. */
+  /** The time in which the weight of a use decays by a factor of e. */
   private static final double DECAY_MILLIS = 2_000;
 
   /**
-   * Recent uses at all routers together: five a second. Low, because a worker that takes one job at
-   * a time is slow for as long as its keys span groups.
+   * The recent uses, over all routers, that make a set hot: about five per second. The threshold is
+   * low, because a worker that takes one job at a time is slow while its keys span groups.
    */
   static final int HOT_COUNT = 10;
 
-  /** A set must be reported in so many windows, so that one burst pins nothing. */
+  /** A set must be reported in this many windows, so that one burst pins nothing. */
   static final int HOT_WINDOWS = 3;
 
   static final int STEADY_WINDOWS = 6;
@@ -41,7 +41,10 @@ public final class UsageHistory {
   /** A set is forgotten after this long without a use. */
   static final long FORGOTTEN_MILLIS = 60_000;
 
-  /** A slot in more sets than this is combined at random, like an account in transfers. */
+  /**
+   * A slot that is in more sets than this is combined with random others, like a bank account in
+   * transfers.
+   */
   private static final int STEADY_SETS_OF_SLOT = 16;
 
   /** How long slots that an operator has unpinned are not pinned automatically. */
@@ -79,7 +82,7 @@ public final class UsageHistory {
     }
   }
 
-  /** Ends the current window if it is due; returns whether it was. */
+  /** Ends the current window if it is due, and returns whether it did. */
   public boolean endWindow(Pins pins, long now) {
     if (now - windowStart < WINDOW_MILLIS) {
       return false;
@@ -114,7 +117,7 @@ public final class UsageHistory {
     return select((_, counts) -> counts.isHot());
   }
 
-  /** The steady sets that are not hot, likewise. */
+  /** The steady sets that are not hot, busiest first. */
   List<SlotUsage> steadySets() {
     int[] setsOfSlot = new int[Slots.COUNT];
     sets.keySet().forEach(slots -> slots.forEach(slot -> setsOfSlot[slot]++));

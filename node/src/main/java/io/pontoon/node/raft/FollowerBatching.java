@@ -5,10 +5,10 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which followers a busy leader sends entries to at once. As many voters as a majority needs are
- * <em>prompt</em>. Each other voter gets entries at most once per interval of {@link
- * RaftConfig#batchNanos}, which saves it a sync and two messages for most entries. To Raft that is
- * only a slow message.
+ * Chooses the followers to which a busy leader sends entries immediately. Just enough voters for a
+ * majority are <em>prompt</em>. Each other voter gets entries at most once per interval of {@link
+ * RaftConfig#batchNanos}, which saves it a sync and two messages for most entries. For Raft, this
+ * is the same as a slow network.
  *
  * <p>The first entry of an interval goes to all voters, so an idle group delays nothing, and the
  * replies show which follower is faster. Intervals are aligned to the clock, so that the batches of
@@ -16,13 +16,13 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 final class FollowerBatching {
-  /** A larger batch saves nothing more. */
+  /** The limit of a batch, because a larger one would save nothing more. */
   private static final long BATCH_BYTES_MAX = 256 << 10;
 
-  /** A batched follower that replies first so many times in a row becomes prompt. */
+  /** A batched follower that replies first this many times in a row becomes prompt. */
   static final int WINS_TO_SWAP = 16;
 
-  /** How long nothing is delayed after a client has waited for a batched follower. */
+  /** How long batching is suspended after a client has had to wait for a batched follower. */
   private static final long SUSPEND_NANOS = 1_000_000_000;
 
   private final long intervalNanos;
@@ -37,7 +37,7 @@ final class FollowerBatching {
 
   FollowerBatching(RaftConfig config, RaftLog log, ProgressTracker tracker) {
     this.intervalNanos = config.batchNanos();
-    // A batch must not fall out of the log in memory.
+    // A delayed batch must still be in the in-memory log when it is sent.
     this.bytesMax = (int) Math.min(BATCH_BYTES_MAX, config.logBytesMax() / 8);
     this.log = log;
     this.tracker = tracker;
@@ -53,7 +53,10 @@ final class FollowerBatching {
     }
   }
 
-  /** Keeps the prompt followers that replicate, and adds others. Returns whether they suffice. */
+  /**
+   * Keeps the prompt followers that are still replicating, and adds others as needed. Returns
+   * whether they form a majority with the leader.
+   */
   private boolean choosePrompt() {
     int missing = Quorum.majority(tracker.config().voterCount()) - 1;
     for (Progress follower : tracker.all()) {
@@ -98,8 +101,8 @@ final class FollowerBatching {
   }
 
   /**
-   * A follower has acknowledged more than {@code before}. A batched one replaces a prompt one that
-   * is consistently slower, or that still lacks the previous batch.
+   * Called when a follower has acknowledged entries beyond {@code before}. A batched follower
+   * replaces a prompt one that is consistently slower, or that still lacks the previous batch.
    */
   void acknowledged(Progress follower, long before) {
     if (!active || follower.prompt || !isReplicatingVoter(follower)) {
@@ -125,7 +128,7 @@ final class FollowerBatching {
     return slowest;
   }
 
-  /** Delays nothing for a while. Returns whether entries are delayed now. */
+  /** Suspends batching for a while. Returns whether any entries are currently delayed. */
   boolean suspend(long now) {
     suspended = true;
     suspendedUntil = now + SUSPEND_NANOS;

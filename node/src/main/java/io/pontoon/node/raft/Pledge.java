@@ -3,7 +3,7 @@ package io.pontoon.node.raft;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * A follower's half of node leases. While its node's heartbeats support the leader's node, the
+ * The follower's side of node leases. While its node's heartbeats support the leader's node, the
  * leader may hold a lease without hearing from this replica. So a replica that has heard from a
  * leader neither votes nor campaigns until the host has withdrawn that support, or the leader is
  * known to have lost its lease. A crash also ends the support.
@@ -18,10 +18,10 @@ final class Pledge {
   private int leader = HardState.NOBODY;
   private long term;
 
-  /** Whether the heartbeats of the leader's node stand in for those of the leader. */
+  /** Whether the heartbeats of the leader's node replace the leader's own heartbeats. */
   private boolean vouched;
 
-  /** The ticks for which they may still do so. */
+  /** The number of ticks for which node heartbeats may still replace the leader's. */
   private int ticksLeft;
 
   Pledge(RaftConfig config) {
@@ -32,7 +32,7 @@ final class Pledge {
     enabled = true;
   }
 
-  /** The replica that this one is pledged to; nobody if it is free. */
+  /** The leader to which this replica is pledged, or {@code NOBODY}. */
   int leader() {
     return leader;
   }
@@ -70,7 +70,7 @@ final class Pledge {
     vouched = now;
   }
 
-  /** Only a message from the leader itself shows again that it leads. */
+  /** Stops trusting node heartbeats until the leader itself sends a message. */
   void awaitLeader() {
     ticksLeft = 0;
   }

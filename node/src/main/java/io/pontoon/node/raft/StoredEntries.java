@@ -5,14 +5,14 @@ import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * A leader's replication to followers that need entries which have left memory. The host reads them
- * from disk, and they travel as ordinary Appends within the follower's window. Such entries are
- * committed, so what was read cannot be superseded meanwhile. A follower gets a snapshot only if
+ * Replicates entries that are no longer in the leader's memory to lagging followers. The host reads
+ * them from disk, and they are sent as ordinary Appends within the follower's window. Such entries
+ * are committed, so they cannot be overwritten during the read. A follower gets a snapshot only if
  * the disk no longer has its next entry.
  */
 @NullMarked
 final class StoredEntries {
-  /** One read yields up to so many Appends, because it costs two changes of thread. */
+  /** One read fetches up to this many Appends, because each read costs two thread switches. */
   private static final int APPENDS_PER_FETCH = 4;
 
   private final RaftConfig config;
@@ -50,7 +50,7 @@ final class StoredEntries {
     outbox.transfer(follower.replica, index);
   }
 
-  /** The term of the entry before the follower's next one; -1 if it is not at hand. */
+  /** The term of the entry before the follower's next one; -1 if it is not available. */
   long previousTerm(Progress follower) {
     long previous = follower.next - 1;
     if (previous >= log.floor()) {
@@ -62,7 +62,7 @@ final class StoredEntries {
     return previous == log.storedAfter() ? log.storedAfterTerm() : follower.previousTerm();
   }
 
-  /** Sends the entries that were read, unless the follower needs others by now. */
+  /** Sends the fetched entries, unless the follower needs different ones by now. */
   void onFetched(Progress follower, long first, List<Entry> entries) {
     if (follower.fetching != first) {
       return;
@@ -74,7 +74,8 @@ final class StoredEntries {
       return;
     }
     if (entries.isEmpty()) {
-      // If the log was truncated meanwhile, the next request decides. Otherwise it is unreadable.
+      // If the log was truncated meanwhile, the next request handles that. Otherwise the entries
+      // are unreadable, so send a snapshot.
       if (first > log.storedAfter() && follower.next <= log.floor()) {
         transfer(follower, follower.next);
       }

@@ -8,16 +8,16 @@ import io.pontoon.node.replica.machine.KeyspaceStateMachine;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * A leader's part in a cut of the archive. It finishes the pipeline runs that hold reservations,
- * stops proposing, and names its last index. After the release it confirms that it still leads in
- * the same term and has committed that index. Owned by the replica's lane.
+ * Pauses a leader for a cut of the archive. The leader finishes the pipeline runs that hold
+ * reservations, stops proposing, and reports its last index. After the release it confirms that it
+ * still leads in the same term and has committed that index. Owned by the replica's lane.
  */
 @NullMarked
 public final class CutHold {
   /** The phases, in order. Any of them can end in {@link #IDLE}, which voids the cut. */
   public enum Phase {
     IDLE,
-    /** No reservation is granted, and the batches of the earlier ones are awaited. */
+    /** No new reservation is granted, and the leader waits for the batches of the existing ones. */
     DRAINING,
     /** The index is fixed. */
     HELD,
@@ -32,7 +32,7 @@ public final class CutHold {
   private long term;
   private long index;
 
-  /** The latest ticket for the Raft core. */
+  /** The ticket of the latest request to the Raft core. */
   private long ticket;
 
   CutHold(Replica replica, RaftCore raft) {
@@ -40,7 +40,10 @@ public final class CutHold {
     this.raft = raft;
   }
 
-  /** Begins a hold. The only group of a cluster need not stop: each of its indexes is a cut. */
+  /**
+   * Begins a hold. A cluster's only group need not stop writes, because each of its indexes is a
+   * consistent cut.
+   */
   public void begin(boolean stops) {
     stopsWrites = stops;
     term = replica.softState().term();
@@ -66,7 +69,7 @@ public final class CutHold {
     raft.step(replica.now(), new Input.Read(--ticket, ReadMode.LEASE, index));
   }
 
-  /** The tickets of holds are negative, and those of reads are not. */
+  /** Whether a ticket belongs to a hold. Holds use negative tickets, and reads use the others. */
   static boolean owns(long ticket) {
     return ticket < 0;
   }
@@ -81,7 +84,10 @@ public final class CutHold {
     return raft.leads() && raft.status().term() == term;
   }
 
-  /** Whether the node's map has every group that got a slot from here, so that none is missed. */
+  /**
+   * Whether the node's map contains every group that received a slot from this one, so that the cut
+   * omits none.
+   */
   private boolean knowsDestinations() {
     return replica.machine() instanceof KeyspaceStateMachine machine
         && machine.slots().table().movesEpoch() <= replica.slots().map().epoch();

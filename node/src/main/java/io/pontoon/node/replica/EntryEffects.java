@@ -7,8 +7,8 @@ import org.jspecify.annotations.NullMarked;
  * It may be lost, late or out of order: the follower then runs the scripts itself.
  *
  * @param to the follower's replica ID
- * @param term of the entry
+ * @param term the entry's term
  */
 @NullMarked
-@SuppressWarnings("ArrayRecordComponent") // the bytes are handed on without a copy
+@SuppressWarnings("ArrayRecordComponent") // the bytes are passed without a copy
 public record EntryEffects(int to, long term, long index, byte[] bytes) {}

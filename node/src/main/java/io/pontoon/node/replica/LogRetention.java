@@ -10,7 +10,7 @@ import java.util.ArrayDeque;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Decides when a replica's part of the WAL is truncated behind a snapshot. Truncation waits for
+ * Decides when a replica's part of the WAL is truncated after a snapshot. Truncation waits for
  * followers that still need the entries, so that a short outage needs no snapshot and a follower
  * that has received one can continue from it. It waits for the archiver too. Owned by the replica's
  * lane.
@@ -23,18 +23,24 @@ public final class LogRetention {
    */
   private static final double ABSENT_COST_MAX = 4;
 
-  /** A follower keeps its log for this long after a member was absent: it may become the leader. */
+  /**
+   * A follower keeps its log for this long after a member was absent, because it may become the
+   * leader.
+   */
   private static final long FOLLOWER_NANOS = 60_000_000_000L;
 
   private static final int PENDING_MAX = 16;
 
-  /** Well below what the WAL replaces atomically. */
+  /** The limit on rewritten entries, well below the size that the WAL replaces atomically. */
   private static final long REWRITTEN_BYTES_MAX = WalBatch.ATOMIC_BYTES_MAX / 2;
 
-  /** A snapshot behind which the log is not truncated yet, and what the log before it costs. */
+  /**
+   * A snapshot up to which the log has not been truncated yet, and the replay cost of that part of
+   * the log.
+   */
   private record Pending(SnapshotId id, double cost) {}
 
-  /** Who needs the entries before the oldest pending snapshot. */
+  /** The kind of member that still needs the entries before the oldest pending snapshot. */
   private enum Holder {
     NOBODY,
     ABSENT,
@@ -43,20 +49,22 @@ public final class LogRetention {
 
   /** Why the WAL asks for its oldest segment. */
   public enum Pressure {
-    /** A small snapshot would free much log. Followers keep what they need. */
+    /**
+     * A small snapshot would free a large part of the log. Entries that followers need are kept.
+     */
     WORTHWHILE,
-    /** The WAL is above its bound. Only a follower that is catching up keeps what it needs. */
+    /** The WAL exceeds its limit. Entries are kept only for a follower that is catching up. */
     BOUND,
-    /** The WAL is far above its bound, or the disk is short. */
+    /** The WAL is far above its limit, or disk space is low. */
     URGENT
   }
 
   /** The state of the archiver, which counts as a follower. */
   public enum Archiver {
     NONE,
-    /** It counts as a follower that is catching up. */
+    /** The archiver is treated like a follower that is catching up. */
     KEEPING_UP,
-    /** It keeps its entries only while the WAL is within its bound. */
+    /** The archiver's entries are kept only while the WAL is within its limit. */
     BEHIND
   }
 
@@ -74,7 +82,7 @@ public final class LogRetention {
 
   private long unarchivedBytes;
 
-  /** The applied index when uncommitted entries were last written again. */
+  /** The applied index at the last rewrite of uncommitted entries. */
   private long rewrittenAfter = -1;
 
   /** The term of the applied entries from {@link #termSince} on. */
@@ -95,7 +103,7 @@ public final class LogRetention {
     restart(restored);
   }
 
-  /** The log on disk begins anew after this snapshot. */
+  /** Resets the state when the log on disk restarts after this snapshot. */
   void restart(SnapshotId id) {
     pending.clear();
     truncated = id.index();
@@ -107,7 +115,7 @@ public final class LogRetention {
     raft.storedAfter(id.index(), id.term());
   }
 
-  /** An entry of so many bytes was applied. */
+  /** Counts an applied entry of this size. */
   void logged(int bytes) {
     unarchivedBytes += bytes;
     if (term != replica.appliedTerm()) {
@@ -116,7 +124,7 @@ public final class LogRetention {
     }
   }
 
-  /** The archive has this group's entries up to {@code stored}. */
+  /** Records that the archive has this group's entries up to {@code stored}. */
   public void archived(long stored) {
     long index = Math.min(stored, replica.appliedIndex());
     if (index > archived) {
@@ -142,7 +150,7 @@ public final class LogRetention {
     return archived >= index || replica.group() == GroupInfo.META ? Archiver.NONE : host.archiver();
   }
 
-  /** A snapshot is durable. {@code cost}: see {@link ReplayCost#relative}. */
+  /** Registers a durable snapshot. For {@code cost}, see {@link ReplayCost#relative}. */
   void add(SnapshotId id, double cost) {
     double merged = pending.size() == PENDING_MAX ? pending.removeLast().cost() : 0;
     pending.add(new Pending(id, merged + cost));
@@ -164,13 +172,13 @@ public final class LogRetention {
   }
 
   /**
-   * Releases this group's entries up to {@code index}, which are in the WAL's oldest segment, after
-   * a snapshot if none covers them.
+   * Releases this group's entries up to {@code index}, which are in the WAL's oldest segment. If no
+   * snapshot covers them, one is taken first.
    */
   public void release(long index, Pressure pressure) {
     if (index > replica.appliedIndex() && (raft.isHalted() || mayRewrite(pressure))) {
       rewrittenAfter = replica.appliedIndex();
-      raft.rewriteUncommitted(); // No snapshot covers them while the group has no majority.
+      raft.rewriteUncommitted(); // without a majority, no snapshot can cover them
     }
     while (truncated < index && !pending.isEmpty()) {
       long end = pending.element().id().index();
@@ -198,7 +206,8 @@ public final class LogRetention {
     long bytes = raft.uncommittedBytes();
     return pressure != Pressure.WORTHWHILE
         && bytes <= REWRITTEN_BYTES_MAX
-        // On a short disk, stuck groups would otherwise keep pushing each other into new segments.
+        // When disk space is low, stuck groups would otherwise keep forcing each other to rewrite
+        // into new segments.
         && (host.logSpace().takesEntries(bytes)
             || (rewrittenAfter != replica.appliedIndex() && host.logSpace().takesRewrite(bytes)));
   }

@@ -14,7 +14,7 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public final class LogTail {
-  /** More entries of Raft's own than these do not follow one another. */
+  /** The maximum number of consecutive Raft-internal entries. */
   private static final int ENTRIES_OF_RAFT = 8;
 
   private final Replica replica;
@@ -22,7 +22,7 @@ public final class LogTail {
   private final ReplicaHost host;
   private final RaftCore raft;
 
-  /** What the entries cost that were applied since the core was last told that it may drop them. */
+  /** The size of the entries applied since the core was last allowed to drop entries. */
   private long unreleasedBytes;
 
   /** The latest entry of commands that was read from disk, and its timestamp. */
@@ -59,7 +59,10 @@ public final class LogTail {
     }
   }
 
-  /** A new replica loads a snapshot sooner than it replays the log that the snapshot covers. */
+  /**
+   * Fetches entries for a follower, unless it is new: loading a snapshot is faster than replaying
+   * the log from its start.
+   */
   void fetch(Ready.Fetch fetch) {
     if (fetch.first() == 1 && replica.snapshots().newest().index() > 0) {
       onFetched(fetch, List.of());
@@ -68,7 +71,10 @@ public final class LogTail {
     }
   }
 
-  /** Takes the entries that {@link ReplicaHost#fetch} has read; none if it could not. */
+  /**
+   * Takes the entries that {@link ReplicaHost#fetch} has read. The list is empty if the read
+   * failed.
+   */
   public void onFetched(Ready.Fetch fetch, List<Entry> entries) {
     for (Entry entry : entries) {
       if (entry.kind() == Entry.Kind.COMMANDS) {
@@ -85,9 +91,9 @@ public final class LogTail {
   }
 
   /**
-   * How long ago the first entry behind {@code index} was proposed, ms of the log's time; of an
-   * entry that is no longer in memory it is known only that it is older than later ones. 0 when
-   * there is none, or during hibernation.
+   * The age of the first entry after {@code index}, in ms of log time. If that entry is no longer
+   * in memory, the result is the age of a later one. Returns 0 if there is no such entry, or during
+   * hibernation.
    */
   public long ageBehind(long index) {
     if (replica.isAsleep()) {
@@ -97,7 +103,7 @@ public final class LogTail {
       return ageOf(fetchedStamp);
     }
     long first = Math.max(index + 1, raft.firstIndex());
-    // Entries of Raft's own carry no time; there are never many in a row.
+    // Raft-internal entries have no timestamp, but there are never many in a row.
     for (long at = first; at <= Math.min(raft.lastIndex(), first + ENTRIES_OF_RAFT); at++) {
       Entry entry = raft.entry(at);
       if (entry != null && entry.kind() == Entry.Kind.COMMANDS) {

@@ -2,31 +2,34 @@ package io.pontoon.node.replica;
 
 import org.jspecify.annotations.NullMarked;
 
-/** The leases between this node and others, which stand in for the heartbeats of groups. */
+/** The leases between this node and others, which replace the heartbeats of single groups. */
 @NullMarked
 public interface NodeLeases {
   /** For a host without node heartbeats. */
   NodeLeases NONE = new NodeLeases() {};
 
   /**
-   * The support that another node gives this one; times are this node's monotonic nanoseconds.
+   * The lease support that another node gives this one. Times are this node's monotonic
+   * nanoseconds.
    *
-   * @param since when it began; it has not been withdrawn in between
-   * @param until up to when a lease may rely on it
+   * @param since when the support began, without a withdrawal since then
+   * @param until how long a lease may rely on it
    */
   record Support(long since, long until) {}
 
-  /** What this node has of a node's support; expired if it has none. */
+  /** The support that this node has from another node; an expired one if there is none. */
   default Support supportOf(int node, long now) {
     return new Support(now, now);
   }
 
-  /** Whether this node's latest heartbeat to a node has vouched for the leaders here. */
+  /**
+   * Whether this node's latest heartbeat to a node confirmed that this node's leaders are alive.
+   */
   default boolean vouchesTo(int node) {
     return false;
   }
 
-  /** Whether a node's latest heartbeat has vouched for the leaders there. */
+  /** Whether a node's latest heartbeat confirmed that its leaders are alive. */
   default boolean isVouchedBy(int node) {
     return false;
   }
@@ -39,7 +42,8 @@ public interface NodeLeases {
   }
 
   /**
-   * A leader here has ended without a successor, so followers must not wait on this node's word.
+   * Called when a leader on this node has stopped without a successor, so that its followers stop
+   * trusting this node's heartbeats.
    */
   default void leaderEnded(long now) {}
 }

@@ -4,9 +4,9 @@ import io.pontoon.node.replica.batch.LogPayload;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Finds the log time in which no router could have reached the group: it had no leader, or the
- * cluster's clock leapt. Sessions and late replies expire by log time, and a router must not lose
- * them to a silence that was not its own. Owned by the replica's lane.
+ * Finds the periods of log time in which no router could reach the group, because it had no leader
+ * or the cluster's clock jumped. Sessions and late replies expire by log time, and a router must
+ * not lose them through an outage that it did not cause. Owned by the replica's lane.
  */
 @NullMarked
 final class Outages {

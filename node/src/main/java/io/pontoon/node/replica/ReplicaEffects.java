@@ -17,8 +17,9 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class ReplicaEffects {
   /**
-   * Followers run the scripts of one entry in so many, which keeps them warm for a failover. They
-   * begin when the leader is warm, so that a new cluster's processes do not all compile at once.
+   * Followers run the scripts of every n-th entry themselves, which keeps their code compiled for a
+   * failover. They start once the leader has warmed up, so that a new cluster's processes do not
+   * all compile at once.
    */
   private static final int EXECUTED_EVERY = 16;
 
@@ -60,7 +61,7 @@ final class ReplicaEffects {
     return effects.bytes().length + OVERHEAD_BYTES;
   }
 
-  /** The entry is about to be applied. */
+  /** Called before an entry is applied. */
   void before(Entry entry) {
     if (!(replica.machine() instanceof KeyspaceStateMachine machine)) {
       return;
@@ -81,7 +82,7 @@ final class ReplicaEffects {
     }
   }
 
-  /** The entry has been applied. */
+  /** Called after an entry has been applied. */
   void after(Entry entry) {
     if (!(replica.machine() instanceof KeyspaceStateMachine machine)) {
       return;

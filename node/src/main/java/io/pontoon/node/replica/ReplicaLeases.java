@@ -48,7 +48,10 @@ final class ReplicaLeases {
     }
   }
 
-  /** Frees the replica for an election once it doubts its leader. */
+  /**
+   * Withdraws this node's lease support once the replica suspects its leader, so that it can take
+   * part in an election.
+   */
   void withdrawIfDoubted() {
     int leader = raft.doubtedLeader();
     if (leader != 0) {
@@ -65,7 +68,7 @@ final class ReplicaLeases {
     leases.leaderEnded(replica.now());
   }
 
-  /** A replica that is opened again knows nothing of its pledge. */
+  /** Ends the lease support on close, because a reopened replica would not remember its pledge. */
   void close() {
     if (raft.leads()) {
       leaderEnded();

@@ -8,7 +8,9 @@ import io.pontoon.node.replica.machine.KeyspaceStateMachine;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps a group's prefix rules up with the cluster map, while this replica leads the group. */
+/**
+ * Keeps a group's prefix rules in sync with the cluster map, while this replica leads the group.
+ */
 @NullMarked
 public final class ReplicaRules {
   private final Replica replica;
@@ -16,7 +18,7 @@ public final class ReplicaRules {
   private final Proposals proposals;
   private @Nullable RuleMigration migration;
 
-  /** Any freeze that this replica has proposed stands in an entry up to this one. */
+  /** The highest log index at which a freeze proposed by this replica can be. */
   private long freezeIndex;
 
   ReplicaRules(Replica replica, ReplicaHost host, Proposals proposals) {
@@ -25,7 +27,7 @@ public final class ReplicaRules {
     this.proposals = proposals;
   }
 
-  /** Whether the map has decided something that the leader must propose before any command. */
+  /** Whether the map has a decision that the leader must propose before any command. */
   boolean isBehind() {
     ClusterMap map = replica.slots().map();
     return map != null
@@ -69,7 +71,7 @@ public final class ReplicaRules {
     }
   }
 
-  /** A piece of a transfer came from the leader of a group, on {@code node}. */
+  /** Handles a transfer piece from another group's leader on {@code node}. */
   public void onPiece(int node, RuleStep.Piece piece) {
     advance();
     if (migration != null) {
@@ -82,7 +84,7 @@ public final class ReplicaRules {
     }
   }
 
-  /** A replica of a transfer's destination, on {@code node}, has replied. */
+  /** Handles a reply from a replica of a transfer's destination on {@code node}. */
   public void onReply(int node, RuleReply reply) {
     if (migration != null) {
       migration.onReply(node, reply);

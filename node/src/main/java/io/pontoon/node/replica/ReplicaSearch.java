@@ -26,14 +26,15 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Search at one replica. The steps of queries arrive as plain reads, each in a batch of its own.
- * Once proved, a step may wait for its turn on the lane: it then only sees a later state.
+ * Runs search on one replica. Each query step arrives as a plain read in its own batch. Once the
+ * read is confirmed as consistent, the step may wait for its turn on the lane, since it can only
+ * see a later state.
  */
 @NullMarked
 public final class ReplicaSearch {
   private static final int STEP = CommandTable.standard().internal("search_step").id();
 
-  /** Bounds the steps that wait until the other groups of their queries have proved a read. */
+  /** Limits the steps that are waiting for the other groups of their queries to confirm a read. */
   private static final int PROVING_BYTES_MAX = 4 << 20;
 
   /** The indexes and queries over one state machine. */
@@ -57,7 +58,7 @@ public final class ReplicaSearch {
     this.lane = host.searchIndexes();
   }
 
-  /** Begins to index this state in place of the one before. */
+  /** Starts indexing this state machine instead of the previous one. */
   void follow(StateMachine machine) {
     close();
     if (machine instanceof KeyspaceStateMachine keys) {
@@ -76,9 +77,9 @@ public final class ReplicaSearch {
   }
 
   /**
-   * Takes a batch of proved reads if it is a step of a query; returns whether it is.
+   * Handles a batch of confirmed reads if it is a query step, and returns whether it was.
    *
-   * @param mayWait whether its reply may be sent after this call
+   * @param mayWait whether the reply may be sent after this call
    */
   boolean serve(EncodedCommands commands, BatchOrigin origin, boolean mayWait) {
     if (commands.count() != 1
@@ -120,7 +121,9 @@ public final class ReplicaSearch {
     origin.reply(replies);
   }
 
-  /** One step on its way through the proofs of its other groups and the lane's queue. */
+  /**
+   * A step that waits for its other groups to confirm the read, and then for its turn on the lane.
+   */
   private final class Step {
     private final StepRequest request;
     private final BatchOrigin origin;
@@ -220,12 +223,15 @@ public final class ReplicaSearch {
     return attached.indexes.tickVectorSets() || !attached.indexes.isEmpty();
   }
 
-  /** After the replica's work; returns whether it should run again after the indexes' next turn. */
+  /**
+   * Called after the replica's work. Returns whether the replica should run again after the
+   * indexes' next turn.
+   */
   public boolean review() {
     return writerDelay().isUnderPressure() || (attached != null && !attached.indexes.isSettled());
   }
 
-  /** The delay by the entries that were applied so far. */
+  /** The delay that the entries applied so far impose on writers. */
   WriterDelay writerDelay() {
     if (attached != null && !attached.indexes.isEmpty()) {
       attached.indexes.review();

@@ -12,20 +12,23 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps a leader's idle times from exceeding the real ones, although reads are not in the log.
- * Followers report the keys that they read, each once a second, and where that fails or would cost
- * too much the leader counts all keys as used. Owned by the replica's lane.
+ * Keeps the idle times that a leader reports from being too long, although reads on followers are
+ * not in the log. Followers report each key that they read, at most once per second. If that fails
+ * or would cost too much, the leader treats all keys as used. Owned by the replica's lane.
  */
 @NullMarked
 final class ReplicaUses implements KeyUse.Listener {
   private static final long SECOND_NANOS = 1_000_000_000;
 
-  /** A follower reports so much in a second, which is some thousand keys. */
+  /** The most that a follower reports per second, which is a few thousand keys. */
   private static final int BUDGET_BYTES = 128 << 10;
 
   private static final int KEY_OVERHEAD_BYTES = 32;
 
-  /** A report of all keys covers the rest of its sender's second, and the time on its way. */
+  /**
+   * How long a report of all keys is valid: for the rest of the sender's second, plus the network
+   * delay.
+   */
   private static final long COVERED_MILLIS = 2_000;
 
   private static final byte[] ALL_KEYS = {};
@@ -34,17 +37,22 @@ final class ReplicaUses implements KeyUse.Listener {
   private final ReplicaHost host;
   private final ByteWriter keys = new ByteWriter(0);
 
-  /** The replicas whose nodes are not heard. */
+  /** The replicas whose nodes are unreachable. */
   private final Set<Integer> unheard = new TreeSet<>();
 
   private long secondBegan;
   private long spentBytes;
   private boolean owesAllKeys;
 
-  /** Whether it has served reads as a follower since it last reported all keys for a lost link. */
+  /**
+   * Whether this follower has served reads since it last reported all keys because of a lost link.
+   */
   private boolean hasServed;
 
-  /** Whether a follower has reported to this leader, so that a silent one may serve reads, too. */
+  /**
+   * Whether any follower has reported to this leader, in which case an unreachable one may be
+   * serving reads too.
+   */
   private boolean hasReports;
 
   ReplicaUses(Replica replica, ReplicaHost host) {
@@ -56,14 +64,14 @@ final class ReplicaUses implements KeyUse.Listener {
     return replica.machine() instanceof KeyspaceStateMachine machine ? machine.keyspace() : null;
   }
 
-  /** The replica has a new state, role or leader. */
+  /** Called when the replica has a new state machine, role or leader. */
   void changed() {
     hasReports = false;
     review();
     repeatLostReports();
   }
 
-  /** The node of another replica is heard, or no longer. */
+  /** Called when the node of another replica becomes reachable or unreachable. */
   void onNode(int other, boolean isHeard) {
     if (isHeard ? unheard.remove(other) : unheard.add(other)) {
       review();
@@ -95,7 +103,7 @@ final class ReplicaUses implements KeyUse.Listener {
     }
   }
 
-  /** Plain reads are about to be served. */
+  /** Called before plain reads are served. */
   void beforeReads() {
     Keyspace keyspace = keyspace();
     if (keyspace != null && !replica.leads()) {
@@ -119,7 +127,10 @@ final class ReplicaUses implements KeyUse.Listener {
     }
   }
 
-  /** The report leaves in the same cycle as the replies, and so precedes what clients do next. */
+  /**
+   * Sends the report in the same cycle as the replies, so that it precedes the clients' next
+   * commands.
+   */
   void afterReads() {
     Keyspace keyspace = keyspace();
     if (keyspace != null) {

@@ -16,15 +16,16 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a group's leader does in one {@link RuleChange}: it surveys its keys, freezes the group,
- * exchanges transfers with the other leaders, and reports each phase to the meta group. It lives
- * for one term. All that matters is in the map and the logs, so the next leader starts again.
+ * Runs one {@link RuleChange} on a group's leader. It surveys its keys, freezes the group,
+ * exchanges transfers with the other leaders, and reports each phase to the meta group. An instance
+ * lasts for one term. All durable state is in the map and the logs, so the next leader can start
+ * over.
  */
 @NullMarked
 final class RuleMigration implements AutoCloseable {
   private static final long REPEAT_NANOS = 250_000_000;
 
-  /** While commands are served the survey takes one key for so much time that has passed. */
+  /** While the group serves commands, the survey scans one key per this much elapsed time. */
   private static final long NANOS_PER_KEY = 2_000;
 
   private static final int KEYS_PER_STEP_MAX = 32_768;
@@ -75,7 +76,7 @@ final class RuleMigration implements AutoCloseable {
     this.term = replica.softState().term();
   }
 
-  /** Whether it is for this change, and the replica still leads in the same term. */
+  /** Whether this migration belongs to the change, and the replica still leads in the same term. */
   boolean isCurrent(RuleChange change) {
     return change.isInProgress()
         && change.number() == number
@@ -137,7 +138,8 @@ final class RuleMigration implements AutoCloseable {
   private void freeze(RuleChange change) {
     boolean drains = slots.rules().isDraining() && slots.rules().takesPartIn(number);
     boolean isDue = freezes < (drains ? 2 : 1) || replica.now() - freezeProposedAt > REPEAT_NANOS;
-    // A reservation is a promise to execute a run; no further one is granted in this phase.
+    // Wait for the reservations, which promise to execute a run. No new one is granted in this
+    // phase.
     boolean isFree =
         machine.runs().reservations().isEmpty()
             && (!drains || machine.transactions().locks().isIdle());
@@ -181,7 +183,7 @@ final class RuleMigration implements AutoCloseable {
     }
   }
 
-  /** A piece of another group's transfer came from this node, or one of this group's own. */
+  /** Handles a transfer piece from {@code node}. The source may be this group itself. */
   void onPiece(int node, RuleStep.Piece piece) {
     RuleReply progress = progress(piece.from());
     Proposed before = proposed.get(piece.from());
@@ -217,7 +219,7 @@ final class RuleMigration implements AutoCloseable {
     return slots.rules().progress(number, source, replica.group(), replica.leaderNode());
   }
 
-  /** Whether the piece is applied, or needed no more. */
+  /** Whether the piece has been applied or is no longer needed. */
   private static boolean has(RuleReply progress, long attempt, int index) {
     return progress.complete()
         || progress.attempt() > attempt

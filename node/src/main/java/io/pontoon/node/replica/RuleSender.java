@@ -19,7 +19,7 @@ final class RuleSender {
   private int index;
   private boolean complete;
 
-  /** The node that is taken to lead the destination; 0 to try the next replica. */
+  /** The node that is assumed to lead the destination; 0 to try the next replica. */
   private int node;
 
   private int tried;
@@ -35,7 +35,7 @@ final class RuleSender {
     this.transfer = transfer;
   }
 
-  /** Whether the destination's log has all of it. */
+  /** Whether the destination's log has the entire transfer. */
   boolean isComplete() {
     return complete;
   }
@@ -70,7 +70,7 @@ final class RuleSender {
       sendsNow = true;
     }
     if (from == node) {
-      // Only one hint is followed at once: two outdated nodes may name each other.
+      // Follow only one hint immediately, because two outdated nodes may name each other.
       boolean isHint = reply.leader() != from && reply.leader() != 0;
       sendsNow |= isHint && !followedHint;
       followedHint = isHint;

@@ -28,8 +28,8 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A leader's part in the order of runs over several groups: it grants {@link Reservations}, and
- * delays the batches, quorum reads and leadership transfers that must not overtake them.
+ * Keeps multi-group runs in order on a leader. It grants {@link Reservations}, and delays the
+ * batches, quorum reads and leadership transfers that must not overtake them.
  */
 @NullMarked
 public final class RunOrder {
@@ -49,15 +49,15 @@ public final class RunOrder {
   private final UnappliedWrites.Log log = this::forEachBatch;
   private final LogPayload.Reader reader = new LogPayload.Reader();
 
-  /** For the meta group, which has no keys. */
+  /** The empty reservations of the meta group, which has no keys. */
   private final Reservations none = new Reservations();
 
   private long parkedBytes;
   private int transfers;
 
   /**
-   * A batch that waits for the reservations up to {@code serial}, for a later entry, or behind one
-   * of its session.
+   * A batch that waits for the reservations up to {@code serial}, for a later entry, or for an
+   * earlier batch of its session.
    */
   private record Parked(
       ClientBatch batch, EncodedCommands commands, BatchReply.Sink sink, long serial, long since) {}
@@ -132,7 +132,9 @@ public final class RunOrder {
     reservations().cancel(session);
   }
 
-  /** After OK, {@link #refused} has the keys that were left out. */
+  /**
+   * Tries to reserve the keys. If it returns OK, {@link #refused} has the keys that were left out.
+   */
   private Status grant(KeyspaceStateMachine machine, ReserveRequest request, long epoch) {
     Reservations.Keys keys = mayReserve(request) ? keys(machine, epoch) : null;
     if (keys == null || reservations().awaitsRetry(request.session())) {
@@ -202,7 +204,7 @@ public final class RunOrder {
 
   /**
    * Passes a batch for the log to the proposals, now or when the reservations that it conflicts
-   * with have got their own batches. Reads or skips exactly its bytes.
+   * with have received their own batches. Reads or skips exactly its bytes.
    *
    * @throws IllegalArgumentException when it does not pass the state machine's check
    */
@@ -214,7 +216,7 @@ public final class RunOrder {
     }
     machine.runs().unapplied().changed(log);
     Reservations reservations = machine.runs().reservations();
-    // A repeated batch must pass too, or the session's reserved one would wait behind it.
+    // A resent batch must pass too, or the session's reserved batch would be queued after it.
     boolean isReserved = reservations.isOpen(batch.session());
     boolean behind = isParked(batch.session()) || proposals.defers(batch);
     if (isReserved || (!behind && !reservations.hasOpen())) {
@@ -277,7 +279,7 @@ public final class RunOrder {
     return false;
   }
 
-  /** Runs the action once the batches of all present reservations have been applied. */
+  /** Runs the action once the batches of all current reservations have been applied. */
   void afterReserved(Runnable action) {
     if (deferred.isEmpty() && reservations().isEmpty()) {
       action.run();
@@ -286,7 +288,10 @@ public final class RunOrder {
     }
   }
 
-  /** The same for a transfer of leadership; no reservation is granted meanwhile. */
+  /**
+   * Runs a leadership transfer once the reserved batches have been applied, and grants no
+   * reservation meanwhile.
+   */
   void beforeTransfer(Runnable transfer) {
     transfers++;
     afterReserved(
@@ -311,7 +316,7 @@ public final class RunOrder {
     return reservations().hasUnproposed();
   }
 
-  /** The gathered batches were proposed or refused. */
+  /** Called when the gathered batches have been proposed or refused. */
   void proposed() {
     reservations().proposed(raft.lastIndex());
   }
@@ -326,7 +331,7 @@ public final class RunOrder {
     reservations().renew(now);
   }
 
-  /** Ends the reservations that are done, and continues what has waited for them. */
+  /** Ends the finished reservations, and resumes the work that waited for them. */
   void advance() {
     KeyspaceStateMachine machine = machine();
     if (machine == null || !isBusy()) {
@@ -371,7 +376,7 @@ public final class RunOrder {
     }
   }
 
-  /** The replica stops. */
+  /** Called when the replica stops. */
   void close() {
     for (Parked each : parked) {
       replica.origin(each.batch(), each.sink()).reply(Status.NOT_LEADER, 0);

@@ -9,5 +9,5 @@ import org.jspecify.annotations.NullMarked;
  * @param keys each a varint length and its bytes; empty if any key may have been used
  */
 @NullMarked
-@SuppressWarnings("ArrayRecordComponent") // The bytes are handed on without a copy.
+@SuppressWarnings("ArrayRecordComponent") // The bytes are passed without a copy.
 public record UsedKeys(int to, byte[] keys) {}

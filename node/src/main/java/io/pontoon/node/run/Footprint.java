@@ -21,8 +21,8 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class Footprint {
   /**
-   * The hash of a key that stands for all keys which blocked commands link. Any command on one of
-   * them accesses it too.
+   * A pseudo key hash that represents all keys linked by blocked commands. A command on any linked
+   * key also accesses this one.
    */
   public static final int LINKED = 4;
 
@@ -37,7 +37,10 @@ public final class Footprint {
   private boolean locks;
   private boolean links;
 
-  /** {@code isLinked}: whether a blocked command names the key of an access and others. */
+  /**
+   * {@code isLinked} tells whether a blocked command names an access's key together with other
+   * keys.
+   */
   public Footprint(CommandTable table, IntPredicate isLinked) {
     this.isLinked = isLinked;
     compound = new CompoundCommand(table);
@@ -48,7 +51,8 @@ public final class Footprint {
   public Footprint of(CommandSpec spec, int flags, Args args) {
     count = 0;
     locks =
-        compound.isPart(spec) || spec.id() == runUpload.id(); // what it stands for is not known yet
+        compound.isPart(spec)
+            || spec.id() == runUpload.id(); // the uploaded command is not known yet
     anyKey =
         !KeyReach.STANDARD.isExact(spec, args)
             && (spec.isWrite() || (flags & CommandCodec.ROUGHLY) == 0);
@@ -78,17 +82,17 @@ public final class Footprint {
     accesses[count++] = access;
   }
 
-  /** Whether it may access keys that it does not name. */
+  /** Whether the command may access keys that it does not name. */
   public boolean isAnyKey() {
     return anyKey;
   }
 
-  /** Whether it may block on several keys, and so link them. */
+  /** Whether the command may block on several keys, and so link them. */
   public boolean links() {
     return links;
   }
 
-  /** Whether it prepares a transaction, and so leaves its keys locked. */
+  /** Whether the command prepares a transaction, and so leaves its keys locked. */
   public boolean locks() {
     return locks;
   }
@@ -102,7 +106,7 @@ public final class Footprint {
     return anyKey && !keys.isEmpty();
   }
 
-  /** Whether one of its keys may have changed in an entry after {@code index}. */
+  /** Whether one of the command's keys may have changed in an entry after {@code index}. */
   public boolean isChanged(RecentChanges changes, long index) {
     for (int i = 0; i < count; i++) {
       if (changes.isChanged(accesses[i], index)) {
@@ -112,7 +116,7 @@ public final class Footprint {
     return anyKey;
   }
 
-  /** Adds the keys that it names, as writes. */
+  /** Adds the keys that the command names, as writes. */
   public void addTo(KeyHashes keys) {
     for (int i = 0; i < count; i++) {
       keys.add(accesses[i] | KeyHashes.WRITE);

@@ -5,14 +5,15 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Tells whether a key may have changed after a log index. It errs only towards "changed". Nothing
- * is recorded before the first question, so followers pay nothing. Owned by the group's lane.
+ * Tells whether a key may have changed after a log index. False positives are possible, but no
+ * false negatives. Nothing is recorded before the first query, so followers pay nothing. Owned by
+ * the group's lane.
  */
 @NullMarked
 public final class RecentChanges {
   private static final int BUCKETS = 4096;
 
-  /** Without a question in so many entries, recording stops. */
+  /** Recording stops after this many entries without a query. */
   private static final int IDLE_ENTRIES = 100_000;
 
   private final CRC32C crc = new CRC32C();

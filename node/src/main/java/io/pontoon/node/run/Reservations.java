@@ -36,11 +36,15 @@ public final class Reservations {
     long since;
     boolean isRenewed;
 
-    /** The log index of its batch; {@link #OPEN} or {@link #GATHERED} while there is none. */
+    /**
+     * The log index of the reservation's batch; {@link #OPEN} or {@link #GATHERED} until it has
+     * one.
+     */
     long index = OPEN;
 
     /**
-     * Whether its batch was refused for now, while the run's other batches may have been executed.
+     * Whether the batch was refused temporarily, while the run's other batches may have been
+     * executed.
      */
     boolean awaitsRetry;
 
@@ -53,7 +57,7 @@ public final class Reservations {
   }
 
   /**
-   * What a leader knows of its keys when it reserves some.
+   * The state of a leader's keys at the time of a reservation.
    *
    * @param isLinked by access: whether a blocked command names the key and others
    * @param linking the keys of unapplied commands that may block on several
@@ -83,8 +87,8 @@ public final class Reservations {
     for (int i = 0; i < request.keys(); i++) {
       int slot = request.slot(i);
       int access = request.access(i);
-      // A later reader must not find a key that has expired for the run, so it waits as for a
-      // write.
+      // Reserve a key that may expire as if it were written, so that a later reader cannot see a
+      // key that the run saw as expired.
       if ((access & KeyHashes.WRITE) == 0
           && (keys.mayExpire().test(slot) || keys.isPending().test(access))) {
         access |= KeyHashes.WRITE;
@@ -156,13 +160,18 @@ public final class Reservations {
     return at >= 0 && seq >= all.get(at).request.seq();
   }
 
-  /** The batch that the session's reservation {@link #awaits} is part of the next entry. */
+  /**
+   * Records that the batch which the session's reservation {@link #awaits} is in the next entry.
+   */
   public void gathered(long session) {
     all.get(findOpen(session)).index = GATHERED;
     open--;
   }
 
-  /** The batch that the session's reservation {@link #awaits} was refused, and will be retried. */
+  /**
+   * Records that the batch which the session's reservation {@link #awaits} was refused and will be
+   * retried.
+   */
   public void awaitRetry(long session) {
     all.get(findOpen(session)).awaitsRetry = true;
   }
@@ -187,7 +196,7 @@ public final class Reservations {
     return false;
   }
 
-  /** All batches gathered so far are in the log up to this index, or were refused. */
+  /** Records that all batches gathered so far are in the log up to this index, or were refused. */
   public void proposed(long index) {
     for (int i = 0; i < all.size(); i++) {
       if (all.get(i).index == GATHERED) {
@@ -209,8 +218,8 @@ public final class Reservations {
   }
 
   /**
-   * The lane has executed a slow command, and read no batch meanwhile. So the timeout of old
-   * reservations restarts, but only once, since their router may be dead.
+   * Restarts the timeout of old reservations after a slow command kept the lane from reading
+   * batches. Each is renewed only once, because its router may be dead.
    */
   public void renew(long now) {
     for (Reservation each : all) {

@@ -26,7 +26,7 @@ final class LaneLoad {
   /** The number of the busiest groups, and of the largest, whose slots are described. */
   private static final int DESCRIBED = 4;
 
-  /** A slot is reported by itself if no more than this many of its size fit the node. */
+  /** A slot is reported separately if it takes at least 1/n of the node's memory. */
   private static final int LARGE_SLOTS_MAX = 256;
 
   private record Measured(Replica replica, SlotStateMachine slots) {
@@ -57,22 +57,30 @@ final class LaneLoad {
     this.largeBytes = largeBytes;
   }
 
-  /** The groups that have work or are large, by ID, as of the last measurement. Any thread. */
+  /**
+   * The groups that have work or are large, by ID, as of the last measurement. May be called on any
+   * thread.
+   */
   Map<Integer, LoadReport.Group> latest() {
     return latest;
   }
 
-  /** The work a second that the lane executes, as leader or follower. Any thread. */
+  /**
+   * The work per second that the lane executes, as leader or follower. May be called on any thread.
+   */
   long executed() {
     return executed;
   }
 
-  /** The processor time that the lane takes in a second, if it executes commands. Any thread. */
+  /**
+   * The processor time that the lane takes in a second, if it executes commands. May be called on
+   * any thread.
+   */
   int busyMillis() {
     return busyMillis;
   }
 
-  /** Has the lane measure again. Any thread. */
+  /** Asks the lane for a new measurement. May be called on any thread. */
   void refresh(Pins pins) {
     if (asked.compareAndSet(false, true)) {
       lane.call(() -> measure(pins));
@@ -138,12 +146,12 @@ final class LaneLoad {
     return groups;
   }
 
-  /** Only the removal of a leaving group depends on it. */
+  /** Whether a leaving group still has late replies. Only the group's removal depends on this. */
   private static boolean hasLateReplies(Measured each) {
     return each.replica.info().isLeaving() && each.replica.machine().hasBlockedCommands();
   }
 
-  /** What is left of slots that have moved away must not count. */
+  /** Whether a group is large. Leftover data of slots that have moved away does not count. */
   private boolean isLarge(Measured each) {
     return each.replica.leads()
         && each.replica.machine().usedBytes() > largeBytes

@@ -19,7 +19,10 @@ import org.jspecify.annotations.NullMarked;
 /** Builds this node's report for the controller from the latest measurements of its lanes. */
 @NullMarked
 final class LoadReporter implements Supplier<LoadReport> {
-  /** By default that is 4 MB of heap, of which an idle replica takes an eighth. */
+  /**
+   * The buffer budget that each replica needs. By default it corresponds to 4 MB of heap, of which
+   * an idle replica uses an eighth.
+   */
   private static final long BUFFERS_OF_REPLICA = 1 << 20;
 
   private static final long MEMORY_OF_REPLICA = 2 << 20;

@@ -15,14 +15,14 @@ record LogRoom(long dataBytes, long roomBytes) {
 
   private static final long BOUND_MIN = 1L << 30;
 
-  /** {@code availableBytes}: the disk's bytes that are free or the WAL's. */
+  /** {@code availableBytes} is the free disk space plus the space that the WAL uses. */
   static LogRoom measure(SnapshotSpace snapshots, long availableBytes) {
     return new LogRoom(snapshots.totalBytes(), availableBytes - snapshots.addedBytes());
   }
 
   /**
-   * The bound for a setting of {@code wal.bytes-max}. Reaching it makes every group take a
-   * snapshot, so a fixed default would make the bytes written for each byte grow with the data.
+   * The WAL's size limit, given the setting {@code wal.bytes-max}. Reaching it makes every group
+   * take a snapshot, so a fixed default would make write amplification grow with the data.
    */
   long bound(long setting) {
     return setting > 0 ? setting : Math.max(BOUND_MIN, Math.min(2 * dataBytes, roomBytes / 2));

@@ -25,9 +25,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Distributes the cluster map. Each change has one source: the meta group's leader sends its patch
- * to all nodes and connected router loops. In a cluster that is no mesh, each node passes it on to
- * the loops of its own process, which have no link to that leader. A receiver that has missed a
- * change asks any node, and gets a patch from its own epoch if that is a recent one.
+ * to all nodes and connected router loops. If the cluster is not a full mesh, each node passes it
+ * on to the loops of its own process, which have no link to that leader. A receiver that has missed
+ * a change asks any node, and gets a patch from its own epoch if that is a recent one.
  *
  * <p>Frames are read on event loops; {@link #publish} and {@link #publishDown} belong to the thread
  * of the {@link CurrentMap}.
@@ -47,7 +47,9 @@ public final class MapFeed {
   private final List<PeerChannel> routers = new CopyOnWriteArrayList<>();
   private NodesDown down = new NodesDown(List.of());
 
-  /** {@code isMember}: until then this node's map may be one that its settings produced. */
+  /**
+   * Until {@code isMember} returns true, this node's map may have been built from its own settings.
+   */
   public MapFeed(int self, CurrentMap maps, Scheduler thread, BooleanSupplier isMember) {
     this.self = self;
     this.maps = maps;
@@ -59,7 +61,7 @@ public final class MapFeed {
   public void onRouterUp(PeerChannel router) {
     routers.add(router);
     if (maps.map().version() < ClusterVersion.MAP_EDITS) {
-      answer(router, MapRequest.WHOLE); // an earlier build does not ask after it has reconnected
+      answer(router, MapRequest.WHOLE); // older builds do not request the map after reconnecting
     } else if (!Neighbors.isMesh(maps.map())) {
       thread.execute(() -> sendDown(router));
     }
@@ -92,14 +94,17 @@ public final class MapFeed {
       thread.execute(
           () -> {
             if (!maps.offer(patch)) {
-              // A patch for this very epoch was unusable, so another one would be too.
+              // If a patch for this same epoch was unusable, another would be too, so request the
+              // full map.
               ask(from, patch.base() == maps.agreedEpoch() ? MapRequest.WHOLE : ownRequest());
             }
           });
     }
   }
 
-  /** Another node has announced the epoch of its map: the one that lags gets the difference. */
+  /**
+   * Handles another node's announcement of its map epoch. Whichever node lags gets the difference.
+   */
   public void onEpoch(PeerChannel node, long epoch) {
     if (epoch > maps.agreedEpoch()) {
       ask(node, ownRequest());
@@ -116,7 +121,9 @@ public final class MapFeed {
     node.send(Frame.of(node.alloc(), Frame.MAP_REQUEST, request));
   }
 
-  /** Sends what the other end lacks of this node's map. If there is none yet, it asks again. */
+  /**
+   * Sends the changes that the peer lacks. If this node has no map yet, the peer asks again later.
+   */
   void answer(PeerChannel to, MapRequest request) {
     boolean isRouter = to.hello().role() == Hello.Role.ROUTER;
     boolean hasMap = isRouter ? isMember.getAsBoolean() : maps.agreedEpoch() > 0;
@@ -129,7 +136,7 @@ public final class MapFeed {
     IdentityMessages.send(to, update.kind, update.body);
   }
 
-  @SuppressWarnings("ArrayRecordComponent") // never compared
+  @SuppressWarnings("ArrayRecordComponent") // the record is never compared
   private record Update(byte kind, byte[] body) {}
 
   private Update update(@Nullable ClusterMap before, ClusterMap map) {
@@ -139,7 +146,10 @@ public final class MapFeed {
         : new Update(Frame.MAP_PATCH, MessageCodec.encode(patch));
   }
 
-  /** This node's map has changed; {@code before} is null unless it was agreed on. */
+  /**
+   * Publishes a change of this node's map. {@code before} is null unless the previous map was a
+   * committed one.
+   */
   public void publish(@Nullable ClusterMap before, ClusterMap map, boolean leadsMeta, Nodes nodes) {
     boolean passesOn = !Neighbors.isMesh(map) && isMember.getAsBoolean();
     List<PeerChannel> loops =

@@ -35,8 +35,8 @@ import org.jspecify.annotations.Nullable;
  * copy and a node that has moved have the same files; only the original tells them apart.
  *
  * <p>The search tries the node's own address in the stored map, and asks some peers whether the
- * directory is in use. It greets as a node without a directory, to which every release answers with
- * {@link IdentityMessages.Noted} and changes nothing. It runs on one event loop.
+ * directory is in use. It introduces itself as a node without a directory, which every release
+ * answers with {@link IdentityMessages.Noted} and no side effect. It runs on one event loop.
  */
 @NullMarked
 final class OriginalSearch {
@@ -47,12 +47,15 @@ final class OriginalSearch {
 
   private static final long MOVE_WAIT_NANOS = 10_000_000_000L;
 
-  /** An attempt that fails sooner was refused. A slower one may have met a busy original. */
+  /**
+   * A connection attempt that fails within this time was refused. A slower failure may be due to a
+   * busy original.
+   */
   private static final long REFUSED_NANOS = 900_000_000;
 
   private static final long REPEAT_NANOS = 250_000_000;
 
-  /** Twice the time after which a peer misses a node that has lost power. */
+  /** Twice the time in which a peer notices that a node has lost power. */
   private static final long IN_USE_NANOS = 10_000_000_000L;
 
   private final NodeConfig config;
@@ -158,7 +161,7 @@ final class OriginalSearch {
     }
   }
 
-  /** Tries to reach whoever is at an address. */
+  /** Tries to connect to the process at one address. */
   private final class Probe implements PeerTarget, PeerHandler {
     private final HostPort place;
     private boolean isTried;
@@ -172,7 +175,7 @@ final class OriginalSearch {
       this.place = place;
     }
 
-    /** A link asks again when its attempt has failed. */
+    /** Called again by the link after each failed attempt. */
     @Override
     public @Nullable InetSocketAddress next() {
       long now = ports.clock().monotonicNanos();
@@ -193,7 +196,10 @@ final class OriginalSearch {
       return theirs.id() != self.id();
     }
 
-    /** No map is newer than the one announced, so the peer ends its answer with a map request. */
+    /**
+     * Announces the highest possible map epoch, so that the peer ends its answer with a map
+     * request.
+     */
     @Override
     public void onUp(PeerChannel peer) {
       Record question =

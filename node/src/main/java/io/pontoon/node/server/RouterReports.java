@@ -18,7 +18,7 @@ final class RouterReports {
 
   private final Map<Long, Report> reports = new ConcurrentSkipListMap<>();
 
-  /** It outlives the router that took the backup. */
+  /** The time of the last backup, kept here so that it outlives the router that took it. */
   private final AtomicLong lastBackup = new AtomicLong();
 
   void add(RouterVitals vitals, long now) {

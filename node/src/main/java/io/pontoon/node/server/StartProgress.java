@@ -10,7 +10,7 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How far a starting node has come: it checks its WAL, then loads its snapshots and replays the
+ * The progress of a starting node, which checks its WAL, then loads its snapshots and replays the
  * WAL. Thread-safe: the startup workers add to it, and any thread reads it.
  */
 @NullMarked
@@ -37,7 +37,10 @@ public final class StartProgress {
     users = stored;
   }
 
-  /** The users of the node's stored map, who decide who may see this; empty until that is read. */
+  /**
+   * The users in the node's stored map, which control access to this progress; empty until the map
+   * is read.
+   */
   public Optional<Users> users() {
     return Optional.ofNullable(users);
   }
@@ -47,7 +50,7 @@ public final class StartProgress {
     segmentsChecked = done;
   }
 
-  /** Snapshots and log entries of about so many bytes are to be read. */
+  /** Adds about {@code total} bytes of snapshots and log entries to the expected work. */
   void expect(long total) {
     totalBytes = total;
   }

@@ -18,8 +18,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Logs the progress of a long start, and sends it to the nodes of the meta group, which pass it to
- * routers with their own status. A loading node does not listen yet, because peers would count on
- * it. Runs on the first lane's event loop, which is idle until the node has loaded.
+ * routers with their own status. A loading node does not listen yet, because peers would treat it
+ * as available. Runs on the first lane's event loop, which is idle until the node has loaded.
  */
 @NullMarked
 final class StartReporter {

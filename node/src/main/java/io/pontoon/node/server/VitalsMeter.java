@@ -35,7 +35,7 @@ final class VitalsMeter implements Lanes.Vitals {
   private static final Duration DISK_TREND = Duration.ofMinutes(30);
   private static final Duration ELECTION_WINDOW = Duration.ofMinutes(15);
 
-  /** Elections are expected for so long after a node has started. */
+  /** Elections are expected for this long after a node has started. */
   private static final Duration RESTART = Duration.ofSeconds(30);
 
   private static final double HOT_SLOT_BUSY = 0.5;
@@ -107,7 +107,7 @@ final class VitalsMeter implements Lanes.Vitals {
     }
   }
 
-  /** A volume can be enlarged while the node runs. */
+  /** Measures the disk's size again, because a volume can be enlarged while the node runs. */
   private void measureDisk() {
     long size = ports.disk().totalBytes();
     diskFree = ports.disk().freeBytes();
@@ -182,7 +182,7 @@ final class VitalsMeter implements Lanes.Vitals {
         calm.isNegative() ? 0 : counters.elections - history.before(now, calm).elections,
         Math.round(1_000 * metrics.read(MetricName.FOLLOWER_LAG_SECONDS).getSum()),
         (int) metrics.sum(MetricName.REPLICAS_QUARANTINED),
-        // Clocks are compared only some seconds after a start.
+        // Clocks are first compared a few seconds after a start.
         !calm.isNegative() && metrics.sum(MetricName.LEASE_TRUSTED) == 0,
         counters.mismatches - history.before(now, HOUR).mismatches);
   }

@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The saved graphs of vector indexes, beside the snapshots and in their format of checksummed
- * blocks. A graph belongs to no log index, and a node loses only time without it. Any thread may
- * use this class, as it may {@link SnapshotStore}.
+ * blocks. A graph is not tied to a log index, and a missing one is rebuilt. Like {@link
+ * SnapshotStore}, this class may be used from any thread.
  */
 @NullMarked
 public final class GraphStore {
@@ -47,7 +47,7 @@ public final class GraphStore {
     }
   }
 
-  /** The header has the key where a snapshot's has the index. */
+  /** Stores the key in the header field that holds a snapshot's index. */
   private static SnapshotId id(int group, long key) {
     return new SnapshotId(group, key, 0);
   }

@@ -90,7 +90,7 @@ public final class SnapshotWriter implements Closeable {
    */
   public void commit() throws IOException {
     if (broken) {
-      throw new IOException("snapshot " + name + " is not whole: a block could not be written");
+      throw new IOException("snapshot " + name + " is incomplete: a block could not be written");
     }
     scratch
         .clear()

@@ -11,7 +11,7 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class CellRelocation implements Compactor.Walk {
-  /** One step examines about so many entries. */
+  /** One step examines about this many entries. */
   private static final int ENTRIES_OF_STEP = 16;
 
   private final Keyspace keyspace;

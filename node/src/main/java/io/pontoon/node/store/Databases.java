@@ -25,7 +25,7 @@ public final class Databases {
     return map().visible(sizes().of(keyspace.cell(entry)));
   }
 
-  /** As {@link Keyspace#size}, of one numbered database. */
+  /** Like {@link Keyspace#size}, of one numbered database. */
   public long size(int database) {
     if (map().stored(database) != 0) {
       return sizes().size(map().stored(database), keyspace.hidden());
@@ -37,7 +37,7 @@ public final class Databases {
     return size;
   }
 
-  /** As {@link KeyExpiry#expiring}, of one numbered database. */
+  /** Like {@link KeyExpiry#expiring}, of one numbered database. */
   public long expiring(int database) {
     if (map().stored(database) != 0) {
       return sizes().expiring(map().stored(database));
@@ -51,7 +51,7 @@ public final class Databases {
 
   /**
    * The number of hashes with expiring fields in each database. If many keys expire, it is
-   * estimated from a sample of them, so that writes need no counter.
+   * estimated from a sample of them, so that writes need not maintain a counter.
    */
   public long[] withExpiringFields() {
     long[] hashes = new long[Database.COUNT];
@@ -83,17 +83,17 @@ public final class Databases {
     return map().storedName(name, 0, name.length);
   }
 
-  /** The database under whose prefix the keys of this one are stored. */
+  /** The database whose prefix is used to store this database's keys. */
   public int stored(int database) {
     return map().stored(database);
   }
 
-  /** The present name of the key that is stored under this one. */
+  /** The current name of the key that is stored under this name. */
   public byte[] visibleName(byte[] stored) {
     return map().visibleName(stored, 0, stored.length);
   }
 
-  /** The effect of all {@link #swap} calls, for snapshots; no bytes when there is none. */
+  /** Encodes the effect of all {@link #swap} calls for snapshots; empty if there is none. */
   public byte[] write() {
     return map().write();
   }

@@ -25,7 +25,10 @@ public final class HashCheck {
   private long expiring;
   private long firstExpiry = Long.MAX_VALUE;
 
-  /** Each field with a score or time is added, and each member of the tree is subtracted. */
+  /**
+   * A checksum to which each field with a score or time is added, and from which each member of the
+   * tree is subtracted.
+   */
   private long difference;
 
   private HashCheck(StoredValue value, ValueType layout) {
@@ -111,7 +114,7 @@ public final class HashCheck {
     }
   }
 
-  /** {@code flags} may be set beside the encoding in the first byte. */
+  /** {@code flags} may be set in addition to the encoding in the first byte. */
   private int countInCell(int flags) {
     int encoding = cell.get(0) & ~flags;
     require(encoding == Hashes.LISTPACK || encoding == Hashes.HASHTABLE, "its encoding is unknown");

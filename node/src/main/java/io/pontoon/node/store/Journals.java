@@ -22,8 +22,8 @@ public final class Journals {
   }
 
   /**
-   * From now on all changes can be undone, until {@link #undo} or {@link #keep}. {@link
-   * Keyspace#clear} cannot be undone.
+   * Starts recording changes, until {@link #undo} or {@link #keep}. {@link Keyspace#clear} cannot
+   * be undone.
    */
   public void begin() {
     isUndoable = true;
@@ -43,7 +43,7 @@ public final class Journals {
     keep();
   }
 
-  /** What has changed since {@link #begin} stays. */
+  /** Makes the changes since {@link #begin} permanent. */
   public void keep() {
     journal.clear();
     isUndoable = false;
@@ -51,9 +51,9 @@ public final class Journals {
   }
 
   /**
-   * As {@link #begin} until {@link #suspend}, and adds to the changes made between earlier such
-   * pairs. They stay undoable until {@link #endSuspended}. Meanwhile nobody else may change their
-   * keys for good, no page may be freed, and no snapshot may begin.
+   * Records changes in the open journal until {@link #suspend}, adding to those of earlier
+   * resumptions. They stay undoable until {@link #endSuspended}. Meanwhile no other command may
+   * change their keys permanently, no page may be freed, and no snapshot may begin.
    */
   public void resume() {
     isUndoable = true;
@@ -80,7 +80,7 @@ public final class Journals {
     keyspace.writer().pages().ids().releaseRetained();
   }
 
-  /** Databases are about to be swapped. */
+  /** Called before databases are swapped, so that the swap can be undone. */
   void swapping(DatabaseMap before) {
     if (isUndoable) {
       current.swapping(before);

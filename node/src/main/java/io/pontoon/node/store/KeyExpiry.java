@@ -13,14 +13,14 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 
-/** When keys and fields of hashes expire, whether they are alive, and which are due. */
+/** Tracks the expiry times of keys and hash fields, and finds those that are due. */
 @NullMarked
 public final class KeyExpiry {
   private static final int MET_BYTES_MAX = 64 << 10;
 
   private final Keyspace keyspace;
 
-  /** The due keys that the latest reads have met while active expiry is off. */
+  /** The expired keys that the latest reads have found while active expiry is off. */
   private final List<byte[]> met = new ArrayList<>(0);
 
   private int metBytesLeft;
@@ -36,7 +36,7 @@ public final class KeyExpiry {
     evictionScan = new ExpiryScan(keyspace.index());
   }
 
-  /** The keyspace has a new, empty index. */
+  /** Called after the keyspace has been cleared and has a new index. */
   void cleared() {
     expiryScan = new ExpiryScan(keyspace.index());
     evictionScan = new ExpiryScan(keyspace.index());
@@ -51,7 +51,10 @@ public final class KeyExpiry {
     pause = other.pause.copy();
   }
 
-  /** Sets how far Unix time is ahead of the log's time, in ms; before {@link Keyspace#clock}. */
+  /**
+   * Sets how far Unix time is ahead of the log's time, in ms. Call it before {@link
+   * Keyspace#clock}.
+   */
   public void unixAhead(long millis) {
     pause.unixAhead(millis);
   }
@@ -61,7 +64,9 @@ public final class KeyExpiry {
     return pause.expiryTime(now);
   }
 
-  /** Whether a key or field that is given this deadline at {@code now} is removed instead. */
+  /**
+   * Whether this deadline has passed at {@code now}, so that setting it removes the key or field.
+   */
   public boolean hasPassed(long expireAt, long now) {
     return expireAt != Keyspace.NO_EXPIRY && expireAt <= (pause.covers(now) ? 0 : now);
   }
@@ -95,15 +100,18 @@ public final class KeyExpiry {
   }
 
   /**
-   * Whether an entry that a scan visits is alive at {@code now}; if not, {@link #expirySeen} tells,
-   * as it does for {@link Keyspace#find}.
+   * Whether an entry that a scan visits is alive at {@code now}. If not, its expiry is recorded in
+   * {@link #expirySeen}, as {@link Keyspace#find} does.
    */
   public boolean isAlive(long entry, long now) {
     long cell = keyspace.cell(entry);
     return !Cell.expiring(cell) || Cell.expireAt(cell) >= now || isAliveWhenDue(entry, now);
   }
 
-  /** Whether an entry is alive that is {@link #dueAt due}: a hash is while it has fields. */
+  /**
+   * Whether an entry that is {@link #dueAt due} is still alive. A hash is alive while it has
+   * unexpired fields.
+   */
   boolean isAliveWhenDue(long entry, long now) {
     if (pause.covers(now)) {
       return true;
@@ -119,7 +127,7 @@ public final class KeyExpiry {
       return false;
     }
     if (keyspace.hidden().contains(keyspace.writer().slotOf(entry))) {
-      return true; // its pages may not be here yet
+      return true; // its pages may not have arrived yet
     }
     try {
       long last = keyspace.hashes().expiry().lastOver(entry, now);
@@ -131,8 +139,8 @@ public final class KeyExpiry {
   }
 
   /**
-   * The latest expiry because of which {@link Keyspace#find} has not seen a key, or not all fields
-   * of one, since {@link #forgetExpirySeen}; {@link Long#MIN_VALUE} for none.
+   * The latest expiry time that has hidden a key or field from {@link Keyspace#find} since {@link
+   * #forgetExpirySeen}; {@link Long#MIN_VALUE} for none.
    */
   public long expirySeen() {
     return expirySeen;
@@ -142,18 +150,24 @@ public final class KeyExpiry {
     expirySeen = Long.MIN_VALUE;
   }
 
-  /** Without active expiry, {@link #expired} visits the due keys that are looked up from now on. */
+  /**
+   * If active expiry is off, starts collecting the due keys that lookups find, for {@link #expired}
+   * to visit.
+   */
   public void beginLazyExpiry() {
     met.clear();
     metBytesLeft = expiresActively ? 0 : MET_BYTES_MAX;
   }
 
-  /** Later lookups, such as those of search indexes, remove nothing. */
+  /**
+   * Stops collecting due keys, so that other lookups, such as those of search indexes, remove
+   * nothing.
+   */
   public void endLazyExpiry() {
     metBytesLeft = 0;
   }
 
-  /** A lookup has found a key that is {@link #dueAt due}. */
+  /** Called when a lookup finds a key that is {@link #dueAt due}. */
   void onDue(byte[] key, int offset, int length, long now) {
     if (metBytesLeft > 0 && !pause.covers(now)) {
       metBytesLeft -= length + Long.BYTES;
@@ -161,14 +175,14 @@ public final class KeyExpiry {
     }
   }
 
-  /** Whether reads have met keys that only their own sweep will remove. */
+  /** Whether reads have found expired keys that only lazy expiry will remove. */
   public boolean hasMetDueKeys() {
     return !met.isEmpty();
   }
 
   /**
-   * Removes fields of a hash that have expired at {@code now}, about so many; returns how many. The
-   * key goes with its last field.
+   * Removes about {@code most} hash fields that have expired at {@code now}, and returns how many
+   * it removed. Removing the last field removes the key.
    */
   public int removeExpiredFields(long entry, long now, int most, Consumer<byte[]> names) {
     long due = dueAt(entry);
@@ -177,7 +191,7 @@ public final class KeyExpiry {
         : keyspace.hashes().removeOver(entry, now, most, names);
   }
 
-  /** Gives up on the expired fields of a damaged hash, which stay hidden. */
+  /** Stops trying to remove the expired fields of a damaged hash. They stay hidden. */
   public void stopSweepingFields(long entry) {
     keyspace.hashes().expiry().stopSweeping(entry);
   }
@@ -188,18 +202,18 @@ public final class KeyExpiry {
   }
 
   /**
-   * Visits entries that will expire, or have fields that will, at most about {@code max} and after
-   * looking at a bounded number of others; the next call goes on behind them.
+   * Visits up to about {@code max} entries that have an expiry or fields with one, and examines a
+   * bounded number of others. The next call continues where this one stopped.
    */
   public void sampleExpiring(int max, EntryVisitor visitor) {
     evictionScan.expired(Long.MAX_VALUE - 1, max, visitor);
   }
 
   /**
-   * Visits entries that are {@link #dueAt due} at {@code now}, at most about {@code max} and after
-   * looking at a bounded number of others; the next call goes on behind them. Costs one comparison
-   * when nothing is due. They stay until removed, so a caller must bear to be told of one again.
-   * Returns how many it visited.
+   * Visits up to about {@code max} entries that are {@link #dueAt due} at {@code now}, and returns
+   * their number. It examines a bounded number of others, and the next call continues where it
+   * stopped. It costs one comparison when nothing is due. An entry may be visited repeatedly until
+   * it is removed.
    */
   public int expired(long now, int max, EntryVisitor visitor) {
     if (hasMetDueKeys()) {
@@ -226,7 +240,7 @@ public final class KeyExpiry {
     return keyspace.index().expiry().earliest();
   }
 
-  /** As {@link #nextExpiryHint()}, for one slot. */
+  /** Like {@link #nextExpiryHint()}, for one slot. */
   public long nextExpiryHint(int slot) {
     return keyspace.index().expiry().earliest(slot);
   }

@@ -13,7 +13,7 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public final class KeyPrefetch {
-  /** The most keys between two calls of {@link #load}. */
+  /** The maximum number of keys between two calls of {@link #load}. */
   public static final int KEYS_MAX = 32;
 
   private final Keyspace keyspace;

@@ -13,7 +13,7 @@ import org.jspecify.annotations.NullMarked;
 /** Measures the memory of a keyspace, and frees what it no longer needs. */
 @NullMarked
 public final class KeyspaceMemory {
-  /** About what an entry takes in its bucket table. */
+  /** The approximate size of an entry in its bucket table. */
   private static final int INDEX_BYTES = 12;
 
   private final Keyspace keyspace;
@@ -24,8 +24,8 @@ public final class KeyspaceMemory {
   }
 
   /**
-   * Bytes of keys, values, tables and what is held for a snapshot, with what rounding up adds, and
-   * the index's arrays on the heap. At once.
+   * The bytes of keys, values, tables and data retained for snapshots, including allocation
+   * rounding and the index's heap arrays. Takes constant time.
    */
   public long usedBytes() {
     return keyspace.arena().usedBytes()
@@ -35,11 +35,11 @@ public final class KeyspaceMemory {
   }
 
   /**
-   * Bytes that a key takes with its value, without its place in the index and without spare room.
-   * The same on all replicas, since a script may act on it.
+   * The bytes of a key and its value, excluding the index and spare capacity. The result is the
+   * same on all replicas, because a script may depend on it.
    *
-   * @param samples so many pages of a large value are looked at, and the others taken to be alike;
-   *     0 for all
+   * @param samples the number of a large value's pages from which its size is extrapolated; 0 for
+   *     all
    */
   public long usedBytes(long entry, long samples) {
     long pages =
@@ -59,7 +59,7 @@ public final class KeyspaceMemory {
         + (long) INDEX_BYTES * keyspace.walk().slotEntries(slot);
   }
 
-  /** Visits the slots whose keys and values take at least so many bytes. */
+  /** Visits the slots whose keys and values take at least the given size. */
   public void forEachLargeSlot(long bytes, IntConsumer visitor) {
     keyspace.writer().slotBytes().forEachAtLeast(bytes, visitor);
   }
@@ -71,14 +71,14 @@ public final class KeyspaceMemory {
   }
 
   /**
-   * Bytes that the process holds for it, the gaps between cells included: at the most this is
-   * resident.
+   * The bytes that the process holds for the keyspace, including the gaps between cells. It is an
+   * upper bound on the resident memory.
    */
   public long residentBytes() {
     return usedBytes() + slackBytes();
   }
 
-  /** The resident bytes beside {@link #usedBytes}. Cheap. */
+  /** The resident bytes in addition to {@link #usedBytes}. Cheap. */
   public long slackBytes() {
     return keyspace.compactor().slackBytes()
         + keyspace.writer().indexes().sum(Compactor::slackBytes)
@@ -91,14 +91,17 @@ public final class KeyspaceMemory {
         + keyspace.writer().indexes().sum(Compactor::reclaimableBytes);
   }
 
-  /** One for each arena of the keyspace. Their steps invalidate handles, as a write does. */
+  /**
+   * One compactor for each arena of the keyspace. Like a write, a compaction step invalidates
+   * handles.
+   */
   public List<Compactor> compactors() {
     List<Compactor> all = new ArrayList<>(keyspace.writer().indexes().compactors());
     all.add(keyspace.compactor());
     return all;
   }
 
-  /** Bytes of cells alone: 0 when nothing is held. */
+  /** The bytes of the cells alone; 0 for an empty keyspace. */
   public long cellBytes() {
     return keyspace.arena().usedBytes();
   }
@@ -108,17 +111,17 @@ public final class KeyspaceMemory {
     return keyspace.buffers.grownBytes() + keyspace.writer().grownBytes();
   }
 
-  /** Frees those buffers; between commands only. */
+  /** Frees the grown buffers. Call it only between commands. */
   public void shrinkBuffers() {
     keyspace.buffers.shrink();
     keyspace.writer().shrink();
   }
 
   /**
-   * Frees up to so many pages of large values whose keys are gone. Replicas that hold the same free
-   * the same.
+   * Frees up to {@code most} pages of large values whose keys were removed. Replicas with equal
+   * data free the same pages.
    *
-   * @param slots whose pages may be freed
+   * @param slots selects the slots whose pages may be freed
    */
   public void freePages(int most, IntPredicate slots) {
     keyspace.writer().pages().free(most, slots, spared);
@@ -130,16 +133,16 @@ public final class KeyspaceMemory {
   }
 
   /**
-   * Pages with these ids are not freed yet, see {@link StagedValues}. Must follow from replicated
-   * state alone.
+   * Protects the pages with these ids from being freed; see {@link StagedValues}. The predicate
+   * must depend only on replicated state.
    */
   public void sparePages(LongPredicate ids) {
     spared = ids;
   }
 
   /**
-   * Gives up to some MiB of idle memory back to the system; returns whether there is more. For the
-   * lane's tick.
+   * Returns up to a few MiB of idle memory to the system, and tells whether more is left. Called at
+   * the lane's tick.
    */
   public boolean tidy() {
     return keyspace.arena().tidy();

@@ -43,7 +43,7 @@ public final class OrderedRecords {
     buffer = new PackedBuffer(keyspace.buffers);
   }
 
-  /** Gives a key that is absent or has expired a value without records. */
+  /** Creates a value without records under a key that is absent or has expired. */
   public long create(ValueType type, byte[] key) {
     return keyspace.create(type, key, 0, key.length, EMPTY);
   }
@@ -150,7 +150,8 @@ public final class OrderedRecords {
   }
 
   /**
-   * Removes consecutive records. At least one must remain: an empty value's key is deleted instead.
+   * Removes consecutive records. At least one must remain; to remove all, the caller deletes the
+   * key.
    */
   public long remove(long value, long rank, long count) {
     long kept = size(value) - count;
@@ -172,7 +173,7 @@ public final class OrderedRecords {
   }
 
   /**
-   * Moves the records of a value that has some into pages, unless they are there. Page 0 begins
+   * Moves the records of a non-empty value into pages, unless it is already paged. Page 0 starts
    * empty.
    */
   public long toPages(long value, long seed) {

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 public final class OwnershipCheck {
   private static final int NOT_DETACHED = -1;
 
-  /** What the slot has under one page ID. */
+  /** The slot's pages that have one page ID. */
   private static final class Usage {
     final List<Long> owners = new ArrayList<>(1);
     int pages;

@@ -6,8 +6,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Counts the entries under each page ID, so that an ID in use is known whichever pages its value
- * has. The counts are derived from the entries, and appear in no snapshot.
+ * Counts the entries under each page ID, so that a used ID is detected no matter which page numbers
+ * its value has. The counts are derived from the entries, and appear in no snapshot.
  *
  * <p>IDs are kept as fingerprints of 40 bits, in eight bytes with their count. IDs with the same
  * fingerprint share a count, so a free ID may look used, but never the reverse. The fingerprint has
@@ -78,7 +78,7 @@ final class PageIds {
   }
 
   /**
-   * Counts one entry less.
+   * Decrements the count of an ID.
    *
    * @param retains whether an undo in a later log entry may restore the entry; the ID then stays in
    *     use until {@link #releaseRetained}
@@ -125,7 +125,7 @@ final class PageIds {
     bytes = 0;
   }
 
-  /** The place of a tag, or the free one where it belongs. */
+  /** The position of a tag, or the free position where it would be inserted. */
   private int place(int table, long tag) {
     int mask = capacities[table] - 1;
     int place = (int) (tag >>> Integer.SIZE) & mask;

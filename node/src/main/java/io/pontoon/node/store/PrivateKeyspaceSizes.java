@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 public final class PrivateKeyspaceSizes {
-  /** More keyspaces than a cluster can have users; above it, counting starts over. */
+  /** This exceeds the number of users that a cluster can have. Above it, counting starts over. */
   private static final int KEYSPACES_MAX = 20_000;
 
   /** One call recounts about this many keys and pages, which takes a few milliseconds. */
@@ -42,7 +42,7 @@ public final class PrivateKeyspaceSizes {
     /** The most bytes that one slot has had, which bounds the size of each value. */
     long largest;
 
-    /** The number of slots to recount until all were visited since this count began. */
+    /** The number of slots that have not been recounted since this count began. */
     int uncounted = Slots.COUNT;
 
     void add(int slot, long bytes) {
@@ -64,7 +64,7 @@ public final class PrivateKeyspaceSizes {
   }
 
   /**
-   * An entry is about to change ({@code sign} -1), or has changed (1).
+   * Called before an entry changes ({@code sign} -1) and after it has changed (1).
    *
    * @param part the entry's slot, or its {@link Pages#part}
    * @param lastKey the key that was used last, or {@link Keyspace#ABSENT}
@@ -94,7 +94,8 @@ public final class PrivateKeyspaceSizes {
     if (Database.of(name, 0, length) != Database.SESSIONS) {
       return null;
     }
-    // A retry session counts under its user's identity, whose colon no keyspace's name has.
+    // A retry session is counted under its user's identity. That has a colon, which no keyspace
+    // name has.
     String user = word(Database.PREFIX, Math.min(length, Database.PREFIX + NAME_MAX), ' ');
     return user.contains(":") ? counts.get(user) : null;
   }

@@ -18,7 +18,7 @@ final class RunningDigest {
   private final LongUnaryOperator hash;
 
   /**
-   * The entries that are not in the sum. They are hashed late, since callers fill them in place.
+   * The entries that are not in the sum. They are hashed later, because callers fill them in place.
    */
   private Set<Long> changed = new LinkedHashSet<>();
 
@@ -34,14 +34,14 @@ final class RunningDigest {
     sum = sum.plusHash(hash.applyAsLong(arena.address(entry)));
   }
 
-  /** An entry is about to be changed or removed. */
+  /** Called before an entry is changed or removed. */
   void leaving(long entry) {
     if (!changed.remove(entry)) {
       sum = sum.minusHash(hash.applyAsLong(arena.address(entry)));
     }
   }
 
-  /** An entry has been made or changed. */
+  /** Called after an entry was created or changed. */
   void made(long entry) {
     changed.add(entry);
   }

@@ -18,14 +18,16 @@ public final class SnapshotLoader {
    * Puts the entries of one block of a snapshot into the keyspace. All blocks are loaded in their
    * order into an empty keyspace, then {@link #loadEnded}.
    *
-   * @throws IllegalArgumentException when the bytes are not such a block; the keyspace holds a part
-   *     of it then and must be cleared
+   * @throws IllegalArgumentException when the bytes are not such a block; the keyspace may then
+   *     hold part of the block, and must be cleared
    */
   public void load(byte[] block, int offset, int length) {
     load(block, offset, length, Selection.ALL);
   }
 
-  /** As {@link #load(byte[], int, int)}; {@code selection}: the same for all blocks. */
+  /**
+   * Like {@link #load(byte[], int, int)}. The {@code selection} must be the same for all blocks.
+   */
   public void load(byte[] block, int offset, int length, Selection selection) {
     if (loader == null) {
       loader = new SnapshotFormat.Loader(keyspace, selection);
@@ -46,11 +48,11 @@ public final class SnapshotLoader {
     boolean torn = loader != null && loader.midValue();
     loader = null;
     if (torn) {
-      throw new IllegalArgumentException("damaged snapshot: its last value is not whole");
+      throw new IllegalArgumentException("damaged snapshot: its last value is incomplete");
     }
   }
 
-  /** Chooses which entries of a snapshot are loaded, for who cannot hold them all. */
+  /** Chooses which entries of a snapshot are loaded, for callers that cannot hold them all. */
   public interface Selection {
     Selection ALL =
         new Selection() {
@@ -61,20 +63,20 @@ public final class SnapshotLoader {
 
           @Override
           public void loaded(ValueType type, byte[] name, int offset, int length) {
-            // all stay
+            // All entries are kept.
           }
         };
 
     /**
      * Whether an entry is loaded.
      *
-     * @param paged whether it is a key whose value may lie in pages, which are entries of the same
-     *     slot
-     * @param length of the entry's own value
+     * @param paged whether it is a key whose value may be stored in pages, which are entries of the
+     *     same slot
+     * @param length the length of the entry's own value
      */
     boolean takes(ValueType type, int slot, boolean paged, int length);
 
-    /** An entry is there, as a whole; it may be removed at once. */
+    /** Called when an entry has been loaded completely. The callback may remove it. */
     void loaded(ValueType type, byte[] name, int offset, int length);
   }
 }

@@ -13,9 +13,9 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One value as its type's check reads it. The check gets little-endian copies, so it cannot read
- * outside a cell, and it gets each page only once, so it cannot loop. Reading counts as no work and
- * no access.
+ * Gives a type's structural check access to one value. The check gets little-endian copies, so it
+ * cannot read outside a cell, and it gets each page only once, so it cannot loop. Reading counts as
+ * no work and no access.
  */
 @NullMarked
 public final class StoredValue {
@@ -28,7 +28,7 @@ public final class StoredValue {
   /** The expiry times of a large hash's fields, which have a page ID of their own. */
   private @Nullable StoredValue times;
 
-  /** {@code entry} is a key's. */
+  /** {@code entry} must be the entry of a key, not of a page. */
   public StoredValue(Keyspace keyspace, long entry) {
     this.keyspace = keyspace;
     this.entry = entry;
@@ -82,7 +82,7 @@ public final class StoredValue {
     return claimed.cardinality();
   }
 
-  /** Verifies what holds for every type, after the type's own check. */
+  /** Verifies the invariants that all types share. Called after the type's own check. */
   public void finish() {
     if (keyspace.type(entry) != ValueType.STRING) {
       require(isPaged() == Pages.isPaged(keyspace, entry), "its head is cut off");
@@ -93,7 +93,10 @@ public final class StoredValue {
         "the index of its type disagrees with it");
   }
 
-  /** A page beyond the bound would be neither copied nor freed. */
+  /**
+   * Requires all page numbers to be below the bound, because other pages would be neither copied
+   * nor freed.
+   */
   void requireBelow(int bound) {
     require(claimed.length() <= bound, "a page lies beyond the bound in its head");
   }

@@ -29,7 +29,7 @@ public final class StreamCheck {
   private final OrderedBytes record = new OrderedBytes();
   private final long[] sums = new long[StreamRecords.BY_AGE + 1];
 
-  /** By group number: the next number for a consumer. */
+  /** The next consumer number of each group, by group number. */
   private final Map<Long, Long> groups = new TreeMap<>();
 
   /** Group numbers in the high half, and consumer numbers in the low half. */
@@ -39,7 +39,7 @@ public final class StreamCheck {
   private long length;
   private int parts;
 
-  /** Whether the page that the head calls the last was met, and no entry after it. */
+  /** Whether the page that the head names as the last was visited, and no entry came after it. */
   private boolean endsInLastPage;
 
   private StreamCheck(StoredValue stream) {
@@ -173,7 +173,10 @@ public final class StreamCheck {
     return hash(hash(owner(group, consumer), consumer == StreamPending.NOBODY ? position : 0), id);
   }
 
-  /** The three kinds hold the entry's ID after, between and before the two names. */
+  /**
+   * Reads a producer's record. Depending on the kind, the entry's ID comes after, between or before
+   * the two names.
+   */
   private long message(int kind) {
     StreamId entry = kind == StreamRecords.BY_AGE ? record.nextId() : StreamId.MIN;
     byte[] producer = record.nextName();

@@ -35,14 +35,14 @@ public final class StreamProducers {
       return new State(seconds, maxSize, added + moreAdded, duplicates + moreDuplicates);
     }
 
-    /** The least id of an entry that is still remembered at this Unix time. */
+    /** The lowest id of an entry that is still remembered at this Unix time. */
     public StreamId oldestAt(long unixMillis) {
       return new StreamId(Math.max(0, unixMillis - seconds * 1000 + 1), 0);
     }
   }
 
   /** An entry that a producer has added under an idempotent id. */
-  @SuppressWarnings("ArrayRecordComponent") // never compared
+  @SuppressWarnings("ArrayRecordComponent") // the record is never compared
   public record Message(byte[] producer, byte[] idempotentId, StreamId entry) {}
 
   private final Streams stream;
@@ -69,7 +69,7 @@ public final class StreamProducers {
         found.nextNumber(), found.nextNumber(), found.nextNumber(), found.nextNumber());
   }
 
-  /** {@code seed}: as for {@link Streams#append}. */
+  /** {@code seed} is used as in {@link Streams#append}. */
   public void put(State state, long seed) {
     boolean there = isUsed();
     int length = key.length();
@@ -77,14 +77,17 @@ public final class StreamProducers {
     stream.put(StreamRecords.IDEMPOTENCE, key, length, there, seed);
   }
 
-  /** The entry that was added under this id, whether or not that has expired; or null. */
+  /** The entry that was added under this id, even if the id has expired; null if there is none. */
   public @Nullable StreamId find(byte[] producer, byte[] idempotentId) {
     return records.find(stream.handle(), StreamRecords.MESSAGES, byName(producer, idempotentId))
         ? records.found().skip(key.length()).nextId()
         : null;
   }
 
-  /** Remembers a message, in place of one with the same id or else of its producer's oldest. */
+  /**
+   * Remembers a message. It replaces one with the same id, or the producer's oldest if the producer
+   * is at its limit.
+   */
   public void add(Message message, long maxSize, long seed) {
     StreamId earlier = find(message.producer, message.idempotentId);
     if (earlier != null) {

@@ -93,7 +93,7 @@ public final class TreeCheck {
     return count;
   }
 
-  /** The member or bound of this length ends at the buffer's position. */
+  /** Checks the order of the member or bound of this length that ends at the buffer's position. */
   private void advance(double nextScore, ByteBuffer in, int length, boolean isBound) {
     byte[] next = StoredValue.bytes(in);
     int end = in.position();

@@ -11,10 +11,10 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 public interface TypeIndex {
-  /** Some bytes of a value were written, or all of a new one. */
+  /** Called after part of a value was written, or a new value was stored. */
   void written(long cell, int from, int count);
 
-  /** A key is about to be removed, or to get another type. */
+  /** Called before a key is removed or gets a value of another type. */
   void remove(long cell);
 
   /** Whether any key {@link #isLinked}. */
@@ -22,7 +22,7 @@ public interface TypeIndex {
     return false;
   }
 
-  /** Whether commands on a key with the name of this {@code KeyHashes} access may reach others. */
+  /** Whether commands on the key of this {@code KeyHashes} access may also touch other keys. */
   default boolean isLinked(int access) {
     return false;
   }

@@ -14,7 +14,10 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** The {@link TypeIndex} of each type that has one, from the first such value of a keyspace on. */
+/**
+ * Holds the {@link TypeIndex} of each type that has one. An index is created with the keyspace's
+ * first value of its type.
+ */
 @NullMarked
 public final class TypeIndexes {
   private interface Factory {
@@ -28,7 +31,10 @@ public final class TypeIndexes {
           ValueType.VECTOR_SET,
           (_, _) -> new VectorGraphs());
 
-  /** A bit for the code of each of these types, so that writes of others cost one test. */
+  /**
+   * A bit mask of the codes of the indexed types, so that a write of another type costs only one
+   * test.
+   */
   private static final int CODES =
       FACTORIES.keySet().stream().mapToInt(type -> 1 << type.code).sum();
 
@@ -54,7 +60,10 @@ public final class TypeIndexes {
     return (CODES & (1 << code)) != 0;
   }
 
-  /** A cell has got a whole value. {@code seed} is for the hash tables of a new index. */
+  /**
+   * Called after a complete value was stored in a cell. {@code seed} is for the hash tables of a
+   * new index.
+   */
   void stored(ValueType type, long cell, long seed) {
     if (!isIndexed(type.code)) {
       return;
@@ -74,7 +83,7 @@ public final class TypeIndexes {
     }
   }
 
-  /** A cell is about to get a whole value of this type. */
+  /** Called before a cell's value is replaced with one of this type. */
   void replacing(long cell, ValueType type) {
     if (Cell.type(cell) != type.code) {
       remove(cell);

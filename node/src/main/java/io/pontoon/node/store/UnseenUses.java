@@ -6,14 +6,14 @@ import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Until when keys may have been used without this replica's knowledge, because another replica or
- * group served their reads. Clients delete keys by their idle time, so a replica reports none that
- * reaches back before that. Eviction still ranks keys by what the replica knows. Times are those of
- * the log, in ms. Not replicated.
+ * Tracks until when keys may have been used without this replica's knowledge, because another
+ * replica or group served their reads. Clients delete keys based on idle time, so a replica never
+ * reports an idle time that starts before then. Eviction still ranks keys by the uses that the
+ * replica has seen. Times are in ms of log time. Not replicated.
  */
 @NullMarked
 public final class UnseenUses {
-  /** Slots share their times by the remainder of their number. */
+  /** Slots whose numbers are equal modulo this constant share one time. */
   private static final int SLOT_CLASSES = 256;
 
   private static final int RESTORED_MAX = 256;
@@ -24,7 +24,7 @@ public final class UnseenUses {
   /** Empty until a slot has arrived. */
   private long[] bySlot = {};
 
-  /** When RESTORE has stated the use of a key, by the key's hash; the newest only. */
+  /** When RESTORE last set each key's idle time, by key hash. Only the newest are kept. */
   private final Map<Long, Long> restoredAt = new LinkedHashMap<>();
 
   /** Sets whether any key may be used elsewhere right now, as it may at a follower. */
@@ -35,18 +35,20 @@ public final class UnseenUses {
     isOngoing = is;
   }
 
-  /** Any key may have been used up to this time. */
+  /** Records that any key may have been used up to this time. */
   public void until(long time) {
     ofAllKeys = Math.max(ofAllKeys, time);
   }
 
-  /** The keys of this slot may have been used up to this time. */
+  /** Records that the keys of this slot may have been used up to this time. */
   public void until(int slot, long time) {
     bySlot = bySlot.length == 0 ? new long[SLOT_CLASSES] : bySlot;
     bySlot[slot % SLOT_CLASSES] = Math.max(bySlot[slot % SLOT_CLASSES], time);
   }
 
-  /** A client has stated the idle time of this key, which may reach back as far as it likes. */
+  /**
+   * Records that a client has set this key's idle time, which may therefore be arbitrarily long.
+   */
   public void restored(byte[] key, long now) {
     if (!isOngoing) {
       restoredAt.remove(hash(key));

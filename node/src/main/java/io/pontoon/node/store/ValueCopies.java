@@ -14,9 +14,9 @@ public final class ValueCopies {
   }
 
   /**
-   * Gives another key a copy of a value. Handles all pages of a large one in one go.
+   * Copies a value to another key, including all pages of a large value.
    *
-   * @param random from the log's entry, alike on all replicas: for the name of pages
+   * @param random from the log entry, so the same on all replicas; used for the page ID
    */
   public void copy(long entry, byte[] key, int offset, int length, long expireAt, long random) {
     Pages pages = keyspace.writer().pages();
@@ -40,8 +40,8 @@ public final class ValueCopies {
   }
 
   /**
-   * Gives a value another key, whatever that held. Quick, unless the value is large and the other
-   * key is of another slot.
+   * Moves a value to another key, replacing that key's value. It is fast unless the value is large
+   * and the new key is in another slot.
    *
    * @param random as for {@link #copy}
    */
@@ -56,7 +56,7 @@ public final class ValueCopies {
     keyspace.writer().remove(entry);
   }
 
-  /** Gives the bytes of an entry to another key. A long string does not pass through the heap. */
+  /** Copies an entry's bytes to another key. A long string is copied without using the heap. */
   public long putCopy(
       long entry, ValueType type, int slot, byte[] key, int offset, int length, long due) {
     int size = keyspace.valueLength(entry);

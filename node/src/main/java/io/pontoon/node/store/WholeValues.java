@@ -17,12 +17,12 @@ public final class WholeValues {
   }
 
   /**
-   * Writes what a key holds, whatever it is and with all its pages; false when that is more than
-   * {@code most} bytes.
+   * Encodes a key's value of any type, with all its pages. Returns false if it exceeds {@code
+   * maxBytes}.
    */
-  public boolean writeWhole(long entry, int most, ByteWriter to) {
+  public boolean writeWhole(long entry, int maxBytes, ByteWriter to) {
     int length = keyspace.valueLength(entry);
-    if (length > most) {
+    if (length > maxBytes) {
       return false;
     }
     to.putByte(keyspace.type(entry).code());
@@ -30,70 +30,75 @@ public final class WholeValues {
     int at = to.extend(length);
     keyspace.readValue(entry, 0, to.array(), at, length);
     return !Pages.isPaged(keyspace, entry)
-        || keyspace.writer().pages().write(keyspace, entry, most - length, to);
+        || keyspace.writer().pages().write(keyspace, entry, maxBytes - length, to);
   }
 
   /**
-   * Gives a key what {@link #writeWhole} has written.
+   * Stores a value that {@link #writeWhole} has encoded.
    *
-   * @throws IllegalArgumentException when the bytes end too early
+   * @throws IllegalArgumentException if the bytes end too early
    */
   public void putWhole(
-      byte[] key, int keyOffset, int keyLength, byte[] whole, int offset, int length) {
-    putWhole(key, keyOffset, keyLength, whole, offset, length, Keyspace.NO_EXPIRY);
+      byte[] key, int keyOffset, int keyLength, byte[] encoded, int offset, int length) {
+    putWhole(key, keyOffset, keyLength, encoded, offset, length, Keyspace.NO_EXPIRY);
   }
 
   private void putWhole(
-      byte[] key, int keyOffset, int keyLength, byte[] whole, int offset, int length, long due) {
-    ByteReader from = new ByteReader(whole, offset, offset + length);
+      byte[] key, int keyOffset, int keyLength, byte[] encoded, int offset, int length, long due) {
+    ByteReader from = new ByteReader(encoded, offset, offset + length);
     ValueType type = ValueType.of(from.nextByte());
     int count = from.nextLength();
     int value = from.skip(count);
-    keyspace.putEntry(type, key, keyOffset, keyLength, whole, value, count, due);
+    keyspace.putEntry(type, key, keyOffset, keyLength, encoded, value, count, due);
     if (from.hasMore()) {
       long entry = keyspace.findEntry(type, key, keyOffset, keyLength);
-      keyspace.writer().pages().read(keyspace, entry, from, whole);
+      keyspace.writer().pages().read(keyspace, entry, from, encoded);
     }
   }
 
   /**
-   * As {@link #putWhole}, for a key of this group whose value comes from another one.
+   * Like {@link #putWhole}, for a value that comes from another group and needs a new page ID.
    *
-   * @param whole is changed, and begins at {@code from}
+   * @param encoded the value, starting at {@code from}; the page ID in it is overwritten
    * @param dueAt see {@link KeyExpiry#dueAt}
-   * @param random for the name of a value's pages, which another value may have brought already
+   * @param random chooses the new page ID, because another value here may already use the old one
    */
   public void takeWhole(
-      byte[] key, int keyOffset, int keyLength, byte[] whole, int from, long dueAt, long random) {
+      byte[] key, int keyOffset, int keyLength, byte[] encoded, int from, long dueAt, long random) {
     keyspace.remove(key, keyOffset, keyLength);
-    int idAt = pageIdOffset(whole, from);
+    int idAt = pageIdOffset(encoded, from);
     if (idAt >= 0) {
       int slot = keyspace.rules().slot(key, keyOffset, keyLength);
       long id = keyspace.writer().pages().freeId(slot, random);
-      ByteBuffer.wrap(whole).order(ByteOrder.nativeOrder()).putLong(idAt, id);
+      ByteBuffer.wrap(encoded).order(ByteOrder.nativeOrder()).putLong(idAt, id);
     }
-    putWhole(key, keyOffset, keyLength, whole, from, whole.length - from, dueAt);
+    putWhole(key, keyOffset, keyLength, encoded, from, encoded.length - from, dueAt);
   }
 
   /** Zeroes the page ID in the output of {@link #writeWhole}, so that copies compare as equal. */
-  public static void clearPageId(byte[] whole, int from) {
-    int idAt = pageIdOffset(whole, from);
+  public static void clearPageId(byte[] encoded, int from) {
+    int idAt = pageIdOffset(encoded, from);
     if (idAt >= 0) {
-      ByteBuffer.wrap(whole).putLong(idAt, 0);
+      ByteBuffer.wrap(encoded).putLong(idAt, 0);
     }
   }
 
   /** Returns -1 for a value without pages. */
-  private static int pageIdOffset(byte[] whole, int from) {
-    ByteReader value = new ByteReader(whole, from, whole.length);
+  private static int pageIdOffset(byte[] encoded, int from) {
+    ByteReader value = new ByteReader(encoded, from, encoded.length);
     ValueType type = ValueType.of(value.nextByte());
     int length = value.nextLength();
     int at = value.skip(length);
-    return type != ValueType.STRING && length > 0 && whole[at] == Pages.PAGED ? at + Pages.ID : -1;
+    return type != ValueType.STRING && length > 0 && encoded[at] == Pages.PAGED
+        ? at + Pages.ID
+        : -1;
   }
 
-  /** Whether the times of a hash's fields do not lie with these, so that it cannot travel whole. */
-  public boolean hasTimesOfTheirOwn(long entry) {
+  /**
+   * Whether the entry is a paged hash with expiring fields. Their times are in separate pages,
+   * which {@link #writeWhole} does not encode.
+   */
+  public boolean hasSeparateExpiryPages(long entry) {
     return keyspace.expiry().hasFieldsThatExpire(entry) && Pages.isPaged(keyspace, entry);
   }
 }

@@ -6,8 +6,8 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The keys that a long transaction has locked on its way, by their hashes: a few bytes for each. A
- * collision makes somebody wait without need, alike on all replicas.
+ * The hashes of the keys that a long transaction has locked so far, which take a few bytes each. A
+ * collision makes a command wait unnecessarily, in the same way on all replicas.
  */
 @NullMarked
 final class HashedKeys {
@@ -15,7 +15,7 @@ final class HashedKeys {
   private final CRC32C crc = new CRC32C();
   private int size;
 
-  /** {@code name}: see {@link LockRequest#name}. */
+  /** {@code name} is a lock name; see {@link LockRequest#name}. */
   void add(ByteBuffer name) {
     int hash = hash(name);
     if (!hashes.conflicts(hash)) {

@@ -3,9 +3,10 @@ package io.pontoon.node.transaction;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The keys that this replica has lately removed, or removed fields of, because they had expired. A
- * script over several groups runs at the time of its first call, and must begin again if a key that
- * existed then is gone. It errs only towards "expired". Not replicated; owned by the group's lane.
+ * The keys that this replica has recently removed, or removed fields from, because they expired. A
+ * script over several groups runs at the time of its first call, and must restart if a key that
+ * existed then has since expired. False positives are possible, but no false negatives. Not
+ * replicated; owned by the group's lane.
  */
 @NullMarked
 public final class RecentExpiries {
@@ -16,10 +17,10 @@ public final class RecentExpiries {
   private int next;
   private long latest = Long.MIN_VALUE;
 
-  /** The latest deadline of those that no longer have room here. */
+  /** The latest deadline among the keys that were dropped from this record for lack of room. */
   private long forgotten = Long.MIN_VALUE;
 
-  /** {@code deadline}: the last millisecond in which the key or field may have existed. */
+  /** {@code deadline} is the last millisecond in which the key or field may have existed. */
   public void add(byte[] key, int offset, int length, long deadline) {
     if (hashes.length == 0) {
       hashes = new int[CAPACITY];

@@ -182,7 +182,7 @@ final class CheckedLog {
           file,
           at,
           at,
-          "group " + group.group + " goes on behind entry " + last + ", before it is " + (from - 1),
+          "group " + group.group + " lacks the entries from " + from + " to " + last,
           false);
     }
     damages.lostSince(group.damagesSeen, group.group, from, last);

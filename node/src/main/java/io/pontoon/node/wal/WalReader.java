@@ -23,10 +23,16 @@ public final class WalReader {
 
   private static final int SCAN_WINDOW = 256 << 10;
 
-  /** The window is small because the entries of one group lie between those of all others. */
+  /**
+   * The read window is small, because a group's entries are interleaved with those of all other
+   * groups.
+   */
   private static final int READ_WINDOW = 16 << 10;
 
-  /** Each entry counts for this much besides its payload, so that a read of empty ones ends. */
+  /**
+   * Each entry counts this much in addition to its payload, so that a read of empty entries is
+   * bounded too.
+   */
   private static final int ENTRY_OVERHEAD = 64;
 
   private static final long IDLE_NANOS = 10_000_000_000L;
@@ -51,11 +57,11 @@ public final class WalReader {
   }
 
   /**
-   * Reads a group's entries from {@code first} on, at most up to {@code last}, until they take
-   * {@code bytes}. Their writes must have completed, and they must be committed.
+   * Reads a group's entries from {@code first} on, at most up to {@code last}, until their size
+   * reaches {@code bytes}. Their writes must have completed, and they must be committed.
    *
    * @return at least one entry; none if the log has released the first
-   * @throws WalDamagedException when the first is not what was written
+   * @throws WalDamagedException if the first entry is damaged
    */
   public List<WalEntry> read(int group, long first, long last, long bytes) throws IOException {
     GroupState state = groups.find(group);

@@ -71,7 +71,7 @@ final class RestoredWaitsTest {
     assertEquals(blocked.awaited(), restored().awaited());
   }
 
-  /** A kept reply makes the group remember the router loop after its waits have expired. */
+  /** A stored reply makes the group remember the router loop after its waits have expired. */
   @Test
   void aWaitOfARouterThatWasHeldLongAgoExpiresAtTheSameTime() {
     block(blocked, 1, "a");

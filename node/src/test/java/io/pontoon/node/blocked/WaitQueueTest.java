@@ -65,7 +65,7 @@ class WaitQueueTest {
     store.runUnchecked(Store.TABLE.internal("block"), args.toArray(byte[][]::new));
   }
 
-  /** Executes a command; returns what the commands that it wakes are told. */
+  /** Executes a command, and returns the replies of the blocked commands that it wakes. */
   private List<String> write(String... words) {
     store.run(words);
     store.wake();
@@ -113,7 +113,7 @@ class WaitQueueTest {
     for (int i = 0; i < 20; i++) {
       block(CompoundCommand.BLOCK_ID_REVISED, "blpop k 0", "k");
       write("rpush", "k", "x".repeat(500_000));
-      store.now += 200; // slowly enough for no client to be deferred
+      store.now += 200; // slow enough that no client is deferred
     }
     assertFalse(loop.isLost(store.now + 60_000), "it is reachable");
     blocked.hold(LOOP, true, store.now);

@@ -129,7 +129,7 @@ final class ArraysAndVectorSetsTest {
     lines[99] += " TRUTH";
     String replies = TransactionCommandsTest.exec(store, 0, lines);
     assertTrue(replies.startsWith("*100" + " *1 $2 e0".repeat(90) + " -ERR"), replies);
-    // An exact reply is replicated, so it must not depend on the work of this replica alone.
+    // An exact search has a replicated reply, which must not depend on this replica's local work.
     assertTrue(replies.endsWith("elements; not executed *1 $2 e0"), replies);
     assertEquals("*1 $2 e0", run(lines[0]));
   }

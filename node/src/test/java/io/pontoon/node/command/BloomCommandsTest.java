@@ -89,7 +89,7 @@ class BloomCommandsTest {
     return reply.substring(reply.indexOf('\n') + 1, reply.length() - 2);
   }
 
-  /** The iterator and the data. */
+  /** Returns the iterator and the data of a BF.SCANDUMP reply. */
   private String[] scanDump(String key, String iterator) {
     String[] lines = raw(store, "BF.SCANDUMP", key, iterator).split("\r\n", 4);
     return new String[] {lines[1].substring(1), lines[3].substring(0, lines[3].length() - 2)};

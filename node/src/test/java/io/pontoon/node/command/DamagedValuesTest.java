@@ -51,7 +51,7 @@ class DamagedValuesTest {
   private static final Set<String> POSITIONS =
       Set.of("index", "start", "stop", "end", "count", "timestamp", "from", "to", "score");
 
-  /** The pages of all samples, as foreign content. */
+  /** The pages of all samples, used to overwrite a page with another value's content. */
   private static final List<List<Damage.Page>> FOREIGN = new ArrayList<>();
 
   private final SplittableRandom random = new SplittableRandom(SEED);
@@ -104,7 +104,7 @@ class DamagedValuesTest {
     List<CommandSpec> rows = new ArrayList<>();
     damageAnew(pages);
     for (CommandSpec row : CommandSampler.dataRows(Store.TABLE)) {
-      // A flush cannot be undone; the test of removals has it.
+      // A flush cannot be undone, so the test of removals covers it instead.
       if (row.hasKeys() || !row.isWrite()) {
         execute(sampler.next(row));
         boolean isOfType = row.group().equals(sample.group()) || row.name().matches("dump|sort");
@@ -210,11 +210,11 @@ class DamagedValuesTest {
       throw new AssertionError(words + " has thrown", thrown);
     }
     String text = new String(reply, ISO_8859_1);
-    // An old write must replay as it did, although it then miscounts its reply.
+    // An old write must replay as it did, even though its reply then has a wrong element count.
     boolean mayMiscount =
         isOldEntry && !Store.TABLE.find(words.getFirst()).has(CommandSpec.Flag.READONLY);
     assertTrue(mayMiscount || Replies.isOne(reply), () -> words + " has a malformed reply");
-    // A replica's own reads leave other bytes in its buffers.
+    // Local reads leave different stale bytes in each replica's buffers.
     replica.keyspace.memory().shrinkBuffers();
     String other = new String(replica.runRaw(command), ISO_8859_1);
     if (words.contains("k")) {
@@ -267,7 +267,9 @@ class DamagedValuesTest {
     KeyspaceChecks.assertSound(store.keyspace);
   }
 
-  /** Only their root tells how many pages the expiry times of a hash have. */
+  /**
+   * Ignores leaked pages of a hash's expiry times, because only their root records the page count.
+   */
   private static List<Finding> unlessLeaked(List<Finding> findings, PagedSample sample) {
     return findings.stream()
         .filter(

@@ -18,7 +18,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Which keys a command touches, and the assertion that holds a row to its claim. */
+/**
+ * Tests which keys a command touches, and the assertion that a command stays within the keys its
+ * row declares.
+ */
 final class KeyReachTest {
   private static final CommandTable TABLE = CommandTable.standard();
 

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class KeyspaceCheckTest {
   private static final byte[] FOREIGN = "the bytes of some other value's page".getBytes(ISO_8859_1);
 
-  /** In these a missing page after the first stands for zeros. */
+  /** In these types, a missing page after the first represents zeros. */
   private static final Set<String> SPARSE =
       Set.of("MBbloom--", "MBbloomCF", "CMSk-TYPE", "TopK-TYPE");
 
@@ -125,7 +125,7 @@ class KeyspaceCheckTest {
         store.run("OBJECT", "IDLETIME", "k"));
   }
 
-  /** A small value has no page that could be damaged, but any cut must be noticed. */
+  /** A small value has no pages to damage, but the check must notice any truncation. */
   @ParameterizedTest
   @CsvSource({
     "HSET k a 1 b 22",

@@ -87,7 +87,7 @@ record PagedSample(String name, ValueType type, Consumer<Store> fill) {
         });
   }
 
-  /** The group of the rows in the command table that are for this value. */
+  /** The command table's group for the commands of this type. */
   String group() {
     return switch (type) {
       case SORTED_SET -> "sorted-set";

@@ -23,7 +23,7 @@ class ScanPageTest {
     otherReplica.close();
   }
 
-  /** Scans to the end, with each call at the next of the replicas; returns the keys, sorted. */
+  /** Runs a complete scan, rotating through the replicas for each call. Returns the sorted keys. */
   private static List<String> scan(Store... replicas) {
     List<String> keys = new ArrayList<>();
     long cursor = 0;

@@ -232,7 +232,7 @@ class SeriesCommandsTest {
     assertTrue(accepted > 0);
   }
 
-  /** A value as a backup has it. */
+  /** Returns a series with rules in the form that a backup stores. */
   private static String valueWithRules(boolean isCompressed) {
     SeriesDump dump = new SeriesDump();
     dump.options = new SeriesOptions(0, 48, isCompressed, DuplicatePolicy.SUM, 0, 0);

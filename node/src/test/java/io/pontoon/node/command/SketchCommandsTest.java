@@ -158,7 +158,7 @@ class SketchCommandsTest {
 
   @Test
   void oneIncrementDecaysABucketAsManyAdditionsDo() {
-    // Wearing a count of 20 down takes the sum of 0.9^-c tries on average, which is 72.25.
+    // Decaying a count of 20 to zero takes the sum of 0.9^-c tries on average, which is 72.25.
     for (String line : List.of("TOPK.INCRBY k b 200", "TOPK.ADD k" + " b".repeat(200))) {
       double sum = 0;
       for (int i = 0; i < 400; i++) {

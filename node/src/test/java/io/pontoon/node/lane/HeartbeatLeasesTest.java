@@ -21,7 +21,10 @@ final class HeartbeatLeasesTest {
         new NodeHeartbeat.Settings(150 * MILLI, 450 * MILLI, 300 * MILLI, 10, run));
   }
 
-  /** Node 2 echoes at {@code sent} what node 1 sent at {@code echoed}; each way takes 1 ms. */
+  /**
+   * Node 1 sends a heartbeat at {@code echoed}, and node 2 echoes it at {@code sent}. Each
+   * direction takes 1 ms.
+   */
   private long exchange(long echoed, long sent) {
     Heartbeat heartbeat =
         new Heartbeat(21, (AHEAD + sent) * MILLI, 11, echoed * MILLI, (AHEAD + echoed + 1) * MILLI);

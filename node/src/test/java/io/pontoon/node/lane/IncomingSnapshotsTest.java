@@ -56,7 +56,7 @@ class IncomingSnapshotsTest {
     node.settle();
   }
 
-  /** The end of a second load would free the state that the first has given to the replica. */
+  /** Finishing a second load would free the state that the first load gave to the replica. */
   @Test
   void aSnapshotWhoseChunksArriveTwiceIsLoadedOnce() {
     arrives(offer);

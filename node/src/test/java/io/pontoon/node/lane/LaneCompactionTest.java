@@ -34,7 +34,7 @@ class LaneCompactionTest {
     other.close();
   }
 
-  /** Writes so many MB into the lane's group, and deletes nine keys of ten. */
+  /** Writes {@code megabytes} into the lane's group, and deletes nine out of ten keys. */
   private void fragment(int megabytes) {
     fill(megabytes);
     thin(megabytes);

@@ -19,7 +19,9 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** State that all lanes of a node use, when one of them is late or several come at once. */
+/**
+ * Tests the state that all lanes of a node share, with a delayed lane and with concurrent lanes.
+ */
 class SharedByLanesTest {
   private static final long MILLI = 1_000_000;
   private static final long WALL_AT_START = 1_790_000_000_000L;

@@ -28,8 +28,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * The real controller, at the default settings, on a model of three nodes with eight lanes. Work is
- * counted: a lane serves {@link #LANE} commands a second, and each leader gets its share of that.
+ * Runs the real controller with default settings on a model of three nodes with eight lanes. In the
+ * model, a lane serves {@link #LANE} commands per second, which its leaders share.
  */
 final class GroupsOnDemandTest {
   private static final long LANE = 100_000;
@@ -43,7 +43,7 @@ final class GroupsOnDemandTest {
   private final Controller controller;
   private long millis;
 
-  /** The commands a second that clients would like to send, and that the cluster can serve. */
+  /** The commands per second that clients would like to send, and that the cluster can serve. */
   private long demand;
 
   private long capacity = Long.MAX_VALUE;

@@ -52,7 +52,7 @@ final class PinPlannerTest {
     return new SlotUsage(List.of(slots), count);
   }
 
-  /** Reports the same in several windows and applies each plan; returns all changes. */
+  /** Sends the same reports in several windows, applies each plan, and returns all changes. */
   private List<MapChange> run(int windows, List<SlotUsage> usages) {
     List<MapChange> all = new ArrayList<>();
     for (int i = 0; i < windows; i++) {

@@ -36,7 +36,10 @@ class SizeAndLoadTest {
     return cluster;
   }
 
-  /** Slots arrive at once, and emptied groups have lingered. */
+  /**
+   * Runs placement until it is stable. Slots move instantly, and empty groups skip their waiting
+   * time.
+   */
   private static ModelCluster settle(ModelCluster cluster) {
     for (int round = 0; cluster.step() > 0; round++) {
       assertTrue(round < 300, () -> "no end: " + cluster.decide().decisions());

@@ -28,7 +28,7 @@ final class SplitChoiceTest {
     cluster.configure(PlacementOptions.AUTO_SHARDS, "yes");
   }
 
-  /** Spreads a percentage of a lane's work over so many of a group's slots. */
+  /** Spreads a percentage of a lane's work over {@code slots} of a group's slots. */
   private void load(int group, int percent, int slots) {
     IntStream.range(0, SlotOwners.SLOTS)
         .filter(slot -> cluster.map.slots().of(slot) == group)

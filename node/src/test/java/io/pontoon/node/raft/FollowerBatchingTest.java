@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Which followers of leader 1 get which entries when. The test plays the followers. */
+/** Tests when leader 1 sends entries to each follower. The test acts as the followers. */
 final class FollowerBatchingTest {
   private static final long INTERVAL = 5_000_000;
   private static final int ELECTION_TICKS = 10;
@@ -50,7 +50,10 @@ final class FollowerBatchingTest {
     now += INTERVAL;
   }
 
-  /** Returns the followers that are sent entries. The leader's own disk is done at once. */
+  /**
+   * Returns the followers that are sent entries. The leader's own disk completes writes
+   * immediately.
+   */
   private List<Integer> step(Input input) {
     core.step(now, input);
     Ready ready = core.takeReady();
@@ -184,7 +187,10 @@ final class FollowerBatchingTest {
     assertTrue(sendsAtOnceOnlyTo(2));
   }
 
-  /** Otherwise a failover would wait for the prompt follower's timeout, not the first of two. */
+  /**
+   * Without this, a failover would wait for the prompt follower's timeout instead of the earlier of
+   * two.
+   */
   @Test
   void aFollowerThatRejectsAShorterLogCampaignsWithoutFurtherDelay() {
     for (long seed = 1; seed <= 10; seed++) {

@@ -48,7 +48,7 @@ class ApplyDependsOnTheLogTest {
 
   private static final int PASSES_MAX = 40;
 
-  /** It only occurs within a trial or a part, so it need not succeed on its own. */
+  /** This row occurs only within a trial or a part, so it need not succeed on its own. */
   private static final String NEVER_ALONE = "conditions";
 
   private static final List<CommandSpec> ROWS =
@@ -103,7 +103,8 @@ class ApplyDependsOnTheLogTest {
         .forEach(row -> withoutSuccess.remove(row.name()));
     begin();
     sendAny(STEPS_OF_HISTORY);
-    // Commands that need a rare state get more tries, between others that can bring it about.
+    // Commands that need a rare state get more tries, mixed with commands that can produce that
+    // state.
     for (int pass = 0; pass < PASSES_MAX && !withoutSuccess.isEmpty(); pass++) {
       for (CommandSpec row : ROWS) {
         for (int i = 0; i < TRIES_OF_ROW && withoutSuccess.contains(row.name()); i++) {

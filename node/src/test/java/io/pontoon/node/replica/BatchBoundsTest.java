@@ -78,7 +78,7 @@ final class BatchBoundsTest {
     assertEquals(0, announced.getLast());
   }
 
-  /** The announcements of a pause while one command runs, by a clock that races. */
+  /** Counts the pause announcements during one command, with a clock that runs very fast. */
   private long announcementsDuring(String setup, String line) {
     group.clusterVersion(ClusterVersion.COUNTED_WORK);
     group.write(setup);

@@ -53,7 +53,7 @@ class GroupScriptsTest {
         Arrays.stream(words).map(GroupScriptsTest::bytes).toArray(byte[][]::new));
   }
 
-  /** Without declared keys. */
+  /** Encodes a script that declares no keys. */
   private static byte[] script(String row, int flags, String source) {
     return PartCommand.encode(
         TABLE.internal(row),

@@ -87,7 +87,7 @@ final class LoneLeader {
     nanos += monotonicNanos;
   }
 
-  /** The lane executes a slow command for so long. */
+  /** Simulates a slow command that blocks the lane for this long. */
   void pause(long monotonicNanos) {
     pass(monotonicNanos);
     replica.runs().renew(nanos);

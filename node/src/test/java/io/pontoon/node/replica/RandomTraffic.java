@@ -44,7 +44,7 @@ final class RandomTraffic {
   private static final byte[] SESSION = Database.named(Database.SESSIONS, bytes("client"));
   private static final String CALL = "return {redis.pcall(unpack(ARGV)), math.random(9)}";
 
-  /** Their replies differ between replicas, so commands that hold others get them often. */
+  /** These replies differ between replicas, so they are often nested in other commands. */
   private static final List<String> UNLIKE =
       List.of("scan", "keys", "randomkey", "object|idletime", "object|freq", "memory|usage");
 
@@ -102,7 +102,9 @@ final class RandomTraffic {
     sampler.offer(argument, new String(ask(CommandLine.encode(read), element), ISO_8859_1));
   }
 
-  /** The string that the first replica returns, or this element of its reply; else nothing. */
+  /**
+   * Returns the first replica's string reply, or this element of its array reply; empty otherwise.
+   */
   private byte[] ask(byte[] read, int element) {
     group.readAll(List.of(read));
     byte[] reply = group.lastReply();
@@ -232,7 +234,8 @@ final class RandomTraffic {
         switch (flags) {
           case PartHeader.HOLDS -> List.of(of(TABLE.internal("fetch"), anyKey()));
           case IN_PLACE -> {
-            group.write(PartCommand.prepare(transactions + 1, IN_PLACE)); // It takes the journal.
+            group.write(
+                PartCommand.prepare(transactions + 1, IN_PLACE)); // This part acquires the journal.
             yield List.of(script());
           }
           default -> random.nextInt(3) == 0 ? planned() : List.of(keyed(), heldRow(false), keyed());
@@ -341,7 +344,7 @@ final class RandomTraffic {
     return all.array();
   }
 
-  /** Arguments are bytes, or else their text. */
+  /** Encodes a command. Arguments that are not byte arrays are converted to text. */
   private static byte[] of(CommandSpec row, Object... arguments) {
     List<byte[]> words = new ArrayList<>();
     for (Object each : arguments) {

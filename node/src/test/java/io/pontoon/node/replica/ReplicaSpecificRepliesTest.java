@@ -21,7 +21,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * A page of SCAN or an idle time has another length on each replica, which must not reach their
+ * A page of SCAN or an idle time has a different length on each replica, which must not affect the
  * replicated state. {@link TwoReplicas} compares the digests after every entry.
  */
 class ReplicaSpecificRepliesTest {

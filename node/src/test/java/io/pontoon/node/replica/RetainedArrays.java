@@ -21,7 +21,7 @@ final class RetainedArrays {
     this.bytesMin = bytesMin;
   }
 
-  /** The sizes of the arrays of at least so many bytes, by the path of fields to each. */
+  /** The sizes of the arrays of at least {@code bytesMin} bytes, by the path of fields to each. */
   static Map<String, Long> of(Object root, long bytesMin) {
     RetainedArrays walk = new RetainedArrays(bytesMin);
     walk.visit(root, "");

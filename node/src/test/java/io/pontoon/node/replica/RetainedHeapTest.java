@@ -31,7 +31,7 @@ class RetainedHeapTest {
     group.close();
   }
 
-  /** In a line, {@code LONG} stands for a long string, and the words behind a bar are repeated. */
+  /** In a line, {@code LONG} stands for a long string, and the words after a bar are repeated. */
   private static String expand(String line) {
     String[] parts = line.replace("LONG", LONG).split(" \\| ", 2);
     return parts.length == 1

@@ -51,7 +51,10 @@ class RuleSwitchTest {
     return groups.get(id - 1);
   }
 
-  /** A new key under the rule that is in this group without it. */
+  /**
+   * Returns a new key that matches the rule, and that belongs to this group while the rule is not
+   * in effect.
+   */
   private String key(int group) {
     String key;
     do {
@@ -180,7 +183,7 @@ class RuleSwitchTest {
     map = MapChange.apply(map, new MapChange.RulesRefused(number(), "a test"));
     settle(1);
     settle(2);
-    group(source).rules(new RuleStep.Freeze(number(), NEXT)); // of a leader with an outdated map
+    group(source).rules(new RuleStep.Freeze(number(), NEXT)); // from a leader with an outdated map
     assertEquals("$1 v", call("get " + key));
     assertEquals(0, group(target).machine.keys());
   }

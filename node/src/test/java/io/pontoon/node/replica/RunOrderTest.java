@@ -97,7 +97,10 @@ class RunOrderTest {
     assertEquals("reserve " + Status.OK, replies.getLast());
   }
 
-  /** The router has resent a batch whose reply was late, behind the request of its next round. */
+  /**
+   * The router has resent a batch whose reply was late, after sending the request for its next
+   * round.
+   */
   @Test
   void aRepeatedBatchDoesNotWaitForItsOwnSessionsReservation() {
     set(RUNS, "run");

@@ -21,7 +21,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A script that runs over several log entries, and everybody else in its group. */
+/**
+ * Tests a script that runs over several log entries, and its effect on the group's other clients.
+ */
 class SlicedScriptsTest {
   private static final CommandTable TABLE = CommandTable.standard();
   private static final int IN_PLACE = PartHeader.HOLDS | PartHeader.IN_PLACE;

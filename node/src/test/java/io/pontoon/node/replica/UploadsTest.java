@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Commands that come in pieces, replies that leave in pieces, and the limits of both. */
+/** Tests commands and replies that are sent in pieces, and the limits of both. */
 final class UploadsTest {
   private static final CommandTable TABLE = CommandTable.standard();
   private static final SizeLimits SMALL = new SizeLimits(512 << 20, 66 << 20, 10_000, 50_000);

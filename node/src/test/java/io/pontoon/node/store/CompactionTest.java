@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Compaction returns the memory of deleted values, and nothing else can tell that it ran. */
+/** Compaction returns the memory of deleted values, and has no other visible effect. */
 class CompactionTest {
   private static final int MEGABYTE = 1 << 20;
   private static final byte[] BYTES = new byte[MEGABYTE];

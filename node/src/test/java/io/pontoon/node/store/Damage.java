@@ -59,7 +59,7 @@ public final class Damage {
     return pages;
   }
 
-  /** Gives another key of the same slot the head of a value, and so its pages. */
+  /** Copies a value's head to another key of the same slot, so that both share its pages. */
   public static void share(Keyspace keyspace, String key, String with) {
     long entry = entry(keyspace, key);
     byte[] name = with.getBytes(StandardCharsets.ISO_8859_1);

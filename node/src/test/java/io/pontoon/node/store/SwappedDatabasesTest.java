@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 final class SwappedDatabasesTest {
   private static final int DATABASES = 4;
 
-  /** The last one begins as a database's prefix does. */
+  /** The last key begins like a database prefix. */
   private static final List<byte[]> KEYS =
       List.of(new byte[0], "a".getBytes(ISO_8859_1), Database.named(2, "a".getBytes(ISO_8859_1)));
 

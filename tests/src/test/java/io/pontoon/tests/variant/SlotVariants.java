@@ -33,7 +33,7 @@ final class SlotVariants {
           Variant.of(
                   "commands are carried out wherever their slot is",
                   NODE + "replica/machine/BatchExecutor.java",
-                  ": isElsewhere(spec, flags, redirected || looks)",
+                  ": isRedirectedIfStale(spec, flags, redirected || checksSlots)",
                   ": (redirected && isRedirected(spec, flags))",
                   50,
                   SEEN)

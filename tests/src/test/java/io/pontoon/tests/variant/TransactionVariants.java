@@ -62,7 +62,7 @@ final class TransactionVariants {
           Variant.of(
                   "strong reads ignore locks",
                   NODE + "replica/machine/BatchExecutor.java",
-                  "now, readSeed, false, waits);",
+                  "now, readSeed, false, waitsForLocks);",
                   "now, readSeed, false, false);",
                   90,
                   TORN)
@@ -243,7 +243,7 @@ final class TransactionVariants {
           Variant.of(
                   "the sweep removes an expired key that is held",
                   NODE + "command/KeyChanges.java",
-                  "return 0; // its transaction has seen it",
+                  "return 0; // the transaction that holds the lock has seen the key",
                   "",
                   10,
                   "GET .* was: <.null>")

@@ -50,7 +50,7 @@ final class ArrayReads {
     replyRange(x, array, from, to);
   }
 
-  /** The positions before the cursor, which continue at the array's end as in a ring. */
+  /** Returns the elements before the cursor, wrapping around to the array's end. */
   static void lastItems(Execution x) {
     Rejection.unless(x.parser.isInteger(1, Long.MIN_VALUE, "ERR invalid COUNT"));
     long wanted = x.parser.number;

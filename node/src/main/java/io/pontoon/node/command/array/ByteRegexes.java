@@ -20,7 +20,7 @@ final class ByteRegexes {
   private final StepBudget budget;
   private long sizeLeft = PosixRegex.SIZE_MAX;
 
-  /** {@code most} is an upper bound on the number of expressions. */
+  /** {@code most} is the maximum number of expressions. */
   ByteRegexes(int most, StepBudget budget) {
     this.most = most;
     this.budget = budget;

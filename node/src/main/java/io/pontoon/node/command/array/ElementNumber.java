@@ -32,7 +32,7 @@ record ElementNumber(long whole, @Nullable ExtendedFloat extended, double infini
     return new ElementNumber(whole, null, 0);
   }
 
-  /** Returns null if the value is no number. */
+  /** Returns null if the value is not a number. */
   static @Nullable ElementNumber parse(byte[] value, int length, StepBudget budget) {
     long whole = Numbers.parse(value, 0, length);
     if (whole != Numbers.NOT_A_NUMBER) {
@@ -63,7 +63,10 @@ record ElementNumber(long whole, @Nullable ExtendedFloat extended, double infini
     return new ElementNumber(0, mark < 0 ? asStored(number, text) : number, 0);
   }
 
-  /** Redis stores a decimal as a double if that has two spare bits and prints as the same text. */
+  /**
+   * Redis stores a decimal as a double if the double has two spare bits and prints as the same
+   * text.
+   */
   private static ExtendedFloat asStored(ExtendedFloat number, String text) {
     double rounded = Math.scalb(number.mantissa().doubleValue(), number.exponent());
     if ((Double.doubleToLongBits(rounded) & 3) != 0
@@ -112,7 +115,7 @@ record ElementNumber(long whole, @Nullable ExtendedFloat extended, double infini
         < 0;
   }
 
-  /** The number without its fraction; null if that is no signed integer of 64 bits. */
+  /** The number without its fraction; null if the result does not fit a signed 64-bit integer. */
   @Nullable ElementNumber truncated() {
     if (extended == null) {
       return this;
@@ -124,7 +127,7 @@ record ElementNumber(long whole, @Nullable ExtendedFloat extended, double infini
             * extended.mantissa().abs().shiftLeft(extended.exponent()).longValue());
   }
 
-  /** As C's {@code %.17Lg} prints it. */
+  /** Formats the number like C's {@code %.17Lg}. */
   String text() {
     if (infinity != 0) {
       return Doubles.text(infinity);

@@ -26,7 +26,7 @@ final class GrepCommand {
   private final Execution x;
   private final StepBudget budget;
 
-  /** The argument with the kind of each predicate, which its pattern follows. */
+  /** The argument index of each predicate's kind. The next argument is its pattern. */
   private final List<Integer> predicates = new ArrayList<>();
 
   private long limit = Long.MAX_VALUE;

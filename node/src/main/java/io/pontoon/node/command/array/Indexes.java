@@ -26,7 +26,7 @@ final class Indexes {
   }
 
   /**
-   * Checks every {@code step}th argument behind the key, so that a command fails before its first
+   * Checks every {@code step}th argument after the key, so that a command fails before its first
    * change.
    */
   static void checkAll(Args args, int step) {

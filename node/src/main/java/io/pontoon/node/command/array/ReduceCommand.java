@@ -8,7 +8,9 @@ import java.util.Arrays;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** AROP, which reduces a range to one number. Arithmetic skips the elements that are no numbers. */
+/**
+ * AROP, which reduces a range to one number. Arithmetic skips the elements that are not numbers.
+ */
 @NullMarked
 final class ReduceCommand {
   private enum Operation {

@@ -8,7 +8,7 @@ import org.jspecify.annotations.NullMarked;
 /** ARRING, which uses an array as a ring buffer, and renumbers it when the ring's size changes. */
 @NullMarked
 final class RingCommand {
-  /** Copying an element takes about as long as looking at so many. */
+  /** The cost of copying an element, relative to visiting one. */
   private static final int COPY_COST = 2;
 
   private RingCommand() {}
@@ -33,7 +33,10 @@ final class RingCommand {
     x.reply.integer(next - 1);
   }
 
-  /** Keeps the newest elements back to the first gap, with the oldest of them at index 0. */
+  /**
+   * Keeps the newest elements up to the first gap, and renumbers them so that the oldest is at
+   * index 0.
+   */
   private static SparseArray resized(Execution x, SparseArray ring, long most) {
     long last = ring.length() - 1;
     long newest = ring.cursor() == 0 ? last : Long.remainderUnsigned(ring.cursor() - 1, last + 1);

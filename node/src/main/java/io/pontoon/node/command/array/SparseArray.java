@@ -17,15 +17,18 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * One stored array, for the duration of a command. Each element is one of {@link OrderedRecords},
- * with its index as the number, so gaps take no memory and no time. All indexes are unsigned.
+ * One stored array, for the duration of a command. Each element is a record in {@link
+ * OrderedRecords} whose number is the index, so gaps take no memory and no time. All indexes are
+ * unsigned.
  */
 @NullMarked
 final class SparseArray {
-  /** The one number that is no index. */
+  /** The only 64-bit value that is not a valid index. */
   static final long END = -1;
 
-  /** Indexes from this one on share it as their number, and precede their values. */
+  /**
+   * Indexes from this one up all use it as their record number, and are stored before their values.
+   */
   private static final long HUGE = 1L << 52;
 
   private final OrderedRecords records;
@@ -47,7 +50,9 @@ final class SparseArray {
     return new SparseArray(x.keyspace, entry);
   }
 
-  /** An array that the key in argument 0 can be given later. */
+  /**
+   * Creates an array that is not stored yet, and can later be assigned to the key in argument 0.
+   */
   static SparseArray draft(Execution x) {
     return new SparseArray(
         x.keyspace, x.keyspace.records().draft(ValueType.ARRAY, x.args.bytes(0), x.seed));
@@ -108,7 +113,7 @@ final class SparseArray {
     return index();
   }
 
-  /** Returns whether an index has an element, and makes that the current one. */
+  /** Returns whether an index has an element, and makes that element the current one. */
   boolean find(long index) {
     return entry != ABSENT && records.find(entry, number(index), key(index, key), keyBytes(index));
   }
@@ -181,7 +186,7 @@ final class SparseArray {
         records.put(entry, number(index), key(index, record), keyBytes, keyBytes + length, x.seed);
   }
 
-  /** Removes the elements from {@code low} to {@code high}, and the key with the last one. */
+  /** Removes the elements from {@code low} to {@code high}, and the key if no element is left. */
   void remove(Execution x, long low, long high) {
     long rank = rank(low);
     long count = rank(high + 1) - rank;

@@ -11,12 +11,12 @@ import org.jspecify.annotations.Nullable;
 public final class Rejection extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
-  /** {@code error} is null if the error is the reply already. */
+  /** {@code error} is null if the error reply has already been written. */
   public Rejection(@Nullable String error) {
     super(error, null, false, false);
   }
 
-  /** Lets a command throw rejections. */
+  /** Wraps a command so that a thrown rejection becomes its error reply. */
   public static CommandFunction catching(CommandFunction command) {
     return x -> {
       try {
@@ -35,7 +35,7 @@ public final class Rejection extends RuntimeException {
     }
   }
 
-  /** Takes the result of a check that writes its own error. */
+  /** Throws a rejection if a check has failed. The check has already written its error reply. */
   public static void unless(boolean passed) {
     if (!passed) {
       throw new Rejection(null);

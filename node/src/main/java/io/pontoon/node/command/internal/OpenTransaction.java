@@ -12,18 +12,22 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A long transaction that changes its keys in place, one {@link PartHeader#IN_PLACE} part after the
- * other, while the group goes on with other keys. Its locks hide the changes; a commit keeps them
+ * A long transaction that changes its keys in place, one {@link PartHeader#IN_PLACE} part at a
+ * time, while the group keeps serving other keys. Its locks hide the changes; a commit keeps them
  * and an abort undoes them. A group has at most one.
  *
- * <p>Every replica builds it from the log. It is in no snapshot: none begins while it exists.
+ * <p>Every replica builds it from the log. Snapshots never contain it, because no snapshot starts
+ * while it exists.
  */
 @NullMarked
 final class OpenTransaction implements Transactions.Open {
-  /** For its new data, and for its undo journal. */
+  /** The limit on the transaction's new data, and also on its undo journal. */
   private static final long BYTES_MAX = 1 << 30;
 
-  /** Like a script in Redis it goes on when memory is full, but only up to this much new data. */
+  /**
+   * Like a script in Redis, the transaction continues when memory is full, but may add only this
+   * much data.
+   */
   private static final long GROWTH_OVER_MEMORY_MAX = 64 << 20;
 
   private static final int NOTICES_MAX = 1_000_000;
@@ -41,8 +45,8 @@ final class OpenTransaction implements Transactions.Open {
   }
 
   /**
-   * That of a part that {@linkplain LockRequest#hasJournal holds the journal}; begins it if need
-   * be.
+   * Returns the open transaction of a part that {@linkplain LockRequest#hasJournal holds the
+   * journal}, and starts it if necessary.
    */
   static OpenTransaction of(Execution x, Transactions.Id id) {
     if (x.transactions.open() instanceof OpenTransaction open) {
@@ -67,7 +71,7 @@ final class OpenTransaction implements Transactions.Open {
     if (commit) {
       x.events.addAll(open.notices);
     }
-    x.transactions.allKeysChanged(); // for readers, its keys change only now
+    x.transactions.allKeysChanged(); // readers see the changes only now
     return true;
   }
 
@@ -76,7 +80,7 @@ final class OpenTransaction implements Transactions.Open {
     return id;
   }
 
-  /** The script that it runs, if it runs one. */
+  /** The state of this transaction's script, created on first use. */
   SlicedScript script() {
     if (script == null) {
       script = new SlicedScript(id);
@@ -85,8 +89,8 @@ final class OpenTransaction implements Transactions.Open {
   }
 
   /**
-   * Runs work that may change keys and writes a reply. Past a limit an error replaces that reply,
-   * and the router aborts.
+   * Runs work that may change keys and writes a reply. If a limit is exceeded, an error replaces
+   * that reply, and the router aborts the transaction.
    */
   void run(Execution x, Runnable work) {
     int events = x.events.mark();

@@ -15,29 +15,36 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is kept or undone as a whole: one script, or a transaction with scripts. It has one undo
- * journal, one budget and one sequence of times. The budget is counted and not timed, so all
- * replicas come to the same result. Each slice of a {@link SlicedScript} has a scope too, whose
- * journal is that of its transaction.
+ * A unit that is committed or undone atomically: one script, or a transaction with scripts. It has
+ * one undo journal, one budget and one sequence of TIME values. The budget counts steps instead of
+ * time, so all replicas reach the same result. Each slice of a {@link SlicedScript} also has a
+ * scope, which uses its transaction's journal.
  */
 @NullMarked
 final class ScriptScope {
-  /** Some 10 ms of a lane. */
+  /** The default budget, about 10 ms of a lane's time. */
   static final long STEPS = 2_000_000;
 
-  /** For a transaction or a plain script. */
+  /** The budget of a transaction or a plain script. */
   static final long STEPS_LONG = 5 * STEPS;
 
   /**
-   * For a plain script that cannot be executed later. It has no unbounded loop, so this only ends
-   * one that abuses a library function, after about the five seconds at which Redis reports BUSY.
+   * The budget of a plain script that cannot be retried later. Such a script has no unbounded loop,
+   * so the limit only stops one that abuses a library function, after about the five seconds at
+   * which Redis reports BUSY.
    */
   static final long STEPS_OVERTAKEN = 500 * STEPS;
 
-  /** Each scope of a batch that exceeds its budget halves that of the next, down to this. */
+  /**
+   * The smallest budget. Each scope that exceeds its budget halves the next one's in the same
+   * batch.
+   */
   private static final long STEPS_LEAST = 50_000;
 
-  /** The bound on matching patterns is far above the usual cost. */
+  /**
+   * This many pattern-matching steps count as one step, because their estimate is far above the
+   * usual cost.
+   */
   private static final int MATCH_STEPS_OF_STEP = 256;
 
   /** The execution of the outermost command. */
@@ -48,7 +55,7 @@ final class ScriptScope {
   private final @Nullable SlicedScript sliced;
   private long budget;
 
-  /** What TIME has returned last, in microseconds; 0 when the group's clock was not read. */
+  /** The last result of TIME, in microseconds; 0 if the group's clock has not been read. */
   private long lastTime;
 
   /** Messages that the router must publish; null if there are none. */
@@ -80,12 +87,12 @@ final class ScriptScope {
     return sliced;
   }
 
-  /** The group's sources, slots and state of memory. */
+  /** The group's script sources, slots and memory state. */
   ScriptState group() {
     return x.script;
   }
 
-  /** Whether every replica executes the scope and must come to the same reply. */
+  /** Whether every replica executes the scope and must produce the same reply. */
   boolean isReplicated() {
     return x.spec().isWrite();
   }
@@ -100,7 +107,7 @@ final class ScriptScope {
     x.work().add(steps);
   }
 
-  /** The counters of this scope and of the script in {@code script}, as they stand. */
+  /** The current counters of this scope and of the script in {@code script}. */
   ScriptEffects.Totals totals(Execution script) {
     return new ScriptEffects.Totals(-budget, x.work().steps(), script.lookedAt(), lastTime);
   }
@@ -115,7 +122,10 @@ final class ScriptScope {
         lastTime);
   }
 
-  /** Sets the counters as if the script had run here and {@link #countedSince} {@code before}. */
+  /**
+   * Sets the counters to {@code before} plus {@code counted}, as if the script had run on this
+   * replica.
+   */
   void count(Execution script, ScriptEffects.Totals before, ScriptEffects.Totals counted) {
     budget = -(before.spent() + counted.spent());
     x.work().add(before.work() + counted.work() - x.work().steps());
@@ -136,7 +146,10 @@ final class ScriptScope {
     x.reply.bulk(Long.toString(micros % 1_000_000));
   }
 
-  /** The slot that has a message's subscribers; {@code bySlot}: shard channels have their own. */
+  /**
+   * The slot that holds a message's subscriptions. With {@code bySlot}, a shard channel uses its
+   * own slot.
+   */
   static int homeOf(CommandSpec spec, Args args, boolean bySlot) {
     return bySlot && spec.hasShardChannels()
         ? Slots.plain(args.array(), args.offset(0), args.length(0))
@@ -149,8 +162,8 @@ final class ScriptScope {
   }
 
   /**
-   * If it {@link #hasChannels}: posts a message when the scope is kept, and writes the number of
-   * receivers. Returns null, or instead the error of PUBLISH.
+   * Queues a message to be posted when the scope commits, and replies with the number of receivers.
+   * Returns the error of PUBLISH, or null on success. Requires {@link #hasChannels}.
    */
   @Nullable String publish(CommandSpec spec, Args args, int slot) {
     SubscriptionTable subscriptions = x.events.mailboxes().subscriptions(slot);
@@ -176,8 +189,8 @@ final class ScriptScope {
   }
 
   /**
-   * Keeps what was done, or undoes all of it and replaces the reply by a refusal. Returns whether
-   * it was kept.
+   * Commits the scope's changes, or undoes them and replaces the reply with a refusal. Returns
+   * whether it committed.
    *
    * @param refusal null if all commands have finished
    */
@@ -197,7 +210,10 @@ final class ScriptScope {
     return true;
   }
 
-  /** Returns the refusal, or another if the script has finished and its reply is too long. */
+  /**
+   * Ends a slice. Returns the given refusal, or a new one if the script has finished with a reply
+   * that is too long.
+   */
   @Nullable ScriptRefusal endSlice(@Nullable ScriptRefusal refusal) {
     advanceClock();
     return refusal == null && !prependMessages() ? ScriptRefusal.OVER_BUDGET : refusal;

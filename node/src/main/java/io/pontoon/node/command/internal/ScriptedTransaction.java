@@ -56,7 +56,10 @@ final class ScriptedTransaction {
     }
   }
 
-  /** Whether a command besides the scripts, which check for themselves, may need more memory. */
+  /**
+   * Whether any command may need more memory. Scripts are skipped, because they check for
+   * themselves.
+   */
   private boolean grows(Args args) {
     for (int i = compound.firstCommand(args); i < args.count(); i++) {
       CommandSpec spec = compound.command(args, i);

@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A long script that runs in an {@link OpenTransaction}, for one budget of steps in each of its
- * parts. The first part holds the script and the others are empty. It locks each key as it comes to
- * it.
+ * parts. The first part holds the script and the others are empty. The script locks each key on
+ * first use.
  *
  * <p>A part's reply is an array of one string: the script's reply, or a {@link ScriptRefusal}.
  * After {@code TOO_LONG} and {@code LOCKED} the next part continues it.
@@ -34,7 +34,7 @@ final class SlicedScript {
 
   private long messageBytes;
 
-  /** The time that its commands see: as in Redis, no key expires while it runs. */
+  /** The time that the script's commands see. As in Redis, no key expires while a script runs. */
   private long time;
 
   /** False for scripts from before cluster version 7, in which unused keys do expire. */
@@ -88,7 +88,7 @@ final class SlicedScript {
 
   /**
    * Whether a key, or a field of it, has expired since the script began. The script may still use
-   * it, so other commands wait for the script before they are told that it is gone.
+   * it, so other commands wait for the script before they treat the key as expired.
    */
   private boolean hasExpired(Keyspace keyspace, byte[] key, int offset, int length, long now) {
     if (keyspace.expiry().nextExpiryHint() >= now) {
@@ -101,7 +101,7 @@ final class SlicedScript {
         && (due >= time || keyspace.expiry().hasFieldsThatExpire(entry));
   }
 
-  /** The script of the first part has been loaded. */
+  /** Called when the script in the first part has been loaded. */
   void started(AppliedScript loaded) {
     script = loaded;
   }
@@ -119,7 +119,7 @@ final class SlicedScript {
     messageBytes += bytes;
   }
 
-  /** Locks a key of this group; returns false if another transaction is in the way. */
+  /** Locks a key of this group; returns false if another transaction holds it. */
   boolean lock(Execution x, byte[] key, int offset, int length) {
     Transactions.Part part = Objects.requireNonNull(x.transactions.part(id));
     if (part.keys().isEverything()) {
@@ -129,12 +129,12 @@ final class SlicedScript {
       return x.transactions.lock(part, key, offset, length);
     }
     if (x.now > time && x.keyspace.expiry().nextExpiryHint() < x.now) {
-      // If it is not locked yet and has expired since the script began, others may have been told.
+      // Other commands may have seen an unlocked key as expired, so the script must not revive it.
       x.changes.removeExpired(key, offset, length, EXPIRED_FIELDS_MAX);
     }
     boolean isLocked = x.transactions.lock(part, key, offset, length);
     if (part.keys().isEverything()) {
-      time = x.now; // likewise, for all other keys
+      time = x.now; // for the same reason, all other keys expire now
     }
     return isLocked;
   }

@@ -96,7 +96,7 @@ public final class ValueCommands {
     }
     int at = to.extend(HEAD);
     ByteBuffer.wrap(to.array()).putLong(at + Integer.BYTES, x.keyspace.expiry().dueAt(entry));
-    boolean isStaged = x.keyspace.wholeValues().hasTimesOfTheirOwn(entry);
+    boolean isStaged = x.keyspace.wholeValues().hasSeparateExpiryPages(entry);
     if (isStaged && !x.settings().followsRedis8()) {
       x.result.fail(Signal.TooLarge.EXPIRING_FIELDS);
       return false;

@@ -13,13 +13,13 @@ enum Arithmetic {
   MULTIPLY,
   POWER;
 
-  /** How integers from 2^63 on are treated. */
+  /** How integers of 2^63 and above are treated. */
   enum Range {
-    /** An operand among them gives a double, and a result among them is an error. */
+    /** Such an operand gives a double, and such a result is an error. */
     SIGNED,
-    /** They are exact, as in Redis's arrays of integers. */
+    /** They are computed exactly, as in Redis's arrays of integers. */
     UNSIGNED,
-    /** They are exact if an operand is among them, as in release 0.5.0. */
+    /** They are computed exactly only if an operand is in that range, as in release 0.5.0. */
     AS_OPERANDS
   }
 

@@ -68,7 +68,7 @@ final class ArrayCommands {
   /** JSON.ARRPOP key [FORMAT format] [path [index]]. */
   private static void pop(JsonCall call) {
     Args args = call.x.args;
-    // Release 0.5.0 takes FORMAT before an index for a legacy path.
+    // Release 0.5.0 treats FORMAT before an index as a legacy path.
     boolean namesFormat =
         call.hasFormats
             && args.count() > 2
@@ -91,7 +91,7 @@ final class ArrayCommands {
     if (path.isLegacy() && format.expands()) {
       throw new JsonException("ERR Legacy paths are supported only with FORMAT STRINGS");
     }
-    // Redis takes an index that is no integer for the default.
+    // Redis uses the default for an index that is not an integer.
     boolean hasIndex = at + 1 < args.count() && isNumber(args, at + 1);
     pop(call, path, hasIndex ? call.integer(at + 1, -1) : -1, format);
   }

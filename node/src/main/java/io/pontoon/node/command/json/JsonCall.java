@@ -39,7 +39,10 @@ final class JsonCall {
 
   private static final int ANNOUNCED_STEPS = 1 << 18;
 
-  /** Redis sends these words without a code, and applications look for either. */
+  /**
+   * Redis sends this text without an error code, and applications look for either the text or the
+   * code.
+   */
   private static final String WRONG_TYPE = "WRONGTYPE Existing key has wrong Redis type";
 
   final Execution x;
@@ -75,8 +78,8 @@ final class JsonCall {
   }
 
   /**
-   * The heap that a command may use beside its arguments. Both together may take three fifths of a
-   * node's heap, of which the log names two fifths.
+   * The heap that a command may use in addition to its arguments. Together they may take three
+   * fifths of a node's heap; the limit in the log is two fifths.
    */
   static long heapLeft(Execution x) {
     long uploadMax = x.limits.elementMax();
@@ -123,21 +126,21 @@ final class JsonCall {
     return argument(x, i);
   }
 
-  /** Refuses more arguments than so many. */
+  /** Rejects a command that has more than this number of arguments. */
   void atMost(int arguments) {
     if (x.args.count() > arguments) {
       throw wrongArity();
     }
   }
 
-  /** Redis ignores the arguments beyond so many, and release 0.5.0 refuses them. */
+  /** Redis ignores arguments beyond this number, but release 0.5.0 rejects them. */
   void usesAtMost(int arguments) {
     if (!repliesAsRedis8) {
       atMost(arguments);
     }
   }
 
-  /** The argument that an option needs. */
+  /** Returns the argument that holds an option's value. */
   Slice optionValue(int i) {
     if (i == x.args.count()) {
       throw wrongArity();
@@ -161,7 +164,10 @@ final class JsonCall {
             text, budget, x.settings().followsRedis8() ? PathRules.REDIS_7 : PathRules.VERSION_8);
   }
 
-  /** Redis reads some operands only once a match needs them, and release 0.5.0 at once. */
+  /**
+   * Parses an operand lazily, because Redis reads some only when a match needs them. Release 0.5.0
+   * reads them immediately.
+   */
   <T> Supplier<T> onFirstUse(Supplier<T> operand) {
     List<T> read = new ArrayList<>(1);
     if (!repliesAsRedis8) {
@@ -189,7 +195,9 @@ final class JsonCall {
     }
   }
 
-  /** Whether a value may be put where so many containers surround it. Redis skips other places. */
+  /**
+   * Whether a value may be inserted at this nesting depth. Redis skips matches that are too deep.
+   */
   boolean mayNest(int depth, Parsed value) {
     return !repliesAsRedis8 || depth + value.depth() <= JsonText.DEPTH_MAX;
   }
@@ -237,7 +245,7 @@ final class JsonCall {
     return new JsonException("ERR Path '" + path + "' does not exist" + otherwise);
   }
 
-  /** The match of a legacy path that must have one. */
+  /** Returns the first match of a legacy path, and fails if there is none. */
   static JsonNode first(JsonPath path, JsonNode root) {
     JsonNode match = path.first(root);
     if (match == null) {
@@ -316,14 +324,14 @@ final class JsonCall {
     reply.bringForward(header, start);
   }
 
-  /** Nothing may fail after this. */
+  /** Stores the document. The command must not fail after this call. */
   void commit(int key, long entry, JsonDocument document) {
     budget.settle();
     document.commit(x.keyspace, argument(key), entry);
     x.changes.changed(key);
   }
 
-  /** Removes the key of argument 0. Nothing may fail after this. */
+  /** Removes the key in argument 0. The command must not fail after this call. */
   void remove(long entry) {
     budget.settle();
     x.changes.remove(0, entry);

@@ -33,7 +33,7 @@ final class JsonGet {
   private Slice space = Slice.EMPTY;
   private ReplyFormat format = ReplyFormat.STRING;
 
-  /** All paths are legacy paths, so each stands for one value. */
+  /** Whether all paths are legacy paths, each of which selects one value. */
   private boolean isLegacy = true;
 
   private JsonGet(JsonCall call) {

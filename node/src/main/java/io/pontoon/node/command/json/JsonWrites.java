@@ -111,7 +111,9 @@ final class JsonWrites {
     object.edit().addMember(Objects.requireNonNull(path.lastName()), value);
   }
 
-  /** The object that would get the member which a path without a match names, if it exists. */
+  /**
+   * The object to which a path without a match would add a member; null if there is no such object.
+   */
   private static @Nullable JsonNode objectFor(JsonPath path, JsonNode root) {
     if (!path.isSingular()) {
       throw new JsonException(
@@ -124,7 +126,10 @@ final class JsonWrites {
     return parent != null && parent.kind() == JsonKind.OBJECT ? parent : null;
   }
 
-  /** Each triple sees the earlier ones. One that JSON.SET would answer with nil is skipped. */
+  /**
+   * Executes JSON.MSET. Each triple sees the earlier ones, and is skipped if JSON.SET would return
+   * nil for it.
+   */
   private static void multiSet(JsonCall call) {
     if (call.x.args.count() % 3 != 0) {
       throw call.wrongArity();
@@ -153,7 +158,8 @@ final class JsonWrites {
       return create(call, path, value);
     }
     JsonDocument document = earlier == null ? call.open(entry) : earlier;
-    // Redis checks a path against the stored document, so no earlier triple makes it an error.
+    // Redis validates a path against the stored document, so an earlier triple cannot make it an
+    // error.
     boolean onlyReplaces =
         call.repliesAsRedis8
             && earlier != null
@@ -213,7 +219,7 @@ final class JsonWrites {
     }
   }
 
-  /** As in Redis 8, the key goes with the last member or element of its root. */
+  /** As in Redis 8, deleting the root's last member or element removes the key. */
   private static int deleteMatches(JsonCall call, JsonPath path, long entry) {
     JsonDocument document = call.open(entry);
     path.forEach(document.root(), match -> match.edit().remove());

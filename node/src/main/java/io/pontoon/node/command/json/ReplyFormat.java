@@ -15,9 +15,9 @@ enum ReplyFormat {
   STRING,
   /** A text for each value; only for JSON.ARRPOP. */
   STRINGS,
-  /** Numbers, booleans and null as such, and a text for each other value. */
+  /** Numbers, booleans and null as RESP3 values, and JSON text for all other values. */
   EXPAND1,
-  /** Arrays, maps and strings too. */
+  /** Like {@link #EXPAND1}, but arrays, maps and strings are RESP3 values too. */
   EXPAND;
 
   /** Reads argument {@code i}, which is case-sensitive as in Redis. */

@@ -21,7 +21,8 @@ final class ScalarCommands {
   private static final Parsed TRUE = new Parsed(Slice.of("true"), 0);
   private static final Parsed FALSE = new Parsed(Slice.of("false"), 0);
   private static final Slice NULL = Slice.of("null");
-  private static final String NO_NUMBER = " or does not contains a number"; // Redis's words
+  private static final String NO_NUMBER =
+      " or does not contains a number"; // Redis's text, including its typo
 
   private ScalarCommands() {}
 

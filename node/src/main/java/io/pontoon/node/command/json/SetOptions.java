@@ -12,7 +12,7 @@ import io.pontoon.node.store.json.text.Slice;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** The options of JSON.SET and JSON.MERGE, and the value as they describe it. */
+/** Parses the options of JSON.SET and JSON.MERGE, and the value in the format that they select. */
 @NullMarked
 final class SetOptions {
   private static final int VALUE = 2;

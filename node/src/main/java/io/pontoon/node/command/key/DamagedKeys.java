@@ -19,7 +19,10 @@ public final class DamagedKeys {
 
   private DamagedKeys() {}
 
-  /** Replies, or throws the exception again if no damage explains it: a bug must stop the node. */
+  /**
+   * Writes the error reply. If no damage explains the exception it is rethrown, because a bug must
+   * stop the node.
+   */
   public static void reply(Execution x, RuntimeException thrown) {
     Finding finding = find(x);
     if (finding == null && !(thrown instanceof DamagedValueException)) {

@@ -28,8 +28,8 @@ public final class KeyspaceCheck {
   private KeyspaceCheck() {}
 
   /**
-   * Reads everything, and returns nothing if all is sound. Call it between commands, when no draft
-   * exists. The values of hidden slots are skipped, because they arrive or leave in pieces.
+   * Checks the entire keyspace; an empty result means that it is intact. Call it between commands,
+   * when no draft exists. Hidden slots are skipped, because their values arrive or leave in pieces.
    */
   public static List<Finding> run(Keyspace keyspace) {
     BitSet slots = BookkeepingCheck.usedSlots(keyspace);
@@ -41,7 +41,9 @@ public final class KeyspaceCheck {
     return findings;
   }
 
-  /** Checks one key's value by itself, so shared pages go unnoticed. Null if it is sound. */
+  /**
+   * Checks one key's value by itself, so shared pages go unnoticed. Returns null if it is intact.
+   */
   public static @Nullable Finding ofValue(Keyspace keyspace, long entry) {
     String problem = check(new StoredValue(keyspace, entry));
     return problem == null ? null : OwnershipCheck.finding(keyspace, entry, problem);

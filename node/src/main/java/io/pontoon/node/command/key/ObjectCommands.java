@@ -104,9 +104,10 @@ public final class ObjectCommands {
     if (entry == ABSENT) {
       x.reply.nil();
     } else if (x.keyspace.use().counts()) {
-      x.result.failOwn(NO_IDLE_TIME);
+      x.result.replicaSpecificError(NO_IDLE_TIME);
     } else {
-      x.result.ownInteger(x.keyspace.use().certainIdleSeconds(entry, x.args.bytes(KEY), x.now));
+      x.result.replicaSpecificInteger(
+          x.keyspace.use().certainIdleSeconds(entry, x.args.bytes(KEY), x.now));
     }
   }
 
@@ -115,9 +116,10 @@ public final class ObjectCommands {
     if (entry == ABSENT) {
       x.reply.nil();
     } else if (x.keyspace.use().counts()) {
-      x.result.ownInteger(x.keyspace.use().certainFrequency(entry, x.args.bytes(KEY), x.now));
+      x.result.replicaSpecificInteger(
+          x.keyspace.use().certainFrequency(entry, x.args.bytes(KEY), x.now));
     } else {
-      x.result.failOwn(NO_FREQUENCY);
+      x.result.replicaSpecificError(NO_FREQUENCY);
     }
   }
 

@@ -13,7 +13,10 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class ScanPage implements EntryVisitor {
-  /** One call skips about so many keys of other databases at most: a few milliseconds. */
+  /**
+   * The approximate limit on keys of other databases that one call skips, which takes a few
+   * milliseconds.
+   */
   private static final int SKIPPED_MAX = 1 << 16;
 
   /** Visits about {@code count} keys; returns the next cursor, 0 at the end. */

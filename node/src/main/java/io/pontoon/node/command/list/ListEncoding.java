@@ -36,7 +36,8 @@ final class ListEncoding {
   private boolean push(Lists element) {
     fits = element.length() <= room;
     int bytes = encodedBytes(element);
-    room -= bytes + (bytes < 1 << 7 ? 1 : bytes < 1 << 14 ? 2 : 3); // its length stands behind it
+    room -=
+        bytes + (bytes < 1 << 7 ? 1 : bytes < 1 << 14 ? 2 : 3); // each entry ends with its length
     return fits;
   }
 

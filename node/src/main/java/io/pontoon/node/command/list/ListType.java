@@ -10,7 +10,7 @@ import io.pontoon.node.store.Lists;
 import io.pontoon.node.store.StoredValue;
 import org.jspecify.annotations.NullMarked;
 
-/** Lists. */
+/** The {@link DataType} for lists. */
 @NullMarked
 public final class ListType implements DataType {
   @Override

@@ -10,7 +10,7 @@ import io.pontoon.node.store.Sets;
 import io.pontoon.node.store.StoredValue;
 import org.jspecify.annotations.NullMarked;
 
-/** Sets. */
+/** The {@link DataType} for sets. */
 @NullMarked
 public final class SetType implements DataType {
   @Override

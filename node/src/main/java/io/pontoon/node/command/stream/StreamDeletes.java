@@ -87,7 +87,7 @@ final class StreamDeletes {
     return count > 0;
   }
 
-  /** {@code group}: acknowledges each entry first; null for XDELEX. */
+  /** Acknowledges each entry in {@code group} before deleting it; the group is null for XDELEX. */
   private void delete(Streams stream, @Nullable StreamGroup group, StreamId[] ids) {
     StreamReferences references =
         new StreamReferences(stream, policy == null ? Policy.KEEPREF : policy);

@@ -48,7 +48,7 @@ public final class StreamDump {
     this.fits = fits;
   }
 
-  /** False when it does not fit: then the error is the reply. */
+  /** Returns false after writing an error reply if the dump does not fit. */
   static boolean write(Streams stream, ValueWriter writer, long unixAhead, IntPredicate fits) {
     StreamDump dump = new StreamDump(stream, writer, unixAhead, fits);
     stream.visit(StreamId.MIN, StreamId.MAX, dump::entry);
@@ -204,7 +204,7 @@ public final class StreamDump {
     }
   }
 
-  /** Begins a list of ids with the released ones; so many others follow. */
+  /** Starts a list of ids with the released ones. The caller then writes {@code others} more. */
   private void released(StreamGroup group, long others) {
     writer.number(stream.groups().released(group) + others);
     stream.groups().visitReleased(group, this::rawId);

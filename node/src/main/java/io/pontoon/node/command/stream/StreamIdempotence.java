@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Idempotent producers: the options IDMP and IDMPAUTO of one XADD, and the commands XCFGSET and
- * XIDMPRECORD. Expired ids are ignored at once, and removed a few at a time as new ones come.
+ * XIDMPRECORD. Expired ids are ignored at once, and removed a few at a time as new ones arrive.
  */
 @NullMarked
 final class StreamIdempotence {
@@ -51,7 +51,7 @@ final class StreamIdempotence {
     return i + length <= args.count() ? length : 0;
   }
 
-  /** Reads the option at {@code i}; null when the error is the reply. */
+  /** Parses the option at {@code i}. Returns null after writing an error reply. */
   static @Nullable StreamIdempotence parse(Execution x, int i) {
     boolean isAuto = x.args.is(i, "IDMPAUTO");
     byte[] producer = x.args.bytes(i + 1);
@@ -67,7 +67,10 @@ final class StreamIdempotence {
     return new StreamIdempotence(x, producer, id);
   }
 
-  /** The entry's fields begin at this argument. IDMPAUTO hashes them, in any order. */
+  /**
+   * Computes the id for IDMPAUTO by hashing the fields from argument {@code first} on, regardless
+   * of their order.
+   */
   void fieldsAt(int first) {
     if (id.length > 0) {
       return;
@@ -96,7 +99,9 @@ final class StreamIdempotence {
     id = ByteBuffer.allocate(16).order(ByteOrder.LITTLE_ENDIAN).putLong(low).putLong(high).array();
   }
 
-  /** If the stream has had this message, replies with the id of its entry and returns true. */
+  /**
+   * If the stream has seen this message before, replies with the id of its entry and returns true.
+   */
   boolean replyIfDuplicate(Streams stream) {
     StreamId entry = find(stream.producers());
     if (entry != null) {
@@ -113,13 +118,13 @@ final class StreamIdempotence {
         : entry;
   }
 
-  /** A stream takes the cluster's limits when it first needs them. */
+  /** A stream adopts the cluster's default limits when it first needs them. */
   static State state(Execution x, StreamProducers producers) {
     var limits = x.settings().streamLimits();
     return limits.isEmpty() || producers.isUsed() ? producers.state() : limits.get();
   }
 
-  /** The message was added as this entry. */
+  /** Records the entry that the message was added as, to detect duplicates. */
   void remember(Streams stream, StreamId entry) {
     StreamProducers producers = stream.producers();
     State state = state(x, producers);
@@ -128,7 +133,7 @@ final class StreamIdempotence {
     producers.put(state.plus(1, 0), x.seed);
   }
 
-  /** Null when the error is the reply. */
+  /** Returns null after writing an error reply. */
   private static @Nullable Streams existing(Execution x) {
     long entry = x.use(0, STREAM);
     if (entry == ABSENT) {
@@ -198,7 +203,7 @@ final class StreamIdempotence {
     }
   }
 
-  /** The value in argument {@code i}; -1 when the error is the reply. */
+  /** Parses the value in argument {@code i}. Returns -1 after writing an error reply. */
   private static long limit(Execution x, int i, long earlier, String name, int max, String unit) {
     if (earlier != 0) {
       x.reply.error("ERR " + name + " specified multiple times");

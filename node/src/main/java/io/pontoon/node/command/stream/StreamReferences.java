@@ -9,7 +9,7 @@ import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** What one command that deletes entries does about the consumer groups that refer to them. */
+/** Applies a deleting command's policy to the consumer groups that refer to the deleted entries. */
 @NullMarked
 final class StreamReferences {
   enum Policy {
@@ -47,12 +47,14 @@ final class StreamReferences {
     }
   }
 
-  /** No later entry may be deleted. */
+  /** The highest id that the policy may allow to be deleted. */
   StreamId lastDeletable() {
     return policy == Policy.ACKED ? readByAll : StreamId.MAX;
   }
 
-  /** Whether the entry may be deleted. If so, the references that go with it are removed. */
+  /**
+   * Returns whether the entry may be deleted. With DELREF, also removes it from the pending lists.
+   */
   boolean release(StreamId id) {
     if (policy == Policy.ACKED) {
       return !id.isAfter(readByAll)

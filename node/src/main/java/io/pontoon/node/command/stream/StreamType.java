@@ -7,7 +7,7 @@ import io.pontoon.node.store.StoredValue;
 import io.pontoon.node.store.StreamCheck;
 import org.jspecify.annotations.NullMarked;
 
-/** Streams. */
+/** The {@link DataType} for streams. */
 @NullMarked
 public final class StreamType implements DataType {
   @Override
@@ -20,7 +20,7 @@ public final class StreamType implements DataType {
     return "stream";
   }
 
-  /** The writer is not drained, because the value begins with a count that is known at its end. */
+  /** The writer is not drained, because the value begins with a count that is filled in last. */
   @Override
   public boolean dump(long entry, DumpOutput to) {
     return StreamDump.write(

@@ -28,7 +28,7 @@ final class BoundedIncrement {
   private static final ExtendedFloat FLOAT_MAX =
       finite(BigInteger.ONE.shiftLeft(64).subtract(BigInteger.ONE), 16_320);
 
-  /** Stands for infinity in comparisons, which need its sign. */
+  /** Represents infinity in comparisons, because they need a signed value. */
   private static final ExtendedFloat BEYOND_MAX = finite(BigInteger.ONE, 16_384);
 
   private final Execution x;
@@ -126,7 +126,7 @@ final class BoundedIncrement {
     return expireAt != Deadlines.INVALID;
   }
 
-  /** Null when the error is the reply. */
+  /** Returns null after writing an error reply. */
   private @Nullable ExtendedFloat number(int i, String name, ExtendedFloat otherwise) {
     ExtendedFloat number = i == 0 ? otherwise : parse(args.array(), args.offset(i), args.length(i));
     if (number == null) {
@@ -135,7 +135,7 @@ final class BoundedIncrement {
     return number;
   }
 
-  /** Null when the error is the reply. */
+  /** Returns null after writing an error reply. */
   private @Nullable ExtendedFloat stored(long entry) {
     if (entry == ABSENT) {
       return ExtendedFloat.ZERO;

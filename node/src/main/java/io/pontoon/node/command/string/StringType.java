@@ -56,6 +56,6 @@ public final class StringType implements DataType {
 
   @Override
   public void check(StoredValue value) {
-    // Any bytes are a string, and it has no pages.
+    // There is nothing to check: any bytes are a valid string, and it has no pages.
   }
 }

@@ -46,7 +46,7 @@ enum ValueCondition {
     return null;
   }
 
-  /** Whether the operand can be compared with this entry. If not, the error is the reply. */
+  /** Whether the operand can be compared with this entry. If not, writes an error reply. */
   boolean accepts(Execution x, long entry, int operand) {
     if (entry != ABSENT && comparesDigest() && x.args.length(operand) != DIGEST_LENGTH) {
       x.reply.error("ERR must be exactly 16 hexadecimal characters");

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /** Finds the best completions of a prefix, with Redis's ranking. */
 @NullMarked
 final class Completions {
-  /** A search in the dictionary takes about as long as reading so many entries. */
+  /** The cost of one dictionary lookup, relative to reading an entry. */
   private static final int ENTRIES_OF_SEEK = 16;
 
   private static final double FUZZY_FACTOR = StrictMath.exp(-2);
@@ -42,7 +42,7 @@ final class Completions {
     this.most = most;
   }
 
-  /** The completions, the best first; null if there are too many to look at. */
+  /** Returns the completions, best first; null if there are too many to examine. */
   @Nullable List<Completion> find(boolean fuzzy) {
     NavigableSet<String> prefixes = new TreeSet<>(List.of(prefix));
     if (fuzzy && !addNeighbors(prefixes)) {
@@ -92,7 +92,7 @@ final class Completions {
     return true;
   }
 
-  /** The position behind the UTF-8 character that begins at {@code at}. */
+  /** The position after the UTF-8 character that begins at {@code at}. */
   private static int next(String text, int at) {
     int end = at + 1;
     while (end < text.length() && (text.charAt(end) & 0xc0) == 0x80) {

@@ -31,7 +31,7 @@ final class SuggestionCommands {
   private static final int PREFIX_MAX = 100;
   private static final int DEFAULT_COUNT = 5;
 
-  /** TRIM drops the completions whose score is so many times less than the best. */
+  /** TRIM drops the completions whose score is lower than the best by this factor. */
   private static final int TRIM_FACTOR = 10;
 
   private enum Option {
@@ -161,7 +161,7 @@ final class SuggestionCommands {
     }
   }
 
-  /** Returns the value of MAX, or 0 if an error is the reply. */
+  /** Returns the value of MAX, or 0 after writing an error reply. */
   private static long readOptions(Execution x, Set<Option> options) {
     double most = DEFAULT_COUNT;
     for (int i = 2; i < x.args.count(); i++) {

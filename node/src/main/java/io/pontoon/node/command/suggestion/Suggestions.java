@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One stored dictionary, for the duration of a command. It is a sorted set whose members all have
- * the score 0, so the entries with a common prefix are adjacent. Payloads are members of their own,
- * behind all entries, so that a search for completions does not read them.
+ * the score 0, so the entries with a common prefix are adjacent. Payloads are separate members that
+ * sort after all entries, so that a search for completions does not read them.
  *
  * <pre>
  * 'E', folded text, 0, text if it differs, 0, score (4), position (4), characters (1)
@@ -94,7 +94,7 @@ final class Suggestions {
     this.set = set;
   }
 
-  /** A text as it is stored: Redis ends it at its first zero byte. */
+  /** Returns a text in its stored form. Like Redis, it cuts the text at its first zero byte. */
   static String normalized(String text) {
     int zero = text.indexOf(0);
     return zero < 0 ? text : text.substring(0, zero);
@@ -152,7 +152,7 @@ final class Suggestions {
     }
   }
 
-  /** Returns whether the text had an entry. The key ends with its last entry. */
+  /** Returns whether the text had an entry. Removing the last entry removes the key. */
   boolean remove(String text) {
     byte[] old = find(name(text));
     removeMember(find(payloadName(text)));
@@ -172,7 +172,7 @@ final class Suggestions {
     return rank(ENTRY + folded);
   }
 
-  /** The rank behind the last entry whose folded text has this prefix. */
+  /** The rank after the last entry whose folded text has this prefix. */
   long rankAfter(String prefix) {
     return rank(ENTRY + prefix + (char) 0xff); // UTF-8 never has this byte.
   }
@@ -182,7 +182,7 @@ final class Suggestions {
     return entry.read(sets);
   }
 
-  /** Visits the entries from one rank to before another. */
+  /** Visits the entries with ranks from {@code from}, inclusive, to {@code to}, exclusive. */
   void visit(long from, long to, Consumer<Entry> visitor) {
     long[] left = {to - from};
     if (from < to) {
@@ -221,7 +221,7 @@ final class Suggestions {
     return member;
   }
 
-  /** The new member comes first, so that the set is never empty. */
+  /** Adds the new member before it removes the old one, so that the set is never empty. */
   private void replace(byte @Nullable [] old, byte[] member, long seed) {
     if (!Arrays.equals(old, member)) {
       set = sets.put(set, 0, member, 0, member.length, seed);

@@ -19,7 +19,7 @@ import org.jspecify.annotations.NullMarked;
 /** Suggestion dictionaries, for the commands that accept any type. */
 @NullMarked
 public final class SuggestionsType implements ModuleDataType {
-  /** Storing an entry takes about as long as visiting so many elements. */
+  /** The cost of storing an entry, relative to visiting an element. */
   private static final int VISITS_OF_ENTRY = 16;
 
   @Override

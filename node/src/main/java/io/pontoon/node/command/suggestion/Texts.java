@@ -30,7 +30,7 @@ final class Texts {
   }
 
   private static char fold(char c) {
-    // Folded texts are stored, so only blocks are folded that are alike in every JDK.
+    // Folded texts are stored, so only the Unicode blocks that every JDK folds alike are folded.
     boolean isStable = c < 0x590 || (c >= 0x1e00 && c < 0x2000) || (c >= 0xff21 && c <= 0xff3a);
     return switch (c) {
       case 'ß', 'ẞ' -> 's';

@@ -22,15 +22,16 @@ public interface DataType {
 
   /**
    * Verifies the value's whole structure, and claims each of its pages. It reads only through
-   * {@code value}. Any runtime exception means damage, and one of the class below names it.
+   * {@code value}. Any runtime exception counts as damage.
    *
-   * @throws io.pontoon.node.store.encoding.DamagedValueException if it is incomplete or malformed
+   * @throws io.pontoon.node.store.encoding.DamagedValueException with a description, if the value
+   *     is incomplete or malformed
    */
   void check(StoredValue value);
 
   /**
-   * What a dump counts towards a command's limit of elements, if its length does not bound its
-   * work.
+   * The number of elements that dumping this value counts against a command's limit. Types override
+   * it if the dump's length does not bound the work.
    */
   default long elementsOfDump(Execution x, long entry) {
     return 0;

@@ -9,7 +9,7 @@ import org.jspecify.annotations.NullMarked;
  * Where {@link DataType#dump} writes a value of a keyspace.
  *
  * @param unixAhead how far Unix time is ahead of the log's time, in ms
- * @param limit tells whether so many more bytes may be written
+ * @param limit tells whether the given number of additional bytes may be written
  * @param drain may take the bytes written so far from the writer, so that a large value needs
  *     little heap
  * @param isBackup whether all keys are dumped together, so that a value may name others
@@ -28,8 +28,8 @@ public record DumpOutput(
   }
 
   /**
-   * Whether so many more bytes may be written. The writer may be drained, so a type that changes
-   * earlier bytes later must ask {@link #limit} instead.
+   * Whether {@code bytes} more bytes may be written. The call may drain the writer, so a type that
+   * patches earlier bytes must use {@link #limit} instead.
    */
   public boolean fits(int bytes) {
     drain.run();

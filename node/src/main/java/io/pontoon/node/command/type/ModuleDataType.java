@@ -28,7 +28,7 @@ public interface ModuleDataType extends DataType {
    */
   Runnable restore(Execution x, ModuleInput in);
 
-  /** Refuses a dumped value that is not damaged. The message is the error reply. */
+  /** Rejects a dumped value that is valid but exceeds a limit. The message is the error reply. */
   final class TooLargeException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

@@ -26,7 +26,7 @@ public final class SparsePages {
 
   private static final byte[] ZEROS = new byte[PAGE_BYTES];
 
-  // The lowest bits of a state; the address is above them.
+  // Flags in the lowest bits of a state. The remaining bits hold the address.
   private static final int KNOWN = 1;
   private static final int WRITABLE = 2;
   private static final int FLAG_BITS = 2;
@@ -36,7 +36,7 @@ public final class SparsePages {
   private final int slot;
   private final long id;
 
-  /** By page if all are remembered; otherwise they have one element. */
+  /** Indexed by page if all pages are cached; otherwise these arrays have one element. */
   private long[] states = new long[1];
 
   private long[] entries = new long[1];
@@ -69,9 +69,9 @@ public final class SparsePages {
   }
 
   /**
-   * Remembers all pages from now on.
+   * Caches the addresses of all pages from now on.
    *
-   * @param countsEveryVisit whether a remembered page counts as touched again, as entries before
+   * @param countsEveryVisit whether a cached page counts as touched again, as entries before
    *     cluster version 9 require
    */
   public void rememberAll(int count, boolean countsEveryVisit) {
@@ -87,8 +87,8 @@ public final class SparsePages {
   }
 
   /**
-   * Loads a byte into the processor's cache if its page is remembered. A run of such loads
-   * overlaps, whereas each probe waits for the one before.
+   * Loads a byte into the CPU cache if its page's address is known. Consecutive prefetches overlap,
+   * whereas each probe waits for the previous one.
    */
   public void prefetch(int page, int at) {
     long address = page < states.length ? states[page] >>> FLAG_BITS : NONE;
@@ -97,13 +97,15 @@ public final class SparsePages {
     }
   }
 
-  /** Where the bytes of a page of this length are, or {@link #NONE}. */
+  /** Returns the address of a page that has this length, or {@link #NONE}. */
   public long address(int page, int length) {
     int place = place(page, length);
     return states[place] >>> FLAG_BITS;
   }
 
-  /** As {@link #address}, for changing the page; a missing one gets so many zero bytes. */
+  /**
+   * Like {@link #address}, for writing. A missing page is created with {@code length} zero bytes.
+   */
   public long writableAddress(int page, int length) {
     int place = place(page, length);
     if ((states[place] & WRITABLE) == 0) {
@@ -150,14 +152,14 @@ public final class SparsePages {
     }
   }
 
-  /** The length of the page that holds byte {@code at} of a region of so many bytes. */
+  /** The length of the page that holds byte {@code at} of a region of size {@code bytes}. */
   public static int pageLength(long bytes, int at) {
     return (int) Math.min(PAGE_BYTES, bytes - (at - at % PAGE_BYTES));
   }
 
   /**
-   * Copies bytes of the region of so many {@code bytes} that begins with {@code firstPage}, from
-   * its byte {@code start} on.
+   * Reads from offset {@code start} of the region that begins at {@code firstPage} and has size
+   * {@code bytes}.
    */
   public void read(int firstPage, long bytes, int start, byte[] to, int offset, int count) {
     for (int done = 0; done < count; ) {
@@ -174,7 +176,10 @@ public final class SparsePages {
     }
   }
 
-  /** Overwrites bytes of a region of so many {@code bytes}, from its byte {@code start} on. */
+  /**
+   * Writes at offset {@code start} of the region that begins at {@code firstPage} and has size
+   * {@code bytes}.
+   */
   public void write(int firstPage, long bytes, int start, byte[] from, int offset, int count) {
     for (int done = 0; done < count; ) {
       int at = start + done;

@@ -7,14 +7,17 @@ import org.jspecify.annotations.Nullable;
 /** The area of Valkey's BYPOLYGON. Its edges are straight lines in longitude and latitude. */
 @NullMarked
 final class GeoPolygon {
-  /** Each is a longitude and a latitude. */
+  /** Each vertex is a pair of longitude and latitude. */
   private final double[][] vertices;
 
   private GeoPolygon(double[][] vertices) {
     this.vertices = vertices;
   }
 
-  /** Reads the vertex count at {@code i}, then the vertices; null when the error is the reply. */
+  /**
+   * Reads the vertex count at {@code i}, then the vertices. Returns null after writing an error
+   * reply.
+   */
   static @Nullable GeoPolygon parse(Execution x, int i) {
     if (!x.parser.isInteger(i, Long.MIN_VALUE, "ERR invalid number of vertices")) {
       return null;
@@ -50,7 +53,8 @@ final class GeoPolygon {
     double longitude = Math.toDegrees(StrictMath.atan2(sum[1], sum[0]));
     double latitude = Math.toDegrees(StrictMath.atan2(sum[2], StrictMath.hypot(sum[0], sum[1])));
     latitude = Math.clamp(latitude, -Geohash.LATITUDE_MAX, Geohash.LATITUDE_MAX);
-    // No point is farther than the way along the equator's scale in both directions.
+    // The largest differences in longitude and latitude, measured at the equator, bound the
+    // distance of any point.
     double across = 0;
     double along = 0;
     for (double[] vertex : vertices) {

@@ -13,9 +13,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The result of a command that stores a sorted set. Its members are collected on the heap and
- * written page by page, which is several times as fast as inserting each. Those beyond the heap
- * limit are inserted, and so are all before cluster version 6, whose replicas must have the same
- * pages.
+ * written page by page, which is several times as fast as inserting each. Members beyond the heap
+ * limit are inserted one by one. So are all members before cluster version 6, to produce the same
+ * pages as older replicas.
  */
 @NullMarked
 final class StoredSortedSet {
@@ -23,7 +23,7 @@ final class StoredSortedSet {
   private final SortedSets sets;
   private final int key;
 
-  /** Null if all members are distinct. */
+  /** Combines the scores of a repeated member; null if all members are distinct. */
   private final @Nullable DoubleBinaryOperator merge;
 
   /** Null once members are inserted one by one. */
@@ -31,12 +31,12 @@ final class StoredSortedSet {
 
   private long draft = ABSENT;
 
-  /** For distinct members; {@code key}: the index of the destination among the arguments. */
+  /** Creates a result with distinct members. {@code key} is the destination's argument index. */
   StoredSortedSet(Execution x, int key) {
     this(x, key, null);
   }
 
-  /** {@code merge}: as for {@link MemberScores}. */
+  /** {@code merge} combines the scores of a repeated member, as in {@link MemberScores}. */
   StoredSortedSet(Execution x, int key, @Nullable DoubleBinaryOperator merge) {
     this.x = x;
     this.sets = x.keyspace.sortedSets();
@@ -58,7 +58,7 @@ final class StoredSortedSet {
     }
     x.work().addInsertion();
     beginDraft();
-    if (merge == null) { // a further lookup would change the traffic of old log entries
+    if (merge == null) { // another lookup would change the work counted for old log entries
       draft = sets.put(draft, score, member, 0, length, x.seed);
       return;
     }

@@ -13,7 +13,7 @@ import org.jspecify.annotations.NullMarked;
 public interface ArchiveLane {
   LaneReplicas replicas();
 
-  /** Sets a replica's time, and makes it work in the next cycle. */
+  /** Updates a replica's time, and schedules it for the next cycle. */
   void prepare(Replica replica);
 
   /** Runs the work after a delay, followed by a cycle. */

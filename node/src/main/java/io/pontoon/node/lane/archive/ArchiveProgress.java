@@ -7,8 +7,8 @@ import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The archiver's progress as one lane has heard it. Ages keep growing while no report comes, so a
- * dead archiver shows. Immutable; times are monotonic nanoseconds.
+ * The archiver's progress as last reported to one lane. Ages keep growing without reports, which
+ * reveals a dead archiver. Immutable; times are monotonic nanoseconds.
  *
  * @param run the current run; empty while archiving is off
  * @param pointAt the newest restorable point or, without one, when archiving was found enabled

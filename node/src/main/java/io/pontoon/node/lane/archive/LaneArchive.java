@@ -73,7 +73,7 @@ public final class LaneArchive {
     }
   }
 
-  /** After the replicas' work of each cycle. */
+  /** Called in each cycle, after the replicas' work. */
   public void pump() {
     cuts.pump(nextGroup);
   }
@@ -95,12 +95,12 @@ public final class LaneArchive {
     return progress.keepsUp(now) ? LogRetention.Archiver.KEEPING_UP : LogRetention.Archiver.BEHIND;
   }
 
-  /** Any thread. */
+  /** May be called on any thread. */
   public ArchiveStatus status(long now) {
     return progress.status(now, retainedBytes);
   }
 
-  /** The archiver's failures since this node started. Any thread. */
+  /** The archiver's failures since this node started. May be called on any thread. */
   public ArchiveReport.Counts failures() {
     return progress.totals();
   }

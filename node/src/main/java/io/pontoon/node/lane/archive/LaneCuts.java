@@ -140,7 +140,9 @@ final class LaneCuts {
     }
   }
 
-  /** Answers for the leaders that have got far enough; after each cycle's work. */
+  /**
+   * Replies for the leaders that have reached the awaited phase. Called after each cycle's work.
+   */
   void pump(int nextGroup) {
     Round current = round;
     if (current == null || current.unanswered.isEmpty()) {

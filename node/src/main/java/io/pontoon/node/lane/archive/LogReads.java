@@ -19,7 +19,9 @@ final class LogReads {
   /** A reply is short, because the replies to clients share its connection. */
   private static final int REPLY_BYTES = 512 << 10;
 
-  /** A long entry is read whole for each of its fragments, so those are larger. */
+  /**
+   * Fragments are larger than other replies, because each one requires reading the entire entry.
+   */
   private static final int FRAGMENT_BYTES = 4 << 20;
 
   private static final int DISK_READS_MAX = 4;

@@ -44,7 +44,10 @@ public final class BufferBudget {
     return transientBytes.get();
   }
 
-  /** State never takes all of the budget: commands must still get in to release it. */
+  /**
+   * The limit for transient bytes. It stays positive however large the state is, because only new
+   * commands can release state.
+   */
   public long transientLimit() {
     return Math.max(limit - stateBytes.get(), limit / 2);
   }
@@ -53,7 +56,7 @@ public final class BufferBudget {
     return stateBytes.get() > limit;
   }
 
-  /** Uploads lie outside the heap, and have a bound of their own. */
+  /** The size of all uploads, which are off the heap and have their own limit. */
   public long uploadBytes() {
     return uploadBytes.get();
   }

@@ -10,9 +10,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Compares the keys of all groups of this node for eviction. Only a group's leader knows which keys
- * are read, so leaders post samples of their ranks here, and node heartbeats carry those and each
- * node's {@link EvictionDemand}. Thread-safe.
+ * Compares the keys of all groups on this node for eviction. Only a group's leader knows which keys
+ * are read, so leaders post samples of their keys' ranks here. Node heartbeats carry these samples
+ * and each node's {@link EvictionDemand}. Thread-safe.
  */
 @NullMarked
 public final class EvictionBoard {
@@ -27,7 +27,7 @@ public final class EvictionBoard {
   /** Eviction waits this long for the samples of all groups; older builds send none. */
   private static final long PATIENCE_NANOS = 750_000_000L;
 
-  /** Leaders go on sampling for this long after a node has fallen below its limit. */
+  /** Leaders keep sampling for this long after a node has fallen below its limit. */
   private static final long LINGER_NANOS = 10_000_000_000L;
 
   /** Lanes that tick at about the same time share one computation of the demand. */
@@ -55,7 +55,7 @@ public final class EvictionBoard {
     return idle;
   }
 
-  /** Renews this node's demand; at every tick. */
+  /** Recomputes this node's demand. Called at every tick. */
   public void plan(long excessBytes, int samplesForEach, long now) {
     if (excessBytes > 0 || !idle) {
       renew(excessBytes, samplesForEach, now);
@@ -90,7 +90,7 @@ public final class EvictionBoard {
     return sample == null ? isPatient(now) : sample.value().size() > 0;
   }
 
-  /** A replica of this node leads the group, and has sampled it. */
+  /** Records the sample of a group that this node leads. */
   public synchronized void post(int group, KeyRanks ranks, long now) {
     samples.put(group, new Dated<>(ranks, now));
     unsent.put(group, new Sample(group, ranks));
@@ -117,7 +117,7 @@ public final class EvictionBoard {
     return taken;
   }
 
-  /** A heartbeat of another node has come. */
+  /** Records the demand and samples from another node's heartbeat. */
   public synchronized void told(int node, EvictionDemand demand, List<Sample> theirs, long now) {
     if (demand.wantsRanks()) {
       demands.put(node, new Dated<>(demand, now));

@@ -8,14 +8,15 @@ import java.util.TreeMap;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * What a node at its memory limit needs of the groups that it hosts: each is to evict the same
- * fraction of its keys up to one rank. So the coldest keys go, whichever groups have them.
+ * The eviction that a node at its memory limit requests from the groups that it hosts. Each group
+ * evicts the same fraction of its keys up to a common rank, so the coldest keys are evicted
+ * whichever group has them.
  *
- * @param wantsRanks whether the node is at its limit, or was a moment ago
+ * @param wantsRanks whether the node is at its limit, or was recently
  * @param cutoff the highest rank that may be evicted
- * @param billionths of the bytes up to the cutoff; 0: nothing
+ * @param billionths the fraction of the bytes up to the cutoff to evict; 0 for none
  * @param multiple how many times the excess exceeds those bytes, rounded down; 0 from older builds.
- *     The pace of eviction must follow the excess, also if few keys may be evicted or the samples
+ *     It makes eviction keep pace with the excess even if few keys are eligible or the samples
  *     underestimate their size.
  */
 @NullMarked
@@ -57,7 +58,7 @@ public record EvictionDemand(boolean wantsRanks, long cutoff, int billionths, in
             (int) (excessBytes / bytes));
   }
 
-  /** How many bytes a group with these ranks is to evict. */
+  /** How many bytes a group with these ranks should evict. */
   public double bytesOf(KeyRanks group) {
     return billionths == 0
         ? 0

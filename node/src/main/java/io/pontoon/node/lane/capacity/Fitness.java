@@ -3,34 +3,38 @@ package io.pontoon.node.lane.capacity;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * How well a node can serve as a leader. Leadership only moves to a node that is clearly better
- * off, and the bar for its return is higher, so nodes that are equally bad leave it where it is.
+ * How well a node can serve as a leader. Leadership only moves to a clearly fitter node, and the
+ * threshold for moving back is higher, so equally unfit nodes do not exchange it.
  *
  * @param troubles a sum of the constants of this class
- * @param syncMinMillis the shortest of the node's last few WAL syncs; 0 if there were none lately
+ * @param syncMinMillis the shortest of the node's last few WAL syncs; 0 if there were none recently
  * @param syncMaxMillis the longest of them
  */
 @NullMarked
 public record Fitness(int troubles, int syncMinMillis, int syncMaxMillis) {
-  /** Also stands for a node whose build does not tell its fitness. */
+  /** A node without problems. Also used for nodes whose build does not report fitness. */
   public static final Fitness FIT = new Fitness(0, 0, 0);
 
   public static final int DISK_FULL = 1;
   static final int MEMORY_FULL = 2;
 
-  /** Close to its memory limit: fit, but no refuge for a node that has reached its own. */
+  /**
+   * The node is close to its memory limit. It may lead, but does not take over from a full node.
+   */
   static final int MEMORY_TIGHT = 4;
 
-  /** One of its voters is far behind its leader. */
+  /** One of the node's voters lags far behind its leader. */
   static final int BEHIND = 8;
 
-  /** Its JIT compilers or search indexes are still busy after its start. It serves, but slowly. */
+  /**
+   * The node's JIT compilers or search indexes are still busy after its start, so it serves slowly.
+   */
   public static final int COLD = 16;
 
-  /** One of its voters is rebuilding search indexes, so queries would wait there. */
+  /** One of the node's voters is rebuilding search indexes, so queries would wait there. */
   public static final int INDEXING = 32;
 
-  /** One of its learners is building search indexes. */
+  /** One of the node's learners is building search indexes. */
   public static final int INDEXING_LEARNER = 64;
 
   private static final int LAGS = BEHIND | INDEXING;
@@ -50,7 +54,7 @@ public record Fitness(int troubles, int syncMinMillis, int syncMaxMillis) {
     return has(REFUSES_WRITES);
   }
 
-  /** Whether any other node could be better off. */
+  /** Whether this node has a problem, so that another node could be fitter. */
   public boolean isTroubled() {
     return has(REFUSES_WRITES | LAGS) || syncMinMillis >= SLOW_MILLIS;
   }
@@ -67,7 +71,7 @@ public record Fitness(int troubles, int syncMinMillis, int syncMaxMillis) {
         && (has(LAGS) ? !other.isSlowerThan(this, 2) : isSlowerThan(other, 1));
   }
 
-  /** Whether a node with this fitness may be handed leadership for the sake of balance. */
+  /** Whether a node with this fitness may be handed leadership to balance the leaders. */
   public boolean mayTakeOverFrom(Fitness leader) {
     return !has(DISK_FULL | LAGS)
         && (!has(MEMORY_FULL) || leader.has(MEMORY_FULL))

@@ -14,13 +14,14 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Divides {@code maxmemory} by need. That limit is for all replicas together, so a node may use
- * what the groups that it does not host leave free. It measures its own groups, and their leaders
- * announce the sizes of the others. All sizes are those of one replica. Thread-safe.
+ * Divides {@code maxmemory} among the nodes according to need. The limit applies to all replicas
+ * together, so a node may use whatever the groups on other nodes leave free. A node measures its
+ * own groups, and learns the other groups' sizes from their leaders. All sizes refer to one
+ * replica. Thread-safe.
  */
 @NullMarked
 public final class GroupSizes {
-  /** The size of a group in bytes, as its leader of this term has measured it. */
+  /** The size of a group in bytes, as measured by its leader in this term. */
   public record Size(int group, long bytes, long term) {
     public Size {
       if (bytes < 0 || bytes > 1L << 46) {
@@ -30,19 +31,20 @@ public final class GroupSizes {
   }
 
   /**
-   * What a replica of this node measures.
+   * The size that a replica on this node has measured.
    *
-   * @param leaderTerm its term if it leads and has applied an entry of that term; otherwise 0
-   * @param isRecent whether it is so up to date that no other group counts any of its keys
+   * @param leaderTerm the replica's term if it leads and has applied an entry of that term;
+   *     otherwise 0
+   * @param isRecent whether the replica is recent enough that no other group counts any of its keys
    */
   public record Measurement(long bytes, long leaderTerm, boolean isRecent) {}
 
   /**
-   * Body of {@code Frame.GROUP_SIZES}.
+   * The body of {@code Frame.GROUP_SIZES}.
    *
-   * @param sizes of the groups that the sender leads
-   * @param relayed what it has heard lately from other leaders
-   * @param epoch of the sender's map
+   * @param sizes the sizes of the groups that the sender leads
+   * @param relayed the sizes that the sender has recently received from other leaders
+   * @param epoch the epoch of the sender's map
    */
   public record Announcement(List<Size> sizes, List<Size> relayed, long epoch) {}
 
@@ -50,18 +52,18 @@ public final class GroupSizes {
   private static final long UNCHANGED_NANOS = 1_000_000_000;
 
   /**
-   * A size is dropped if it is this old and slots may have moved since. That is longer than a live
-   * leader is silent, and shorter than a slot's new group waits before it counts the slot.
+   * A size of this age is dropped if slots may have moved since. A live leader announces more
+   * often, and a slot's new group waits longer before it counts the slot.
    */
   private static final long OUTDATED_NANOS = 1_500_000_000;
 
   /** A term is forgotten after this long, because a recovered group may continue in a lower one. */
   private static final long TERM_NANOS = 30 * UNCHANGED_NANOS;
 
-  /** A change of this part of the limit is announced at the next tick. */
+  /** A change of at least 1/n of the limit is announced at the next tick. */
   private static final int URGENT_DIVISOR = 128;
 
-  /** A node below its even share may exceed the limit by this part, so that the others evict. */
+  /** A node below its even share may exceed the limit by 1/n, which makes the other nodes evict. */
   private static final int OVERDRAFT_DIVISOR = 20;
 
   /** A node of the meta group relays the sizes of all groups within this many announcements. */
@@ -72,36 +74,42 @@ public final class GroupSizes {
   private static final long UNKNOWN = -1;
 
   private static final class Group {
-    /** Whether this node has a replica that is past joining. */
+    /** Whether this node has a replica of the group that has finished joining. */
     boolean isHosted;
 
     boolean isLed;
     long announced = UNKNOWN;
 
-    /** The term and the map epoch of the leader that has announced it, and when that was. */
+    /**
+     * The term and map epoch of the leader that announced the size, and the time of the
+     * announcement.
+     */
     long term;
 
     long epoch;
-    long heardAt;
+    long receivedAt;
 
-    long local;
-    long localWhenAnnounced;
+    long localBytes;
+    long localBytesAtAnnouncement;
 
-    /** What it adds to {@link GroupSizes#used}. */
+    /** The group's contribution to {@link GroupSizes#hostedBytes}. */
     long counted;
   }
 
   private final int node;
   private final TreeMap<Integer, Group> groups = new TreeMap<>();
-  private int hosted;
+  private int hostedGroups;
   private long replicas;
-  private long elsewhere;
+  private long remoteBytes;
 
-  /** Changes together with {@link #elsewhere}, so that a group that leaves never counts twice. */
-  private long used;
+  /**
+   * Updated together with {@link #remoteBytes}, so that a group that leaves the node never counts
+   * twice.
+   */
+  private long hostedBytes;
 
   private boolean isMeasured;
-  private boolean areAnnounced;
+  private boolean usesAnnouncements;
   private boolean relays;
   private int lastRelayed;
   private long announcedAt = Long.MIN_VALUE / 2;
@@ -112,7 +120,9 @@ public final class GroupSizes {
   private long newestEpoch;
   private boolean areSlotsMoving;
 
-  /** Until then sizes are announced often, because peers may get a new limit later. */
+  /**
+   * Sizes are announced frequently until this time, because peers may learn of a new limit late.
+   */
   private long eagerUntil = Long.MIN_VALUE;
 
   /** The time of the last tick. */
@@ -124,30 +134,30 @@ public final class GroupSizes {
 
   synchronized void follow(ClusterMap map) {
     groups.keySet().removeIf(id -> map.group(id) == null);
-    areAnnounced = map.version() >= ClusterVersion.GROUP_SIZES;
+    usesAnnouncements = map.version() >= ClusterVersion.GROUP_SIZES;
     relays = !Neighbors.isMesh(map) && Neighbors.holdsMeta(map, node);
     isMeasured = map.settings().number("maxmemory") > 0;
     eagerUntil = now + UNCHANGED_NANOS;
-    hosted = 0;
+    hostedGroups = 0;
     replicas = 0;
-    elsewhere = 0;
-    used = 0;
+    remoteBytes = 0;
+    hostedBytes = 0;
     for (GroupInfo info : map.groups()) {
       if (info.id() != GroupInfo.META) {
         Group group = groups.computeIfAbsent(info.id(), id -> new Group());
         ReplicaInfo here = info.replicaOn(node);
         group.isHosted = here != null && here.role() != Role.JOINING;
         group.isLed &= here != null;
-        hosted += group.isHosted ? 1 : 0;
-        replicas += copies(info);
-        elsewhere += group.isHosted ? 0 : Math.max(0, group.announced);
+        hostedGroups += group.isHosted ? 1 : 0;
+        replicas += replicaCount(info);
+        remoteBytes += group.isHosted ? 0 : Math.max(0, group.announced);
         group.counted = group.isHosted && isMeasured ? group.counted : 0;
-        used += group.counted;
+        hostedBytes += group.counted;
       }
     }
   }
 
-  /** Called with every map, since any of them may show that slots move. */
+  /** Called with every new map, to detect slot moves. */
   public synchronized void followSlots(ClusterMap map) {
     if (map.epoch() >= epoch) {
       epoch = map.epoch();
@@ -164,18 +174,18 @@ public final class GroupSizes {
           && !isFresh(group)
           && (areSlotsMoving || group.epoch < newestEpoch)) {
         announce(group, UNKNOWN);
-        used -= group.counted;
+        hostedBytes -= group.counted;
         group.counted = 0;
       }
     }
   }
 
   private boolean isFresh(Group group) {
-    return now - group.heardAt < OUTDATED_NANOS;
+    return now - group.receivedAt < OUTDATED_NANOS;
   }
 
-  /** A replica that moves counts once. */
-  private static long copies(GroupInfo group) {
+  /** The number of the group's replicas. A replica that is being moved counts once. */
+  private static long replicaCount(GroupInfo group) {
     long moving = Math.min(count(group, Role.JOINING), count(group, Role.LEAVING));
     return Math.max(1, count(group, Role.VOTER) + moving);
   }
@@ -190,50 +200,50 @@ public final class GroupSizes {
     if (group == null) {
       return;
     }
-    group.local = measurement.bytes;
+    group.localBytes = measurement.bytes;
     group.isLed = measurement.leaderTerm > 0 && !isDeposed(group, measurement.leaderTerm);
     group.term = group.isLed ? measurement.leaderTerm : group.term;
     if (group.isHosted) {
-      long counted = countable(group, measurement.isRecent);
-      used += counted - group.counted;
+      long counted = bytesToCount(group, measurement.isRecent);
+      hostedBytes += counted - group.counted;
       group.counted = counted;
     }
   }
 
   /**
-   * A replica that lags may still have keys that are counted in another group. So it counts for no
-   * more than its leader has announced, and only a recent one adds what it has grown since.
+   * A lagging replica may still have keys that another group counts. Its size is therefore capped
+   * at the size that its leader announced; only an up-to-date replica adds its growth since then.
    */
-  private long countable(Group group, boolean isRecent) {
-    if (group.isLed || !areAnnounced) {
-      return group.local;
+  private long bytesToCount(Group group, boolean isRecent) {
+    if (group.isLed || !usesAnnouncements) {
+      return group.localBytes;
     } else if (group.announced == UNKNOWN) {
-      return isRecent ? group.local : 0;
+      return isRecent ? group.localBytes : 0;
     }
-    long growth = isRecent ? Math.max(0, group.local - group.localWhenAnnounced) : 0;
-    return Math.min(group.local, group.announced + growth);
+    long growth = isRecent ? Math.max(0, group.localBytes - group.localBytesAtAnnouncement) : 0;
+    return Math.min(group.localBytes, group.announced + growth);
   }
 
   /** A deposed leader's size may include slots that its successor has given up. */
   private boolean isDeposed(Group group, long term) {
-    return term < group.term && now - group.heardAt < TERM_NANOS;
+    return term < group.term && now - group.receivedAt < TERM_NANOS;
   }
 
-  /** The part of this node's data that is above its {@link #share}; 0 for none. */
-  synchronized double excess(long whole, boolean evicts) {
-    return MemoryLimit.excess(used, share(whole, evicts));
+  /** The fraction of this node's data that exceeds its {@link #share}; 0 if none does. */
+  synchronized double excess(long maxMemory, boolean evicts) {
+    return MemoryLimit.excess(hostedBytes, share(maxMemory, evicts));
   }
 
-  /** Takes another node's announcement. */
-  public synchronized void told(Announcement announcement) {
+  /** Records another node's announcement. */
+  public synchronized void receive(Announcement announcement) {
     newestEpoch = Math.max(newestEpoch, announcement.epoch());
-    announcement.sizes().forEach(size -> told(size, announcement.epoch()));
-    if (!relays) { // two relaying nodes would keep an old size alive for each other
-      announcement.relayed().forEach(size -> told(size, announcement.epoch()));
+    announcement.sizes().forEach(size -> receive(size, announcement.epoch()));
+    if (!relays) { // otherwise two relays could keep an old size alive
+      announcement.relayed().forEach(size -> receive(size, announcement.epoch()));
     }
   }
 
-  private void told(Size size, long sendersEpoch) {
+  private void receive(Size size, long sendersEpoch) {
     Group group = groups.get(size.group());
     if (group != null
         && !isDeposed(group, size.term())
@@ -246,50 +256,52 @@ public final class GroupSizes {
 
   private void renew(Group group, long bytes, long sendersEpoch) {
     group.epoch = sendersEpoch;
-    group.heardAt = now;
+    group.receivedAt = now;
     announce(group, bytes);
   }
 
   private void announce(Group group, long bytes) {
-    elsewhere += group.isHosted ? 0 : Math.max(0, bytes) - Math.max(0, group.announced);
+    remoteBytes += group.isHosted ? 0 : Math.max(0, bytes) - Math.max(0, group.announced);
     group.announced = bytes;
-    group.localWhenAnnounced = group.local;
+    group.localBytesAtAnnouncement = group.localBytes;
   }
 
   /**
    * How many bytes this node's groups may use; 0 if it has none.
    *
-   * @param whole {@code maxmemory}
+   * @param maxMemory {@code maxmemory}
    */
-  synchronized long share(long whole, boolean evicts) {
-    if (hosted == 0) {
+  synchronized long share(long maxMemory, boolean evicts) {
+    if (hostedGroups == 0) {
       return 0;
     }
-    double limit = (double) whole * groups.size() / replicas;
-    double even = limit * hosted / groups.size();
-    if (!areAnnounced) {
+    double limit = (double) maxMemory * groups.size() / replicas;
+    double even = limit * hostedGroups / groups.size();
+    if (!usesAnnouncements) {
       return (long) Math.ceil(even);
     }
     // Above the limit each node is responsible for its proportion of the excess.
-    double share = Math.max(limit - elsewhere, limit * used / Math.max(1, used + elsewhere));
+    double share =
+        Math.max(limit - remoteBytes, limit * hostedBytes / Math.max(1, hostedBytes + remoteBytes));
     if (evicts) {
-      // Otherwise the keys that came first would keep their memory, however cold they become.
-      share = Math.max(share, Math.min(even, limit - elsewhere + limit / OVERDRAFT_DIVISOR));
+      // Otherwise the keys that were written first would keep their memory, however cold they
+      // become.
+      share = Math.max(share, Math.min(even, limit - remoteBytes + limit / OVERDRAFT_DIVISOR));
     }
     return Math.max(1, (long) Math.ceil(share));
   }
 
-  /** What to send to the neighbors now; null if nothing is due. */
-  synchronized @Nullable Announcement next(long whole) {
-    if (!areAnnounced) {
+  /** Returns the announcement to send to the neighbors now; null if none is due. */
+  synchronized @Nullable Announcement next(long maxMemory) {
+    if (!usesAnnouncements) {
       return null;
     }
     long change = 0;
     for (Group group : groups.values()) {
-      change += group.isLed ? Math.abs(group.local - group.announced) : 0;
+      change += group.isLed ? Math.abs(group.localBytes - group.announced) : 0;
     }
     long interval = change > 0 || relays || now < eagerUntil ? CHANGED_NANOS : UNCHANGED_NANOS;
-    if (now - announcedAt < interval && change <= whole / URGENT_DIVISOR) {
+    if (now - announcedAt < interval && change <= maxMemory / URGENT_DIVISOR) {
       return null;
     }
     announcedAt = now;
@@ -297,15 +309,18 @@ public final class GroupSizes {
     groups.forEach(
         (id, group) -> {
           if (group.isLed) {
-            renew(group, group.local, epoch);
-            sizes.add(new Size(id, group.local, group.term));
+            renew(group, group.localBytes, epoch);
+            sizes.add(new Size(id, group.localBytes, group.term));
           }
         });
     List<Size> relayed = relays ? relayed() : List.of();
     return sizes.isEmpty() && relayed.isEmpty() ? null : new Announcement(sizes, relayed, epoch);
   }
 
-  /** In a cluster that is no mesh, only the meta group's nodes are neighbors of every leader. */
+  /**
+   * The sizes to relay. Unless the cluster is a full mesh, only the meta group's nodes are
+   * neighbors of every leader.
+   */
   private List<Size> relayed() {
     List<Size> sizes = new ArrayList<>();
     int count = Math.max(RELAYED_MIN, Math.ceilDiv(groups.size(), RELAY_ROUNDS));

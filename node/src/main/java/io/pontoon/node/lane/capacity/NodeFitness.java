@@ -8,8 +8,8 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The {@link Fitness} of this node, and that of its peers as their heartbeats tell it. Thread-safe:
- * each lane writes only its own entry, and the heartbeat's lane those of the peers.
+ * The {@link Fitness} of this node, and that of its peers as reported in their heartbeats.
+ * Thread-safe: each lane writes only its own entry, and the heartbeat's lane those of the peers.
  */
 @NullMarked
 public final class NodeFitness {
@@ -51,7 +51,7 @@ public final class NodeFitness {
     this.nanos = nanos;
   }
 
-  /** {@code stalledMillis}: how long the lane has waited for a write that does not complete. */
+  /** {@code stalledMillis} is how long the lane has been waiting for a stalled write. */
   public void lane(Object lane, boolean behind, int stalledMillis) {
     lanes.put(lane, new LaneState(behind, stalledMillis));
   }
@@ -70,8 +70,8 @@ public final class NodeFitness {
   }
 
   /**
-   * Whether this node is cold and that one is not. A follower warms up only beside a warm leader,
-   * because its slow execution would otherwise delay commits when the leader is slowest.
+   * Whether this node is cold and the given node is warm. A follower warms up only while its leader
+   * is warm, because its slow execution would otherwise delay commits when the leader is slowest.
    */
   public boolean isColderThan(int node) {
     return isCold && !of(node).has(Fitness.COLD);
@@ -120,7 +120,7 @@ public final class NodeFitness {
         | (used > TIGHT * max ? Fitness.MEMORY_TIGHT : 0);
   }
 
-  /** Older builds tell only the state of their disks, in a frame of its own. */
+  /** Older builds report only the state of their disks, in a separate frame. */
   public Fitness of(int node) {
     Fitness told = peers.getOrDefault(node, Fitness.FIT);
     return disk.peers().of(node) == PeerDiskSpace.ENOUGH
@@ -129,7 +129,7 @@ public final class NodeFitness {
             told.troubles() | Fitness.DISK_FULL, told.syncMinMillis(), told.syncMaxMillis());
   }
 
-  /** Whether some peer is so much better off that this node gives up its leaderships. */
+  /** Whether some peer is so much fitter that this node gives up its leaderships. */
   public boolean isUnfit() {
     Fitness own = own();
     return own.isTroubled() && peers.keySet().stream().anyMatch(node -> own.yieldsTo(of(node)));

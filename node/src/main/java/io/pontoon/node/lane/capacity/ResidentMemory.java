@@ -9,7 +9,7 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public final class ResidentMemory {
-  /** How much compaction is needed, in rising order. */
+  /** How much compaction is needed, in ascending order. */
   public enum Pressure {
     NONE,
 
@@ -24,12 +24,12 @@ public final class ResidentMemory {
   }
 
   /**
-   * A lane's bytes.
+   * The memory of one lane, in bytes.
    *
-   * @param used by data
-   * @param slack resident besides those
+   * @param used the bytes that hold data
+   * @param slack the resident bytes that hold no data
    * @param reclaimable the part of the slack that compaction can return to the system
-   * @param held by snapshots, until they have written it
+   * @param held the old values that snapshots retain until they have written them
    */
   public record Use(long used, long slack, long reclaimable, long held) {
     public static final Use NONE = new Use(0, 0, 0, 0);
@@ -38,7 +38,8 @@ public final class ResidentMemory {
   private static final long SPARSE_BYTES_MIN = 8 << 20;
   private static final double SPARSE_PART = 1 / 8.0;
 
-  // These are parts of memory.max. A pass walks all keys, so it must have something to gain.
+  // These are fractions of memory.max. A pass visits all keys, so it must free enough to be
+  // worthwhile.
   private static final double URGENT_RESIDENT = 1.0;
   private static final double URGENT_GAIN = 0.025;
   private static final double CRITICAL_RESIDENT = 1.06;
@@ -54,12 +55,12 @@ public final class ResidentMemory {
   private final AtomicLong movedCells = new AtomicLong();
   private final AtomicLong compactionNanos = new AtomicLong();
 
-  /** {@code max}: the node's {@code memory.max}, 0 for none. */
+  /** {@code max} is the node's {@code memory.max}, or 0 for no limit. */
   public ResidentMemory(long max) {
     this.max = max;
   }
 
-  /** A lane reports between two ticks when its bytes have changed by so many. */
+  /** The change in bytes at which a lane reports without waiting for the next tick. */
   public long step() {
     return max == 0 ? Long.MAX_VALUE : Math.max(64 << 10, max / 256);
   }
@@ -98,7 +99,7 @@ public final class ResidentMemory {
     return slack.get();
   }
 
-  /** A lane has begun ({@code 1}) or ended ({@code -1}) a round of compaction. */
+  /** Called when a lane starts ({@code 1}) or ends ({@code -1}) a round of compaction. */
   public void compacting(int change) {
     compactingLanes.addAndGet(change);
   }

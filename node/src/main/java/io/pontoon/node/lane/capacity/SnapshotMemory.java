@@ -6,8 +6,8 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The memory that snapshots on their way to this node will take. Thread-safe: lanes reserve it, and
- * the thread that loads a snapshot corrects the estimate.
+ * The memory that this node's incoming snapshots will take. Thread-safe: lanes reserve it, and the
+ * thread that loads a snapshot corrects the estimate.
  */
 @NullMarked
 public final class SnapshotMemory {
@@ -17,16 +17,19 @@ public final class SnapshotMemory {
   private final long limit;
   private final LongSupplier used;
 
-  /** By group: how much more its snapshot takes than the state that it replaces. */
+  /** For each group, how much more memory its snapshot takes than the state that it replaces. */
   private final Map<Integer, Long> reserved = new HashMap<>();
 
-  /** {@code max}: the node's {@code memory.max}, 0 for none; {@code used}: by its replicas. */
+  /**
+   * {@code max} is the node's {@code memory.max}, or 0. {@code used} supplies the memory of its
+   * replicas.
+   */
   public SnapshotMemory(long max, LongSupplier used) {
     this.limit = max == 0 ? Long.MAX_VALUE : (long) (max * FILL_MAX);
     this.used = used;
   }
 
-  /** Sets a group's reservation, unless the node has no room for so many more bytes. */
+  /** Sets a group's reservation, unless the node has no room for {@code growth} more bytes. */
   public synchronized boolean reserve(int group, long growth) {
     long total = used.getAsLong() + growth - reserved.getOrDefault(group, 0L);
     for (long bytes : reserved.values()) {

@@ -9,7 +9,7 @@ import org.jspecify.annotations.NullMarked;
 public final class SyncTimes {
   private static final int KEPT = 3;
 
-  /** An idle disk is given another chance after this long, because nothing measures it. */
+  /** Measurements expire after this time, so that an idle disk does not count as slow forever. */
   private static final long VALID_NANOS = 10_000_000_000L;
 
   private static final long MILLI = 1_000_000;

@@ -118,7 +118,7 @@ final class LaneConnection implements PeerHandler {
       }
       case Frame.GROUP_SIZES -> {
         if (nodeMessageHandler.isListenedTo(from)) {
-          own.parts().memory().sizes().told(Frame.message(GroupSizes.Announcement.class, body));
+          own.parts().memory().sizes().receive(Frame.message(GroupSizes.Announcement.class, body));
         }
       }
       case Frame.ARCHIVE_REQUEST -> {

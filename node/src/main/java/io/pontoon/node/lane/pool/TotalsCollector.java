@@ -30,7 +30,10 @@ final class TotalsCollector {
     this.slotsEpoch = slotsEpoch;
   }
 
-  /** Counts the keys of lanes {@code last} to 0, then runs {@code done} on lane 0. Any thread. */
+  /**
+   * Counts the keys of lanes {@code last} to 0, then runs {@code done} on lane 0. May be called on
+   * any thread.
+   */
   void count(List<Lane> lanes, int last, Runnable done) {
     Lane lane = lanes.get(last);
     lane.call(

@@ -7,19 +7,24 @@ import java.util.function.IntToDoubleFunction;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Finds the replicas of a lane that are far behind or new, and how far each has come. Lag is
+ * Finds the replicas of a lane that are far behind or new, and tracks the progress of each. Lag is
  * measured in time, because a count of entries means nothing without the write rate. Owned by the
  * lane's thread.
  */
 @NullMarked
 public final class CatchUps {
-  /** A replica is far behind when it takes this long to apply what it knew to be committed. */
+  /**
+   * A replica is far behind if it needs this long to apply the entries that it knew to be
+   * committed.
+   */
   private static final long BEHIND_NANOS = 2_000_000_000;
 
-  /** It has caught up when it takes less than this. */
+  /** A replica has caught up once it applies the committed entries within this time. */
   private static final long CAUGHT_UP_NANOS = 500_000_000;
 
-  /** The share of a catch-up by snapshot that is left for the log after it. */
+  /**
+   * In a catch-up by snapshot, the fraction of the progress that is assigned to the subsequent log.
+   */
   private static final double LOG_SHARE = 0.1;
 
   /**
@@ -27,7 +32,7 @@ public final class CatchUps {
    *
    * @param voters how many of them are voters
    * @param joining how many of them are new
-   * @param remaining the sum of the shares that each still has to do
+   * @param remaining the sum of their remaining fractions of progress
    */
   public record Summary(int voters, int joining, double remaining) {
     static final Summary NONE = new Summary(0, 0, 0);
@@ -38,14 +43,14 @@ public final class CatchUps {
     }
   }
 
-  /** One replica's pursuit of its leader's commit index. */
+  /** The progress of one replica towards its leader's commit index. */
   private static final class Pursuit {
     long from;
     long target;
     long since;
     boolean behind;
 
-    /** The share that snapshots have done. */
+    /** The fraction of the progress that snapshots have contributed. */
     double base;
   }
 
@@ -53,7 +58,10 @@ public final class CatchUps {
   private final IntToDoubleFunction snapshots;
   private TreeMap<Integer, Pursuit> pursuits = new TreeMap<>();
 
-  /** {@code snapshots}: the share of a group's incoming snapshot that is done; -1 without one. */
+  /**
+   * {@code snapshots} returns the completed fraction of a group's incoming snapshot, or -1 if there
+   * is none.
+   */
   public CatchUps(LaneReplicas replicas, IntToDoubleFunction snapshots) {
     this.replicas = replicas;
     this.snapshots = snapshots;

@@ -8,14 +8,16 @@ import org.jspecify.annotations.NullMarked;
 /** The followers of a lane that have committed entries left to apply. Owned by the lane. */
 @NullMarked
 public final class FollowerBacklogs {
-  /** A longer backlog is applied even while clients wait: the lane may never be without them. */
+  /**
+   * A longer backlog is applied even while clients wait, because the lane may never become idle.
+   */
   private static final int POSTPONED_MAX = 2;
 
   private final LinkedHashSet<Replica> behind = new LinkedHashSet<>();
   private final LinkedHashSet<Replica> committing = new LinkedHashSet<>();
   private boolean isLong;
 
-  /** Remembers a replica that has done its work, if it has a backlog. */
+  /** Tracks a replica that has a backlog. Called after the replica's work. */
   public void track(Replica replica) {
     if (replica.hasBacklog()) {
       behind.add(replica);

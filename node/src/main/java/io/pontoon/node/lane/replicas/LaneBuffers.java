@@ -13,19 +13,21 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public final class LaneBuffers {
-  /** Changes below this part of the budget wait for the next tick, so that lanes do not contend. */
+  /**
+   * Changes below 1/n of the budget are reported at the next tick, so that lanes do not contend.
+   */
   private static final int REPORTED_PART = 1024;
 
   private final BufferBudget budget;
   private final LaneReplicas replicas;
 
-  /** What each group's replica was last counted with. */
+  /** The bytes last counted for each group's replica. */
   private long[] transientOf = new long[16];
 
   private long[] stateOf = new long[16];
   private long[] uploadsOf = new long[16];
 
-  /** Changes that the budget has not been told yet. */
+  /** Changes that have not been reported to the budget yet. */
   private long moreTransient;
 
   private long moreState;
@@ -51,7 +53,7 @@ public final class LaneBuffers {
     count(replica.group(), 0, 0, 0);
   }
 
-  /** The replica has done its work of this cycle. */
+  /** Updates a replica's count after its work in this cycle. */
   public void settle(Replica replica) {
     count(replica);
     if (isTight() && transientOf[replica.group()] > keptBytes()) {
@@ -74,7 +76,7 @@ public final class LaneBuffers {
     }
   }
 
-  /** Entries that a follower lacks go last, because they must then be read from disk. */
+  /** Drops the entries that a follower lacks last, because they must then be read from disk. */
   private void shrinkLog(Replica replica) {
     replica.heap().shrinkLog(keptBytes() / 2, used() < budget.transientLimit() / 4 * 3);
   }
@@ -87,15 +89,18 @@ public final class LaneBuffers {
     return used() > budget.transientLimit() / 2;
   }
 
-  /** If every replica keeps this much, the budget is not tight even when state takes its most. */
+  /**
+   * The bytes that each replica may keep without making the budget tight, even with the largest
+   * possible state.
+   */
   private long keptBytes() {
     return budget.share() / 4;
   }
 
   /**
-   * Whether a replica may take a batch, which is then counted. One of any size gets in while the
-   * budget is not tight. A replica within its share is always served, so that groups without a
-   * majority cannot starve the others.
+   * Returns whether a replica may take a batch, and counts the batch if so. Any size is admitted
+   * while the budget is not tight. A replica within its share is always admitted, so that groups
+   * without a majority cannot starve the others.
    */
   public boolean admits(Replica replica, int bytes) {
     int group = replica.group();
@@ -109,12 +114,12 @@ public final class LaneBuffers {
     return admitted;
   }
 
-  /** Whether a follower may take more entries while so many bytes wait for the WAL. */
+  /** Whether a follower may take more entries while {@code waitingBytes} wait for the WAL. */
   public boolean admitsEntries(long bytes, long waitingBytes) {
     return waitingBytes <= 0 || waitingBytes + bytes <= budget.limit() / 4;
   }
 
-  /** {@code uploadsMax}: the bound on the uploads of the whole node. */
+  /** {@code uploadsMax} limits the uploads of the entire node. */
   public Allowance allowance(Replica replica, long uploadsMax) {
     int group = replica.group();
     boolean crowds = budget.isFullOfState() && stateOf[group] > budget.share();

@@ -34,7 +34,7 @@ public final class ProgressBoard {
   private final Map<Integer, Told> loading = new TreeMap<>();
   private volatile @Nullable NodeProgress own;
 
-  /** The most replicas that were behind at once since the node last had none. */
+  /** The highest number of lagging replicas since all replicas were last up to date. */
   private int most;
 
   private long beganAt;
@@ -78,7 +78,7 @@ public final class ProgressBoard {
     return own;
   }
 
-  /** A peer tells how far it has come with loading. */
+  /** Records the progress that a loading peer has reported. */
   public synchronized void told(int node, NodeProgress progress, long now) {
     expire(now);
     loading.put(

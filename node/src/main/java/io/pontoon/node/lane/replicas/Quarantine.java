@@ -28,12 +28,12 @@ public final class Quarantine {
   public record Held(int group, int replica, boolean conflict) {}
 
   /**
-   * What is quarantined at one moment.
+   * The quarantine state at one moment.
    *
-   * @param all the directory is an old copy, and the node does not yet know which replicas it had
-   *     after the copy was made
-   * @param listedAt the epoch of the map that last answered that question
-   * @param byGroup the replicas that are known by their ids
+   * @param all whether the directory is an old copy, and the node does not yet know which replicas
+   *     it had after the copy was made
+   * @param listedAt the epoch of the map from which those replicas were last determined
+   * @param byGroup the quarantined replicas whose ids are known
    */
   public record State(boolean all, long listedAt, Map<Integer, Held> byGroup) {
     public State {

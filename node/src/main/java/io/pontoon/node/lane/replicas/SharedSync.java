@@ -17,7 +17,10 @@ public final class SharedSync {
 
   static final long WAIT_MAX_NANOS = 3_000_000;
 
-  /** After a wait in vain so many rounds do not wait, and twice as many after each further one. */
+  /**
+   * After a useless wait, this many rounds skip the wait. The number doubles with each further
+   * useless wait.
+   */
   private static final int PAUSE_MIN = 1;
 
   private static final int PAUSE_MAX = 256;
@@ -36,12 +39,12 @@ public final class SharedSync {
   private int pause;
   private int paused;
 
-  /** A leader on this lane has reserved keys for a round. */
+  /** Called when a leader on this lane has reserved keys for a round. */
   public void announce() {
     isAnnounced |= expected == 0;
   }
 
-  /** An entry of the leader on this node has been submitted. */
+  /** Called when an entry from the leader on {@code node} has been submitted to the WAL. */
   public void wrote(int node, long now) {
     if (isAnnounced) {
       beginRound(now);
@@ -76,7 +79,7 @@ public final class SharedSync {
     return 0;
   }
 
-  /** The lane has written what was submitted, which took so long. */
+  /** Called when the lane has synced the submitted entries, which took {@code nanos}. */
   public void synced(long nanos) {
     if (hasUnsynced) {
       hasUnsynced = false;

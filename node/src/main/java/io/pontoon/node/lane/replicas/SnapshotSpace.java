@@ -5,8 +5,8 @@ import org.jspecify.annotations.NullMarked;
 /**
  * The disk space that the next snapshots of some replicas may take.
  *
- * @param totalBytes all of them
- * @param largestBytes the largest one
+ * @param totalBytes the size of all these snapshots
+ * @param largestBytes the size of the largest one
  * @param addedBytes how much they exceed the snapshots that are on disk
  */
 @NullMarked
@@ -14,7 +14,7 @@ public record SnapshotSpace(long totalBytes, long largestBytes, long addedBytes)
   public static final SnapshotSpace NONE = new SnapshotSpace(0, 0, 0);
 
   /**
-   * The size of a replica's file is negative until it has been looked up, just after a snapshot.
+   * {@code fileBytes} is negative right after a snapshot, until the file's size has been looked up.
    */
   public static SnapshotSpace of(long storedBytes, long fileBytes) {
     long added = fileBytes < 0 ? 0 : Math.max(0, storedBytes - fileBytes);

@@ -4,8 +4,9 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * What a group may hold of its leader's node-wide budgets while one entry is applied. A leader puts
- * it into the entry when a budget is used up, so that all replicas refuse the same commands.
+ * The share of its leader's node-wide budgets that a group may use while one entry is applied. A
+ * leader puts it into the entry when a budget is used up, so that all replicas refuse the same
+ * commands.
  *
  * @param heapBytes the bound on each of: blocked commands, transactions, watched keys, unread
  *     messages and the sources of {@code EVAL}

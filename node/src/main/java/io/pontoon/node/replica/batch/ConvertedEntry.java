@@ -21,7 +21,7 @@ import org.jspecify.annotations.NullMarked;
  * Builds and applies the log entries that {@code pontoon migrate} writes. Their {@code CONVERTED}
  * sections hold commands that are known to have been executed, so they run without a session or a
  * slot check. They also keep the first format's rule that a key is gone at its expiry time, one
- * millisecond earlier than today.
+ * millisecond earlier than in the current format.
  *
  * <pre>
  *   COMMANDS:   1 | commands
@@ -95,7 +95,7 @@ public final class ConvertedEntry {
   /**
    * Applies one section at the time and with the seed that {@code x} has.
    *
-   * @param execute runs the command that {@code x} has begun
+   * @param execute runs the current command of {@code x}
    */
   public static void apply(byte[] payload, int from, int to, Execution x, Runnable execute) {
     ByteReader in = new ByteReader(payload, from + 1, to);

@@ -15,17 +15,20 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * Times the batches that routers await from one lane, and appends {@link BatchTimes} to their
- * replies. Nothing of it is replicated. Owned by the lane.
+ * replies. It is not replicated. Owned by the lane.
  *
  * <p>Reading the clock costs a tenth of a {@code SET}. So consecutive calls of one command of
  * constant cost are timed together and share the time, until one of them does much work.
  */
 @NullMarked
 public final class ExecutionTimer implements CallTimer {
-  /** So many bytes of arguments and reply, or steps of work, weigh as much as a plain command. */
+  /** The work of a plain command, in bytes of arguments and reply or in steps. */
   private static final int PLAIN_WORK = 512;
 
-  /** A command of this weight ends the shared interval, and takes its share by weight. */
+  /**
+   * A command of at least this weight ends the shared interval, and gets a share of it in
+   * proportion to its weight.
+   */
   private static final int HEAVY = 8;
 
   /** A batch reports no further slow calls beyond this size; their callers are still timed. */
@@ -42,7 +45,10 @@ public final class ExecutionTimer implements CallTimer {
   private long executed;
   private boolean isTiming;
 
-  /** The commands since {@link #mark}: their row's ID, their number, and whether they may share. */
+  /**
+   * The commands since {@link #mark}: their row's ID, their count, and whether they may share an
+   * interval.
+   */
   private int row;
 
   private int pending;
@@ -71,14 +77,14 @@ public final class ExecutionTimer implements CallTimer {
     return new ExecutionTimer(false, () -> 0, () -> 0);
   }
 
-  /** Sets from which duration a call within a transaction or script is reported on its own. */
+  /** Sets the duration from which a call in a transaction or script is reported separately. */
   public void slowFrom(long nanos) {
     slowNanos = nanos;
   }
 
   /**
-   * A monotonic clock that stands still while commands are timed. An entry that waits behind a slow
-   * command has not waited for its replication.
+   * A monotonic clock that excludes the time spent executing commands, so that an entry queued
+   * after a slow command does not count that wait as replication time.
    */
   public long waitingNanos() {
     return monotonicNanos.getAsLong() - executed;
@@ -93,7 +99,7 @@ public final class ExecutionTimer implements CallTimer {
     return replication;
   }
 
-  /** {@code isAwaited}: whether a router gets the batch's replies from this replica. */
+  /** {@code isAwaited} is true if a router gets the batch's replies from this replica. */
   public void beginBatch(boolean isAwaited) {
     isTiming = isEnabled && isAwaited;
     if (isTiming) {
@@ -113,7 +119,10 @@ public final class ExecutionTimer implements CallTimer {
     }
   }
 
-  /** The command has its reply. {@code work}: its bytes, those of its reply, and its steps. */
+  /**
+   * Called after a command has replied. {@code work} is the sum of its bytes, its reply's bytes and
+   * its steps.
+   */
   public void afterCommand(long work) {
     if (!isTiming) {
       return;
@@ -155,8 +164,8 @@ public final class ExecutionTimer implements CallTimer {
   }
 
   /**
-   * Runs work that belongs to no command of the current batch, such as a command that has waited.
-   * Returns its time, or {@link BatchTimes#UNKNOWN}.
+   * Runs work that belongs to no command of the current batch, such as a woken command. Returns its
+   * time, or {@link BatchTimes#UNKNOWN}.
    */
   public long apart(Runnable work) {
     boolean wasTiming = isTiming;
@@ -232,7 +241,10 @@ public final class ExecutionTimer implements CallTimer {
     return at;
   }
 
-  /** The batch has all its replies, of which none may be stored after this. */
+  /**
+   * Appends the times to the batch's replies. The replies must be stored in their session before
+   * this call.
+   */
   public void endBatch(Replies replies) {
     if (isTiming) {
       endInterval();

@@ -5,8 +5,9 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The replies of one batch while {@link Sessions} keep them. Long ones lie outside the heap: they
- * stay until their router's next batch, and every group of a node may have megabytes of them.
+ * The replies of one batch while {@link Sessions} keep them. Long ones are stored off the heap,
+ * because they stay until their router's next batch, and every group of a node may have megabytes
+ * of them.
  */
 @NullMarked
 final class KeptReplies {

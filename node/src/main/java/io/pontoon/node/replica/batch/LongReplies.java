@@ -17,16 +17,19 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 public final class LongReplies {
   public static final String NO_ROOM =
-      "BUSY large replies under way take as much memory as a node's heap (-Xmx); not executed, try"
+      "BUSY unfetched large replies take as much memory as a node's heap (-Xmx); not executed, try"
           + " again";
 
-  /** A router that has not asked for a reply for so long is gone. */
+  /** A reply is dropped if its router has not asked for it for this long. */
   private static final long IDLE_NANOS = 10_000_000_000L;
 
   /** Bytes that all replicas of the process have copied for replies. */
   private static final AtomicLong COPIED = new AtomicLong();
 
-  /** One reply. That of a long string is a header, the stored value itself, and a line end. */
+  /**
+   * One held reply. For a long string it consists of a header, the stored value itself, and a line
+   * end.
+   */
   public static final class Held {
     private final byte[] head;
     private final NativeBytes body;
@@ -34,7 +37,8 @@ public final class LongReplies {
     private long usedAt;
 
     /**
-     * {@code head}: of the bulk string that {@code body} is; empty when that is the whole reply.
+     * {@code head} is the bulk string header for {@code body}, or empty if the body is the entire
+     * reply.
      */
     public Held(byte[] head, NativeBytes body) {
       this.head = head;
@@ -50,7 +54,7 @@ public final class LongReplies {
       return head.length == 0 ? body.length() : 0;
     }
 
-    /** Gives views of a range, which must lie in the reply, to {@code to}. */
+    /** Gives views of a range, which must be within the reply, to {@code to}. */
     public void writeTo(int at, int count, Consumer<ByteBuffer> to) {
       int end = at + count;
       int bodyEnd = head.length + body.length();
@@ -71,13 +75,13 @@ public final class LongReplies {
   private final Map<Long, Held> replies = new HashMap<>();
   private long now;
 
-  /** Whether the reply to a read may be copied here. That to a write always is. */
+  /** Whether there is room to hold the reply to a read. Replies to writes are always held. */
   public static boolean hasRoom(int length) {
     long copied = COPIED.get();
     return copied == 0 || copied + length <= Runtime.getRuntime().maxMemory();
   }
 
-  /** A duty cycle begins, at this time of the monotonic clock. */
+  /** Sets the monotonic time at the start of a cycle. */
   public void time(long nanos) {
     now = nanos;
   }
@@ -90,7 +94,7 @@ public final class LongReplies {
     COPIED.addAndGet(reply.copied());
   }
 
-  /** Null when it is not held; else it is held for a while longer. */
+  /** Returns a reply and restarts its timeout; null if it is not held. */
   public @Nullable Held find(long id) {
     Held held = replies.get(id);
     if (held != null) {

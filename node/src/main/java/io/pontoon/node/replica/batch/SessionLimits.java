@@ -4,11 +4,11 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * When a group forgets a session. A replica that has forgotten one refuses its next batch, so a
- * leader logs its node's limits and all replicas apply those.
+ * The limits at which a group drops sessions. A replica that has dropped one refuses its next
+ * batch, so a leader logs its node's limits and all replicas apply those.
  *
- * @param max the number of sessions above which the longest unused are forgotten
- * @param expiryMillis the log time after which an unused session is forgotten
+ * @param max the number of sessions above which the least recently used are dropped
+ * @param expiryMillis the log time after which an unused session is dropped
  */
 @NullMarked
 public record SessionLimits(int max, long expiryMillis) {

@@ -37,7 +37,7 @@ final class AccessCheck {
   /** Executes the current command of {@code x} under a guard for its keys. */
   void run(Execution x, CommandFunction command) {
     CommandSpec spec = x.spec();
-    // The end of a transaction executes the commands that its prepared part has named and locked.
+    // A commit executes the commands of its prepared part, whose keys were named and locked then.
     if (compound.endsPart(spec) || !KeyReach.STANDARD.isExactByName(spec, x.args)) {
       command.run(x);
       return;
@@ -48,7 +48,8 @@ final class AccessCheck {
     Guard guard = (Guard) x.keyspace.guard();
     guard.push(spec, x.args, !KeyReach.STANDARD.isExact(spec, x.args));
     if (compound.isTransaction(spec) && x.args.length(0) == CompoundCommand.WATCH_ID) {
-      // EXEC expires the keys of its watch, which the sweep may do to any key at any time.
+      // EXEC expires its watched keys. That is allowed, because the sweep may expire any key at any
+      // time.
       long watch = ByteBuffer.wrap(x.args.array()).getLong(x.args.offset(0));
       x.watches.keys(watch).forEach(guard::allow);
     }
@@ -63,8 +64,8 @@ final class AccessCheck {
   }
 
   /**
-   * Routers and scripts give COPY's destination the prefix of its option DB. Tests that feed a
-   * store directly do not, and mean the key in that database.
+   * Allows COPY's destination without a database prefix. Routers and scripts add the prefix for the
+   * option DB, but tests that call a store directly do not.
    */
   private static void allowUnprefixedDestination(Args args, Guard guard) {
     for (int i = 2; i + 1 < args.count(); i++) {
@@ -79,8 +80,9 @@ final class AccessCheck {
   }
 
   /**
-   * The keys of the current command and of those that hold it; an access must be within all of
-   * them. It is reused, because tests assert that commands allocate nothing.
+   * The allowed keys of the current command and of the commands that enclose it. An access must be
+   * allowed by all of them. The guard is reused, because tests assert that commands allocate
+   * nothing.
    */
   private static final class Guard implements KeyGuard {
     private static final class Frame {
@@ -90,7 +92,7 @@ final class AccessCheck {
       int count;
     }
 
-    /** The table of a command with more keys is not kept. */
+    /** The table is not reused after a command with more keys than this. */
     private static final int REUSED_KEYS_MAX = 64;
 
     private final List<Frame> frames = new ArrayList<>();
@@ -130,7 +132,7 @@ final class AccessCheck {
           : KeyHashes.access(crc, key, offset, length, true);
     }
 
-    /** A staged value has such a hidden name, but only during the command that uses it. */
+    /** Whether this is the hidden name that a staged value has during the command that uses it. */
     private static boolean isStandIn(byte[] key, int offset, int length) {
       return Database.of(key, offset, length) == Database.SESSIONS
           && Database.hasPrefix(key, offset + Database.PREFIX, length - Database.PREFIX);

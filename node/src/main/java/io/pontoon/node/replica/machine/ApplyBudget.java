@@ -7,13 +7,13 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Bounds the time that commands of variable cost take at a stretch. A log entry is bounded by the
- * counted work of its writes, which all replicas agree on, and a batch of plain reads by the clock.
- * Each batch executes at least one such command. Owned by the replica's lane.
+ * Bounds the time that commands of variable cost take without interruption. A log entry is bounded
+ * by the counted work of its writes, which all replicas agree on, and a batch of plain reads by the
+ * clock. Each batch executes at least one such command. Owned by the replica's lane.
  */
 @NullMarked
 final class ApplyBudget {
-  /** Some tens of milliseconds. */
+  /** The work limit of one entry, a few tens of milliseconds. */
   private static final long ENTRY_STEPS = 2_000_000;
 
   /** The bound for reserved runs in entries of cluster version 8. */
@@ -21,18 +21,21 @@ final class ApplyBudget {
 
   private static final long READS_NANOS = 10_000_000;
 
-  /** A third of the default election timeout. */
+  /**
+   * How long a lane may be silent before it warns its peers: a third of the default election
+   * timeout.
+   */
   private static final long SILENT_NANOS = 100_000_000;
 
-  /** A command that has run so long may go on with work that reports no progress. */
+  /** A command that has run this long may continue with work that reports no progress. */
   private static final long RUNNING_NANOS = 20_000_000;
 
-  /** So much work in one piece is announced before it begins. */
+  /** Uninterrupted work of this size is announced before it begins. */
   private static final long ANNOUNCED_STEPS = 5 * ENTRY_STEPS;
 
   /**
-   * A usually quick command, such as LPOP, is slow if it takes this many more steps than it has
-   * bytes.
+   * A normally quick command, such as LPOP, counts as slow if its steps exceed its bytes by this
+   * much.
    */
   private static final long QUICK_STEPS = 20_000;
 
@@ -70,12 +73,12 @@ final class ApplyBudget {
     isActive = true;
   }
 
-  /** The entry or the batch of reads is done. */
+  /** Called after an entry or a batch of reads. */
   void end() {
     isActive = false;
   }
 
-  /** {@code logged}: whether every replica executes the batch. */
+  /** {@code logged} is true if every replica executes the batch. */
   void beginBatch(boolean logged) {
     isLogged = logged;
     isActive = true;
@@ -83,7 +86,10 @@ final class ApplyBudget {
     isInReservedRun = false;
   }
 
-  /** Takes the next command's flags. A reserved run begins with {@code NO_WAIT} alone. */
+  /**
+   * Tracks whether the next command is in a reserved run. Such a run begins with {@code NO_WAIT} as
+   * the only flag.
+   */
   void noteRun(int runFlags) {
     boolean isContinued = isInReservedRun && (runFlags & CommandCodec.NO_WAIT) != 0;
     isInReservedRun = isLogged && (runFlags == CommandCodec.NO_WAIT || isContinued);
@@ -118,7 +124,7 @@ final class ApplyBudget {
     return isSilent;
   }
 
-  /** As {@link #beginCommand}, in the middle of a command that reports so many steps. */
+  /** Like {@link #beginCommand}, for a running command that reports {@code more} steps. */
   boolean progress(long more) {
     if (!isActive) {
       return false;
@@ -132,8 +138,8 @@ final class ApplyBudget {
   }
 
   /**
-   * A write of so many bytes has taken so many steps. {@code countsAll}: see {@code
-   * ClusterVersion.COUNTED_WORK}.
+   * Counts a write of size {@code bytes} that took {@code more} steps. For {@code countsAll}, see
+   * {@code ClusterVersion.COUNTED_WORK}.
    */
   void spend(CommandSpec spec, int bytes, long more, boolean countsAll) {
     steps += more;

@@ -55,28 +55,34 @@ final class BatchExecutor {
   private static final int REPLY_BYTES = 2 << 10;
   private static final int REPLY_KEEP_MAX = 1 << 20;
 
-  /** Once a batch's kept replies exceed this, the commands that allow it are deferred. */
-  private static final int KEPT_REPLIES_ENOUGH = 4 << 20;
-
-  /** What is announced while a lane executes many slow commands: a pause of two seconds. */
-  private static final int SLOW_BATCH_BYTES = 4 << 20;
-
-  /** The most that is announced for counted work: more would make other lanes wait for the heap. */
-  private static final int SLOW_BYTES_MAX = 15 << 20;
-
-  private static final int STEPS_OF_ANNOUNCED_BYTE = 10;
+  /** Once a batch's stored replies exceed this size, its deferrable commands are deferred. */
+  private static final int KEPT_REPLIES_SOFT_MAX = 4 << 20;
 
   /**
-   * Once the replies of one batch of reads exceed this, the remaining reads are left for the router
-   * to send again: little memory is held for a client that does not read its replies, and
-   * heartbeats do not wait while a lane copies much data at a time.
+   * The size that is announced while a lane executes many slow commands. It corresponds to a pause
+   * of two seconds.
    */
-  private static final int READ_REPLIES_ENOUGH = 1 << 20;
+  private static final int SLOW_BATCH_BYTES = 4 << 20;
 
-  /** Prefetching does not pay for fewer commands, or longer keys. */
+  /**
+   * The largest size that is announced for counted work. More would make other lanes wait for the
+   * heap.
+   */
+  private static final int SLOW_BYTES_MAX = 15 << 20;
+
+  private static final int STEPS_PER_ANNOUNCED_BYTE = 10;
+
+  /**
+   * Once the replies of a batch of reads exceed this size, the router must resend the remaining
+   * reads. This limits the memory held for a client that does not read its replies, and the time by
+   * which copying delays heartbeats.
+   */
+  private static final int READ_REPLIES_SOFT_MAX = 1 << 20;
+
+  /** The fewest commands for which prefetching is worthwhile. */
   private static final int PREFETCHED_MIN = 4;
 
-  /** How much of a batch of plain reads goes into its seed. */
+  /** The number of bytes of a batch of plain reads that are hashed into its seed. */
   private static final int READ_SEED_BYTES = 64;
 
   private static final int PREFETCHED_KEY_MAX = 128;
@@ -112,7 +118,7 @@ final class BatchExecutor {
   private final Replies replies = new Replies();
   private final ReplyAccounting accounting;
   private final ApplyBudget budget = new ApplyBudget();
-  private final BatchOutcomes outcomes = new OwnOutcomes();
+  private final BatchOutcomes outcomes = new SessionOutcomes();
   private final CommandRunner resumed = this::runResumed;
   private final Runnable wakeBlocked = this::wakeBlocked;
   private ExecutionTimer timer = ExecutionTimer.disabled();
@@ -124,11 +130,12 @@ final class BatchExecutor {
   private Execution execution;
 
   /**
-   * Whether a command whose order matters was redirected, so that all that follow it must be, too.
+   * Whether an order-sensitive command was redirected, so that all later commands must be
+   * redirected too.
    */
   private boolean redirected;
 
-  /** The epoch of the map by which the current batch was sent. */
+  /** The epoch of the map that was used to route the current batch. */
   private long epoch;
 
   /** The session and number of the current batch; 0 for plain reads. */
@@ -137,7 +144,8 @@ final class BatchExecutor {
   private long seq;
 
   /**
-   * The random seed of the current plain reads, which have no entry to bring one. Not replicated.
+   * The random seed of the current plain reads, which have no log entry to supply one. Not
+   * replicated.
    */
   private long readSeed;
 
@@ -159,8 +167,8 @@ final class BatchExecutor {
   /** The index of the current entry. */
   private long entry;
 
-  /** The outcomes of batches as sessions remember them. */
-  private final class OwnOutcomes implements BatchOutcomes {
+  /** Answers queries about batch outcomes from this group's sessions. */
+  private final class SessionOutcomes implements BatchOutcomes {
     @Override
     public Answer ask(long id, long batch, int place, long known) {
       Outcome outcome = sessions.ask(id, batch, known, state.stamp, entry);
@@ -228,7 +236,7 @@ final class BatchExecutor {
     return execution.scratchBytes() + reply.array().length - REPLY_BYTES;
   }
 
-  /** Frees those buffers; between batches only. */
+  /** Frees the grown buffers. Call it only between batches. */
   void shrinkBuffers() {
     replies.shrink();
     notices.shrink();
@@ -238,7 +246,7 @@ final class BatchExecutor {
     }
   }
 
-  /** Valid until the next batch or the end of the entry. */
+  /** The execution context, which is valid until the next batch or the end of the entry. */
   Execution execution() {
     return execution;
   }
@@ -265,8 +273,8 @@ final class BatchExecutor {
   }
 
   /** See {@link StateMachine#timeWith}. */
-  void timeWith(ExecutionTimer ofLane) {
-    timer = ofLane;
+  void timeWith(ExecutionTimer laneTimer) {
+    timer = laneTimer;
     freshReply();
   }
 
@@ -277,16 +285,16 @@ final class BatchExecutor {
   }
 
   private void announce(long steps) {
-    large.announce(Math.clamp(steps / STEPS_OF_ANNOUNCED_BYTE, SLOW_BATCH_BYTES, SLOW_BYTES_MAX));
+    large.announce(Math.clamp(steps / STEPS_PER_ANNOUNCED_BYTE, SLOW_BATCH_BYTES, SLOW_BYTES_MAX));
   }
 
-  /** The entry or the batch of reads is done. */
+  /** Called after an entry or a batch of reads. */
   void end() {
     execution.forgetArguments();
     budget.end();
   }
 
-  /** Gives back the heap that large commands and replies have taken. */
+  /** Releases the heap that large commands and replies have used. */
   void endLarge() {
     large.end(execution);
     if (large.announceEnd() || reply.array().length > REPLY_KEEP_MAX) {
@@ -294,7 +302,10 @@ final class BatchExecutor {
     }
   }
 
-  /** A leader has found out how a transaction ends whose router does not say it. */
+  /**
+   * Applies the outcome that a leader has resolved for a transaction whose router did not report
+   * one.
+   */
   void endTransaction(ByteBuffer end, long seed) {
     Transactions.Id id = TransactionEnd.id(end);
     reply.truncate(0);
@@ -313,7 +324,7 @@ final class BatchExecutor {
       }
     }
     wake(seed);
-    goOn(state.stamp, seed);
+    resumeLockWaiters(state.stamp, seed);
   }
 
   /** Executes blocked commands whose keys have changed. */
@@ -324,7 +335,10 @@ final class BatchExecutor {
     }
   }
 
-  /** Applies the reader's current section; {@code batchOrigin}: null if no router waits here. */
+  /**
+   * Applies the reader's current section. {@code batchOrigin} is null if no router is waiting on
+   * this replica.
+   */
   void apply(LogPayload.Reader reader, int section, @Nullable BatchOrigin batchOrigin) {
     entrySeed = reader.seed();
     boolean inSession = reader.seq() != 0;
@@ -335,12 +349,11 @@ final class BatchExecutor {
         return;
       }
       if (sessions.applied(reader.session(), reader.seq())) {
-        replyAgain(reader, batchOrigin);
+        resendReplies(reader, batchOrigin);
         return;
       }
     } else if (batchOrigin == null) {
-      return; // reads that were only in the log for their order: nobody waits for them on this
-      // replica
+      return; // these reads were logged only for ordering, and no router awaits them here
     }
     redirected = inSession && sessions.isRedirected(reader.session());
     epoch = reader.epoch();
@@ -348,13 +361,13 @@ final class BatchExecutor {
     seq = reader.seq();
     asLeader = batchOrigin != null;
     accounting.beginBatch(batchOrigin != null, inSession ? sessions.room() : 0);
-    // A read that was moved into the log precedes the entry's writes, and so must not pass a
+    // A read that was moved into the log precedes the entry's writes, and so must not overtake a
     // reservation.
     strong = !inSession && batchOrigin != null && batchOrigin.strong();
     applied = entry - 1;
     timer.beginBatch(batchOrigin != null);
     if (inSession && sessions.isGivenUp(session, seq)) {
-      refuse(reader.commands().count());
+      rejectGivenUp(reader.commands().count());
     } else {
       run(
           reader.commands(),
@@ -380,8 +393,8 @@ final class BatchExecutor {
     }
   }
 
-  /** Somebody has asked for these commands before they came, and was told that they never will. */
-  private void refuse(int commands) {
+  /** Rejects a batch that CLIENT OUTCOME reported as not executed before the batch arrived. */
+  private void rejectGivenUp(int commands) {
     reply.truncate(0);
     reply.error(state.settings.extendedCommands() ? GIVEN_UP : GIVEN_UP_VERSION_5);
     for (int i = 0; i < commands; i++) {
@@ -395,7 +408,7 @@ final class BatchExecutor {
     }
   }
 
-  private void replyAgain(LogPayload.Reader reader, @Nullable BatchOrigin batchOrigin) {
+  private void resendReplies(LogPayload.Reader reader, @Nullable BatchOrigin batchOrigin) {
     if (batchOrigin != null) {
       Sessions.Recorded recorded = sessions.recorded(reader.session(), reader.seq());
       if (recorded == null) {
@@ -408,19 +421,25 @@ final class BatchExecutor {
   }
 
   /**
-   * Executes the commands until {@link #replies} has {@code enough} bytes.
+   * Executes the commands until {@link #replies} has {@code maxReplyBytes} bytes.
    *
-   * @param locks whether keys that transactions hold are awaited
+   * @param locks whether commands wait for keys that transactions have locked
    */
   private void run(
-      EncodedCommands batch, int enough, long now, long seed, boolean overMemory, boolean locks) {
+      EncodedCommands batch,
+      int maxReplyBytes,
+      long now,
+      long seed,
+      boolean overMemory,
+      boolean locks) {
     execution.beginBatch();
     budget.beginBatch(session != 0);
-    boolean looks = slots.table().mustCheck(epoch);
+    boolean checksSlots = slots.table().mustCheck(epoch);
     byte[] bytes = batch.bytes();
     int at = batch.from();
-    boolean stopped = true; // nothing follows a command of another batch
-    for (int i = 0; i < batch.count() && replies.length() < enough; i++) {
+    boolean stopped =
+        true; // a first command that is marked FOLLOWS has no predecessor in this batch
+    for (int i = 0; i < batch.count() && replies.length() < maxReplyBytes; i++) {
       if (i % KeyPrefetch.KEYS_MAX == 0 && batch.count() - i >= PREFETCHED_MIN) {
         prefetch(batch, at);
       }
@@ -441,7 +460,7 @@ final class BatchExecutor {
       }
       accounting.note(spec);
       boolean mustWait = budget.isSpent(spec);
-      if (mustWait && runFlags == 0 && enough != Integer.MAX_VALUE) {
+      if (mustWait && runFlags == 0 && maxReplyBytes != Integer.MAX_VALUE) {
         events.endCommand();
         break; // the router sends the rest of these reads again
       }
@@ -449,15 +468,17 @@ final class BatchExecutor {
           isDeferred(runFlags, mustWait)
               || ((runFlags & CommandCodec.NO_WAIT) != 0
                   ? isNotTried(spec, flags, runFlags, stopped, now)
-                  : isElsewhere(spec, flags, redirected || looks)
-                      || (locks && (waits(spec, flags, now, i) || isHidden(spec, flags))));
+                  : isRedirectedIfStale(spec, flags, redirected || checksSlots)
+                      || (locks
+                          && (waitsForLocks(spec, flags, now, i)
+                              || waitsForReservation(spec, flags))));
       if (stopped) {
         skip();
         continue;
       }
       execution.database(flags >>> CommandCodec.DATABASE_SHIFT);
       execute(spec, at - began, now, commandSeed(seed, i), overMemory);
-      // The reply to a read may differ between replicas, so it must not decide what follows.
+      // The reply to a read may differ between replicas, so it must not affect later commands.
       stopped = spec.isWrite() && isRefusal(Signal.of(reply.array(), 0, reply.length()));
       afterCommand(now, seed + i);
     }
@@ -499,28 +520,32 @@ final class BatchExecutor {
     if (blocked.hasChanged()) {
       timer.apart(wakeBlocked);
     }
-    if (session != 0) { // plain reads are not in the log, and free no keys
-      goOn(now, seed);
+    if (session != 0) { // plain reads are not in the log, and release no locks
+      resumeLockWaiters(now, seed);
     }
   }
 
-  /** Executes the command that the current one stands for, as if it stood in the batch itself. */
+  /**
+   * Executes the uploaded command that the current one refers to, as if it were in the batch
+   * itself.
+   */
   private void runUpload(int flags, long now, long seed, boolean overMemory, int place) {
-    long ofBatch = epoch;
+    long batchEpoch = epoch;
     epoch = Math.min(epoch, LargeCommand.epoch(execution.args()));
     CommandSpec spec = large.begin(execution, flags);
     boolean stopped =
         spec == null
-            || isElsewhere(spec, flags | CommandCodec.ORDERED_READ, slots.table().mustCheck(epoch))
-            || waits(spec, flags, now, place);
-    epoch = ofBatch;
+            || isRedirectedIfStale(
+                spec, flags | CommandCodec.ORDERED_READ, slots.table().mustCheck(epoch))
+            || waitsForLocks(spec, flags, now, place);
+    epoch = batchEpoch;
     if (spec == null || stopped) {
       skip();
     } else {
       accounting.note(spec);
       execution.database(flags >>> CommandCodec.DATABASE_SHIFT);
       execute(spec, 0, now, seed, overMemory);
-      large.end(execution); // a value that it has stored must not stay shared with its upload
+      large.end(execution); // a stored value must stop sharing memory with its upload
       afterCommand(now, seed);
     }
   }
@@ -532,7 +557,7 @@ final class BatchExecutor {
     timer.afterCommand(0);
   }
 
-  /** Executes the current command, which has so many bytes in its batch, and adds its reply. */
+  /** Executes the current command and adds its reply. {@code bytes} is its encoded size. */
   private void execute(CommandSpec spec, int bytes, long now, long seed, boolean overMemory) {
     boolean changed = since >= 0 && runs.isChanged(spec, execution.args(), since, applied);
     long steps = 0;
@@ -565,47 +590,54 @@ final class BatchExecutor {
     }
     events.endCommand();
     long work = bytes + reply.length() + steps;
-    // A key that has expired has changed, though no entry has removed it yet.
+    // An expired key counts as changed, even if no entry has removed it yet.
     accounting.add(
         spec, changed || (since >= 0 && keyspace.expiry().expirySeen() != Long.MIN_VALUE));
     timer.afterCommand(work);
   }
 
   /**
-   * Whether the current command may have found its group by an older map than its batch names: the
-   * parts of a transaction are made at its beginning, and some are sent rounds later.
+   * Whether the current command may have been routed by an older map than its batch. A
+   * transaction's parts are routed when it begins, but some are sent several rounds later.
    */
   private boolean isRoutedEarlier(CommandSpec spec) {
     return (compound.isPart(spec) && !compound.isOfAllKeys(spec, execution.args()))
         || spec.id() == compound.trial().id();
   }
 
-  /** As {@link #isRedirected}, but only if the batch or the command may be of an older map. */
-  private boolean isElsewhere(CommandSpec spec, int flags, boolean mayBeStale) {
+  /**
+   * Like {@link #isRedirected}, but checks only if the batch or the command may have been routed by
+   * an old map.
+   */
+  private boolean isRedirectedIfStale(CommandSpec spec, int flags, boolean mayBeStale) {
     return (mayBeStale || isRoutedEarlier(spec)) && isRedirected(spec, flags);
   }
 
   /**
-   * Whether the current command is left for a later batch; its reply then says so. The later
-   * commands of a reserved run execute in other groups and would overtake it, so it is never
-   * deferred. Its large replies are held for the router instead.
+   * Whether the current command is deferred to a later batch; if so, writes the reply that says so.
+   * A command of a reserved run is never deferred, because the run's later commands in other groups
+   * would overtake it. Its large replies are held for the router instead.
    */
   private boolean isDeferred(int runFlags, boolean isSpent) {
     budget.noteRun(runFlags);
-    // Cluster version 8 defers a reserved run after a stall, and earlier ones like any other.
+    // Cluster version 8 defers a reserved run after a stall. Earlier versions defer it like any
+    // other run.
     boolean isReserved = budget.isInReservedRun() && transactions.isStrict();
     boolean deferred =
         (runFlags & CommandCodec.DEFERRABLE) != 0
             && (isReserved
                 ? isSpent && budget.hasStalled() && !state.settings.hasUnbrokenRuns()
-                : isSpent || replies.charge() > KEPT_REPLIES_ENOUGH);
+                : isSpent || replies.charge() > KEPT_REPLIES_SOFT_MAX);
     if (deferred) {
       reply.raw(new Signal.NotTried().reply());
     }
     return deferred;
   }
 
-  /** Whether the current command of a run cannot be executed at once; its reply then says so. */
+  /**
+   * Whether the current command of a run cannot be executed immediately; if so, writes the reply
+   * that says so.
+   */
   private boolean isNotTried(CommandSpec spec, int flags, int runFlags, boolean stopped, long now) {
     boolean notTried =
         (stopped && (runFlags & CommandCodec.FOLLOWS) != 0)
@@ -619,8 +651,11 @@ final class BatchExecutor {
     return notTried;
   }
 
-  /** Whether the current plain read must follow a reserved write; its reply then says so. */
-  private boolean isHidden(CommandSpec spec, int flags) {
+  /**
+   * Whether the current plain read must wait for a reserved write; if so, writes the reply that
+   * says so.
+   */
+  private boolean waitsForReservation(CommandSpec spec, int flags) {
     if (!strong || !runs.hides(spec, flags, execution.args(), applied)) {
       return false;
     }
@@ -633,15 +668,20 @@ final class BatchExecutor {
     return aborts ? ABORTED + CommandErrors.OUT_OF_MEMORY : CommandErrors.OUT_OF_MEMORY;
   }
 
-  /** What was sent of slots on their way is no longer true when any key may have changed. */
+  /**
+   * Invalidates the data already sent for migrating slots if a flush or swap may have changed any
+   * key.
+   */
   void noteAllChanged() {
     if (execution.changes.takeAllChanged()) {
       slots.flushed();
     }
   }
 
-  /** Whether the current command waits for a transaction; its reply then says so. */
-  private boolean waits(CommandSpec spec, int flags, long now, int place) {
+  /**
+   * Whether the current command must wait for a transaction; if so, writes the reply that says so.
+   */
+  private boolean waitsForLocks(CommandSpec spec, int flags, long now, int place) {
     if (transactions.locks().isIdle() && !compound.isPart(spec)) {
       return false;
     }
@@ -654,10 +694,10 @@ final class BatchExecutor {
   }
 
   /** Executes the commands that waited for a transaction that has just ended. */
-  private void goOn(long now, long seed) {
+  private void resumeLockWaiters(long now, long seed) {
     while (!transactions.locks().isIdle()) {
       resumedNanos = 0;
-      long id = lockedKeys.resume(execution, resumed, this::movedNow, now, mix(seed));
+      long id = lockedKeys.resume(execution, resumed, this::redirectAfterWait, now, mix(seed));
       if (id == 0) {
         return;
       }
@@ -673,19 +713,19 @@ final class BatchExecutor {
     resumedNanos = timer.apart(() -> commands.run(x));
   }
 
-  /** What a command is answered whose slot has left while it waited; null when none has. */
-  private byte @Nullable [] movedNow(CommandSpec spec, Args args, int flags) {
-    boolean looks = spec.hasKeys() || slots.table().mustCheck(Long.MAX_VALUE);
-    int slot = looks ? slots.firstRedirected(spec, args, flags, Long.MAX_VALUE) : -1;
+  /** The redirect for a command whose slot moved while it waited for a lock; otherwise null. */
+  private byte @Nullable [] redirectAfterWait(CommandSpec spec, Args args, int flags) {
+    boolean checksSlots = spec.hasKeys() || slots.table().mustCheck(Long.MAX_VALUE);
+    int slot = checksSlots ? slots.firstRedirected(spec, args, flags, Long.MAX_VALUE) : -1;
     return slot < 0
         ? null
         : compound.isPart(spec) ? Refusal.MOVED.reply() : new Signal.Moved(slot).reply();
   }
 
-  /** Whether the current command is not for this group; its reply then says so. */
+  /** Whether the current command belongs to another group; if so, writes the redirect. */
   private boolean isRedirected(CommandSpec spec, int flags) {
     if (compound.endsPart(spec)) {
-      return false; // keys that are locked have not moved, and are to be free again
+      return false; // locked keys cannot have moved, and must be released
     }
     Args args = execution.args();
     int slot =
@@ -700,7 +740,8 @@ final class BatchExecutor {
     if (slot == Slots.COUNT && accounting.isAwaited() && !redirected) {
       slots.refusedAllKeys();
     }
-    if (compound.isPart(spec)) { // the transaction begins again, and nothing else need wait for it
+    if (compound.isPart(spec)) {
+      // The transaction restarts, so later commands are unaffected.
       reply.raw(Refusal.MOVED.reply());
       return true;
     }
@@ -726,18 +767,18 @@ final class BatchExecutor {
     int hashed = Math.min(batch.to() - batch.from(), READ_SEED_BYTES);
     readSeed = KeyHash.of(batch.bytes(), batch.from(), hashed, mix(readSeed + now + entrySeed));
     // The keys of an open transaction no longer have their committed values.
-    boolean waits = locks || transactions.open() != null;
+    boolean waitsForLocks = locks || transactions.open() != null;
     keyspace.expiry().beginLazyExpiry();
     timer.beginBatch(true);
-    run(batch, READ_REPLIES_ENOUGH, now, readSeed, false, waits);
+    run(batch, READ_REPLIES_SOFT_MAX, now, readSeed, false, waitsForLocks);
     timer.endBatch(replies);
     keyspace.expiry().endLazyExpiry();
     end();
     // With lazy expiry the reads go through the log, so that their replies follow the removal.
     boolean awaitsSweep = keyspace.expiry().hasMetDueKeys() && now > state.stamp;
-    // A key looked expired by this machine's clock, though no entry of the log is that late yet: a
-    // later leader with a slower clock could still show it. So the log's time must pass the expiry
-    // before any reply is sent.
+    // A key has expired by this machine's clock but not yet in log time, so a later leader with a
+    // slower clock could still return it. Log time must therefore pass the expiry before any reply
+    // is sent.
     if (keyspace.expiry().expirySeen() >= state.stamp || awaitsSweep) {
       events.readers().clear();
       events.misses().clear();

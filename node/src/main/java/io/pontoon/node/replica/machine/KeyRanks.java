@@ -18,7 +18,10 @@ public final class KeyRanks implements Packed {
   private final long bytes;
   private final long[] ascending;
 
-  /** {@code bytes}: about how many the policy may evict in the group. No rank is negative. */
+  /**
+   * {@code bytes} is the approximate size of the group's evictable keys. Ranks must not be
+   * negative.
+   */
   public KeyRanks(long bytes, LongStream ranks) {
     this.bytes = bytes;
     this.ascending = ranks.sorted().toArray();

@@ -55,9 +55,7 @@ final class KeyspaceState {
     keyspace.memory().sparePages(id -> transactions.open() != null || transactions.hasStaged(id));
   }
 
-  /**
-   * Takes over the time and the version flags of an entry; returns the ms since the previous one.
-   */
+  /** Adopts an entry's time and version flags. Returns the ms since the previous entry. */
   long beginEntry(LogPayload.Reader entry) {
     long elapsed = Math.max(0, entry.stamp() - stamp);
     stamp += elapsed;
@@ -73,7 +71,8 @@ final class KeyspaceState {
   }
 
   /**
-   * Advances to the time of a group from which keys have arrived. No router was silent meanwhile.
+   * Advances log time to that of a group from which keys have arrived. The jump does not count
+   * towards routers' timeouts.
    */
   void leapTo(long later) {
     if (later > stamp) {
@@ -82,7 +81,9 @@ final class KeyspaceState {
     }
   }
 
-  /** Keeps what routers may still ask for longer, by log time in which they could not ask. */
+  /**
+   * Extends the timeouts of the routers' state by a period in which they could not reach the group.
+   */
   void postpone(long millis) {
     if (millis > 0) {
       sessions.postpone(millis);
@@ -122,9 +123,9 @@ final class KeyspaceState {
   }
 
   /**
-   * The state beside keys and sessions, encoded.
+   * Encodes the state other than keys and sessions.
    *
-   * @param replies whether late replies are included that may differ between replicas
+   * @param replies whether to include late replies that may differ between replicas
    */
   private List<byte[]> parts(boolean replies) {
     return parts(slots.table().write(), scripts.write(), replies);
@@ -172,7 +173,7 @@ final class KeyspaceState {
     loader = new KeyspaceSnapshot.Loader();
   }
 
-  /** Loads a block of a snapshot. Returns whether it has replaced the parts beside the keys. */
+  /** Loads a block of a snapshot. Returns whether it has replaced the state other than the keys. */
   boolean load(byte[] block) {
     if (loader == null) {
       loader = new KeyspaceSnapshot.Loader();
@@ -214,10 +215,10 @@ final class KeyspaceState {
 
   void loaded() {
     if (loader == null || !loader.isComplete()) {
-      throw new IllegalArgumentException("a snapshot without its head");
+      throw new IllegalArgumentException("damaged snapshot: its header is missing");
     }
     if (!uploads.isLoaded()) {
-      throw new IllegalArgumentException("a snapshot without the bytes of an upload");
+      throw new IllegalArgumentException("damaged snapshot: an upload's bytes are missing");
     }
     loader = null;
     keyspace.loader().loadEnded();

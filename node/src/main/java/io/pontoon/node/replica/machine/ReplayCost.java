@@ -3,9 +3,9 @@ package io.pontoon.node.replica.machine;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * What a restart would have to replay of one group: the bytes logged since its latest snapshot, and
- * the time that applying them took beyond what so many bytes usually take. A short call of a long
- * script adds few bytes and much time. Owned by the replica's lane.
+ * Estimates the cost of replaying one group's log at a restart: the bytes logged since its latest
+ * snapshot, and the apply time in excess of what is usual for that size. For example, a short call
+ * of a long script adds few bytes but much time. Owned by the replica's lane.
  */
 @NullMarked
 public final class ReplayCost {
@@ -16,18 +16,21 @@ public final class ReplayCost {
   private static final long USUAL_NANOS_PER_BYTE = 80;
 
   /**
-   * An entry finds the processor's caches cold, above all among many groups. A replay applies
-   * entries back to back, and does not pay that.
+   * The extra time that each entry may take because the CPU caches are cold, especially with many
+   * groups. A replay applies entries back to back and does not have this cost.
    */
   private static final long USUAL_NANOS_PER_ENTRY = 20_000;
 
   /** Fast entries offset slow ones by at most this, which absorbs pauses of the lane's thread. */
   private static final long CREDIT_NANOS = 100_000_000;
 
-  /** The most that one entry counts while its time may include that of other threads. */
+  /** The most that one entry counts while its measured time may include other threads' work. */
   private static final long UNCONFIRMED_NANOS = 20_000_000;
 
-  /** The replicas of a lane share this allowance, within the two bounds below. */
+  /**
+   * The replay time that all replicas of a lane may accumulate together, within the two bounds
+   * below.
+   */
   private static final long LANE_NANOS = 2_000_000_000;
 
   private static final long REPLICA_NANOS_MIN = 50_000_000;
@@ -40,7 +43,7 @@ public final class ReplayCost {
 
   private static final long SNAPSHOT_NANOS_PER_KEY = 300;
 
-  /** Replaying for this long counts as much as a snapshot, however small the state is. */
+  /** A replay of this length counts as costly as a snapshot, however small the state is. */
   private static final long CATCH_UP_NANOS = 5_000_000_000L;
 
   /** The size of a group's state. */
@@ -55,15 +58,17 @@ public final class ReplayCost {
   private long bytes;
   private long nanos;
 
-  /** {@code afterBytes}: the least log between two snapshots that are due by size. */
+  /**
+   * {@code afterBytes} is the minimum log size between two snapshots that are triggered by size.
+   */
   public ReplayCost(long afterBytes, long bytes) {
     this.afterBytes = afterBytes;
     this.bytes = bytes;
   }
 
   /**
-   * Whether the next entry is to be timed by the thread's processor time. The cheaper monotonic
-   * clock serves until entries seem slow, which on a busy machine they may only seem to be.
+   * Whether to time the next entry by the thread's CPU time. The cheaper monotonic clock is used
+   * until entries seem slow, which on a busy machine may be caused by other threads.
    */
   public boolean needsThreadTime() {
     return nanos > 0;
@@ -87,7 +92,10 @@ public final class ReplayCost {
     return bytes;
   }
 
-  /** A snapshot costs as much as the state is large, so as much log is written between two. */
+  /**
+   * Whether the log's size calls for a snapshot. A snapshot's cost grows with the state, so the log
+   * may grow as large as the state.
+   */
   public boolean isLong(State state) {
     return bytes > afterBytes && bytes > state.bytes();
   }
@@ -98,7 +106,7 @@ public final class ReplayCost {
         && nanos > SNAPSHOT_FACTOR * state.snapshotNanos();
   }
 
-  /** The cost of sending this log to a follower, where that of a snapshot is 1. */
+  /** The cost of sending this log to a follower, relative to that of sending a snapshot. */
   public double relative(State state) {
     return (double) bytes / Math.max(afterBytes, state.bytes())
         + (double) Math.max(0, nanos) / (CATCH_UP_NANOS + state.snapshotNanos());

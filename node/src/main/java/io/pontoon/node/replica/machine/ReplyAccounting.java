@@ -13,24 +13,27 @@ import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Decides for each reply of a batch whether it travels with the batch or is fetched, and what it
- * counts for in its session. That charge is replicated state. So a reply that may differ between
- * replicas counts for a constant, and each replica bounds the real bytes of such replies by itself.
+ * Decides whether each reply is sent with its batch or fetched separately, and how many bytes it is
+ * charged in its session. The charge is replicated state. A reply that may differ between replicas
+ * therefore has a fixed charge, and each replica limits the real size of such replies locally.
  * Owned by the replica's lane.
  */
 @NullMarked
 final class ReplyAccounting {
   /**
-   * The bound on the replies of one batch that went through the log. They must fit a frame together
-   * with one more; routers fetch those beyond it. The replies of writes are bounded by what
-   * sessions keep.
+   * The limit on the replies of one logged batch. They must fit a frame together with one more
+   * reply; routers fetch any beyond the limit. Replies to writes are limited by the space in
+   * sessions.
    */
   private static final int ORDERED_REPLIES_MAX = 32 << 20;
 
-  /** A shorter reply travels with its batch even beyond these bounds. */
+  /** A reply shorter than this is sent with its batch even if the limits are exceeded. */
   private static final int FETCHED_MIN = 1 << 10;
 
-  /** Once a batch carries so much, read replies above {@link #FETCHED_EARLY} are fetched. */
+  /**
+   * Once a batch has this many reply bytes, read replies above {@link #FETCHED_EARLY} are fetched
+   * separately.
+   */
   private static final int CARRIED_ENOUGH = 4 << 20;
 
   private static final int FETCHED_EARLY = 64 << 10;
@@ -49,13 +52,13 @@ final class ReplyAccounting {
   /** Whether a router waits for the current batch at this replica. */
   private boolean awaited;
 
-  /** What the kept replies of the current batch may count for. */
+  /** The total charge that the current batch's stored replies may have. */
   private int room;
 
   /** Whether the replies of the current batch must be the same on every replica. */
   private boolean alike;
 
-  /** The current reply is fetched if it is longer. */
+  /** The length above which the current reply is fetched separately. */
   private int longFrom;
 
   ReplyAccounting(Replies replies, LongReplies longReplies, KeyspaceState state) {
@@ -90,7 +93,7 @@ final class ReplyAccounting {
     return spec.isWrite() || replies.length() <= ORDERED_REPLIES_MAX || fetches();
   }
 
-  /** Whether routers can fetch replies, which they do once the log has brought size limits. */
+  /** Whether routers can fetch replies, which they do once the log has set size limits. */
   private boolean fetches() {
     return !state.uploads.limits().isNone();
   }
@@ -130,7 +133,7 @@ final class ReplyAccounting {
     return !execution.result.isAlike() && execution.hasConstantCharges();
   }
 
-  /** What this replica still keeps of replies whose bytes exceed their charges. */
+  /** The remaining local space for replies that are larger than their charges. */
   private long localRoom() {
     long uncharged = (long) replies.length() - replies.charge();
     return Math.max(FETCHED_MIN, state.sessions.longReadsRoom() - uncharged);
@@ -161,7 +164,7 @@ final class ReplyAccounting {
     replyLong(length, execution.reply.array()[0] == '$');
   }
 
-  /** Has the router fetch the reply, which sessions do not keep. */
+  /** Makes the router fetch the reply separately. Sessions do not store it. */
   private void replyLong(int length, boolean isString) {
     execution.result.discard();
     execution.result.repliedInAnyOrder();
@@ -169,7 +172,7 @@ final class ReplyAccounting {
         new Signal.InPieces(execution.seed, length, execution.spec().isWrite(), isString).reply());
   }
 
-  /** Adds the current reply; {@code changed}: a plain read has met a recent write. */
+  /** Adds the current reply. {@code changed} is true if a plain read has seen a recent write. */
   void add(CommandSpec spec, boolean changed) {
     if (changed) {
       replies.addChanged(execution.reply);
@@ -177,7 +180,7 @@ final class ReplyAccounting {
       alike &= execution.result.isAlike();
       replies.add(
           execution.reply,
-          hasConstantCharge() ? ReplyBuilder.UNLIKE_CHARGE : execution.result.charge());
+          hasConstantCharge() ? ReplyBuilder.REPLICA_SPECIFIC_CHARGE : execution.result.charge());
     } else {
       boolean keep = replies.charge() < room - Sessions.REPLY_BYTES_MAX / 2;
       replies.addRead(execution.reply, keep, state.sessions.longReadsRoom());

@@ -61,7 +61,10 @@ public final class RunState {
     return reservations;
   }
 
-  /** Whether a read at the leader must take a place in the log, behind a reserved write. */
+  /**
+   * Whether a read on the leader must go through the log, because it has to follow a reserved
+   * write.
+   */
   boolean hides(CommandSpec spec, int flags, Args read, long applied) {
     if (reservations.isEmpty()) {
       return false;
@@ -74,7 +77,7 @@ public final class RunState {
     return unapplied;
   }
 
-  /** Whether a read of any key at the leader must take a place in the log. */
+  /** Whether a read of arbitrary keys on the leader must go through the log. */
   public boolean hidesAny(long applied) {
     return !reservations.isEmpty() && hides(table.find("dbsize"), 0, new Args(), applied);
   }
@@ -119,7 +122,10 @@ public final class RunState {
         });
   }
 
-  /** A commit resumes the commands that wait for its locks, ahead of any reservation. */
+  /**
+   * Whether a command that waits for a lock may access any key. That matters because a commit
+   * resumes it ahead of any reservation.
+   */
   private boolean mayReachAnyKey(long waiter) {
     BlockedCommands.Command command = blocked.find(waiter);
     return command != null
@@ -128,7 +134,10 @@ public final class RunState {
             Footprint::isAnyKey);
   }
 
-  /** The commit that releases a linked key may wake a command on the others. */
+  /**
+   * Adds a locked key. The commit that releases a linked key may wake a command that uses the other
+   * linked keys.
+   */
   private void addLocked(byte[] name, int offset, int length) {
     int access = KeyHashes.access(crc, name, offset, length, true);
     locked.add(access);

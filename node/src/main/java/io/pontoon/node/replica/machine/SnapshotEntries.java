@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * The log entries at the end of a {@link SnapshotFromLog}, as blocks. The format is durable.
  *
  * <pre>
- *   5 | index 8 | length of the whole payload 4 | the next bytes of the payload
+ *   5 | index 8 | length of the entire payload 4 | the next bytes of the payload
  * </pre>
  */
 @NullMarked
@@ -39,7 +39,7 @@ public final class SnapshotEntries {
     return blocks;
   }
 
-  /** Takes a block. Returns the payload of the entry at {@link #index} once it is whole. */
+  /** Takes a block. Returns the payload of the entry at {@link #index} once it is complete. */
   @SuppressWarnings("ByteBufferBackingArray") // The buffer was allocated for the payload alone.
   byte @Nullable [] take(byte[] block) {
     ByteBuffer from = ByteBuffer.wrap(block, 1, block.length - 1);

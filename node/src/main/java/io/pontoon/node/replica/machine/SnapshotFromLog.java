@@ -25,6 +25,6 @@ public record SnapshotFromLog(SnapshotId base) implements StateMachine.SnapshotS
 
   @Override
   public void cancel() {
-    // The source holds nothing.
+    // There is nothing to release.
   }
 }

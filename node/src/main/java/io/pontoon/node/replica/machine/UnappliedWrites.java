@@ -45,12 +45,12 @@ public final class UnappliedWrites {
     keys = null;
   }
 
-  /** Whether a command behind the applied index writes a key of the read. */
+  /** Whether a command after the applied index writes a key of the read. */
   boolean conflicts(Footprint read, long applied) {
     return log != null && (read.conflicts(keys(log, applied)) || writesAnyKey);
   }
 
-  /** The same for one access, as {@link KeyHashes} defines it. */
+  /** Like {@link #conflicts}, for one access as {@link KeyHashes} defines it. */
   boolean writes(int access, long applied) {
     return log != null && (keys(log, applied).conflicts(access) || writesAnyKey);
   }

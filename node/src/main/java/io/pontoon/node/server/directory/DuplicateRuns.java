@@ -8,25 +8,25 @@ import org.jspecify.annotations.NullMarked;
  * Recognizes two processes that run as one node, on a data directory and on its copy. That happens
  * when the copy could not reach the original at its start. The run that was heard first keeps its
  * place. A restart after a power failure looks the same until the old connections time out, so the
- * later run is a duplicate only if the first one goes on announcing itself. Owned by one thread.
+ * later run is a duplicate only if the first one keeps announcing itself. Owned by one thread.
  */
 @NullMarked
 public final class DuplicateRuns {
   /** What an announcement shows about its sender. */
   public enum Verdict {
-    /** It is the node, or may be the node after a restart. */
+    /** The sender is the node, or may be the node after a restart. */
     ACCEPTED,
-    /** It has just appeared beside another run. */
+    /** The sender has just appeared while another run is known. */
     NEW,
-    /** The other run has been heard since it appeared. */
+    /** The other run has announced itself since the sender appeared. */
     CONTESTED,
-    /** It must stop. */
+    /** The sender is a duplicate and must stop. */
     DUPLICATE
   }
 
   private static final long SILENT_NANOS = 5_000_000_000L;
 
-  /** Announcements that were delayed arrive in a burst, which must count as one. */
+  /** Announcements within this time count as one, because delayed ones arrive in a burst. */
   private static final long SPACING_NANOS = 750_000_000;
 
   private static final int OVERLAPS_MAX = 8;
@@ -84,7 +84,7 @@ public final class DuplicateRuns {
     return runs != null && runs.isDoubled(now);
   }
 
-  /** The node's last connection has closed. */
+  /** Called when the node's last connection has closed. */
   public void gone(int node) {
     byNode.remove(node);
   }

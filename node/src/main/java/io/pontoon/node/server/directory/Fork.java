@@ -7,8 +7,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Makes a copied data directory part of a cluster of its own, as {@code cluster.fork} asks. The
- * fork's processes greet with another cluster name, so every release of the original refuses them.
- * The WAL, the snapshots and the map keep the original's name, and need no rewriting.
+ * fork's processes use another cluster name in their handshakes, so every release of the original
+ * refuses them. The WAL, the snapshots and the map keep the original's name, and need no rewriting.
  */
 @NullMarked
 public final class Fork {
@@ -58,7 +58,8 @@ public final class Fork {
           "data directory %s belongs to a fork of its cluster: start it with --cluster.fork %s"
               .formatted(files.describe(), before));
     }
-    // Copies are never simultaneous, so the later ones would quarantine the earlier ones.
+    // The nodes' copies were taken at different times, so the later ones would quarantine the
+    // earlier ones.
     OldCopyCheck.forgetPeers(files);
     Refill.forgetQuarantine(files);
     files.write(FILE, new Stored(name));

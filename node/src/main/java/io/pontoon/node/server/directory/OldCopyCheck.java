@@ -65,7 +65,7 @@ public final class OldCopyCheck {
     RunHistory begun = earlier.begin(runId, wal.syncedEnd());
     if (earlier.isAheadOf(wal.recoveredEnd())) {
       isOld("its WAL is older than its other files");
-      refill.save(); // before the new run replaces the proof
+      refill.save(); // before the new run overwrites the evidence
     }
     this.recorded = save(RUNS, begun);
     this.history = recorded ? begun : earlier;
@@ -80,7 +80,7 @@ public final class OldCopyCheck {
     }
   }
 
-  /** This node's mark, or none. Any thread. */
+  /** This node's mark, or none. May be called on any thread. */
   public List<Mark> own() {
     if (!recorded) {
       return List.of();
@@ -90,15 +90,15 @@ public final class OldCopyCheck {
         new Mark(self, store, run.number(), run.id(), wal.syncedEnd(), maps.agreedEpoch()));
   }
 
-  /** The stored mark of a peer, or none. Any thread. */
+  /** The stored mark of a peer, or none. May be called on any thread. */
   public List<Mark> of(int node) {
     Mark mark = peers.get(node);
     return mark == null ? List.of() : List.of(mark);
   }
 
   /**
-   * Checks a mark that a peer has stored of this node. On the connection's thread, so that the
-   * quarantine is in force for the next frame.
+   * Checks the mark that a peer has stored for this node. Runs on the connection's thread, so that
+   * a quarantine applies to the next frame.
    */
   public void check(int peer, Mark mark) {
     // The replicas that the node had up to listedAt have been quarantined already.
@@ -107,7 +107,10 @@ public final class OldCopyCheck {
     }
   }
 
-  /** Whether the mark is of this directory, and of data that it lacks. Any thread. */
+  /**
+   * Whether the mark belongs to this directory and refers to data that the directory lacks. May be
+   * called on any thread.
+   */
   public boolean isOlderThan(Mark mark) {
     return mark.store() == store && history.lacks(mark);
   }
@@ -126,13 +129,13 @@ public final class OldCopyCheck {
     }
   }
 
-  /** A peer has announced its own mark. On the files thread. */
+  /** Remembers the mark that a peer has announced. Runs on the files thread. */
   public void remember(Mark mark) {
     Mark before = peers.put(mark.node(), mark);
     unsaved |= !mark.equals(before);
   }
 
-  /** Stores the peers' marks if they have changed. On the files thread. */
+  /** Stores the peers' marks if they have changed. Runs on the files thread. */
   public void savePeers() throws IOException {
     if (unsaved) {
       peers.keySet().removeIf(node -> maps.map().node(node) == null);

@@ -33,8 +33,8 @@ import org.slf4j.LoggerFactory;
  * with new ids. Owned by the files thread, except for {@link #read}.
  *
  * <p>The node first needs the current map from the meta group's leader, because it may have had
- * replicas that the copy knows nothing of. Replacing a replica deletes its files, so the node asks
- * for that only when another node leads the group: otherwise the copy may be all that is left.
+ * replicas that are not in the copy. Replacing a replica deletes its files, so the node asks for
+ * that only when another node leads the group: otherwise the copy may be all that is left.
  */
 @NullMarked
 public final class Refill {
@@ -111,12 +111,12 @@ public final class Refill {
     return quarantine;
   }
 
-  /** Whether a restart would find the quarantine as it is now. */
+  /** Whether the current quarantine state is on disk. */
   public boolean isSaved() {
     return saved.equals(quarantine.state());
   }
 
-  /** How many replicas are quarantined. Any thread. */
+  /** How many replicas are quarantined. May be called on any thread. */
   public long count() {
     State state = quarantine.state();
     return state.isEmpty() ? 0 : held(state, maps.map()).size();
@@ -218,7 +218,7 @@ public final class Refill {
   }
 
   /**
-   * A frame of another node. On its event loop.
+   * Handles a frame from another node, on that connection's event loop.
    *
    * @param ifSole runs a request on the files thread, unless its sender may be a duplicate
    */

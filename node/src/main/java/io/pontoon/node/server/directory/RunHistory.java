@@ -6,35 +6,38 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * The latest runs of a node on one data directory, with the part of the WAL that each has written.
- * Whatever a run has reported as synced must lie within them, or the directory is an old copy. Only
- * synced positions count, so neither a crash nor {@code wal.fsync} can make a directory look old.
+ * Every position that a run has reported as synced must be within these parts, or the directory is
+ * an old copy. Only synced positions count, so neither a crash nor {@code wal.fsync} can make a
+ * directory look old.
  */
 @NullMarked
 public record RunHistory(List<Run> runs) {
   static final RunHistory NONE = new RunHistory(List.of());
 
-  /** A peer that has seen none of so many runs cannot tell an old copy. */
+  /**
+   * The number of runs that are kept. A peer that has seen none of them cannot detect an old copy.
+   */
   static final int RUNS_MAX = 64;
 
-  /** The end of the run that is under way. */
+  /** The end position of the current run. */
   private static final long OPEN = Long.MAX_VALUE;
 
   /**
    * One run of the node.
    *
    * @param number counts the runs from 1
-   * @param id random: a copy that is started gives its runs numbers that the original has used
+   * @param id a random value, needed because a copy reuses the original's run numbers
    * @param start the WAL position that was synced when it began
    * @param end the WAL position that the next run found
    */
   record Run(long number, long id, long start, long end) {}
 
   /**
-   * How far a data directory has come. Each node announces its own, and its peers remember it.
+   * The progress of a data directory. Each node announces its own mark, and its peers remember it.
    *
    * @param run the run's number
-   * @param position up to here the WAL is synced
-   * @param epoch of the cluster map that the node had then
+   * @param position the position up to which the WAL is synced
+   * @param epoch the epoch of the node's cluster map at that time
    */
   public record Mark(int node, long store, long run, long runId, long position, long epoch) {}
 
@@ -47,7 +50,7 @@ public record RunHistory(List<Run> runs) {
     return !runs.isEmpty() && walEnd < runs.getLast().start();
   }
 
-  /** This history after a start that found the WAL's end there. */
+  /** Returns this history with the last run closed at {@code walEnd}, as found at a start. */
   RunHistory endedAt(long walEnd) {
     if (runs.isEmpty()) {
       return this;
@@ -58,7 +61,7 @@ public record RunHistory(List<Run> runs) {
     return new RunHistory(all);
   }
 
-  /** This history with one more run, which is under way. */
+  /** Returns this history with a new, open run. */
   RunHistory begin(long id, long start) {
     List<Run> all = new ArrayList<>(runs);
     all.add(new Run(runs.isEmpty() ? 1 : runs.getLast().number() + 1, id, start, OPEN));

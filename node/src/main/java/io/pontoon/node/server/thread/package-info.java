@@ -1,2 +1,2 @@
-/** What runs the WAL, the ticks and the work at a start. */
+/** The threads that run the WAL, the ticks and the startup work. */
 package io.pontoon.node.server.thread;

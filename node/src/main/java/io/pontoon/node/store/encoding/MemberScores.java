@@ -14,10 +14,10 @@ import org.jspecify.annotations.Nullable;
 /** Distinct members with their scores, collected on the heap. */
 @NullMarked
 public final class MemberScores {
-  /** Heap for a member beside its bytes, about. */
+  /** The approximate heap overhead of a member. */
   private static final int OVERHEAD = 112;
 
-  /** That of a sorted set, where -0 equals 0. */
+  /** The order of a sorted set, in which -0 equals 0. */
   private static final Comparator<Member> ORDER =
       (one, other) ->
           one.score != other.score ? Double.compare(one.score, other.score) : one.compareTo(other);
@@ -60,7 +60,7 @@ public final class MemberScores {
   private final DoubleBinaryOperator merge;
   private long heapBytes;
 
-  /** {@code merge}: gets the earlier and the later score of a member that is added again. */
+  /** {@code merge} combines the earlier and the later score of a member that is added again. */
   public MemberScores(DoubleBinaryOperator merge) {
     this.merge = merge;
   }

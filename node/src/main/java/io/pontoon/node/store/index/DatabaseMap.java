@@ -5,7 +5,7 @@ import java.util.Arrays;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Under which database's prefix the keys of each database are stored. SWAPDB exchanges two of these
+ * Maps each database to the prefix under which its keys are stored. SWAPDB exchanges two of these
  * numbers instead of renaming keys; the keyspace translates names at its boundary. Immutable.
  */
 @NullMarked
@@ -33,7 +33,7 @@ public final class DatabaseMap {
   /**
    * Reads what {@link #write} wrote.
    *
-   * @throws IllegalArgumentException when it is no permutation of the databases
+   * @throws IllegalArgumentException if it is not a permutation of the databases
    */
   public static DatabaseMap read(byte[] written) {
     if (written.length == 0 || Arrays.equals(written, IDENTITY.stored)) {
@@ -42,17 +42,17 @@ public final class DatabaseMap {
     byte[] sorted = written.clone();
     Arrays.sort(sorted);
     if (!Arrays.equals(sorted, IDENTITY.stored)) {
-      throw new IllegalArgumentException("damaged snapshot: its databases are no permutation");
+      throw new IllegalArgumentException("damaged snapshot: its database map is not a permutation");
     }
     return new DatabaseMap(written);
   }
 
-  /** No bytes for {@link #IDENTITY}. */
+  /** Encodes the map; empty for {@link #IDENTITY}. */
   public byte[] write() {
     return isIdentity() ? new byte[0] : stored.clone();
   }
 
-  @SuppressWarnings("ReferenceEquality") // read returns the one instance
+  @SuppressWarnings("ReferenceEquality") // read() returns the shared IDENTITY instance
   public boolean isIdentity() {
     return this == IDENTITY;
   }
@@ -72,7 +72,7 @@ public final class DatabaseMap {
     return visible[storedDatabase];
   }
 
-  /** Whether a key is stored under another name than this one. */
+  /** Whether a key with this name is stored under a different name. */
   public boolean renames(byte[] name, int offset, int length) {
     if (isIdentity()) {
       return false;

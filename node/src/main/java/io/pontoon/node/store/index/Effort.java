@@ -23,7 +23,9 @@ public final class Effort {
 
   public Effort() {}
 
-  /** The listener gets the steps since its last call, some of which may still lie ahead. */
+  /**
+   * The listener gets the steps since its last call, some of which may not have been executed yet.
+   */
   public void onProgress(LongConsumer next) {
     listener = next;
   }
@@ -32,12 +34,18 @@ public final class Effort {
     announcer = next;
   }
 
-  /** Tells the lane that work outside any command may now take so many steps in one piece. */
+  /**
+   * Warns the lane that work outside any command is about to take {@code steps} without
+   * interruption.
+   */
   public void announce(long steps) {
     announcer.accept(steps);
   }
 
-  /** A running total. As with {@link Traffic}, only one command's share may decide anything. */
+  /**
+   * A running total. As with {@link Traffic}, decisions may depend only on its increase during one
+   * command.
+   */
   public long spent() {
     return spent;
   }
@@ -48,7 +56,7 @@ public final class Effort {
     report(steps);
   }
 
-  /** The same order, which reports each comparison, so that a long sort shows progress. */
+  /** Wraps a comparator to report each comparison, so that a long sort shows progress. */
   public <T> Comparator<T> reporting(Comparator<T> order) {
     return (one, other) -> {
       report(STEPS_OF_COMPARISON);

@@ -3,15 +3,15 @@ package io.pontoon.node.store.index;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Is told the names of keys that change, for state that is derived from them. It may be called in
- * the middle of a change, so it must not use the keyspace. Names are those under which keys are
+ * Receives the names of changed keys, to maintain state that is derived from them. It may be called
+ * in the middle of a change, so it must not use the keyspace. Names are those under which keys are
  * stored, which SWAPDB does not change.
  */
 @NullMarked
 public interface KeyObserver {
-  /** The key is created, changed, removed, or restored by an undo. */
+  /** Called when a key is created, changed, removed, or restored by an undo. */
   void changed(byte[] name, int offset, int length);
 
-  /** All keys were removed at once. */
+  /** Called when all keys were removed at once. */
   void cleared();
 }

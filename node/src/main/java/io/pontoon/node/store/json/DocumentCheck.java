@@ -61,7 +61,7 @@ public final class DocumentCheck {
     require(document.claimedPages() + free.size() == bound, "a page is neither used nor free");
   }
 
-  /** Returns the position behind the value. {@code depth} containers surround it. */
+  /** Returns the position after the value. {@code depth} containers surround it. */
   private int value(byte[] text, int at, int depth) {
     require(depth <= JsonText.DEPTH_MAX, "it is nested too deeply");
     switch (text[at]) {
@@ -118,7 +118,7 @@ public final class DocumentCheck {
     return value(text, at, depth + 1);
   }
 
-  /** Returns the position behind the comma that ends each item of a leaf. */
+  /** Returns the position after the comma that ends each item of a leaf. */
   private int leafItem(byte[] leaf, int from, boolean isMember, int depth) {
     int end = item(leaf, from, isMember, depth);
     require(leaf[end] == ',', NO_JSON);

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 final class DocumentPages {
-  /** In place of a page number. */
+  /** Means that there is no page. */
   static final int NONE = 0;
 
   private static final VarHandle INTS =
@@ -38,7 +38,7 @@ final class DocumentPages {
 
   final JsonBudget budget;
 
-  /** From the log entry, for the hashes of new objects. */
+  /** The log entry's seed, used for the name hashes of new objects. */
   final long seed;
 
   private final @Nullable Keyspace keyspace;

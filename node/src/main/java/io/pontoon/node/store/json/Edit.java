@@ -30,7 +30,8 @@ public final class Edit {
 
   record Member(Slice name, Slice value) {}
 
-  // As in JsonNode, which is not kept because it holds a copy of its page.
+  // The same positions as in JsonNode. The node itself is not kept, because it holds a copy of its
+  // page.
   final int itemFrom;
   final int from;
   final int to;
@@ -43,7 +44,7 @@ public final class Edit {
   boolean isRemoved;
   List<Splice> splices = List.of();
 
-  /** Escaped text for the end of a string. */
+  /** Escaped text to append to a string. */
   Slice suffix = Slice.EMPTY;
 
   Edit(JsonNode node, JsonBudget budget) {
@@ -62,7 +63,7 @@ public final class Edit {
     return children.computeIfAbsent(node.place, place -> new Edit(node, budget));
   }
 
-  /** By {@link JsonNode#place}. */
+  /** The edits of the children, keyed by {@link JsonNode#place}. */
   NavigableMap<Long, Edit> children() {
     return children == null ? Collections.emptyNavigableMap() : children;
   }
@@ -98,7 +99,10 @@ public final class Edit {
     splices = List.of(new Splice(index, 0, values));
   }
 
-  /** Keeps the elements from {@code first} to before {@code end} of the array's {@code size}. */
+  /**
+   * Keeps only the elements from {@code first} to {@code end}, exclusive, of an array of this
+   * {@code size}.
+   */
   public void trim(int first, int end, int size) {
     splices = List.of(new Splice(end, size - end, List.of()), new Splice(0, first, List.of()));
   }

@@ -14,7 +14,10 @@ import java.util.NavigableMap;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.NullMarked;
 
-/** Applies a tree of {@link Edit}s. It rewrites each affected leaf once, however many it holds. */
+/**
+ * Applies a tree of {@link Edit}s. It rewrites each affected leaf once, however many edits affect
+ * it.
+ */
 @NullMarked
 final class Editor {
   private static final int SPARE_BYTES = 64;
@@ -25,7 +28,7 @@ final class Editor {
     this.pages = pages;
   }
 
-  /** Appends the stored form of an edited value, which lies in {@code text}. */
+  /** Appends the stored form of an edited value, which is in {@code text}. */
   void apply(byte[] text, Edit edit, ByteWriter out) {
     Slice value = new Slice(text, edit.from, edit.to);
     if (edit.replacement != null) {
@@ -190,7 +193,7 @@ final class Editor {
         });
   }
 
-  /** The elements join the leaf of the element before them, or the first leaf. */
+  /** Inserts elements into the leaf of the preceding element, or into the first leaf. */
   private int insertElements(LeafTree tree, int root, Edit.Splice splice) {
     int neighbour = Math.max(0, splice.index() - 1);
     return tree.change(

@@ -71,7 +71,7 @@ public final class JsonDocument {
     return root;
   }
 
-  /** About the length of the text, and never less. */
+  /** An estimate of the text's length that is never too low. */
   private long size() {
     return pages.leafBytes() + root.text().length();
   }
@@ -79,7 +79,7 @@ public final class JsonDocument {
   /**
    * Applies the edits of all nodes, on the heap. Returns whether there were any.
    *
-   * @param sizeMax the document may not grow beyond so many bytes
+   * @param sizeMax the size in bytes that the document may not exceed
    */
   public boolean applyEdits(int sizeMax) {
     Edit edit = root.edit;

@@ -26,21 +26,27 @@ public final class JsonNode {
   private final byte[] bytes;
   final @Nullable JsonNode parent;
 
-  /** Orders it among its siblings: an element's index, or a member's leaf above its position. */
+  /**
+   * The sort key among siblings: an element's index, or a member's leaf (high bits) and position
+   * (low bits).
+   */
   final long place;
 
-  /** Where its item begins in the text of its page: at the name for a member. */
+  /** Where the node's item begins in its page's text. For a member, that is at its name. */
   final int itemFrom;
 
   final int from;
 
-  /** Where its text ends; 0 until it is needed, since a path passes through most nodes. */
+  /**
+   * Where the node's text ends. It is 0 until needed, because a path only passes through most
+   * nodes.
+   */
   private int to;
 
   private final int depth;
   @Nullable Edit edit;
 
-  /** A root. */
+  /** Creates a root node. */
   JsonNode(DocumentPages pages, Slice text) {
     this.pages = pages;
     this.bytes = text.bytes();
@@ -72,7 +78,10 @@ public final class JsonNode {
     return to;
   }
 
-  /** The items of an inline container, up to an end that {@link #next} finds. */
+  /**
+   * The items of an inline container. The slice may extend past the last item; {@link #next} finds
+   * the end.
+   */
   private Slice items() {
     boolean isEmpty = bytes[from + 1] == ']' || bytes[from + 1] == '}';
     return new Slice(bytes, from + 1, isEmpty ? from + 1 : bytes.length);
@@ -99,7 +108,7 @@ public final class JsonNode {
     };
   }
 
-  /** The number of arrays and objects around it. */
+  /** The number of arrays and objects that enclose this value. */
   public int depth() {
     return depth;
   }
@@ -162,7 +171,7 @@ public final class JsonNode {
     return Slice.of(content);
   }
 
-  /** The member with a quoted name; null if there is none, or this is no object. */
+  /** The member with a quoted name; null if there is none, or this is not an object. */
   public @Nullable JsonNode member(Slice name) {
     if (bytes[from] == '{') {
       return findMember(DocumentPages.NONE, items(), name);
@@ -203,7 +212,8 @@ public final class JsonNode {
   }
 
   /**
-   * Visits the members or elements in order, until the visitor returns false; so does this then.
+   * Visits the members or elements in order. Stops and returns false when the visitor returns
+   * false.
    */
   public boolean forEachChild(Predicate<JsonNode> visitor) {
     return switch (bytes[from]) {
@@ -215,7 +225,10 @@ public final class JsonNode {
     };
   }
 
-  /** Visits all children, and fails unless they are as many as a reply has announced. */
+  /**
+   * Visits all children, and fails if their number differs from the count that the reply has
+   * announced.
+   */
   public void forEachChild(int announced, Consumer<JsonNode> visitor) {
     int[] left = {announced};
     forEachChild(
@@ -237,7 +250,7 @@ public final class JsonNode {
     return true;
   }
 
-  /** As {@link #forEachChild}, for the elements from {@code first} to before {@code end}. */
+  /** Like {@link #forEachChild}, for the elements from {@code first} to {@code end}, exclusive. */
   public boolean forEachElement(int first, int end, Predicate<JsonNode> visitor) {
     return switch (bytes[from]) {
       case '[' -> visitElements(items(), 0, first, end, visitor);
@@ -272,12 +285,12 @@ public final class JsonNode {
     return true;
   }
 
-  /** Whether two values are equal, whatever the order of members. 1 and 1.0 are different. */
+  /** Whether two values are equal, regardless of the order of members. 1 and 1.0 are different. */
   public boolean isEqualTo(JsonNode other) {
     return isEqualTo(other, false);
   }
 
-  /** As {@link #isEqualTo}, but 1 and 1.0 are equal, at any depth. */
+  /** Like {@link #isEqualTo}, but 1 and 1.0 are equal, at any depth. */
   public boolean hasValueOf(JsonNode other) {
     return isEqualTo(other, true);
   }
@@ -385,7 +398,10 @@ public final class JsonNode {
     return edit;
   }
 
-  /** The number of values that edits replace or remove here, without those within them. */
+  /**
+   * The number of values in this subtree that edits replace or remove, not counting values nested
+   * in those.
+   */
   public int countOverwritten() {
     return edit == null ? 0 : edit.countOverwritten();
   }

@@ -102,7 +102,7 @@ final class LargeObject {
     return true;
   }
 
-  /** Offers the leaves that may hold a quoted name, until one is accepted. */
+  /** Passes each leaf that may hold a quoted name to {@code accepts}, until it returns true. */
   void find(Slice name, IntPredicate accepts) {
     index.find(getInt(head, INDEX), hash(name.bytes(), name.from()), accepts);
   }
@@ -115,7 +115,10 @@ final class LargeObject {
     return (int) KeyHash.of(text, name, JsonStrings.end(text, name) - name, getInt(head, SEED));
   }
 
-  /** Forgets the member of a leaf whose name is at {@code name}; {@link #replace} must follow. */
+  /**
+   * Removes from the index the member whose name is at {@code name} in a leaf. The caller must then
+   * call {@link #replace}.
+   */
   void remove(int leaf, byte[] text, int name) {
     putInt(head, INDEX, index.remove(getInt(head, INDEX), NameIndex.entry(hash(text, name), leaf)));
     putInt(head, SIZE, size() - 1);
@@ -140,9 +143,9 @@ final class LargeObject {
   }
 
   /**
-   * Gives a leaf other members, at most once before {@link #finish}.
+   * Replaces a leaf's members. It may be called once for each leaf before {@link #finish}.
    *
-   * @param newFrom the position from which on the members are new
+   * @param newFrom the position at which the new members begin
    */
   void replace(int leaf, Slice members, int newFrom) {
     byte[] before = pages.read(leaf);

@@ -30,7 +30,9 @@ final class LeafTree {
     boolean visit(byte[] leaf, int first);
   }
 
-  /** Tells whether a change affects any of the items from {@code first} to before {@code end}. */
+  /**
+   * Tells whether a change affects any of the items from {@code first} to {@code end}, exclusive.
+   */
   interface Scope {
     boolean affects(int first, int end);
   }
@@ -48,7 +50,10 @@ final class LeafTree {
     this.leaves = leaves;
   }
 
-  /** Reads a branch. Heights fall on the way down, so a damaged tree cannot form a cycle. */
+  /**
+   * Reads a branch. Heights must decrease towards the leaves, so a damaged tree cannot form a
+   * cycle.
+   */
   private byte[] branch(int page, int parentHeight) {
     byte[] branch = pages.read(page);
     require(
@@ -66,7 +71,7 @@ final class LeafTree {
     return size;
   }
 
-  /** Visits the leaves that hold the items from {@code from} to before {@code to}. */
+  /** Visits the leaves that hold the items from {@code from} to {@code to}, exclusive. */
   boolean visit(int root, int from, int to, Visitor visitor) {
     return visit(branch(root, HEIGHT_MAX + 1), 0, from, to, visitor);
   }

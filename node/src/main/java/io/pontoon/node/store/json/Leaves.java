@@ -19,7 +19,7 @@ enum Leaves {
 
   private static final int TARGET_BYTES = 768;
 
-  /** A leaf that grows beyond this is cut, unless it holds only one item. */
+  /** A leaf that grows beyond this is split, unless it holds only one item. */
   private static final int BYTES_MAX = 1280;
 
   /**
@@ -36,7 +36,7 @@ enum Leaves {
     };
   }
 
-  /** The position so many items behind the one at {@code from}. */
+  /** The position that is {@code items} items after the one at {@code from}. */
   int skip(byte[] text, int from, int items) {
     int at = from;
     for (int i = 0; i < items; i++) {
@@ -45,7 +45,7 @@ enum Leaves {
     return at;
   }
 
-  /** As {@link #cut(Slice)}, without a scan if the items fit one leaf. */
+  /** Like {@link #cut(Slice)}, without a scan if the items fit one leaf. */
   List<Run> cut(Run items) {
     return items.count > 0 && items.text.length() <= BYTES_MAX ? List.of(items) : cut(items.text);
   }

@@ -39,18 +39,24 @@ final class NameIndex {
     return page.length == BRANCH_BYTES;
   }
 
-  /** Where a branch has the child for a hash whose first {@code used} bits led to it. */
+  /**
+   * The offset in a branch of the child for a hash, of which the first {@code used} bits are
+   * already consumed.
+   */
   private static int childAt(int hash, int used) {
     requireBranchAt(used);
     return 1 + Integer.BYTES * ((hash << used) >>> (Integer.SIZE - BITS));
   }
 
-  /** Every hash has ended at a deeper branch, so that one is part of a cycle. */
+  /**
+   * Fails if all bits of the hash are already consumed, because such a branch must be part of a
+   * cycle.
+   */
   static void requireBranchAt(int used) {
     require(used < Integer.SIZE, "the index of an object is too deep");
   }
 
-  /** Offers each leaf that has a name with this hash, until one is accepted. */
+  /** Passes each leaf that has a name with this hash to {@code accepts}, until it returns true. */
   void find(int root, int hash, IntPredicate accepts) {
     for (int page = root, used = 0; page != NONE; used += BITS) {
       byte[] bytes = pages.read(page);

@@ -15,7 +15,7 @@ final class Packer {
   /** The longest value that stays in the text of its parent or in the cell of its key. */
   static final int INLINE_MAX = 2048;
 
-  /** The items of a large container go to leaves whenever so many bytes have been collected. */
+  /** The items of a large container go to leaves whenever this many bytes have been collected. */
   private static final int BATCH_BYTES = 64 << 10;
 
   private final DocumentPages pages;
@@ -28,7 +28,10 @@ final class Packer {
     this.out = out;
   }
 
-  /** Appends at most {@link #INLINE_MAX} bytes that stand for a value. */
+  /**
+   * Appends at most {@link #INLINE_MAX} bytes that represent a value, either inline or as a
+   * reference to pages.
+   */
   static void pack(DocumentPages pages, Slice value, ByteWriter out) {
     if (value.length() <= INLINE_MAX) {
       value.appendTo(out);
@@ -37,7 +40,7 @@ final class Packer {
     }
   }
 
-  /** Returns the position behind the value. */
+  /** Returns the position after the value. */
   private int value(int from) {
     if (in[from] == '[' || in[from] == '{') {
       return container(from);

@@ -32,7 +32,7 @@ public final class Compactor {
     TRIM
   }
 
-  /** One step examines about so many slabs. */
+  /** One step examines about this many slabs. */
   private static final int SLABS_OF_STEP = 1024;
 
   private final CellArena arena;
@@ -48,7 +48,9 @@ public final class Compactor {
     this(arena, walk, () -> 0);
   }
 
-  /** {@code otherSlack}: the owner's unused bytes outside the arena, which no pass frees. */
+  /**
+   * {@code otherSlack} supplies the owner's unused bytes outside the arena, which no pass frees.
+   */
   public Compactor(CellArena arena, Walk walk, LongSupplier otherSlack) {
     this.otherSlack = otherSlack;
     this.arena = arena;
@@ -75,7 +77,7 @@ public final class Compactor {
     return arena.movedCells();
   }
 
-  /** Begins a pass, unless one is under way. */
+  /** Begins a pass, unless one is running. */
   public void begin() {
     if (phase == Phase.IDLE) {
       enter(Phase.CHOOSE, 0);
@@ -105,7 +107,7 @@ public final class Compactor {
     return phase != Phase.IDLE;
   }
 
-  /** Does a whole pass at once, for callers that delay no client. */
+  /** Runs an entire pass at once, for callers that cannot delay a client. */
   public void run() {
     begin();
     while (isRunning()) {
@@ -133,7 +135,7 @@ public final class Compactor {
     cursor = first;
   }
 
-  /** Idle memory goes first, because it is the cheapest to return. */
+  /** Idle memory is returned first, because it is the cheapest to return. */
   private void choose() {
     if (cursor == 0 && arena.releaseOne()) {
       return;

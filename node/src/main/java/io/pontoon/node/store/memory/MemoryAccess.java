@@ -45,7 +45,7 @@ final class MemoryAccess {
       Field field = Class.forName("sun.misc.Unsafe").getDeclaredField("theUnsafe");
       field.setAccessible(true);
       MemoryAccess access = new MemoryAccess(field.get(null));
-      access.arrayBase(); // This fails if the JVM denies memory access, or no longer has it.
+      access.arrayBase(); // This fails if the JVM denies Unsafe's memory access, or has removed it.
       return access;
     } catch (ReflectiveOperationException | RuntimeException unavailable) {
       return bySegment();

@@ -12,13 +12,13 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public final class NativeBytes {
-  /** Room in front of and behind the bytes, so that a part of them can become a cell in place. */
+  /** Spare room before and after the bytes, so that a part of them can become a cell in place. */
   private static final int MARGIN = NativeMemory.PAGE;
 
-  /** A cell that is made in place may overwrite so many first bytes, even if they are shared. */
+  /** Creating a cell in place may overwrite this many leading bytes, even if they are shared. */
   public static final int HEAD = 4 << 10;
 
-  /** A block of the C library, and how many use it. */
+  /** A block allocated by the C library, and its reference count. */
   public static final class Block {
     public final long address;
     private int users = 1;
@@ -53,7 +53,7 @@ public final class NativeBytes {
     this.length = length;
   }
 
-  /** A part of a block that the caller has retained for it. */
+  /** Wraps part of a block, on which the caller has already taken a reference. */
   public NativeBytes(Block block, long address, int length) {
     this.block = block;
     this.address = address;
@@ -89,7 +89,7 @@ public final class NativeBytes {
     return address + Objects.checkFromIndexSize(at, count, length);
   }
 
-  /** Adds a user, who must call {@link #release}. */
+  /** Adds a reference, which the caller must {@link #release}. */
   public NativeBytes retain() {
     block.retain();
     return this;

@@ -11,12 +11,12 @@ import org.jspecify.annotations.NullMarked;
  * Runs of whole pages, for cells that are too long for a slab and too short for a mapping of their
  * own. The C library would keep such blocks resident after they are freed.
  *
- * <p>A run begins a range of addresses whose length is the next power of two. Only the run's own
- * pages are resident, so runs need no compaction.
+ * <p>Each run starts an address range whose length is rounded up to a power of two. Only the run's
+ * own pages are resident, so runs need no compaction.
  */
 @NullMarked
 final class PageRuns {
-  /** The longest run. From this length on, the C library maps each block by itself. */
+  /** The longest run. From this length on, the C library maps each block separately. */
   static final int MAX = 256 << 10;
 
   private static final int RANGE_MIN = 2 * SizeClasses.MAX;
@@ -27,8 +27,8 @@ final class PageRuns {
     final int rangeBytes;
 
     /**
-     * The addresses of free ranges, each plus its number of resident pages. Those with such pages
-     * are the last {@link #warm}.
+     * The addresses of free ranges, with the number of resident pages added to each. The last
+     * {@link #warm} entries have resident pages.
      */
     long[] free = new long[RANGES_OF_EXTENT];
 
@@ -51,7 +51,7 @@ final class PageRuns {
   private final List<Long> extents = new ArrayList<>(0);
   private long warmBytes;
 
-  /** The longest that a run of this length can become in place. */
+  /** The length up to which a run of this length can grow in place. */
   static int rangeOf(long bytes) {
     return Integer.highestOneBit((int) bytes - 1) * 2;
   }

@@ -14,7 +14,7 @@ public final class ReusedBuffers {
   private final List<Runnable> shrinkers = new ArrayList<>();
   private long grownBytes;
 
-  /** Registers how one buffer returns to its initial size. */
+  /** Registers an action that returns one buffer to its initial size. */
   public void add(Runnable shrinker) {
     shrinkers.add(shrinker);
   }
@@ -25,7 +25,7 @@ public final class ReusedBuffers {
     return next;
   }
 
-  /** Counts that a buffer has grown by so many bytes, or shrunk if they are negative. */
+  /** Counts a buffer's growth in bytes, which is negative if it has shrunk. */
   public void count(long bytes) {
     grownBytes += bytes;
   }

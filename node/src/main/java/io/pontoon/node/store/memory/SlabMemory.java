@@ -26,11 +26,11 @@ final class SlabMemory {
 
   private int chunkCount = 1;
 
-  // Of each chunk: whether the kernel may give it huge pages, and how many of its slabs are cold.
+  // For each chunk: whether the kernel may give it huge pages, and how many of its slabs are cold.
   private boolean[] isHuge = new boolean[2];
   private byte[] coldSlabs = new byte[2];
 
-  /** Of each slab, the number of first pages that may be resident. */
+  /** For each slab, the number of leading pages that may be resident. */
   private byte[] pages = {};
 
   private long residentPages;
@@ -40,7 +40,7 @@ final class SlabMemory {
   /** The slabs from here to {@link #end} were never handed out. */
   private int fresh = SLABS_OF_CHUNK;
 
-  /** All slabs have lower numbers. */
+  /** An exclusive upper bound on the slab numbers. */
   int end() {
     return chunkCount * SLABS_OF_CHUNK;
   }
@@ -84,7 +84,7 @@ final class SlabMemory {
     warm.push(slab);
   }
 
-  /** The first bytes of a slab are about to be written. */
+  /** Called before the first {@code bytes} of a slab are written. */
   void touch(int slab, int bytes) {
     int needed = Math.ceilDiv(bytes, PAGE);
     if (needed > pages[slab]) {
@@ -109,7 +109,7 @@ final class SlabMemory {
 
   /** Returns one warm slab to the system. */
   void coolOne() {
-    // The unused rest of the last huge page is resident too, and would otherwise stay so.
+    // The unused rest of the last huge page is resident too, and would otherwise never be returned.
     while (fresh < end() && pages[fresh] > 0) {
       warm.push(fresh++);
     }

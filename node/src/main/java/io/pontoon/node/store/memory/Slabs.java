@@ -23,12 +23,14 @@ final class Slabs {
   private static final int SLAB_UNITS_MASK = (1 << SLAB_UNITS_SHIFT) - 1;
   private static final int NONE = -1;
 
-  /** Victims are ranked by how full they are, in so many steps. */
+  /**
+   * The number of levels by which slabs are ranked for evacuation, according to how full they are.
+   */
   private static final int RANKS = 32;
 
   final SlabMemory memory = new SlabMemory();
 
-  // Of each slab: its size class (NONE while idle), its cells in use, its cells ever used, its
+  // For each slab: its size class (NONE while idle), its cells in use, its cells ever used, its
   // first free cell plus one, and its neighbours among the slabs of its class that have room.
   private byte[] sizeClass = {};
   private char[] used = {};
@@ -38,14 +40,17 @@ final class Slabs {
   private int[] previous = {};
   private boolean[] isEvacuated = {};
 
-  // Of each size class: the first slab with room, and the number of slabs.
+  // For each size class: the first slab with room, and the number of slabs.
   private final int[] notFull = new int[SizeClasses.COUNT];
   private final int[] slabsOfClass = new int[SizeClasses.COUNT];
 
   private int evacuatedSlabs;
   private long usedBytes;
 
-  /** The rest of each slab's last page, and one page for the last slab of each class. */
+  /**
+   * The bytes lost to rounding: the rest of each slab's last page, and one page for the last slab
+   * of each class.
+   */
   private long roundingBytes;
 
   Slabs() {
@@ -142,8 +147,9 @@ final class Slabs {
   }
 
   /**
-   * Begins to evacuate the emptiest slabs of a class, so many that their cells fill the holes of
-   * the others and a part of one new slab. Returns the number of slabs that it has examined.
+   * Begins to evacuate the emptiest slabs of a class, as many as have enough cells to fill the
+   * holes of the others and a part of one new slab. Returns the number of slabs that it has
+   * examined.
    */
   int evacuateSparse(int ofClass) {
     int first = notFull[ofClass];
@@ -189,7 +195,7 @@ final class Slabs {
   }
 
   /**
-   * Ends the evacuation of a slab that still has cells, and returns the pages behind its cells to
+   * Ends the evacuation of a slab that still has cells, and returns the pages after its cells to
    * the system. Returns whether that took a system call.
    */
   boolean settle(int slab) {
@@ -245,7 +251,10 @@ final class Slabs {
     notFull[sizeClass[slab]] = slab;
   }
 
-  /** Leaves the slab's own {@link #next}, so that a walk of the list can continue from it. */
+  /**
+   * Unlinks a slab but keeps its {@link #next}, so that an iteration over the list can continue
+   * from it.
+   */
   private void unlink(int slab) {
     if (previous[slab] == NONE) {
       notFull[sizeClass[slab]] = next[slab];

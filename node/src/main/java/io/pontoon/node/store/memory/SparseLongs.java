@@ -39,7 +39,7 @@ public final class SparseLongs {
     return pages[index >>> PAGE_SHIFT][index & PAGE_MASK];
   }
 
-  @SuppressWarnings("ReferenceEquality") // The blank page is told from others by its identity.
+  @SuppressWarnings("ReferenceEquality") // The blank page is recognized by its identity.
   public void set(int index, long value) {
     long[] page = pages[index >>> PAGE_SHIFT];
     if (page == blank) {
@@ -60,7 +60,7 @@ public final class SparseLongs {
   }
 
   /** Visits the indexes of the elements that were set to at least this value. */
-  @SuppressWarnings("ReferenceEquality") // The blank page is told from others by its identity.
+  @SuppressWarnings("ReferenceEquality") // The blank page is recognized by its identity.
   public void forEachAtLeast(long value, IntConsumer visitor) {
     for (int page = 0; page < pages.length; page++) {
       for (int i = 0; pages[page] != blank && i <= PAGE_MASK; i++) {
@@ -72,7 +72,7 @@ public final class SparseLongs {
   }
 
   /** The first index from this one on whose element may have been written, or the length. */
-  @SuppressWarnings("ReferenceEquality") // The blank page is told from others by its identity.
+  @SuppressWarnings("ReferenceEquality") // The blank page is recognized by its identity.
   public int skipUnwritten(int index) {
     int page = index >>> PAGE_SHIFT;
     while (page < pages.length && pages[page] == blank) {

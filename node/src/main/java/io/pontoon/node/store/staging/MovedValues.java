@@ -15,7 +15,10 @@ import org.jspecify.annotations.NullMarked;
 public final class MovedValues {
   private static final int WHOLE = 0;
 
-  /** A large hash whose fields expire has a second series of pages, which only staging carries. */
+  /**
+   * Marks a large hash with expiring fields. It has a second series of pages, which only staging
+   * can transfer.
+   */
   private static final int STAGED = 1;
 
   private final Keyspace keyspace;
@@ -30,7 +33,7 @@ public final class MovedValues {
   /** Returns false, and writes nothing, if the value has more than about {@code most} bytes. */
   public boolean write(long entry, int most, ByteWriter to) {
     value.clear();
-    boolean stages = keyspace.wholeValues().hasTimesOfTheirOwn(entry);
+    boolean stages = keyspace.wholeValues().hasSeparateExpiryPages(entry);
     boolean fits =
         stages
             ? staged.read(entry, StagedValues.Position.FIRST, most, value) == null

@@ -106,7 +106,7 @@ public final class StagedValues {
     return switch (series) {
       case PAGES -> Pages.isPaged(keyspace, entry) ? Pages.bound(keyspace, entry) : 0;
       case TIMES -> {
-        boolean hasTimes = keyspace.wholeValues().hasTimesOfTheirOwn(entry);
+        boolean hasTimes = keyspace.wholeValues().hasSeparateExpiryPages(entry);
         long times = hasTimes ? expiry.soundTimes(entry) : Keyspace.ABSENT;
         yield times == Keyspace.ABSENT ? 0 : expiry.pageBound(times);
       }
@@ -188,7 +188,7 @@ public final class StagedValues {
       NativeMemory.putLong(keyspace.valueAddress(entry) + Pages.ID, id + PAGES);
       pages().attach(slot, id + PAGES);
     }
-    if (keyspace.wholeValues().hasTimesOfTheirOwn(entry)) {
+    if (keyspace.wholeValues().hasSeparateExpiryPages(entry)) {
       keyspace.hashes().expiry().takeTimes(entry, id + TIMES);
       pages().attach(slot, id + TIMES);
     }

@@ -5,7 +5,7 @@ import io.pontoon.node.command.Store;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/** A keyspace with the limits of a cluster, which takes and returns UTF-8. */
+/** Runs commands on a keyspace that has a cluster's limits. Arguments and replies are UTF-8. */
 final class Documents implements AutoCloseable {
   final Store store;
 

@@ -9,8 +9,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * The replies of Redis 8.8 that cluster version 9 brought, and those of version 8, with which old
- * log entries replay. Redis's were read in the source of its module.
+ * Tests the Redis 8.8 replies of cluster version 9, and the replies of version 8, with which old
+ * log entries replay. Redis's replies were derived from its module's source.
  */
 class JsonVersionsTest {
   private static final String NO_KEY =

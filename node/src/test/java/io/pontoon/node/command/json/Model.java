@@ -135,7 +135,7 @@ final class Model {
     return string.toString();
   }
 
-  /** A value with about so many parts. */
+  /** Generates a random value with about {@code parts} nodes. */
   static Object random(RandomGenerator random, int parts) {
     if (parts <= 1) {
       return switch (random.nextInt(8)) {

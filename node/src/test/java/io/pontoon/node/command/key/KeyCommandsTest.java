@@ -227,7 +227,7 @@ class KeyCommandsTest {
     assertTrue(
         assertThrows(IllegalStateException.class, binder::complete)
             .getMessage()
-            .contains("nothing carries it out"));
+            .contains("has no implementation"));
     assertThrows(IllegalStateException.class, () -> binder.bind("nope", x -> {}));
     assertThrows(IllegalStateException.class, () -> binder.bind("ping", x -> {}));
     binder.bind("get", x -> {});

@@ -61,7 +61,7 @@ final class GroupSizesTest {
     GroupSizes sizes = new GroupSizes(1);
     sizes.follow(map(1));
     sizes.measured(1, follower(1_000));
-    sizes.told(announcement(1, 1_000, 1));
+    sizes.receive(announcement(1, 1_000, 1));
     sizes.measured(2, leader(100, 1));
 
     sizes.follow(map(2));
@@ -84,7 +84,7 @@ final class GroupSizesTest {
   @Test
   void growthFromOldEntriesDoesNotCount() {
     GroupSizes sizes = afterAMove(map(1));
-    sizes.told(announcement(1, 10, 1));
+    sizes.receive(announcement(1, 10, 1));
     sizes.measured(1, lagging(1_000));
     assertFalse(isOver(sizes));
 
@@ -95,12 +95,12 @@ final class GroupSizesTest {
   @Test
   void theAnnouncementOfADeposedLeaderIsIgnored() {
     GroupSizes sizes = afterAMove(map(2));
-    sizes.told(announcement(1, 10, 5));
-    sizes.told(announcement(1, 1_000, 4));
+    sizes.receive(announcement(1, 10, 5));
+    sizes.receive(announcement(1, 1_000, 4));
     assertFalse(isOver(sizes));
 
     sizes.tick(60 * SECOND);
-    sizes.told(announcement(1, 1_000, 4));
+    sizes.receive(announcement(1, 1_000, 4));
     assertTrue(isOver(sizes));
   }
 
@@ -108,15 +108,15 @@ final class GroupSizesTest {
   void aDeposedLeaderCountsWhatItsSuccessorAnnounces() {
     GroupSizes sizes = afterAMove(map(1));
     sizes.measured(1, leader(1_000, 4));
-    sizes.told(announcement(1, 10, 5));
+    sizes.receive(announcement(1, 10, 5));
     sizes.measured(1, leader(1_000, 4));
     assertFalse(isOver(sizes));
   }
 
-  /** Node 1 has last heard of group 1 ten seconds ago, when it had 1,000 bytes. */
+  /** Node 1 last heard of group 1 ten seconds ago, when the group had 1,000 bytes. */
   private static GroupSizes withASilentGroup() {
     GroupSizes sizes = afterAMove(map(2));
-    sizes.told(announcement(1, 1_000, 1));
+    sizes.receive(announcement(1, 1_000, 1));
     sizes.tick(10 * SECOND);
     assertTrue(isOver(sizes));
     return sizes;
@@ -133,7 +133,7 @@ final class GroupSizesTest {
   @Test
   void aSilentGroupLosesItsSizeWhenAPeerHasANewerMap() {
     GroupSizes sizes = withASilentGroup();
-    sizes.told(new GroupSizes.Announcement(List.of(), List.of(), map(2).epoch() + 1));
+    sizes.receive(new GroupSizes.Announcement(List.of(), List.of(), map(2).epoch() + 1));
     sizes.tick(10 * SECOND + 1);
     assertFalse(isOver(sizes));
   }

@@ -8,7 +8,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class ResidentMemoryTest {
-  /** The sizes are in MB, and half of each is on either of two lanes. */
+  /** The sizes are in MB, and are split evenly between two lanes. */
   @ParameterizedTest
   @CsvSource({
     "1000, 100, 6, 6, 0, NONE",

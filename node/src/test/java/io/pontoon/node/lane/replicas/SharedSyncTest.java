@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.Test;
 
-/** A lane that reads no entries while it syncs. */
+/** Simulates a lane that reads no entries while it syncs. */
 class SharedSyncTest {
   private static final long SYNC = 500_000;
   private static final long SKEW = 100_000;

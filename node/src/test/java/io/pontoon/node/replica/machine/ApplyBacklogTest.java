@@ -13,7 +13,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A follower acknowledges first and applies afterwards, and no client can tell. */
+/** A follower acknowledges first and applies afterwards, which clients cannot observe. */
 class ApplyBacklogTest {
   private final ReadWorld world = new ReadWorld();
   private final Replica leader = world.replica(1).replica;
@@ -70,7 +70,10 @@ class ApplyBacklogTest {
     assertEquals("$1\r\nb\r\n", get(Mode.INDEX));
   }
 
-  /** A read of level ALL elsewhere has relied on the commit index that this follower reported. */
+  /**
+   * A read at level ALL on another replica has relied on the commit index that this follower
+   * reported.
+   */
   @Test
   void aLocalReadIsNotOlderThanAnEarlierReadOfAll() {
     write("set k a");

@@ -85,7 +85,7 @@ public final class Automaton {
     return automaton;
   }
 
-  /** Whether a text is valid UTF-8. RE2/J reads other texts in a way of its own. */
+  /** Whether a text is valid UTF-8. RE2/J reads other texts in a nonstandard way. */
   static boolean canRead(Slice text) {
     CharsetDecoder decoder = StandardCharsets.UTF_8.newDecoder();
     ByteBuffer in = text.asKey();
@@ -120,7 +120,7 @@ public final class Automaton {
     }
   }
 
-  /** RE2/J takes the position behind any character outside ASCII for the beginning of the text. */
+  /** RE2/J treats the position after any non-ASCII character as the beginning of the text. */
   private int conditions(int before, int after) {
     return (before == END || (before >= 0x80 && !followsUnicode && !readsBytes)
             ? BEGIN_TEXT | BEGIN_LINE
@@ -138,7 +138,7 @@ public final class Automaton {
     return rune == '_' || (rune >= 0 && Character.isLetterOrDigit(rune));
   }
 
-  /** The state behind a character; null if a match ends before it. */
+  /** The state after a character; null if a match ends before it. */
   private @Nullable State advance(State from, int conditions, int rune) {
     int key = rune * 2 * NO_WORD_BOUNDARY + conditions;
     State known = from.transitions.get(key);

@@ -12,7 +12,7 @@ import java.util.function.IntPredicate;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** What the operators of a filter mean. */
+/** Implements the comparison operators of filters. */
 @NullMarked
 final class Comparisons {
   private Comparisons() {}

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Evaluates paths on one document, depth first, so that it keeps no list of matches. A method with
- * a visitor returns false as soon as the visitor has.
+ * a visitor returns false as soon as the visitor does.
  */
 @NullMarked
 final class Evaluator {

@@ -16,16 +16,25 @@ sealed interface Filter {
 
   record Exists(Query query) implements Filter {}
 
-  /** Holds if it does for any pair of values that the terms select; {@code !=} is a negation. */
+  /**
+   * Matches if the test holds for any pair of values that the terms select. {@code !=} is the
+   * negation of {@code ==}.
+   */
   record AnyPair(Term left, BiPredicate<JsonNode, JsonNode> test, Term right) implements Filter {}
 
-  /** In entries of cluster version 8, where a term with several values counts as missing. */
+  /**
+   * A comparison in entries of cluster version 8, where a term with several values counts as
+   * missing.
+   */
   record Comparison(Term left, Operator operator, Term right) implements Filter {}
 
-  /** In entries of cluster version 8, like {@link Comparison}. */
+  /** A regular expression match in entries of cluster version 8; see {@link Comparison}. */
   record Match(Term text, Term pattern, Regex regex) implements Filter {}
 
-  /** An operator precedes those whose symbol is a prefix of its own. */
+  /**
+   * The comparison operators. Each is listed before any operator whose symbol is a prefix of its
+   * own.
+   */
   enum Operator {
     EQUAL("=="),
     NOT_EQUAL("!="),

@@ -43,7 +43,7 @@ public final class JsonPath {
     return parse(text, budget, PathRules.REDIS_8);
   }
 
-  /** The same under other rules than those of Redis 8. */
+  /** Parses a path by the given rules instead of those of Redis 8. */
   public static JsonPath parse(Slice text, JsonBudget budget, PathRules rules) {
     if (text.length() > LENGTH_MAX) {
       throw new JsonException("ERR a JSON path may have " + LENGTH_MAX + " bytes");
@@ -55,8 +55,8 @@ public final class JsonPath {
   }
 
   /**
-   * As {@link #parse}, but a syntax error is thrown only when the path is evaluated, because Redis
-   * looks at the key first.
+   * Like {@link #parse}, but a syntax error is thrown only when the path is evaluated, because
+   * Redis looks at the key first.
    */
   public static JsonPath parseLeniently(Slice text, JsonBudget budget) {
     try {
@@ -69,7 +69,7 @@ public final class JsonPath {
     }
   }
 
-  /** Whether it can be evaluated. */
+  /** Whether the path has no syntax error. */
   public boolean isValid() {
     return mistake == null;
   }
@@ -104,12 +104,12 @@ public final class JsonPath {
     return segments.isEmpty() && isValid();
   }
 
-  /** Whether it has only single names and indexes. */
+  /** Whether the path consists only of single names and indexes. */
   public boolean isSingular() {
     return segments.stream().allMatch(Segment::isSingular);
   }
 
-  /** The path without its last step; it may not be the root. */
+  /** The path without its last step. Must not be called on the root. */
   public JsonPath parent() {
     return new JsonPath(text, segments.subList(0, segments.size() - 1), budget, mistake);
   }
@@ -151,7 +151,10 @@ public final class JsonPath {
     return first[0];
   }
 
-  /** As Redis's errors show it: a legacy path as JSONPath. Each character stands for a byte. */
+  /**
+   * Formats the path as Redis's errors do, with a legacy path shown as JSONPath. Each character
+   * represents a byte.
+   */
   @Override
   public String toString() {
     String given =

@@ -19,7 +19,7 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class PathParser {
-  /** Of parentheses and of filters in filters. */
+  /** The maximum nesting depth of parentheses and filters. */
   private static final int NESTING_MAX = 64;
 
   private final PathScanner in;
@@ -98,7 +98,7 @@ final class PathParser {
 
   private Filter disjunction() {
     if (++nesting > NESTING_MAX) {
-      // This is a limit and no syntax error, so no command may take it for a missing value.
+      // This is a limit, not a syntax error, so commands must not treat it as a missing value.
       throw new JsonException(
           in.error("filters may be nested " + NESTING_MAX + " levels deep").reply());
     }
@@ -140,7 +140,7 @@ final class PathParser {
     if (left instanceof Query query) {
       return new Filter.Exists(query);
     }
-    // Redis takes any constant for true. For false that would surprise, so it stays an error.
+    // Redis treats any constant as true. That would be surprising for false, which stays an error.
     if (followsRedis8 && left instanceof Literal(JsonNode value) && value.text().first() != 'f') {
       return new Filter.All(List.of());
     }
@@ -163,7 +163,8 @@ final class PathParser {
     boolean isAbsolute = in.skipSpace().take("$");
     if (isAbsolute || in.take("@")) {
       List<Segment> segments = new ArrayList<>(1);
-      if (followsRedis8 && (in.isAtName() || in.peek() == '*')) { // Redis needs no first dot.
+      if (followsRedis8
+          && (in.isAtName() || in.peek() == '*')) { // in Redis the first dot is optional
         segments.add(dotted(false));
       }
       return new Query(isAbsolute, addSegments(segments));

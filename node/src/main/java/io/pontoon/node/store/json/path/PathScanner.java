@@ -13,7 +13,10 @@ import org.jspecify.annotations.Nullable;
 /** Reads the tokens of a path. Strings and numbers are returned as canonical JSON. */
 @NullMarked
 final class PathScanner {
-  /** What a name without quotes may have beside letters, digits and characters beyond ASCII. */
+  /**
+   * The symbols that an unquoted name may contain, besides letters, digits and non-ASCII
+   * characters.
+   */
   private static final String NAME_SYMBOLS = "_-$#%/:^~@+;`";
 
   private final Slice path;
@@ -33,7 +36,7 @@ final class PathScanner {
     return at < path.to() ? path.bytes()[at] & 0xff : -1;
   }
 
-  /** Passes a token if it is next. */
+  /** Consumes a token if it is next. */
   boolean take(String token) {
     for (int i = 0; i < token.length(); i++) {
       if (at + i == path.to() || path.bytes()[at + i] != token.charAt(i)) {
@@ -134,7 +137,10 @@ final class PathScanner {
     return scalar;
   }
 
-  /** Null if no integer is next. Its size is capped far beyond that of any array. */
+  /**
+   * Reads an integer; null if none is next. Its magnitude is capped at a value far above any
+   * array's size.
+   */
   @Nullable Long integer() {
     boolean isNegative = skipSpace().take("-");
     Slice digits = takeWhile(PathScanner::isDigit);

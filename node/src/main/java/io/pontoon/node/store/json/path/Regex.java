@@ -14,13 +14,13 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 final class Regex {
-  /** The most characters of a pattern, when each counted repetition is written out. */
+  /** The maximum length of a pattern once all counted repetitions are expanded. */
   private static final int EXPANDED_MAX = 2000;
 
   private static final int STEPS_OF_INSTRUCTION = 16;
   private static final int MATCH_WORK_OF_STEP = 24;
 
-  /** Below so many instructions times characters, RE2/J's own matcher is done sooner. */
+  /** While instructions times characters is below this, RE2/J's own matcher is faster. */
   private static final int AUTOMATON_FROM = 4_000;
 
   /** A class such as {@code \pL} expands to hundreds of ranges, and folding visits each letter. */
@@ -33,7 +33,10 @@ final class Regex {
 
   private static final int LAST_UNFOLDABLE = 0x1c88;
 
-  /** It also matches escapes, so that their braces are not taken for repetitions. */
+  /**
+   * Matches counted repetitions, and also escapes, so that their braces are not mistaken for
+   * repetitions.
+   */
   private static final java.util.regex.Pattern REPETITION =
       java.util.regex.Pattern.compile("\\{([0-9]++)(?:,([0-9]*+))?}|\\\\x\\{\\p{XDigit}++}|\\\\.");
 
@@ -99,8 +102,9 @@ final class Regex {
   }
 
   /**
-   * As {@link #finds}, with Redis's meaning of {@code \w}, {@code \d}, {@code \s} and {@code \b}.
-   * Those classes are slow to compile, so that waits for a text in which they matter.
+   * Like {@link #finds}, with Redis's meaning of {@code \w}, {@code \d}, {@code \s} and {@code \b}.
+   * Those classes are slow to compile, so they are compiled only for a text in which they make a
+   * difference.
    */
   boolean findsInUnicode(Slice pattern, Slice text) {
     if (UnicodeClasses.agreeWithAscii(text)) {
@@ -124,8 +128,8 @@ final class Regex {
   }
 
   /**
-   * An upper bound that needs no parser: a repetition that may follow a group is taken to repeat
-   * everything before it.
+   * An upper bound on the expanded length that needs no parser. A repetition that may follow a
+   * group is assumed to repeat everything before it.
    */
   private static long expandedLength(String pattern) {
     long length = 0;

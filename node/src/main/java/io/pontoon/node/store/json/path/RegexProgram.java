@@ -52,7 +52,10 @@ final class RegexProgram {
   final int[] operations;
   final int[] next;
 
-  /** The other branch, the condition, or for a character the index in {@link #classes}. */
+  /**
+   * Each instruction's argument: the other branch, the condition, or a character's index in {@link
+   * #classes}.
+   */
   final int[] arguments;
 
   /** The distinct tests of a character. */
@@ -117,7 +120,7 @@ final class RegexProgram {
     try {
       return access.of(from);
     } catch (ReflectiveOperationException e) {
-      throw new IllegalStateException("this version of RE2/J has other internals", e);
+      throw new IllegalStateException("this version of RE2/J has unexpected internal fields", e);
     }
   }
 }

@@ -10,7 +10,7 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 record Segment(boolean descends, List<Selector> selectors) {
-  /** Whether it names at most one child. */
+  /** Whether the segment selects at most one child. */
   boolean isSingular() {
     return !descends
         && selectors.size() == 1

@@ -38,7 +38,10 @@ final class UnicodeClasses {
     return IS_WORD.test(rune);
   }
 
-  /** Whether both meanings give the same result for a text. RE2/J's spaces lack one of ASCII. */
+  /**
+   * Whether the ASCII and Unicode classes give the same result for a text. RE2/J's space class
+   * lacks one ASCII space character.
+   */
   static boolean agreeWithAscii(Slice text) {
     for (int i = text.from(); i < text.to(); i++) {
       if (text.bytes()[i] < 0 || text.bytes()[i] == VERTICAL_TAB) {
@@ -81,7 +84,7 @@ final class UnicodeClasses {
     };
   }
 
-  /** Each replacement ends with a named class, so that a hyphen behind it begins no range. */
+  /** Each replacement ends with a named class, so that a hyphen after it does not start a range. */
   private static String member(String token) {
     return switch (token) {
       case "\\w" -> WORD;
@@ -94,7 +97,10 @@ final class UnicodeClasses {
     };
   }
 
-  /** The rest of a class. Alternatives add the unassigned characters, as {@code [\s\S]} needs. */
+  /**
+   * Rewrites the rest of a bracketed class. Extra alternatives add the unassigned characters, which
+   * {@code [\s\S]} must match.
+   */
   private String bracketed() {
     boolean isNegated = pattern.startsWith("^", at);
     StringBuilder members = new StringBuilder(isNegated ? "[" + token() : "[");

@@ -19,7 +19,7 @@ public final class CborDecoder {
   private static final int MAP = 5;
   private static final int TAG = 6;
 
-  /** The low five bits of a head from which on its argument follows in 1, 2, 4 or 8 bytes. */
+  /** From this value of a head's low five bits on, the argument follows in 1, 2, 4 or 8 bytes. */
   private static final int ONE_BYTE = 24;
 
   private static final int EIGHT_BYTES = 27;
@@ -116,7 +116,10 @@ public final class CborDecoder {
     }
   }
 
-  /** In pieces, because escapes can make the text six times as long as the content. */
+  /**
+   * Translates a string in pieces, because escapes can make the text six times as long as the
+   * content.
+   */
   private void string() {
     check(nextMajorType() == TEXT);
     int length = length();

@@ -17,7 +17,7 @@ public enum FloatType {
   FP32("F32"),
   FP64("F64");
 
-  /** So many digits identify every float of 16 bits. */
+  /** This many digits identify every float of 16 bits. */
   private static final int HALF_DIGITS = 5;
 
   private static final int STEPS_OF_NUMBER = 2;
@@ -29,14 +29,14 @@ public enum FloatType {
   }
 
   /**
-   * Rounds the numbers with which each array in canonical text begins. As in Redis, those behind an
-   * element of another kind stay as they are.
+   * Rounds the leading numbers of each array in canonical text. As in Redis, numbers that follow an
+   * element of another kind are unchanged.
    */
   public Slice roundArrays(Slice value, int lengthMax, JsonBudget budget) {
     return roundArrays(value, true, lengthMax, budget);
   }
 
-  /** As {@link #roundArrays}, with all digits of each float, as a dump of Redis has them. */
+  /** Like {@link #roundArrays}, but keeps all digits of each float, as a Redis dump does. */
   public Slice roundArraysExactly(Slice value, int lengthMax, JsonBudget budget) {
     return roundArrays(value, false, lengthMax, budget);
   }
@@ -68,7 +68,7 @@ public enum FloatType {
     return Slice.of(out);
   }
 
-  /** The position of the bracket or comma behind the leading numbers; {@code first} if none. */
+  /** The position of the bracket or comma after the leading numbers; {@code first} if none. */
   private static int endOfNumbers(byte[] text, int first) {
     int end = first;
     for (int at = first; text[at] == '-' || (text[at] >= '0' && text[at] <= '9'); at = end + 1) {

@@ -42,12 +42,12 @@ public final class JsonBudget {
     }
   }
 
-  /** Counts bytes that a visit has passed over later. */
+  /** Counts the bytes of a value that are scanned after its visit was counted. */
   public void passed(long bytes) {
     step(bytes / BYTES_OF_STEP);
   }
 
-  /** Counts a visit that passes over so many bytes. */
+  /** Counts a visit that scans this many bytes. */
   public void scanned(long bytes) {
     step(1 + bytes / BYTES_OF_STEP);
   }
@@ -59,14 +59,17 @@ public final class JsonBudget {
     charge.accept(steps);
   }
 
-  /** Counts a copy of so many bytes that is dropped soon. */
+  /** Counts a temporary copy of this many bytes. */
   public void borrow(int bytes) {
     scanned(bytes);
     hold(bytes);
     hold(-bytes);
   }
 
-  /** Returns a longer copy of an array, which is held in its place until {@link #release}. */
+  /**
+   * Returns a longer copy of an array. The copy is counted instead of the original until {@link
+   * #release}.
+   */
   public long[] grow(long[] array, int length) {
     hold((long) Long.BYTES * length);
     release(array);

@@ -13,15 +13,18 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public final class JsonNumbers {
-  /** A double is written with an exponent if it has more digits before its point. */
+  /** A double with more than this many digits before its point is written with an exponent. */
   private static final int PLAIN_DIGITS_MAX = 16;
 
-  /** The same for the zeros between its point and its first digit. */
+  /**
+   * A double with more than this many zeros between its point and its first digit is written with
+   * an exponent.
+   */
   static final int PLAIN_ZEROS_MAX = 4;
 
   private JsonNumbers() {}
 
-  /** Whether an integer keeps its kind. */
+  /** Whether an integer is in the range that is stored exactly, and not as a double. */
   public static boolean fits(BigInteger integer) {
     return integer.bitLength() <= (integer.signum() < 0 ? Long.SIZE - 1 : Long.SIZE);
   }

@@ -9,20 +9,20 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Validates JSON (RFC 8259) and makes it canonical. Input that is canonical already is not copied.
- * It is not a library's parser, because replicas of different builds must accept exactly the same
- * bytes, and because no tokens or characters are needed. Errors have the words of Redis's parser.
+ * No library is used, because replicas of different builds must accept exactly the same bytes, and
+ * because no tokens or characters are needed. Errors use the wording of Redis's parser.
  */
 @NullMarked
 public final class JsonParser {
-  /** Every integer of so many digits fits a long. */
+  /** Every integer of this many digits fits a long. */
   private static final int INTEGER_DIGITS = 18;
 
-  /** Every decimal of so many digits is the shortest text of its double. */
+  /** Every decimal of this many digits is the shortest text of its double. */
   private static final int DOUBLE_DIGITS = 15;
 
   private static final int UNSIGNED_LONG_CHARACTERS = 20;
 
-  /** The longest number or escape fits, which is appended without a check. */
+  /** Spare room for the longest number or escape, which are appended without a capacity check. */
   private static final int SPARE_BYTES = 32;
 
   /**
@@ -114,7 +114,9 @@ public final class JsonParser {
     held = bytes;
   }
 
-  /** Drops the input from {@code from} to here; the caller appends what replaces it. */
+  /**
+   * Drops the input from {@code from} to the current position. The caller appends the replacement.
+   */
   private ByteWriter replaceFrom(int from) {
     ByteWriter output = copyUpTo(from);
     copied = at;
@@ -125,7 +127,7 @@ public final class JsonParser {
     return (out == null ? 0 : out.length()) + at - copied;
   }
 
-  /** The next byte that is no white space, or -1 at the end. */
+  /** The next byte that is not white space, or -1 at the end. */
   private int peek() {
     return at < end && in[at] > ' ' ? in[at] : skipSpace();
   }
@@ -170,7 +172,7 @@ public final class JsonParser {
     at++;
   }
 
-  /** Passes the comma before another item, or stops at the closing bracket. */
+  /** Consumes the comma before another item, or stops at the closing bracket. */
   private boolean hasNext(char close, String container) {
     int next = peek();
     if (next == ',') {

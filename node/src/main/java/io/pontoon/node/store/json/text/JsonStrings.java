@@ -22,7 +22,9 @@ public final class JsonStrings {
 
   private JsonStrings() {}
 
-  /** The lowest set bit is in the first byte of the word that is below {@code bound}. */
+  /**
+   * Returns a mask whose lowest set bit is in the word's first byte that is below {@code bound}.
+   */
   private static long below(long word, int bound) {
     return (word - ONES * bound) & ~word & HIGH_BITS;
   }
@@ -31,7 +33,7 @@ public final class JsonStrings {
     return below(word ^ (ONES * '"'), 1) | below(word ^ (ONES * '\\'), 1);
   }
 
-  /** The position behind the valid string whose opening quote is at {@code from}. */
+  /** The position after the valid string whose opening quote is at {@code from}. */
   public static int end(byte[] text, int from) {
     int at = from + 1;
     while (true) {
@@ -106,7 +108,9 @@ public final class JsonStrings {
     return true;
   }
 
-  /** The character that a backslash and this letter stand for; -1 if they are no short escape. */
+  /**
+   * The character that a backslash and this letter stand for; -1 if they are not a short escape.
+   */
   static int unescaped(int letter) {
     int index = SHORT_ESCAPES.indexOf(letter);
     return index < 0 ? -1 : SHORT_ESCAPED.charAt(index);

@@ -20,14 +20,14 @@ public final class JsonText {
 
   private JsonText() {}
 
-  /** Refuses a change that would nest a value so deep. */
+  /** Refuses a change that would nest a value deeper than the limit. */
   public static void checkDepth(int depth) {
     if (depth > DEPTH_MAX) {
       throw new JsonException("ERR recursion limit exceeded (" + DEPTH_MAX + " levels)");
     }
   }
 
-  /** The position behind a value. A comma or a closing bracket must follow a number or literal. */
+  /** The position after a value. A comma or a closing bracket must follow a number or literal. */
   public static int valueEnd(byte[] text, int from) {
     byte first = text[from];
     if (first == '"') {
@@ -52,7 +52,7 @@ public final class JsonText {
     return at;
   }
 
-  /** The position behind the member whose name begins at {@code from}. */
+  /** The position after the member whose name begins at {@code from}. */
   public static int memberEnd(byte[] text, int from) {
     return valueEnd(text, JsonStrings.end(text, from) + 1);
   }

@@ -13,7 +13,10 @@ public final class MemberNames {
   /** The most members of an object. It bounds the memory that finding duplicates needs. */
   public static final int MEMBERS_MAX = 8_000_000;
 
-  /** A stack with the hash of each name above the position of the name in the output. */
+  /**
+   * A stack with one entry for each name: its hash in the high half, and its output position in the
+   * low half.
+   */
   private long[] members = new long[0];
 
   private int count;
@@ -28,7 +31,7 @@ public final class MemberNames {
     return new JsonException("ERR an object has more than " + MEMBERS_MAX + " members; split it");
   }
 
-  /** The mark of an object that begins now. */
+  /** Returns the stack position that marks the start of a new object. */
   int mark() {
     return count;
   }
@@ -79,7 +82,8 @@ public final class MemberNames {
   void removeDuplicates(int mark, ByteWriter out, int start) {
     byte[] text = out.array();
     Arrays.sort(members, mark, count);
-    // Each name becomes one entry: the position of its first member above that of its last.
+    // Each name becomes one entry, with the position of its first member in the high half and of
+    // its last in the low half.
     int unique = mark;
     for (int i = mark, run = mark, runHash = 0; i < count; i++) {
       run = i == mark || hash(i) != runHash ? unique : run;
@@ -121,7 +125,7 @@ public final class MemberNames {
     budget.release(members);
   }
 
-  /** The object with this mark has ended. */
+  /** Pops the members of the object with this mark, which has ended. */
   void release(int mark) {
     count = mark;
   }

@@ -6,7 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import org.jspecify.annotations.NullMarked;
 
-/** A range of an array, which nobody changes while the slice is in use. */
+/** A range of an array, which must not be modified while the slice is in use. */
 @NullMarked
 @SuppressWarnings("ArrayRecordComponent") // Slices are compared with isSameAs.
 public record Slice(byte[] bytes, int from, int to) {

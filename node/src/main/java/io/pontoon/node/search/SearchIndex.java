@@ -62,7 +62,7 @@ public final class SearchIndex implements AutoCloseable {
    * Indexes a key's current value, or removes the key if its entry is absent or of another type. A
    * document that cannot be indexed is left out and counted. Returns the units of work.
    *
-   * @param key as clients name it; it must begin with one of the index's prefixes
+   * @param key the key as clients name it; it must begin with one of the index's prefixes
    * @param place see {@link DocumentTable#place(int, int)}
    */
   public long update(byte[] key, int place, Keyspace keyspace, long entry, long now) {
@@ -87,7 +87,7 @@ public final class SearchIndex implements AutoCloseable {
     return contents.isUpdating();
   }
 
-  /** About the heap that the update in progress holds. */
+  /** The approximate heap that the update in progress holds. */
   public long updateBytes() {
     return contents.updateBytes();
   }
@@ -111,7 +111,8 @@ public final class SearchIndex implements AutoCloseable {
   }
 
   /**
-   * Queries skip expired documents, so a hash that has lost a field must be updated to be found.
+   * The documents' deadlines. Queries skip expired documents, so a hash with an expired field must
+   * be reindexed to be found again.
    */
   public Deadlines deadlines() {
     return contents.deadlines();
@@ -168,7 +169,10 @@ public final class SearchIndex implements AutoCloseable {
         : new DeferredTask(contents, () -> new SearchTask(contents, request, round, scope));
   }
 
-  /** Its result is an encoded {@link TextStatistics}, which also counts the scope's documents. */
+  /**
+   * Starts a task whose result is an encoded {@link TextStatistics}, which also counts the scope's
+   * documents.
+   */
   public QueryTask statistics(Query query, Scope scope) {
     return new DeferredTask(contents, () -> new StatisticsTask(contents, query, scope));
   }
@@ -184,7 +188,10 @@ public final class SearchIndex implements AutoCloseable {
         contents, () -> new MatchTask(contents, query, statistics, scope, sink));
   }
 
-  /** {@code statistics}: those of all groups, encoded, unless the survey is to find them. */
+  /**
+   * {@code statistics} holds the encoded statistics of all groups, unless this survey collects
+   * them.
+   */
   public QueryTask survey(Survey survey, Query query, byte[] statistics, Scope scope) {
     return survey == Survey.STATISTICS
         ? statistics(query, scope)
@@ -194,17 +201,20 @@ public final class SearchIndex implements AutoCloseable {
                 new SurveyTask(contents, survey, query, TextStatistics.decode(statistics), scope));
   }
 
-  /** Its result is for {@code TagValues}. */
+  /** Starts a task whose result is the input of {@code TagValues}. */
   public QueryTask tagValues(Field field, Scope scope) {
     return new DeferredTask(contents, () -> new TagValuesTask(contents, field, scope));
   }
 
-  /** Its result is for {@code Corrections}. */
+  /** Starts a task whose result is the input of {@code Corrections}. */
   public QueryTask spelling(SpellCheck check, Scope scope) {
     return new DeferredTask(contents, () -> new SpellingTask(contents, check, scope));
   }
 
-  /** Frees a part of the memory; returns true when all is free. Nothing else may be called then. */
+  /**
+   * Frees a part of the memory; returns true when all is free. No other method may be called after
+   * the first step.
+   */
   public boolean closeStep() {
     return contents.closeStep();
   }

@@ -96,7 +96,7 @@ final class IndexedGroups implements AutoCloseable {
     }
   }
 
-  /** {@code arguments} are those of FT.CREATE behind the name, separated by spaces. */
+  /** {@code arguments} are those of FT.CREATE after the name, separated by spaces. */
   IndexedGroups(int count, String arguments) {
     this(count, 1, arguments);
   }
@@ -127,7 +127,7 @@ final class IndexedGroups implements AutoCloseable {
     owner(command[1]).write(command);
   }
 
-  /** Lets time pass, and indexes the keys again that have become due. */
+  /** Advances the time, and reindexes the keys that have become due. */
   void advance(long millis) {
     for (Group group : groups) {
       group.store.now += millis;

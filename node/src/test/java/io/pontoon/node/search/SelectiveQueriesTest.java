@@ -11,7 +11,10 @@ import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Listing one condition gives the rows that a scan gives, for work that follows the matches. */
+/**
+ * Listing one condition's documents gives the same rows as a scan, with work proportional to the
+ * matches.
+ */
 class SelectiveQueriesTest {
   private static final int SIZE = 20_000;
   private static final String SCHEMA = "SCHEMA tag TAG n NUMERIC t TEXT";
@@ -41,7 +44,7 @@ class SelectiveQueriesTest {
           groups.write("HSET", "k1", "tag", "common,t1,t2");
           groups.write("HDEL", "k3", "n");
         }
-        // Writes meet a composite index before, while and after it is built.
+        // Writes happen before, while and after a composite index is built.
         SearchIndex index = groups.groups.getFirst().index;
         index.composites().build(index.documents().end(), new Budget(100_000));
         for (int j = 0; j < 20; j++) {

@@ -10,14 +10,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * BF.SCANDUMP and BF.LOADCHUNK, which copy a filter in chunks. The header has iterator 1. The other
- * chunks are bytes of one layer, and their iterator is 1 plus the offset of their end in all bits.
+ * chunks are bytes of one layer, and their iterator is 1 plus the offset of their end within the
+ * entire filter.
  */
 @NullMarked
 final class BloomChunks {
   private static final int CHUNK_BYTES = 4 << 20;
   private static final String BAD_DATA = "ERR received bad data";
 
-  /** A byte of a layer, and how many bytes of the layer remain from there. */
+  /** A byte position in a layer, and the number of the layer's bytes from there to its end. */
   private record Position(int layer, int start, int remaining) {}
 
   private BloomChunks() {}
@@ -27,7 +28,7 @@ final class BloomChunks {
     binder.bind("bf.loadchunk", BloomChunks::loadChunk);
   }
 
-  /** Null if the offset lies outside the filter. */
+  /** Returns null if the offset is outside the filter. */
   private static @Nullable Position locate(BloomLayout layout, long offset) {
     long start = offset;
     for (int layer = 0; start >= 0 && layer < layout.layers(); layer++) {

@@ -22,7 +22,9 @@ import org.jspecify.annotations.Nullable;
 final class BloomCommands {
   static final String NOT_FOUND = "ERR not found";
 
-  /** So many probes count as one element, because most tests of a layer end after two. */
+  /**
+   * This many probes count as one element, because most lookups in a layer end after two probes.
+   */
   private static final int PROBES_PER_ELEMENT = 8;
 
   /** The longest reply for one item, as in {@code :1\r\n}. */
@@ -31,7 +33,7 @@ final class BloomCommands {
   /** The longest line of BF.DEBUG. */
   private static final int DEBUG_LINE_BYTES = 160;
 
-  // What BF.INFO counts beside the bits: the sizes of Redis's structures.
+  // The sizes of Redis's structures, which BF.INFO adds to the size of the bits.
   private static final int CHAIN_BYTES = 32;
   private static final int LAYER_BYTES = 64;
 
@@ -86,7 +88,9 @@ final class BloomCommands {
     }
   }
 
-  /** As in Redis, an item that does not fit ends the array with an error; earlier ones stay. */
+  /**
+   * As in Redis, an item that does not fit ends the array with an error; earlier items stay added.
+   */
   private static void add(Execution x, BloomOptions options, boolean asArray) {
     int count = x.args.count() - options.firstItem();
     BloomFilter filter = openForAdding(x, options, count);
@@ -111,7 +115,10 @@ final class BloomCommands {
     }
   }
 
-  /** Finds or creates the filter; null if the error is the reply, and then nothing has changed. */
+  /**
+   * Finds or creates the filter. Returns null after writing an error reply, in which case nothing
+   * has changed.
+   */
   private static @Nullable BloomFilter openForAdding(Execution x, BloomOptions options, int count) {
     long entry = x.use(0, BLOOM);
     if (entry == WRONG_TYPE) {
@@ -179,7 +186,10 @@ final class BloomCommands {
     }
   }
 
-  /** The filter of the key in argument 0, which must exist; null if the error is the reply. */
+  /**
+   * The filter of the key in argument 0, which must exist. Returns null after writing an error
+   * reply.
+   */
   static @Nullable BloomFilter existing(Execution x) {
     long entry = x.use(0, BLOOM);
     if (entry == ABSENT) {
@@ -238,7 +248,7 @@ final class BloomCommands {
     }
   }
 
-  /** A number between 0 and 1 as C's {@code %g} prints it. */
+  /** Formats a number between 0 and 1 like C's {@code %g}. */
   private static String rateText(double rate) {
     BigDecimal rounded =
         new BigDecimal(rate).round(new MathContext(6, RoundingMode.HALF_EVEN)).stripTrailingZeros();

@@ -19,8 +19,8 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * One stored filter, for the duration of a command. Its cell holds the {@link BloomLayout}, and its
- * pages hold the bits, each layer from a new page on. A page is created when its first bit is set,
- * so reserving or growing a filter takes the same time at any size.
+ * pages hold the bits, with each layer starting on a new page. A page is created when its first bit
+ * is set, so reserving or growing a filter takes the same time at any size.
  */
 @NullMarked
 final class BloomFilter {
@@ -28,17 +28,20 @@ final class BloomFilter {
 
   private static final long HASH_SEED = 0xc6a4a7935bd1e995L;
 
-  /** With fewer probes than one for so many pages, looking each up is cheaper than a table. */
+  /**
+   * With fewer than one probe per this many pages, looking up each page is cheaper than building a
+   * table.
+   */
   private static final int PAGES_OF_PROBE = 8;
 
-  /** A larger layer does not stay in the processor's cache. */
+  /** The largest layer that stays in the CPU cache. */
   private static final int CACHED_BYTES = 1 << 20;
 
   /** The outcome of {@link #add}. */
   enum Added {
     NEW,
     PRESENT,
-    /** The filter does not scale. */
+    /** The filter is full and does not scale. */
     FULL,
     /** Another layer would exceed the size limit. */
     TOO_LARGE,
@@ -99,7 +102,10 @@ final class BloomFilter {
     }
   }
 
-  /** Only page 0 must exist, and any bits may be set, since BF.LOADCHUNK accepts all. */
+  /**
+   * Checks a stored filter. Only page 0 must exist, and any bits may be set, because BF.LOADCHUNK
+   * accepts any.
+   */
   static void check(StoredValue filter) {
     ByteBuffer cell = filter.cell();
     BloomLayout layout =
@@ -122,7 +128,7 @@ final class BloomFilter {
     return layout;
   }
 
-  /** Prepares for a command that tests or adds so many items. */
+  /** Prepares for a command that tests or adds this number of items. */
   void expect(Execution x, int items) {
     int count = firstPage(layout, layout.layers());
     if (items > 1 && (long) items * layout.hashes() >= count / PAGES_OF_PROBE) {
@@ -181,7 +187,10 @@ final class BloomFilter {
     step = MurmurHash.of(args.array(), args.offset(item), args.length(item), first);
   }
 
-  /** Tests the newest of these layers first, because it holds most items. */
+  /**
+   * Whether the item is in one of the first {@code layers} layers. The newest is tested first,
+   * because it holds the most items.
+   */
   private boolean isInFirst(int layers) {
     int page = firstPage(layout, layers);
     for (int layer = layers - 1; layer >= 0; layer--) {

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The parameters of a new filter, whose defaults are the {@code bf-} options of CONFIG. A method
- * that returns false or null has written the error reply, in the words that Redis uses for that
+ * that returns false or null has written the error reply, with the text that Redis uses for that
  * command.
  */
 @NullMarked
@@ -20,7 +20,7 @@ final class BloomOptions {
   private static final int EXPANSION_MAX = 32_768;
   private static final int NOT_GIVEN = -1;
 
-  /** A higher error rate is accepted, and lowered to this. */
+  /** A higher error rate is accepted, but is lowered to this value. */
   private static final double ERROR_RATE_CAP = 0.25;
 
   private static final String EXPANSION_RANGE =

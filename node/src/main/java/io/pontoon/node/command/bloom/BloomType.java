@@ -14,7 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
-/** Bloom filters, for the commands that accept any type. */
+/** The data type of Bloom filters. */
 @NullMarked
 public final class BloomType implements ModuleDataType {
   private static final int PIECE_BYTES = 16 * BloomFilter.PAGE_BYTES;

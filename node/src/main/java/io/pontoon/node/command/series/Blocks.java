@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 final class Blocks {
-  /** In place of a block's key. */
+  /** Means that there is no block. */
   static final long NONE = -1;
 
   private static final int LEAF_MAX = 128;
@@ -25,7 +25,7 @@ final class Blocks {
   private final Keyspace keyspace;
   private final int slot;
 
-  // The series stores these.
+  // The series stores these fields in its cell.
   long id;
   int bound;
   int firstFree;
@@ -34,7 +34,10 @@ final class Blocks {
   private @Nullable Node root;
   private @Nullable Node lastLeaf;
 
-  /** A page of ascending keys, each with a page number. A leaf's key in the root is its last. */
+  /**
+   * A page of ascending keys, each with a page number. The root lists each leaf under the leaf's
+   * last key.
+   */
   private final class Node {
     final int page;
     ByteBuffer entries;
@@ -59,7 +62,7 @@ final class Blocks {
       return child;
     }
 
-    /** The index of the first key that is not less. */
+    /** The index of the first key that is greater than or equal to this one. */
     int from(long key) {
       int low = 0;
       for (int high = size(); low < high; ) {
@@ -79,14 +82,14 @@ final class Blocks {
       return some;
     }
 
-    /** Replaces the entries from one index to before another. */
+    /** Replaces the entries from index {@code from} to {@code to}, exclusive. */
     void splice(int from, int to, byte[] added) {
       byte[] all = new byte[(size() - to + from) * ENTRY_BYTES + added.length];
       entries = ByteBuffer.wrap(all).put(slice(0, from)).put(added).put(slice(to, size()));
       write(page, all);
     }
 
-    /** Its entry in the root; none if it is empty. */
+    /** The leaf's entry in the root; no bytes if the leaf is empty. */
     byte[] reference() {
       return size() == 0 ? new byte[0] : entry(key(size() - 1), page);
     }
@@ -109,7 +112,7 @@ final class Blocks {
     }
     Node leaf = leaf(place(time));
     long key = leaf.key(leaf.from(time));
-    require(key != Long.MAX_VALUE, MALFORMED); // Callers continue after the key.
+    require(key != Long.MAX_VALUE, MALFORMED); // callers continue at key + 1
     return key;
   }
 
@@ -130,7 +133,7 @@ final class Blocks {
     return read(leaf.child(leaf.from(key)));
   }
 
-  /** Adds or replaces a block. {@code seed} names the pages if there are none yet. */
+  /** Adds or replaces a block. {@code seed} chooses the page ID if there are none yet. */
   void put(long key, byte[] block, long seed) {
     if (count == 0) {
       id = keyspace.writer().pages().freeId(slot, seed);

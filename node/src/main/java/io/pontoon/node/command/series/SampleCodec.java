@@ -8,9 +8,9 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * Encodes each sample by its difference from the one before. Measured values are mostly short
- * decimals, whose bits differ widely although their digits do not. So a value is stored as a whole
- * number of tenths, hundredths and so on where that is exact, and a regular sample with a small
- * change takes one byte.
+ * decimals, whose bits differ widely although their digits do not. So a value is stored as an
+ * integer number of tenths, hundredths and so on where that is exact, and a regular sample with a
+ * small change takes one byte.
  *
  * <p>A sample begins with a varint whose lowest bit says that the change of the interval follows.
  * If its next bit is 0, the rest is the change of the digits. Otherwise the rest is a new scale or

@@ -137,7 +137,7 @@ final class SeriesCell {
     entry = keyspace.writeValue(entry, end, more.array(), 0, more.length());
   }
 
-  /** The blocks, with what the head says of their pages. */
+  /** The series' blocks, initialized from the page fields in the head. */
   Blocks blocks() {
     Blocks blocks = new Blocks(keyspace, keyspace.writer().slotOf(entry));
     blocks.id = NativeMemory.getLong(keyspace.valueAddress(entry) + Pages.ID);

@@ -72,7 +72,8 @@ final class Centroids {
     swap((low + high) / 2, high);
     double pivot = means[high];
     int boundary = low;
-    // Nothing here is less than the element before the range, so repeated values need no scan.
+    // If the pivot equals the element before the range, no element here is smaller, so the scan is
+    // skipped.
     if (low == 0 || means[low - 1] < pivot) {
       comparisonsLeft -= high - low;
       for (int i = low; i < high; i++) {

@@ -17,11 +17,11 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * A count-min sketch (Cormode and Muthukrishnan, 2005). The body holds rows of unsigned 32-bit
- * counters. An item has one counter in each row, and its estimate is the least of them.
+ * counters. An item has one counter in each row, and its estimate is the smallest of them.
  */
 @NullMarked
 final class CountMin {
-  /** A counter that reaches this stays there. */
+  /** Counters saturate at this value. */
   static final long COUNTER_MAX = 0xffff_ffffL;
 
   private static final int WIDTH = 0;
@@ -88,7 +88,10 @@ final class CountMin {
             MurmurHash.of32(args.array(), args.offset(item), args.length(item), row), width);
   }
 
-  /** Adds to the counters of argument {@code item}, and returns its estimate. 0 only reads. */
+  /**
+   * Adds to the counters of argument {@code item}, and returns its estimate. An increment of 0 only
+   * reads the estimate.
+   */
   long add(Args args, int item, long increment) {
     long least = COUNTER_MAX;
     for (int row = 0; row < depth; row++) {

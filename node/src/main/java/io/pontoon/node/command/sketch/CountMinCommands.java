@@ -17,7 +17,10 @@ final class CountMinCommands {
   private static final String EXISTS = "CMS: key already exists";
   private static final String BAD_NUMBER = "CMS: Cannot parse number";
 
-  /** The steps for opening a source of a merge. They also bound the heap that all sources take. */
+  /**
+   * The steps for opening a source of a merge. The charge also bounds the heap that all sources
+   * take.
+   */
   private static final int STEPS_OF_SOURCE = 2_500;
 
   private CountMinCommands() {}

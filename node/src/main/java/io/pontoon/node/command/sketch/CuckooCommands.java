@@ -24,7 +24,7 @@ final class CuckooCommands {
   /** The longest reply for one item, as in {@code :-1\r\n}. */
   private static final int ITEM_REPLY_BYTES = 5;
 
-  // What CF.INFO counts beside the fingerprints: the sizes of Redis's structures.
+  // The sizes of Redis's structures, which CF.INFO adds to the size of the fingerprints.
   private static final int FILTER_BYTES = 40;
   private static final int LAYER_BYTES = 16;
 
@@ -88,7 +88,7 @@ final class CuckooCommands {
     return number;
   }
 
-  /** Rounds up to a power of two; 0 stays. */
+  /** Rounds up to a power of two, but returns 0 for 0. */
   private static long roundUp(long number) {
     return number == 0 ? 0 : Long.highestOneBit(2 * number - 1);
   }
@@ -112,7 +112,8 @@ final class CuckooCommands {
   }
 
   /**
-   * Displacement, growth and compaction have no useful bound beforehand, so they run on a budget.
+   * The steps that the command may still use. Displacement, growth and compaction cannot be bounded
+   * in advance, so they run on this budget.
    */
   private static long stepsLeft(Execution x) {
     return Work.of(0, x.limits.elementsMax() - x.lookedAt());
@@ -258,7 +259,7 @@ final class CuckooCommands {
             h.expansion()));
   }
 
-  /** The header has iterator 1. That of any other chunk is 1 plus the offset of its end. */
+  /** The header has iterator 1. Any other chunk's iterator is 1 plus the offset of its end. */
   private static void scanDump(Execution x) {
     long iterator = Checks.integer(x, 1, 0, Long.MAX_VALUE, BAD_POSITION);
     SketchValue value = CUCKOO.open(x, 0);

@@ -15,8 +15,8 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * A cuckoo filter (Fan et al., 2014) with fingerprints of one byte, where 0 is a free slot. The
- * body holds its layers in a row. An item has two buckets in each layer, and either follows from
- * the other and the fingerprint.
+ * body holds the layers consecutively. An item has two buckets in each layer, and each can be
+ * computed from the other and the fingerprint.
  */
 @NullMarked
 final class CuckooFilter {
@@ -30,7 +30,7 @@ final class CuckooFilter {
 
   private final SketchValue value;
 
-  /** The header as the command found it, for the numbers that never change. */
+  /** The header at the start of the command. Only its constant fields are used. */
   private final CuckooHeader shape;
 
   private final int bucketSize;
@@ -201,7 +201,7 @@ final class CuckooFilter {
 
   /**
    * Puts an item into the last layer by pushing a chain of fingerprints to their other buckets. A
-   * chain that finds no free slot is taken back.
+   * chain that finds no free slot is undone.
    */
   private boolean displace(long itemHash) {
     int layer = layers() - 1;
@@ -235,7 +235,10 @@ final class CuckooFilter {
     return slot != NOWHERE;
   }
 
-  /** Removes one copy of an item, and compacts the filter when a tenth of the items have gone. */
+  /**
+   * Removes one copy of an item, and compacts the filter when a tenth of the items have been
+   * deleted.
+   */
   boolean remove(long hash, long stepsMax) {
     if (!put(newestSlot(hash, fingerprint(hash)), FREE)) {
       return false;
@@ -252,7 +255,7 @@ final class CuckooFilter {
    * Moves fingerprints to older layers, and drops the last layers if that empties them. The filter
    * is consistent after every move, so this may stop at {@code stepsMax}.
    *
-   * @param isThorough whether to go on below a layer that stays
+   * @param isThorough whether to continue with older layers after one that could not be emptied
    */
   void compact(boolean isThorough, long stepsMax) {
     value.expect(layers() > 1 ? shape.bytes(layers() - 1) : 0);
@@ -282,7 +285,10 @@ final class CuckooFilter {
     return isEmpty && at >= end;
   }
 
-  /** The bucket's number has all bits of the hash that a smaller layer uses. */
+  /**
+   * Moves a fingerprint to an older layer. The bucket number can replace the hash, because it
+   * contains all bits that a smaller layer uses.
+   */
   private boolean moveBelow(int layer, int slot, int bucketNumber) {
     int fingerprint = value.getByte(slot);
     for (int older = 0; older < layer; older++) {

@@ -11,7 +11,7 @@ import org.jspecify.annotations.NullMarked;
 final class Distribution {
   private final double[] means;
 
-  /** The weight of all centroids before each one, and at last the total. */
+  /** The total weight of the centroids before each index. The last element is the overall total. */
   private final double[] before;
 
   private final int last;
@@ -40,14 +40,12 @@ final class Distribution {
     return before[i] + half(i);
   }
 
-  /** The ranks on either side of a centroid's middle that have exactly its mean. */
+  /** The number of ranks on each side of a centroid's middle whose value is exactly its mean. */
   private double exact(int i) {
     return half(i) == 0.5 ? 0.5 : 0;
   }
 
-  /**
-   * Searches the first centroid from which a condition holds; {@code last + 1} if there is none.
-   */
+  /** Finds the first centroid from which a condition holds; {@code last + 1} if there is none. */
   private int first(IntPredicate condition) {
     int low = 0;
     for (int high = last + 1; low < high; ) {
@@ -124,14 +122,20 @@ final class Distribution {
     return (from + passed) / total;
   }
 
-  /** Where a value lies between two others, from 0 to 1, even if their difference overflows. */
+  /**
+   * The relative position of a value between two others, from 0 to 1, even if their difference
+   * overflows.
+   */
   private static double position(double value, double from, double to) {
     return Double.isFinite(to - from)
         ? (value - from) / (to - from)
         : (value / 2 - from / 2) / (to / 2 - from / 2);
   }
 
-  /** The fraction between a value and the extreme that lies beyond an outer centroid. */
+  /**
+   * The fraction of observations between a value and the minimum or maximum beyond an outer
+   * centroid.
+   */
   private double tail(double value, double extreme, int centroid) {
     double passed = position(value, extreme, means[centroid]) * (half(centroid) - 1);
     return (value == extreme ? 0.5 : 1 + passed) / total;

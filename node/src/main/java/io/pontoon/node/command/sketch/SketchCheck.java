@@ -9,8 +9,8 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * A {@link SketchValue} as the check of its kind reads it: the fields, and the body from front to
- * back. Counters and fingerprints can have any values, since RESTORE accepts all.
+ * Gives a structural check access to a {@link SketchValue}: its fields, and its body from front to
+ * back. Counters and fingerprints can have any values, since RESTORE accepts any.
  */
 @NullMarked
 final class SketchCheck {
@@ -30,7 +30,9 @@ final class SketchCheck {
     return cell.getLong(SketchValue.FIELDS + field * Long.BYTES);
   }
 
-  /** Reads an aligned number of the body. It must not lie before the page of the last one. */
+  /**
+   * Reads an aligned number of the body. It must not be on an earlier page than the previous read.
+   */
   long getLong(long at) {
     while (nextPage <= at / PAGE) {
       claimNext();

@@ -16,7 +16,7 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
-/** One kind of sketch, for the commands that accept any type. */
+/** The data type of one kind of sketch. */
 @NullMarked
 public final class SketchType implements ModuleDataType {
   public static final List<SketchType> ALL =

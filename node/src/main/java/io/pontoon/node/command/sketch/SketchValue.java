@@ -24,7 +24,7 @@ import org.jspecify.annotations.NullMarked;
 final class SketchValue {
   static final int PAGE = SparsePages.PAGE_BYTES;
 
-  /** The steps for reaching a random place of the body. */
+  /** The steps for accessing a random position in the body. */
   static final int STEPS_OF_PROBE = 25;
 
   static final int FIELDS = Pages.HEAD + 1;
@@ -103,7 +103,7 @@ final class SketchValue {
     keyspace.writeValue(entry, 0, cell.array(), 0, cell.capacity());
   }
 
-  /** Prepares for so many probes. With more probes than pages, a table saves look-ups. */
+  /** Prepares for this number of probes. With more probes than pages, a table saves look-ups. */
   void expect(long probes) {
     int count = cell.getInt(Pages.BOUND);
     if (count > 1 && probes > count) {

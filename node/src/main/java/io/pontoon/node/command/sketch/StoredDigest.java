@@ -21,7 +21,7 @@ final class StoredDigest {
   private static final int CENTROID_BYTES = 16;
   private static final String WRONG_WEIGHTS = "its weights do not add up";
 
-  /** What TDIGEST.INFO counts beside the centroids: the size of Redis's structure. */
+  /** The size of Redis's structure, which TDIGEST.INFO adds to the size of the centroids. */
   private static final int HEADER_BYTES = 80;
 
   private final SketchValue value;
@@ -68,7 +68,9 @@ final class StoredDigest {
     return size() == 0 ? Double.NaN : value.doubleField(MAX);
   }
 
-  /** As {@link #load()}, if the command can afford to compress it. */
+  /**
+   * Like {@link #load()}, but first checks that the command's budget allows compressing the digest.
+   */
   TDigest load(Execution x) {
     Checks.affordable(x, (double) size() * TDigest.STEPS_OF_CENTROID, 0);
     return load();
@@ -106,7 +108,7 @@ final class StoredDigest {
     save(digest.min, digest.max);
   }
 
-  /** Adds observations. Only those that fill the capacity make it load the centroids. */
+  /** Adds observations. The centroids are loaded only if the observations fill the capacity. */
   void add(Execution x, double[] observations) {
     if ((long) size() + observations.length >= TDigest.capacity(compression())
         || value.field(WEIGHT) + observations.length > TDigest.WEIGHT_MAX) {

@@ -11,9 +11,9 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * A merging t-digest (Dunning and Ertl, 2019) on the heap. New observations wait behind the merged
- * centroids until the capacity is reached. Centroids stay small near both ends, which keeps extreme
- * quantiles accurate.
+ * A merging t-digest (Dunning and Ertl, 2019) on the heap. New observations are buffered after the
+ * merged centroids until the capacity is reached. Centroids stay small near both ends, which keeps
+ * extreme quantiles accurate.
  */
 @NullMarked
 final class TDigest {

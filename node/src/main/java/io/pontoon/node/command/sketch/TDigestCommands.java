@@ -13,7 +13,7 @@ final class TDigestCommands {
   private static final String ERR = "ERR T-Digest: ";
   private static final int DEFAULT_COMPRESSION = 100;
 
-  /** The steps for parsing one number, and for sorting it in or searching it. */
+  /** The steps for parsing one number, and for inserting or searching for it. */
   private static final int STEPS_OF_NUMBER = 100;
 
   private TDigestCommands() {}
@@ -108,7 +108,10 @@ final class TDigestCommands {
     SketchReplies.changed(x);
   }
 
-  /** Begins a reply with one estimate for each argument. A wrong argument replaces all of it. */
+  /**
+   * Begins a reply with one estimate for each argument. An invalid argument replaces the entire
+   * reply with an error.
+   */
   private static Distribution beginEstimates(Execution x) {
     TDigest digest = open(x, 0).load(x);
     int count = x.args.count() - 1;

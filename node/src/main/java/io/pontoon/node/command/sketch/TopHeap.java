@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The k most frequent items of a {@link TopK}, as a binary min-heap by count. The entries have a
- * fixed size, and the items' bytes follow them. Ties move as in Redis, because they decide which
- * item is expelled.
+ * fixed size, and the items' bytes follow them. Ties are broken as in Redis, because they decide
+ * which item is expelled.
  */
 @NullMarked
 final class TopHeap {
@@ -25,14 +25,15 @@ final class TopHeap {
   private static final int OFFSET = 8;
   private static final int LENGTH = 12;
 
-  // The fields. Used bytes include the gaps that expelled items have left.
+  // Indexes of the fields. The used bytes include the gaps that expelled items have left.
   private static final int SALT = 0;
   private static final int USED_BYTES = 1;
   private static final int ITEM_BYTES = 2;
   private static final int LONGEST = 3;
 
   /**
-   * Repeats the root's count, which most items do not reach, so that they need no page of the heap.
+   * The field that caches the root's count. Most items are below it, and so need not read any heap
+   * page.
    */
   private static final int LEAST = 4;
 
@@ -104,7 +105,7 @@ final class TopHeap {
         : offset >= items && length >= 0 && (long) offset + length <= items + usedBytes;
   }
 
-  /** A tag is never 0, which vacant entries have. */
+  /** Computes an item's tag. It is never 0, which marks vacant entries. */
   private int tag(byte[] from, int offset, int length) {
     return (int) KeyHash.of(from, offset, length, value.field(SALT)) | 1;
   }
@@ -141,12 +142,12 @@ final class TopHeap {
     return expelled;
   }
 
-  /** Must follow a change of the root's count. */
+  /** Updates the cached minimum. Call it after the root's count has changed. */
   void noteLeast() {
     value.setField(LEAST, count(0));
   }
 
-  /** An entry passes a child with an equal count only in its first step. */
+  /** Moves an entry down the heap. It swaps with a child of equal count only in the first step. */
   private void siftDown(int first, long count) {
     for (int parent = first; 2 * parent + 1 < size; ) {
       int left = 2 * parent + 1;
@@ -204,7 +205,7 @@ final class TopHeap {
     return sorted(COUNT, -1);
   }
 
-  /** The entries in which a part is not 0, in a stable order by that part. */
+  /** The entries whose given part is not 0, stably sorted by that part. */
   private int[] sorted(int part, int sign) {
     value.effort().spend(Work.ofSorting(size));
     return IntStream.range(0, size)

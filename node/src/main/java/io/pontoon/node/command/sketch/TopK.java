@@ -21,12 +21,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A HeavyKeeper sketch (Gong et al., 2018). The body holds rows of buckets, each with a fingerprint
- * and a count, and then the {@link TopHeap}. An item that meets another's bucket lowers its count
- * with the probability decay^count, and takes the bucket at 0.
+ * and a count, and then the {@link TopHeap}. An item that hashes to another item's bucket
+ * decrements that count with the probability decay^count, and takes over the bucket when it reaches
+ * 0.
  */
 @NullMarked
 final class TopK {
-  /** Every look-up scans the heap, and a list sorts it. */
+  /** Limits k, because every lookup scans the heap and TOPK.LIST sorts it. */
   static final int K_MAX = 1_000_000;
 
   // The fields before these belong to TopHeap.
@@ -46,7 +47,7 @@ final class TopK {
   private static final int DUMPED_ENTRY = 24;
   private static final int DUMPED_COUNT = 16;
 
-  /** What a dumped item takes beside its bytes. */
+  /** The overhead of a dumped item. */
   private static final int DUMPED_ITEM = 8;
 
   final SketchValue value;
@@ -118,7 +119,7 @@ final class TopK {
     List<byte[]> items = new ArrayList<>();
     for (long itemBytes = 0; items.size() < k; ) {
       items.add(in.readString());
-      Checks.intact(items.getLast().length > 0); // It ends with a zero byte.
+      Checks.intact(items.getLast().length > 0); // a dumped item ends with a zero byte
       itemBytes += items.getLast().length - 1;
       checkSize(x, k, width, depth, itemBytes);
     }
@@ -200,7 +201,8 @@ final class TopK {
    * Tries {@code increment} times to lower another item's count. The failures before each success
    * are drawn at once, from their geometric distribution.
    *
-   * @return the tries that were left when the count reached 0, with the last one; otherwise 0
+   * @return the tries that were left when the count reached 0, including the last one; 0 if the
+   *     count stayed positive
    */
   private long wearDown(int bucket, long initial, long increment, SplittableRandom random) {
     long count = initial;
@@ -234,7 +236,10 @@ final class TopK {
     return chance;
   }
 
-  /** As in Redis, a listed item whose buckets have fallen below the heap's least count has 0. */
+  /**
+   * As in Redis, the estimate of a listed item is 0 if its buckets have fallen below the heap's
+   * minimum count.
+   */
   long estimate(Args args, int item) {
     int fingerprint = fingerprint(args, item);
     long estimate = 0;

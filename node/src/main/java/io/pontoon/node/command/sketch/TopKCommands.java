@@ -49,8 +49,8 @@ final class TopKCommands {
   }
 
   /**
-   * With a stride of 2, each item is followed by its increment. As in Redis, a wrong increment ends
-   * the array with an error, and earlier items stay.
+   * With a stride of 2, each item is followed by its increment. As in Redis, an invalid increment
+   * ends the array with an error, and earlier items stay added.
    */
   private static void add(Execution x, int stride) {
     Args args = x.args;
@@ -91,7 +91,7 @@ final class TopKCommands {
     }
   }
 
-  /** Returns -1 for a wrong increment. */
+  /** Returns -1 for an invalid increment. */
   private static long increment(Args args, int item, int stride) {
     long number =
         stride == 1 ? 1 : Numbers.parse(args.array(), args.offset(item + 1), args.length(item + 1));

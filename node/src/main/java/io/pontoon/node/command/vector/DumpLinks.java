@@ -8,8 +8,9 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The links in a dump. Redis searches a loaded set by them, and never rebuilds them. A dump must be
- * quick and the same on all replicas, so it cannot use the replica's HNSW graph.
+ * Computes the graph links for a dump. Redis uses them to search a loaded set, and never rebuilds
+ * them. A dump must be quick and the same on all replicas, so it cannot use the replica's HNSW
+ * graph.
  *
  * <p>This is a navigable small world (Malkov et al., 2014) over {@link Signatures}: each element is
  * linked with the nearest ones before it, so the early links are long. Redis begins its searches at
@@ -20,10 +21,10 @@ final class DumpLinks implements AutoCloseable {
   /** The most links that an insertion adds. */
   private static final int NEW_LINKS = 14;
 
-  /** Bounds the time for which DUMP keeps its lane. Further elements only form a chain. */
+  /** Limits how long DUMP blocks its lane. Further elements are only linked in a chain. */
   private static final int INSERTED_MAX = 100_000;
 
-  /** A backup is written outside the nodes, so this bounds only its memory. */
+  /** A backup is written outside the nodes, so this limit only bounds its memory use. */
   private static final int BACKUP_INSERTED_MAX = 4_000_000;
 
   private static final int LINKS_MAX = 48;
@@ -43,7 +44,10 @@ final class DumpLinks implements AutoCloseable {
   private static final int NODE_BYTES = COUNT + Integer.BYTES;
   private static final int LIST_BYTES = LINKS_MAX * Integer.BYTES;
 
-  /** A candidate packs its distance, its number and this flag, and sorts by them. */
+  /**
+   * A flag in a candidate. A candidate packs its distance, its number and this flag, and sorts in
+   * that order.
+   */
   private static final long EXPANDED = 1;
 
   private static final long NO_CANDIDATE = Long.MAX_VALUE;
@@ -77,7 +81,9 @@ final class DumpLinks implements AutoCloseable {
     return (long) inserted * beamOf(inserted) * ELEMENTS_OF_EXPANSION;
   }
 
-  /** The stride scatters the order, because similar elements are often added together. */
+  /**
+   * Inserts the elements in a scattered order, because similar elements are often added together.
+   */
   private void insertAll(Signatures hash) {
     int stride = (int) (inserted * GOLDEN_SECTION);
     while (BigInteger.valueOf(stride).gcd(BigInteger.valueOf(inserted)).intValue() > 1) {
@@ -175,7 +181,7 @@ final class DumpLinks implements AutoCloseable {
     NativeMemory.putInt(node(from) + COUNT, count(from) + 1);
   }
 
-  /** The numbers of the elements that one is linked with. */
+  /** The numbers of the elements that this element is linked with. */
   int[] of(int number) {
     IntStream.Builder links = IntStream.builder();
     if (number < inserted) {

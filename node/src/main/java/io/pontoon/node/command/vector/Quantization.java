@@ -8,7 +8,7 @@ import java.util.Arrays;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * How a vector is stored, with the bits that Redis gives it. It is scaled to length one and
+ * How a vector is stored, bit for bit as in Redis. The vector is scaled to length one and
  * quantized; its original length and the range of its components follow as little-endian floats.
  */
 @NullMarked
@@ -17,7 +17,7 @@ public enum Quantization {
   Q8(1, "int8"),
   BIN(2, "bin");
 
-  /** The bytes behind the components. */
+  /** The number of bytes after the components. */
   static final int TAIL = 2 * Float.BYTES;
 
   private static final float Q8_MAX = 127;
@@ -34,7 +34,7 @@ public enum Quantization {
     return code == Q8.code ? Q8 : code == BIN.code ? BIN : NOQUANT;
   }
 
-  /** The quantization that VINFO calls so. */
+  /** The quantization that has this name in VINFO. */
   public static Quantization titled(String title) {
     return Arrays.stream(values())
         .filter(each -> each.title.equals(title))
@@ -95,7 +95,7 @@ public enum Quantization {
     return total == 0 ? 1 : (float) Math.sqrt(total);
   }
 
-  /** The nearest that is known of the original vector. */
+  /** Reconstructs the original vector as closely as possible. */
   float[] decode(long stored, int dimension) {
     float length = this == BIN ? 1 : length(stored, dimension);
     float[] vector = new float[dimension];
@@ -124,7 +124,8 @@ public enum Quantization {
   }
 
   /**
-   * The cosine distance, from 0 to 2. A vector that is not finite is as far as possible from all.
+   * The cosine distance, from 0 to 2. A vector that is not finite has the maximum distance from all
+   * others.
    */
   float distance(Sums sums, long a, long b, int dimension) {
     float distance =

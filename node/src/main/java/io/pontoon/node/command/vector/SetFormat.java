@@ -6,11 +6,11 @@ import io.pontoon.node.command.collection.StepBudget;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * What the first element fixes for a vector set.
+ * The properties of a vector set that its first element determines.
  *
- * @param dimension of the stored vectors
- * @param inputDimension of vectors before REDUCE; 0 without it
- * @param m the links of a node in the graph
+ * @param dimension the dimension of the stored vectors
+ * @param inputDimension the dimension before REDUCE; 0 without REDUCE
+ * @param m the number of links of a node in the graph
  */
 @NullMarked
 public record SetFormat(Quantization quantization, int dimension, int inputDimension, int m) {

@@ -24,8 +24,8 @@ final class Signatures {
   private final float[] thresholds = new float[BITS];
 
   /**
-   * A threshold is the mean of some elements. A component that has many bits takes fewer samples
-   * for each, which spreads its thresholds over its range.
+   * Computes each threshold as the mean of some elements. A component that gets many bits uses
+   * fewer samples for each, which spreads its thresholds over its range.
    */
   Signatures(ElementPages elements) {
     this.elements = elements;

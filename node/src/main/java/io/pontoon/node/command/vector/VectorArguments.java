@@ -8,7 +8,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import org.jspecify.annotations.NullMarked;
 
-/** Reads the arguments of VADD and VSIM in order, beginning behind the key. */
+/** Reads the arguments of VADD and VSIM in order, starting after the key. */
 @NullMarked
 final class VectorArguments {
   static final String INVALID_VECTOR = "ERR invalid vector specification";

@@ -14,7 +14,8 @@ final class VectorCommands {
   private VectorCommands() {}
 
   /**
-   * Runs an action on the element in argument 1, or the other if the set or the element is missing.
+   * Runs {@code found} on the element in argument 1, or {@code missing} if the set or the element
+   * does not exist.
    */
   static void withElement(Execution x, Runnable missing, ObjIntConsumer<VectorSet> found) {
     VectorSet set = VectorSet.open(x);
@@ -98,7 +99,8 @@ final class VectorCommands {
   }
 
   /**
-   * The level is the height that a graph of this size is expected to have, and sets have no ids.
+   * Executes VINFO. It reports the expected height of a graph of this size as the level. Sets have
+   * no ids to report.
    */
   static void info(Execution x) {
     VectorSet set = VectorSet.open(x);
@@ -156,7 +158,7 @@ final class VectorCommands {
     return given;
   }
 
-  /** The name that follows another most closely has one more byte, a zero. */
+  /** The rank of a bound. Appending a zero byte gives the smallest name that sorts after it. */
   private static long rank(VectorSet set, byte[] bound, boolean isBehind) {
     return set.rank(Arrays.copyOfRange(bound, 1, bound.length + (isBehind ? 1 : 0)));
   }

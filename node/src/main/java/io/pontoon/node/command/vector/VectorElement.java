@@ -14,7 +14,10 @@ import org.jspecify.annotations.NullMarked;
 @SuppressWarnings("ArrayRecordComponent") // Elements are never compared.
 @NullMarked
 public record VectorElement(byte[] name, byte[] stored, byte[] attributes) {
-  /** A filter parses attributes on the heap, and VREM moves a whole element. */
+  /**
+   * Limits names and attributes, because a filter parses attributes on the heap and VREM moves an
+   * entire element.
+   */
   static final int TEXT_MAX = 1 << 20;
 
   static final String TOO_LARGE =

@@ -15,15 +15,15 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One stored vector set, for the duration of a command. Its {@link OrderedRecords} lead from names
- * to the numbers of its {@link ElementPages}.
+ * One stored vector set, for the duration of a command. Its {@link OrderedRecords} map names to the
+ * numbers of its {@link ElementPages}.
  */
 @NullMarked
 final class VectorSet {
   static final int NONE = -1;
   static final int DEFAULT_EF_CONSTRUCTION = 200;
 
-  /** What a node of the graph takes besides its vector and links. */
+  /** The overhead of a graph node, without its vector and links. */
   private static final int NODE_BYTES = 80;
 
   /** The graph has no more links than this for any M. */
@@ -124,7 +124,10 @@ final class VectorSet {
     save();
   }
 
-  /** The last element takes over the number. The key ends with its only element. */
+  /**
+   * Removes an element, and gives its number to the last element. Removing the only element removes
+   * the key.
+   */
   void remove(Execution x, int number) {
     if (elements.size() == 1) {
       x.keyspace.remove(entry);

@@ -11,8 +11,9 @@ import java.util.Arrays;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The head of a vector set in Redis's dump format, which reads and writes the elements behind it.
- * Each element ends with numbers: its id, its level, its links, and the tail of its stored vector.
+ * The header of a vector set in Redis's dump format. It also reads and writes the elements that
+ * follow it. Each element ends with numbers: its id, its level, its links, and the tail of its
+ * stored vector.
  */
 @NullMarked
 public record VectorSetDump(SetFormat format, long size, boolean hasAttributes) {
@@ -113,7 +114,7 @@ public record VectorSetDump(SetFormat format, long size, boolean hasAttributes) 
     return out;
   }
 
-  /** The most bytes that an element takes besides its own. */
+  /** The maximum overhead of a dumped element, in bytes. */
   static int overhead(int links) {
     return (4 + NUMBERS + links) * FIELD_BYTES;
   }
@@ -128,7 +129,7 @@ public record VectorSetDump(SetFormat format, long size, boolean hasAttributes) 
     out.writeUnsigned((long) NUMBERS + links.length);
     out.writeUnsigned(number + 1L);
     out.writeUnsigned(
-        0); // This is level 0 in the first format, for which Redis measures the links.
+        0); // level 0 in the first format, for which Redis computes the link distances
     out.writeUnsigned(links.length);
     out.writeUnsigned(Math.max(2L * format.m(), links.length));
     for (int link : links) {

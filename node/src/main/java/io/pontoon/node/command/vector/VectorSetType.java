@@ -14,7 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
-/** Vector sets, for the commands that accept any type. */
+/** The data type of vector sets. */
 @NullMarked
 public final class VectorSetType implements ModuleDataType {
   /** The heap that a restored element takes besides its bytes. */

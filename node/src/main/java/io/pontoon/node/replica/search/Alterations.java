@@ -11,10 +11,12 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 
-/** Decides whether an index as it was before {@code FT.ALTER} answers in place of the new one. */
+/**
+ * Decides whether the index from before an {@code FT.ALTER} answers a query instead of the new one.
+ */
 @NullMarked
 final class Alterations {
-  /** Queries wait for this much of a backfill, so that a small index switches at once. */
+  /** Queries wait for this many bytes of a backfill, so that a small index switches immediately. */
   private static final long AWAITED_BYTES = 128 << 10;
 
   /** The backfill of a larger index cannot end within {@link #AWAITED_BYTES}. */
@@ -22,7 +24,7 @@ final class Alterations {
 
   private Alterations() {}
 
-  /** Whether a definition is an earlier one with more fields. */
+  /** Whether {@code later} is the earlier definition with additional fields. */
   static boolean extendsSchema(IndexEntry later, IndexEntry earlier) {
     return later.keyspace().equals(earlier.keyspace())
         && later.name().equals(earlier.name())
@@ -43,7 +45,10 @@ final class Alterations {
         && !old.contains(key);
   }
 
-  /** The feed itself, or its predecessor; {@code args} are those of the query's first step. */
+  /**
+   * Chooses the feed that answers a query: this one or its predecessor. {@code args} are those of
+   * the query's first step.
+   */
   static Feed answering(Feed feed, Args args) {
     Feed old = feed.predecessor;
     if (old == null || feed.isReady()) {
@@ -62,7 +67,10 @@ final class Alterations {
     return index.size() <= AWAITED_BYTES / Feed.KEY_BYTES && index.bytes() <= SMALL_INDEX_BYTES;
   }
 
-  /** A wrong guess only makes the query wait, so this need not parse each kind of query. */
+  /**
+   * Guesses whether a query names any of these fields. A false positive only makes the query wait,
+   * so the query is not fully parsed.
+   */
   private static boolean mayNameAny(List<String> words, List<Field> fields) {
     for (int i = 0; i < words.size(); i++) {
       String word = words.get(i).replace("\\", "");

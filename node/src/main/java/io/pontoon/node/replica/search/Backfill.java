@@ -14,63 +14,67 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the keys that a replica's indexes have not seen being written. One pass circles over the
- * slots for all indexes, and each leaves it after a full round. Arriving slots come first.
+ * Indexes a replica's existing keys, which its indexes did not see being written. All indexes share
+ * one cyclic scan over the slots, and each is done after one full cycle. Slots that arrive by
+ * migration are scanned first.
  */
 @NullMarked
 final class Backfill {
   private final GroupState group;
-  private final KeyScan pass;
-  private final KeyScan arrival;
+  private final KeyScan cyclicScan;
+  private final KeyScan arrivalScan;
   private final Set<Feed> scanning = new LinkedHashSet<>();
   private final BitSet arrivals = new BitSet(0);
 
-  /** By arriving slot: the state of its transfer at which its copy was first complete. */
-  private final Map<Integer, SlotOwnership.Incoming> complete = new TreeMap<>();
+  /** For each arriving slot, the state of its transfer when its copy first became complete. */
+  private final Map<Integer, SlotOwnership.Incoming> completedAt = new TreeMap<>();
 
-  /** The number of slots that the pass has finished, in all rounds. */
+  /** The total number of slots that the scan has finished, over all cycles. */
   private long position;
 
-  /** No feed is finished before this position. */
+  /** No feed finishes its cycle before this position. */
   private long nextEnd = Long.MAX_VALUE;
 
   private long sumOfEnds;
   private boolean isUrgent;
-  private @Nullable Feed forced;
+  private @Nullable Feed forcedFeed;
 
   Backfill(GroupIndexes owner) {
     this.group = owner.state();
-    this.pass = new KeyScan(owner, feed -> feed.isScanning() && takesKey(feed));
-    this.arrival = new KeyScan(owner, this::takesKey);
+    this.cyclicScan = new KeyScan(owner, feed -> feed.isScanning() && acceptsKey(feed));
+    this.arrivalScan = new KeyScan(owner, this::acceptsKey);
   }
 
   void add(Feed feed) {
     scanning.add(feed);
     feed.index().addScanningFeeds(1);
-    endAt(feed, position + Slots.COUNT + (pass.slot() < 0 ? 0 : 1));
+    setScanEnd(feed, position + Slots.COUNT + (cyclicScan.slot() < 0 ? 0 : 1));
     nextEnd = Math.min(nextEnd, feed.scanEnd);
   }
 
   void remove(Feed feed) {
     if (scanning.remove(feed)) {
-      endAt(feed, 0);
+      setScanEnd(feed, 0);
       feed.index().addScanningFeeds(-1);
     }
     if (scanning.isEmpty()) {
-      pass.cancel();
+      cyclicScan.cancel();
     }
   }
 
-  private void endAt(Feed feed, long end) {
+  private void setScanEnd(Feed feed, long end) {
     sumOfEnds += end - feed.scanEnd;
     feed.scanEnd = end;
   }
 
-  /** A paused feed that misses a key needs a full round from here. */
-  private boolean takesKey(Feed feed) {
-    boolean isPaused = feed.isPaused() && !feed.equals(forced);
+  /**
+   * Whether a feed accepts the next key. A paused feed misses it, and so needs a full cycle from
+   * here.
+   */
+  private boolean acceptsKey(Feed feed) {
+    boolean isPaused = feed.isPaused() && !feed.equals(forcedFeed);
     if (isPaused) {
-      endAt(feed, position + Slots.COUNT + 1);
+      setScanEnd(feed, position + Slots.COUNT + 1);
     }
     return !isPaused;
   }
@@ -79,23 +83,26 @@ final class Backfill {
     return Math.clamp(feed.scanEnd - position, 0, Slots.COUNT);
   }
 
-  /** The sum over all feeds. */
+  /** The number of unscanned slots, summed over all feeds. */
   long unscannedSlots() {
     return sumOfEnds - scanning.size() * position + arrivals.cardinality();
   }
 
-  /** A hidden slot may lack pages of its values, except right after a complete piece. */
+  /**
+   * Whether a slot's values can be read. A hidden slot may lack some of their pages, except right
+   * after a piece that completes the copy.
+   */
   boolean isReadable(int slot) {
     if (!group.keyspace().hidden().contains(slot)) {
       return true;
     }
-    SlotOwnership.Incoming then = complete.get(slot);
-    return then != null && then.equals(group.slots().incoming().get(slot));
+    SlotOwnership.Incoming completed = completedAt.get(slot);
+    return completed != null && completed.equals(group.slots().incoming().get(slot));
   }
 
   /**
-   * A piece was applied. A slot is indexed when its copy is first complete, and again at its
-   * arrival if it has changed since.
+   * Called after a migration piece was applied. A slot is indexed when its copy is first complete,
+   * and again at its arrival if it has changed since.
    *
    * @param before the state of the transfer before the piece
    */
@@ -106,24 +113,24 @@ final class Backfill {
       return;
     }
     if (after == null) {
-      if (!Objects.equals(complete.remove(slot), before) || piece.keys().length > 0) {
+      if (!Objects.equals(completedAt.remove(slot), before) || piece.keys().length > 0) {
         rescan(slot);
       }
       return;
     }
     if (piece.number() == 0) {
-      complete.remove(slot);
+      completedAt.remove(slot);
     }
     if (SlotCopy.completes(piece)
         && after.next() != SlotOwnership.Incoming.BROKEN
-        && complete.putIfAbsent(slot, after) == null) {
+        && completedAt.putIfAbsent(slot, after) == null) {
       rescan(slot);
     }
   }
 
   private void rescan(int slot) {
-    if (arrival.slot() == slot) {
-      arrival.cancel();
+    if (arrivalScan.slot() == slot) {
+      arrivalScan.cancel();
     }
     arrivals.set(slot, group.keyspace().walk().slotSize(slot) > 0);
   }
@@ -142,8 +149,8 @@ final class Backfill {
   }
 
   boolean hasWork() {
-    return (!arrivals.isEmpty() && arrival.canContinue(isUrgent))
-        || (hasUnpaused() && pass.canContinue(isUrgent));
+    return (!arrivals.isEmpty() && arrivalScan.canContinue(isUrgent))
+        || (hasUnpaused() && cyclicScan.canContinue(isUrgent));
   }
 
   private boolean hasUnpaused() {
@@ -155,15 +162,15 @@ final class Backfill {
     return false;
   }
 
-  /** Works for a query that waits; {@code despiteMemory} gets keys even if it is paused. */
-  void hurry(Slice slice, @Nullable Feed despiteMemory) {
+  /** Scans for a waiting query. The feed {@code forced} gets keys even if it is paused. */
+  void hurry(Slice slice, @Nullable Feed forced) {
     isUrgent = true;
-    forced = despiteMemory;
+    forcedFeed = forced;
     work(slice);
-    forced = null;
+    forcedFeed = null;
   }
 
-  /** Works for a query that waits only for arriving slots, and not for the pass. */
+  /** Scans only the arriving slots, for a query that waits for nothing else. */
   void hurryArrivals(Slice slice) {
     isUrgent = true;
     readArrivals(slice);
@@ -172,8 +179,8 @@ final class Backfill {
 
   private void readArrivals(Slice slice) {
     while (!arrivals.isEmpty()) {
-      int slot = arrival.slot() < 0 ? nextArrival() : arrival.slot();
-      if (!arrival.scan(slot, slice, isUrgent)) {
+      int slot = arrivalScan.slot() < 0 ? nextArrival() : arrivalScan.slot();
+      if (!arrivalScan.scan(slot, slice, isUrgent)) {
         break;
       }
       arrivals.clear(slot);
@@ -182,8 +189,8 @@ final class Backfill {
 
   void work(Slice slice) {
     readArrivals(slice);
-    boolean continues = hasUnpaused() || (forced != null && forced.isScanning());
-    while (continues && pass.scan((int) (position % Slots.COUNT), slice, isUrgent)) {
+    boolean continues = hasUnpaused() || (forcedFeed != null && forcedFeed.isScanning());
+    while (continues && cyclicScan.scan((int) (position % Slots.COUNT), slice, isUrgent)) {
       if (++position >= nextEnd) {
         scanning.stream().filter(feed -> feed.scanEnd <= position).toList().forEach(this::remove);
         nextEnd = scanning.stream().mapToLong(feed -> feed.scanEnd).min().orElse(Long.MAX_VALUE);
@@ -193,7 +200,10 @@ final class Backfill {
     isUrgent = isUrgent && (!scanning.isEmpty() || firstServedArrival() >= 0);
   }
 
-  /** Queries wait only for the slots that the group already serves. */
+  /**
+   * Chooses the next arriving slot. Slots that the group already serves come first, because queries
+   * wait for them.
+   */
   private int nextArrival() {
     return Math.max(firstServedArrival(), arrivals.nextSetBit(0));
   }

@@ -12,16 +12,16 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * The keys that an index has yet to read, oldest first. Each has a position, so a query can wait
- * for those that were marked before it while others keep coming.
+ * for those that were marked before it while more keys are marked.
  */
 @NullMarked
 final class DirtyKeys {
   private static final int KEY_HEAP = 128;
 
   /**
-   * What reading a key will cause.
+   * The expected effect of indexing a key.
    *
-   * @param bytes the work, as the size of a document that takes as long
+   * @param bytes the work, as the size of a document that takes equally long
    * @param documents 1 if the index gains a document, and -1 if it loses one
    */
   record Cost(int bytes, int documents) {}
@@ -31,7 +31,10 @@ final class DirtyKeys {
   private final LinkedHashMap<String, Cost> queue = new LinkedHashMap<>();
   private List<String> unweighed = new ArrayList<>();
 
-  /** Taken while a transaction had changed them in place; they return to the queue at its end. */
+  /**
+   * Keys that were dequeued while a transaction had changed them in place. They return to the queue
+   * when it ends.
+   */
   private final LinkedHashSet<String> held = new LinkedHashSet<>();
 
   /** As {@link #held}, but indexed with their uncommitted values for that transaction's query. */
@@ -56,7 +59,8 @@ final class DirtyKeys {
   }
 
   /**
-   * Finds the cost of the keys that were marked since the last call; a mark cannot read its key.
+   * Computes the cost of the keys marked since the last call. That is done later, because marking a
+   * key must not read it.
    */
   void weigh(Function<String, Cost> scale) {
     if (unweighed.isEmpty()) {
@@ -124,7 +128,10 @@ final class DirtyKeys {
     return !uncommitted.isEmpty();
   }
 
-  /** Returns the held keys to the queue; {@code all}: also those that were indexed. */
+  /**
+   * Returns the held keys to the queue. With {@code all}, it also returns those indexed with
+   * uncommitted values.
+   */
   void release(boolean all) {
     requeue(held);
     if (all) {

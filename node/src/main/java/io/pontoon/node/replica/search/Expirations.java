@@ -8,8 +8,8 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the expired documents that a query must wait for. It skips the others by itself, so a mass
- * expiry of keys does not delay it.
+ * Finds the expired documents that a query must wait for. A query skips all other expired documents
+ * on its own, so a mass expiry of keys does not delay it.
  */
 @NullMarked
 final class Expirations {
@@ -30,7 +30,7 @@ final class Expirations {
     groups.forEach(group -> bySource[group.feed().source()] = group);
   }
 
-  /** Returns what the query waits for, or null. */
+  /** Returns what the query must wait for, or null if it can proceed. */
   static @Nullable Status obstacle(SearchIndex index, List<QueriedGroup> groups, boolean mayFence) {
     if (mayFence ? index.deadlines().isEmpty() : !index.deadlines().hasAnyOfField()) {
       return null;

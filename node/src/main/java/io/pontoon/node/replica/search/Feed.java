@@ -15,15 +15,15 @@ import org.jspecify.annotations.Nullable;
 /** One replica's part of an index: its documents, and the changed keys that it has yet to read. */
 @NullMarked
 final class Feed {
-  /** What reading any key costs beside its bytes. */
+  /** The fixed cost of reading a key, in bytes. */
   static final int KEY_BYTES = 32;
 
-  /** Of a larger document, an index mostly reads only a few fields. */
+  /** Caps a document's weight, because an index usually reads only a few fields of a large one. */
   private static final int WEIGHT_MAX = 1 << 20;
 
   private static final int SAMPLED_PAGES = 4;
 
-  /** A text's index is up to about so many times its size. */
+  /** The index of a text can be about this many times as large as the text. */
   private static final int EXPANSION = 4;
 
   /** The size of a backfill is extrapolated once this many slots are scanned. */
@@ -36,7 +36,7 @@ final class Feed {
   private final boolean isNew;
   private int source;
 
-  /** The database under whose prefix the keys of database 0 were stored when this began. */
+  /** The database whose prefix stored the keys of database 0 when this feed was opened. */
   private final int storedDatabase;
 
   private IndexEntry entry;
@@ -47,10 +47,10 @@ final class Feed {
   /** Whether the group's catalog has the index. */
   boolean isListed;
 
-  /** The position of the {@link Backfill} at which this has seen all slots; 0 afterwards. */
+  /** The {@link Backfill} position at which this feed has seen all slots; 0 afterwards. */
   long scanEnd;
 
-  /** The lane's {@link LaneIndexes#backfilledBytes} when this began. */
+  /** The lane's {@link LaneIndexes#backfilledBytes} when this feed was opened. */
   final long backfilledBefore;
 
   /** No query may begin before the keys up to this position are read. */
@@ -59,7 +59,10 @@ final class Feed {
   /** The open transaction that holds some of the dirty keys. */
   private Transactions.@Nullable Id holder;
 
-  /** Whether {@link #holder} is older than this feed, which then has not seen all its changes. */
+  /**
+   * Whether {@link #holder} is older than this feed, so that the feed has missed some of its
+   * changes.
+   */
   private boolean missedChanges;
 
   private boolean isRetired;
@@ -78,7 +81,7 @@ final class Feed {
     this.backfilledBefore = owner.lane().backfilledBytes();
   }
 
-  /** {@code isNew}: whether the index is being created, and not rebuilt. */
+  /** {@code isNew} is true if the index is being created rather than rebuilt. */
   static Feed open(GroupIndexes owner, IndexEntry entry, boolean isNew) {
     Feed feed = new Feed(owner, owner.lane().open(entry), entry, isNew);
     feed.source = feed.index.attach(feed);
@@ -105,12 +108,12 @@ final class Feed {
     return entry;
   }
 
-  /** Takes a later entry with the same ID. */
+  /** Replaces the catalog entry with a newer one that has the same ID. */
   void entry(IndexEntry newer) {
     entry = newer;
   }
 
-  /** The number of its documents. */
+  /** The number of this feed's documents. */
   int size() {
     return index.index().documents().sources().size(source);
   }
@@ -119,19 +122,22 @@ final class Feed {
     return scanEnd != 0;
   }
 
-  /** Whether it can answer, at the usual speed. */
+  /** Whether the feed can answer queries at the usual speed. */
   boolean isReady() {
     return !isScanning() && index.wasBuilt();
   }
 
-  /** Whether the index has never been complete, so that queries may get a part of the documents. */
+  /**
+   * Whether the index has never been complete, so that queries may see only some of the documents.
+   */
   boolean isFirstBuild() {
     return isNew && entry.partialUntil() != 0;
   }
 
   /**
-   * A first backfill must not take memory beyond the limit, but a rebuild has fitted before. After
-   * a restart it may be unknown which one this is, and then it gets some slack.
+   * Whether the backfill is paused for lack of memory. A first backfill must stay within the limit,
+   * but a rebuild is known to fit. If a restart has made it unclear which applies, some excess is
+   * allowed.
    */
   boolean isPaused() {
     LaneIndexes lane = owner.lane();
@@ -142,7 +148,7 @@ final class Feed {
             || (entry.partialUntil() != 0 && lane.isFarOver()));
   }
 
-  /** Whether it indexes the keys of this stored database. */
+  /** Whether the feed indexes the keys of this stored database. */
   boolean follows(int database) {
     return database == storedDatabase;
   }
@@ -158,7 +164,10 @@ final class Feed {
     }
   }
 
-  /** Has a document read again if it is this feed's, and no slot move or transaction holds it. */
+  /**
+   * Marks a document for reindexing if it belongs to this feed, and no slot move or transaction
+   * holds it.
+   */
   void markIfItHas(int document) {
     DocumentTable documents = index.index().documents();
     if (documents.source(document) == source
@@ -170,7 +179,7 @@ final class Feed {
     }
   }
 
-  /** After entries were applied. Returns the keys of a transaction that has ended to the queue. */
+  /** Requeues the keys of a transaction that has ended. Called after entries were applied. */
   void review() {
     if (holder != null && !group.transactions().isOpen(holder)) {
       holder = null;
@@ -193,7 +202,7 @@ final class Feed {
     return new DirtyKeys.Cost(KEY_BYTES + (int) removed, -indexed);
   }
 
-  /** Whether an entry has the type of its documents. */
+  /** Whether an entry has the type that this index covers. */
   boolean accepts(long found) {
     return group.keyspace().type(found)
         == (index.definition().json() ? ValueType.JSON : ValueType.HASH);
@@ -224,7 +233,8 @@ final class Feed {
   /**
    * Reads the changed keys up to a position, and returns whether it got there.
    *
-   * @param readsHeld whether the open transaction has asked, and gets its uncommitted values
+   * @param readsHeld whether the query comes from the open transaction, and so sees its uncommitted
+   *     values
    */
   boolean readUpTo(long position, Slice slice, boolean readsHeld) {
     while (!dirty.isTakenUpTo(Math.max(position, floor))) {
@@ -272,8 +282,8 @@ final class Feed {
   }
 
   /**
-   * Charges the group with its share of the index, as that will be when the backlog is read. So a
-   * write counts at once, and so does an eviction.
+   * Charges the group with the share of the index that it will have once the backlog is indexed, so
+   * that writes and evictions count immediately.
    */
   void measure() {
     double share = (double) size() / Math.max(1, index.index().size());
@@ -290,8 +300,8 @@ final class Feed {
   }
 
   /**
-   * What it takes of its keyspace's memory quota. The rest of a backfill is extrapolated; until
-   * there is enough to extrapolate from, it is taken to be as large as the keyspace's keys.
+   * The feed's use of its keyspace's memory quota. The rest of a backfill is extrapolated; until
+   * there is enough data for that, it is assumed to be as large as the keyspace's keys.
    */
   IndexDefinitions.Usage usage() {
     int left = owner.backfill().unscannedSlots(this);
@@ -307,7 +317,7 @@ final class Feed {
     return new IndexDefinitions.Usage(1, bytes + entry.encode().length, pending);
   }
 
-  /** Whether it was dropped or replaced; its queries must begin again. */
+  /** Whether the feed was dropped or replaced, so that its queries must restart. */
   boolean isRetired() {
     return isRetired;
   }

@@ -11,7 +11,7 @@ import org.jspecify.annotations.NullMarked;
  *
  * @param disk runs tasks in order, on the thread that may wait for files
  * @param lane takes a step from any thread, and runs it in a search turn of the lane
- * @param hasRoom whether a file of so many bytes may be written
+ * @param hasRoom whether a file of the given size may be written
  */
 @NullMarked
 public record GraphFiles(

@@ -19,17 +19,19 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * Decides which indexes a replica feeds: those in its group's copy of the catalog, the predecessors
- * of altered ones, and for a while those that only queries have brought.
+ * of altered ones, and temporarily those known only from queries.
  */
 @NullMarked
 final class GroupCatalog {
-  /** An index that the group's catalog lacks is dropped when no query has used it for so long. */
+  /** An index that the group's catalog lacks is dropped when no query has used it for this long. */
   private static final long UNLISTED_NANOS = 30_000_000_000L;
 
-  /** For so long after a drop, a query that was already under way does not revive the index. */
+  /** For this long after a drop, a query that was already running does not recreate the index. */
   private static final long DROPPED_NANOS = 3_000_000_000L;
 
-  /** An index that came with a query of this catalog revision, and when it was last used. */
+  /**
+   * An index whose definition came with a query: the query's catalog revision, and the last use.
+   */
   private record Unlisted(long revision, long usedAt) {}
 
   private final GroupIndexes owner;
@@ -63,17 +65,17 @@ final class GroupCatalog {
   }
 
   /**
-   * Reads the group's copy again.
+   * Reloads the group's copy of the catalog.
    *
    * @param isLive whether the change was made after the replica's start
-   * @param isFresh whether the client that has made it still waits for its reply
+   * @param isFresh whether the client that made the change is still waiting for its reply
    */
   void follow(boolean isLive, boolean isFresh) {
     SearchCatalog before = catalog;
     try {
       catalog = SearchCatalog.decode(owner.state().definitions().write());
     } catch (IllegalArgumentException damaged) {
-      catalog = SearchCatalog.EMPTY; // queries bring their definitions
+      catalog = SearchCatalog.EMPTY; // queries carry their own definitions
     }
     unlisted.values().removeIf(index -> index.revision <= catalog.revision());
     Set<Long> listed = catalog.indexes().stream().map(IndexEntry::id).collect(Collectors.toSet());
@@ -89,7 +91,7 @@ final class GroupCatalog {
       try {
         Feed feed = feeds.get(entry.id());
         if (feed == null) {
-          // SKIPINITIALSCAN holds only where the index is being created, not where it is rebuilt.
+          // SKIPINITIALSCAN applies only when the index is created, not when it is rebuilt.
           boolean isCreated =
               isFresh
                   && entry.equals(catalog.indexes().getLast())
@@ -100,7 +102,7 @@ final class GroupCatalog {
         feed.entry(entry);
         feed.isListed = true;
       } catch (SearchException refused) {
-        // Its queries get this error.
+        // Queries on this index will report the error.
       }
     }
     dropUnused();
@@ -149,7 +151,7 @@ final class GroupCatalog {
     switchWhere(each -> each.equals(feed) || feed.equals(each.predecessor));
   }
 
-  /** Parts altered feeds from their predecessors, and returns whether there were any. */
+  /** Detaches the due altered feeds from their predecessors, and returns whether there were any. */
   private boolean switchWhere(Predicate<Feed> isDue) {
     List<Feed> due = altered.isEmpty() ? List.of() : altered.stream().filter(isDue).toList();
     for (Feed feed : due) {
@@ -180,10 +182,11 @@ final class GroupCatalog {
                 && !step.isInTransaction()));
   }
 
-  /** The feed for a query, which is begun if this replica lacks it. */
+  /** The feed for a query. It is opened if this replica does not have it yet. */
   Feed use(IndexEntry entry, long revision, long nanos) {
     Feed feed = feeds.get(entry.id());
-    // The group's copy can miss the end of the first backfill, and only that one pauses for memory.
+    // The group's catalog may have missed the end of the first backfill. That matters, because only
+    // a first backfill pauses for memory.
     if (feed != null && entry.partialUntil() == 0 && feed.entry().partialUntil() != 0) {
       feed.entry(feed.entry().backfilled());
     }

@@ -19,8 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The queries in progress whose steps go to one replica. One whose router has stopped asking is
- * dropped.
+ * The running queries whose steps are sent to one replica. A query is dropped if its router stops
+ * sending steps.
  */
 @NullMarked
 public final class GroupQueries {
@@ -28,13 +28,16 @@ public final class GroupQueries {
 
   private static final long IDLE_NANOS = 5_000_000_000L;
 
-  /** An evaluation keeps its index from changing, so it is given up sooner. */
+  /** The shorter idle timeout of a query under evaluation, which blocks updates of its index. */
   private static final long IDLE_EVALUATION_NANOS = 500_000_000;
 
-  /** With more changed keys than these an index is updated, and its queries begin again. */
+  /**
+   * With more changed keys than this, an index is updated even though its queries must then
+   * restart.
+   */
   private static final int BACKLOG_MAX = 100_000;
 
-  /** A query that takes no more is never refused for what others take. */
+  /** A query up to this size is never refused because of other queries' memory use. */
   private static final long SMALL_BYTES = 256 << 10;
 
   private static final int QUERIES_MAX = 16_384;
@@ -81,7 +84,8 @@ public final class GroupQueries {
     } catch (IllegalArgumentException damaged) {
       out.error(damaged(damaged));
     } catch (RuntimeException broken) {
-      // A query changes no replicated state, and its retry would stop one node after the other.
+      // Do not stop the node: a query changes no replicated state, and its retries would stop one
+      // node after another.
       log.error("a query has failed", broken);
       out.error("ERR the query has failed, see the node's log: " + broken);
     }
@@ -114,7 +118,7 @@ public final class GroupQueries {
     return proceed(query, step, context).withOutdated(query.isOutdated(step.revision()));
   }
 
-  /** Why a query cannot begin, or null. */
+  /** The reason why a query cannot begin, or null if it can. */
   private static @Nullable Status obstacle(IndexEntry entry, QueryStep step, StepContext context) {
     boolean isReserved = false;
     for (StepContext.Proved group : context.groups()) {
@@ -152,7 +156,7 @@ public final class GroupQueries {
     }
   }
 
-  /** At each tick. */
+  /** Drops idle queries. Called at each tick. */
   public void expire(long now) {
     for (Iterator<RunningQuery> each = running.values().iterator(); each.hasNext(); ) {
       RunningQuery query = each.next();

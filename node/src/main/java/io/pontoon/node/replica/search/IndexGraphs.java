@@ -19,7 +19,7 @@ final class IndexGraphs {
   private final List<Long> keys = new ArrayList<>(0);
   private boolean hasLoaded;
 
-  /** {@code files}: null for a lane without a disk. */
+  /** {@code files} is null for a lane without a disk. */
   IndexGraphs(
       @Nullable GraphFiles files,
       IndexEntry entry,
@@ -34,7 +34,10 @@ final class IndexGraphs {
         });
   }
 
-  /** It leaves out the index's ID, so that a graph outlives {@code FT.ALTER}. */
+  /**
+   * The key of a graph's file. It omits the index's ID, so that the graph survives {@code
+   * FT.ALTER}.
+   */
   private static long key(IndexEntry entry, String field, VectorOptions options) {
     String metric = options.metric().name();
     String quality = options.m() + " " + options.efConstruction();
@@ -56,7 +59,7 @@ final class IndexGraphs {
         .toList();
   }
 
-  /** Call this before each work on the graphs. The first call begins to load them. */
+  /** Starts loading the graphs on the first call. Call it before any work on them. */
   void loadOnce(Supplier<List<Integer>> groups) {
     if (!hasLoaded) {
       hasLoaded = true;

@@ -22,7 +22,7 @@ final class KeyScan {
   private int slot = -1;
   private long cursor;
 
-  /** Identifies the order of keys to which the cursor belongs. */
+  /** Identifies the key order for which the cursor is valid. */
   private long order;
 
   KeyScan(GroupIndexes owner, Predicate<Feed> wants) {
@@ -31,7 +31,7 @@ final class KeyScan {
     this.wants = wants;
   }
 
-  /** The slot that is being scanned; -1 between two. */
+  /** The slot that is being scanned; -1 between two slots. */
   int slot() {
     return slot;
   }
@@ -42,7 +42,7 @@ final class KeyScan {
     found.clear();
   }
 
-  /** {@code isUrgent}: whether a query waits, so that the scan does not wait for the graphs. */
+  /** If {@code isUrgent} is set, a query is waiting, so the scan does not wait for the graphs. */
   boolean canContinue(boolean isUrgent) {
     Found next = found.peek();
     return next == null

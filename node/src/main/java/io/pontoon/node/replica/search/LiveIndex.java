@@ -28,7 +28,7 @@ final class LiveIndex {
   private static final int LAST_DOCUMENT_SLICES = 3;
   private static final int UNMEASURED_ONE_IN = 32;
 
-  /** Comparing with a shorter pending vector takes about as long as with one of so many bytes. */
+  /** The minimum cost of comparing with a pending vector, in bytes. */
   private static final int VECTOR_BYTES_MIN = 800;
 
   private final LaneIndexes lane;
@@ -45,7 +45,7 @@ final class LiveIndex {
   /** The documents below this ID may belong to a feed that was dropped. */
   private int unpurged;
 
-  /** The documents below this ID have yet to be renumbered, if theirs are too high. */
+  /** The documents below this ID have yet to be renumbered, if their IDs are too high. */
   private int unmoved;
 
   /**
@@ -59,7 +59,7 @@ final class LiveIndex {
   private boolean isAwaited;
   private boolean isWanted;
 
-  /** A query waits only for the update in progress, so the next one must not begin before it. */
+  /** Set while a query waits for the update in progress, so that no other update starts first. */
   private boolean yields;
 
   private boolean needsMaintenance;
@@ -107,17 +107,17 @@ final class LiveIndex {
     return feeds;
   }
 
-  /** The IDs of the groups that feed it, in ascending order. */
+  /** The IDs of the groups that feed this index, in ascending order. */
   List<Integer> groups() {
     return feeds.stream().map(feed -> feed.owner().id()).sorted().toList();
   }
 
-  /** The name by which commands know a key. */
+  /** Converts a document key to the name that commands use. */
   byte[] name(String key) {
     return Database.named(0, bytes(keyPrefix + key));
   }
 
-  /** The key for a name that it {@link #covers}. */
+  /** Converts a name that the index {@link #covers} to a document key. */
   String key(byte[] name, int offset, int length) {
     int own = keyPrefix.length();
     return new String(name, offset + own, length - own, StandardCharsets.ISO_8859_1);
@@ -154,7 +154,10 @@ final class LiveIndex {
     changed();
   }
 
-  /** Whether it has once had all documents, and graphs that spare queries most comparisons. */
+  /**
+   * Whether the index has ever been complete, with all documents and with graphs that cover most
+   * vectors.
+   */
   boolean wasBuilt() {
     return wasBuilt || failure != null;
   }
@@ -183,7 +186,7 @@ final class LiveIndex {
     return bytes;
   }
 
-  /** As of the last {@link #measure}. */
+  /** The figures as of the last {@link #measure}. */
   SearchUsage.Figures figures() {
     return figures;
   }
@@ -215,12 +218,12 @@ final class LiveIndex {
     lane.touch();
   }
 
-  /** A query waits until those in progress have ended. */
+  /** Records that a query is waiting for the running ones to end. */
   void await() {
     isAwaited = true;
   }
 
-  /** Whether the queries in progress hold up others, or background work. */
+  /** Whether the running queries are delaying other queries or background work. */
   boolean isAwaited() {
     return isAwaited || isWanted;
   }
@@ -230,20 +233,27 @@ final class LiveIndex {
     return !isInUse() && !yields;
   }
 
-  /** As {@link #isFree}; if it is not, the work gets a turn before further queries begin. */
+  /**
+   * Like {@link #isFree}. If the index is busy, the background work gets a turn before new queries
+   * begin.
+   */
   boolean claim() {
     isWanted |= isInUse();
     return isFree();
   }
 
-  /** Whether a query whose keys are read may begin; if only one document is left, it is next. */
+  /**
+   * Whether a query whose changed keys are all indexed may begin. If an update is still in
+   * progress, the query goes right after it.
+   */
   boolean admits(Slice slice) {
     if (isWanted && !isInUse()) {
       isWanted = false;
       yields = false;
       lane.work(slice.renewed(1));
     }
-    // Other queries begin further documents, so this one gets more time for the last.
+    // Other queries would start further updates, so this query gets extra time to finish the
+    // current one.
     yields = isUpdating() && !finishUpdate(slice.renewed(LAST_DOCUMENT_SLICES));
     if (yields) {
       lane.activate(this);
@@ -252,7 +262,7 @@ final class LiveIndex {
     return !yields && !isWanted;
   }
 
-  /** At each tick, because the query that was next may never come back. */
+  /** Lets updates resume. Called at each tick, because the waiting query may never return. */
   void stopYielding() {
     yields = false;
   }
@@ -275,7 +285,10 @@ final class LiveIndex {
     }
   }
 
-  /** Every replica would meet the same fault, so it ends only this index and not the node. */
+  /**
+   * Runs an update. An exception fails only this index and not the node, because every replica
+   * would hit the same one.
+   */
   void update(Runnable change) {
     needsMaintenance = true;
     try {
@@ -293,8 +306,8 @@ final class LiveIndex {
   }
 
   /**
-   * A backfill of many indexes adds a document or two to each in a slice. Measuring them all after
-   * every slice would cost a third as much again.
+   * Whether a measurement can be skipped. A backfill of many indexes adds only a few documents to
+   * each per slice, and measuring them all after every slice would add a third to its cost.
    */
   private boolean isSmallStepOfBackfill() {
     if (scanningFeeds == 0 || hadBacklog || failure != null || isUpdating() || !vectors.isEmpty()) {
@@ -321,7 +334,7 @@ final class LiveIndex {
     }
   }
 
-  /** Whether it has nothing to do or to wait for, until a feed or a query uses it. */
+  /** Whether the index has no work until a feed or a query uses it. */
   boolean isSettled() {
     return !yields
         && (failure != null
@@ -333,7 +346,7 @@ final class LiveIndex {
         && (isUpdating() || mayMaintain() || mayCompose() || mayPurge() || mayRenumber());
   }
 
-  /** A saved graph can be loaded only when all vectors are there and none is linked. */
+  /** A saved graph can be loaded only when all vectors are present and none is linked yet. */
   private boolean mayMaintain() {
     return needsMaintenance && (graphs.hasBegun() || scanningFeeds == 0);
   }
@@ -364,7 +377,7 @@ final class LiveIndex {
         && feeds.stream().allMatch(feed -> feed.dirty().size() == 0);
   }
 
-  /** Has the next few documents with high IDs read again, which gives them lower ones. */
+  /** Marks the next few documents with high IDs for reindexing, which gives them lower IDs. */
   private void renumberNext() {
     DocumentTable documents = index.documents();
     if (unmoved == 0) {

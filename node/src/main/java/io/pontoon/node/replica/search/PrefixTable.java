@@ -24,7 +24,7 @@ final class PrefixTable<T> {
       byte[] last = null;
       for (byte[] prefix :
           prefixes.apply(owner).stream().sorted(Arrays::compareUnsigned).toList()) {
-        // A key must find each owner once, also if one of its prefixes extends another.
+        // A key must find each owner once, even if one of its prefixes extends another.
         if (last == null || !begins(prefix, 0, prefix.length, last)) {
           sorted.computeIfAbsent(prefix, _ -> new ArrayList<>(1)).add(owner);
           last = prefix;

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One replica's part in a query. It waits for the transactions that were prepared when the query
- * arrived, and then for its feed to read what has changed until then.
+ * arrived, and then for its feed to index all changes up to that point.
  */
 @NullMarked
 final class QueriedGroup {
@@ -33,7 +33,10 @@ final class QueriedGroup {
   private final GroupState group;
   private final QueryGroups.Member asked;
 
-  /** Their clients may have been told that they are committed. */
+  /**
+   * The transactions that were prepared when the query arrived. Their clients may already have been
+   * told that they committed.
+   */
   private final List<Transactions.Id> prepared = new ArrayList<>(0);
 
   /** The feed of the query's definition, and the one that answers, which may be its predecessor. */
@@ -41,7 +44,7 @@ final class QueriedGroup {
 
   private Feed feed;
 
-  /** The slots that it answers for; null for all of the feed's documents. */
+  /** The slots that this replica answers for; null for all of the feed's documents. */
   private @Nullable BitSet slots;
 
   /** The changed keys up to this position must be read first; -1 until that is known. */
@@ -72,7 +75,7 @@ final class QueriedGroup {
     return feed;
   }
 
-  /** Chooses the feed that answers for this one. */
+  /** Chooses whether this feed or its predecessor answers the query. */
   void use(Feed current, Args args) {
     Feed answering = Alterations.answering(current, args);
     position = answering.equals(feed) ? position : -1;
@@ -181,12 +184,15 @@ final class QueriedGroup {
     return SearchKey.revision(head);
   }
 
-  /** Whether the index has all documents of its slots. */
+  /** Whether the index has all documents of this group's slots. */
   boolean isComplete() {
     return !feed.isScanning() && !indexes.backfill().isIndexingAny(slots);
   }
 
-  /** A deletion takes the documents as they are found, so it needs no room for the whole index. */
+  /**
+   * Whether the query must wait for the backfill. A deletion does not: it removes documents as they
+   * are found, so it needs no memory for the entire index.
+   */
   private boolean awaitsBackfill(QueryStep step, Slice slice) {
     if (isComplete() || step.kind() == QueryKind.INFO || step.kind() == QueryKind.KEYS) {
       return false;
@@ -207,13 +213,16 @@ final class QueriedGroup {
     return !isComplete();
   }
 
-  /** About how many of its slots the index of the query's definition has yet to read. */
+  /** The approximate number of this group's slots that the query's index has not read yet. */
   int unindexedSlots() {
     int left = asked.slotCount() * indexes.backfill().unscannedSlots(named) / Slots.COUNT;
     return Math.max(left, isComplete() && feed.equals(named) ? 0 : 1);
   }
 
-  /** The time with which deadlines are compared: the log's, or else that of the query's arrival. */
+  /**
+   * The time that deadlines are compared with: log time, or with {@code ofArrival} the query's
+   * arrival if that is later.
+   */
   long expiryTime(boolean ofArrival) {
     long logTime = group.stamp().getAsLong();
     return group

@@ -8,7 +8,9 @@ import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** The keys from which a query loads fields. It notes when one cannot be read as committed. */
+/**
+ * The keys from which a query loads fields. It records if a key's committed value cannot be read.
+ */
 @NullMarked
 final class QueryDocuments implements Documents {
   private final GroupState group;
@@ -24,7 +26,7 @@ final class QueryDocuments implements Documents {
     this.step = step;
   }
 
-  /** Why the query must begin again; null if it need not. */
+  /** Why the query must restart; null if it need not. */
   StepReply.@Nullable Status obstacle() {
     return obstacle;
   }

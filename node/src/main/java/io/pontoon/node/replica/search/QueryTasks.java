@@ -33,13 +33,17 @@ import org.jspecify.annotations.NullMarked;
 final class QueryTasks {
   private QueryTasks() {}
 
-  /** For one step of a task: so little that the clock is read several times in a slice. */
+  /**
+   * The budget for one step of a task. It is small, so that the clock is read several times in a
+   * slice.
+   */
   static Budget budget() {
     return new Budget(Budget.SLICE / 4);
   }
 
   /**
-   * {@code args}: those of {@code search_step}. Throws a {@link SearchException} for the client.
+   * {@code args} are the arguments of {@code search_step}. Throws a {@link SearchException} with
+   * the client's error.
    */
   static QueryTask open(
       QueryKind kind, int group, int unindexedSlots, LiveIndex live, Args args, Scope scope) {

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 final class RunningQuery {
   private static final int PIECE_BYTES = 512 << 10;
 
-  /** What a query takes beside its task and its result. */
+  /** The heap overhead of a query, without its task and its result. */
   private static final int HEAP_BYTES = 4 << 10;
 
   /** An evaluation may hold up others for so many steps, about a tenth of a second of work. */
@@ -41,12 +41,15 @@ final class RunningQuery {
   private final IndexEntry entry;
   private final SearchUsage usage;
 
-  /** Those of its first step. */
+  /** The arguments of the query's first step. */
   private final Args args;
 
   private final int askedGroups;
 
-  /** The router asks again for the groups that are not, or no longer, in this list. */
+  /**
+   * The groups that answer the query. The router queries again any group that is missing from this
+   * list.
+   */
   private final List<QueriedGroup> groups = new ArrayList<>();
 
   private final BitSet refused = new BitSet(0);
@@ -57,7 +60,7 @@ final class RunningQuery {
   private long usedAt;
   private boolean isDelivered;
 
-  /** {@code isComplete}: whether the index had all documents when the task began. */
+  /** {@code isComplete} is true if the index had all documents when the task began. */
   private record Evaluation(
       LiveIndex index, QueryTask task, List<QueryDocuments> documents, boolean isComplete) {}
 
@@ -92,7 +95,7 @@ final class RunningQuery {
     return false;
   }
 
-  /** How many changed keys wait for the end of its evaluation. */
+  /** The number of changed keys that wait for this query's evaluation to end. */
   int heldUpKeys() {
     return evaluation == null
         ? 0
@@ -110,7 +113,7 @@ final class RunningQuery {
     return args.count() > QueryStep.WORDS ? Query.heapBytes(args.length(QueryStep.WORDS)) : 0;
   }
 
-  /** Gives up the evaluation, so that the index can change; the next step begins it again. */
+  /** Abandons the evaluation, so that the index can change; the next step begins it again. */
   void endTask() {
     if (evaluation != null) {
       evaluation.index.addQueries(-1);
@@ -118,7 +121,7 @@ final class RunningQuery {
     }
   }
 
-  /** Throws a {@link SearchException} for the client. */
+  /** Executes one step. Throws a {@link SearchException} with the client's error. */
   StepReply step(QueryStep step, StepContext context) {
     usedAt = context.nanos();
     Status obstacle = result == null ? review(step, context) : null;
@@ -144,7 +147,7 @@ final class RunningQuery {
         : piece(Objects.requireNonNull(result), step.offset());
   }
 
-  /** Follows what has happened to the replicas since the last step. */
+  /** Catches up with changes to the replicas since the last step. */
   private @Nullable Status review(QueryStep step, StepContext context) {
     for (QueriedGroup group : groups) {
       GroupIndexes indexes = group.proved.indexes();
@@ -287,7 +290,7 @@ final class RunningQuery {
             < QueryTasks.batchSize(args);
   }
 
-  /** Continues the backfill, because the router would take a short batch for the last one. */
+  /** Continues the backfill, because the router would mistake a short batch for the last one. */
   private Status findMoreKeys(Slice slice) {
     Slice further = slice.renewed(DELETION_SLICES);
     groups.forEach(group -> group.proved.indexes().backfill().hurry(further, group.feed()));

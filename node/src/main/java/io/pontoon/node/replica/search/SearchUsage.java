@@ -3,7 +3,7 @@ package io.pontoon.node.replica.search;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.NullMarked;
 
-/** What search takes on a node. Thread-safe: each replica adds its changes. */
+/** The resources that search uses on a node. Thread-safe: each replica adds its changes. */
 @NullMarked
 public final class SearchUsage {
   /** The figures of one replica, or their sums. */
@@ -26,7 +26,7 @@ public final class SearchUsage {
   private final AtomicLong unindexedSlots = new AtomicLong();
   private final AtomicLong pendingVectors = new AtomicLong();
 
-  /** {@code heapMax}: for queries in progress and for the names of changed keys. */
+  /** {@code heapMax} limits the running queries and the names of changed keys. */
   public SearchUsage(long heapMax) {
     this.heapMax = heapMax;
   }
@@ -40,7 +40,7 @@ public final class SearchUsage {
     return heapMax;
   }
 
-  /** Negative if the bound is exceeded. */
+  /** The remaining heap; negative if the limit is exceeded. */
   long heapLeft() {
     return heapMax - heapBytes.get();
   }

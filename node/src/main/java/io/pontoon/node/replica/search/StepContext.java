@@ -6,11 +6,11 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The circumstances of one step of a query.
+ * The context of one query step.
  *
- * @param nanos monotonic
+ * @param nanos the monotonic time
  * @param strong whether the replicas answer as leaders, at level STRONG
- * @param groups at a first step, the replicas that have proved their reads
+ * @param groups for a first step, the replicas that have confirmed their reads
  */
 @NullMarked
 public record StepContext(Slice slice, long nanos, boolean strong, List<Proved> groups) {

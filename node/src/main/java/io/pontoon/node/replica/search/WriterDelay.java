@@ -4,21 +4,27 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * Slows a group's writers to the speed of its indexes. Above a bound, the leader's next entry waits
- * until the work that the last one has caused is done, and a little more. No write is refused, so a
- * bulk load only takes longer.
+ * until the previous entry's indexing work, and a little of the backlog, is done. No write is
+ * refused, so a bulk load only takes longer.
  *
  * <p>A query may have to wait for a whole entry. So entries are sized by the time that they take to
  * index, and replies tell routers that size.
  */
 @NullMarked
 public final class WriterDelay {
-  /** Some milliseconds of indexing, for which a query may have to wait. */
+  /**
+   * The backlog that writers may build up: a few milliseconds of indexing, which a query may have
+   * to wait for.
+   */
   static final long BACKLOG_BYTES_MAX = 64 << 10;
 
-  /** Each query compares with these vectors, which takes some milliseconds. */
+  /**
+   * Limits the pending vectors, because each query scans them. This amount takes a few
+   * milliseconds.
+   */
   static final long PENDING_BYTES_MAX = 16 << 20;
 
-  /** Routers take a leader for lost after a second. */
+  /** The longest delay. Routers consider a leader lost after a second. */
   static final long DELAY_NANOS_MAX = 750_000_000;
 
   /** Entries stay small for this long after the indexes were last busy with one. */
@@ -44,15 +50,15 @@ public final class WriterDelay {
   private int proposedBytes;
   private long measuredAt;
 
-  /** For how long the work of the last entry has been in progress. */
+  /** How long the last entry's indexing has been in progress. */
   private long busyNanos;
 
   /**
-   * Takes the present work, in bytes.
+   * Records the outstanding work, in bytes.
    *
-   * @param ofGroup of the group's changed keys
-   * @param ofLane of the changed keys of all groups on the lane
-   * @param ofVectors of the lane's vectors that are not linked yet
+   * @param ofGroup the work for the group's changed keys
+   * @param ofLane the work for the changed keys of all groups on the lane
+   * @param ofVectors the size of the lane's vectors that are not linked yet
    */
   public void measured(long ofGroup, long ofLane, long ofVectors, long now) {
     boolean wasBusy = isBusy();
@@ -73,7 +79,7 @@ public final class WriterDelay {
     return backlog > backlogAtProposal || pending > pendingAtProposal;
   }
 
-  /** The size up to which routers should fill their batches; 0 for any. */
+  /** The size up to which routers should fill their batches; 0 for no limit. */
   public int batchBytes() {
     return isUnderPressure ? entryBytes : 0;
   }
@@ -87,7 +93,10 @@ public final class WriterDelay {
     return isUnderPressure && now - proposedAt < DELAY_NANOS_MAX && (hasEntryInFlight || isBusy());
   }
 
-  /** Whether a batch should wait for a later entry, because queries wait for a whole one. */
+  /**
+   * Whether a batch should wait for a later entry, because queries have to wait for an entire
+   * entry.
+   */
   public boolean defers(int gatheredBytes, int batchBytes) {
     return isUnderPressure
         && gatheredBytes > 0
@@ -102,7 +111,7 @@ public final class WriterDelay {
     }
     proposedBytes = bytes;
     busyNanos = 0;
-    // Each writer also pays for a part of the excess, so that this shrinks.
+    // Each writer also waits for part of the excess backlog, so that the backlog shrinks.
     long repaid = bytes / 2;
     backlogAtProposal = Math.max(0, backlog - repaid);
     pendingAtProposal = Math.max(0, pending - repaid);

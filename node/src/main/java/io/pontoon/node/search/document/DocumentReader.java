@@ -31,7 +31,7 @@ public final class DocumentReader {
   private static final int UNITS_OF_VALUE = 15;
   private static final int BYTES_OF_UNIT = 16;
 
-  /** What a string costs on the heap besides its bytes. */
+  /** The heap overhead of a string. */
   private static final int VALUE_OVERHEAD = 48;
 
   private final IndexDefinition definition;
@@ -93,7 +93,10 @@ public final class DocumentReader {
     }
   }
 
-  /** A query must read a field as its index did, which all announced versions share. */
+  /**
+   * Whether a path is in the schema. A query must then read it as the index did, whatever version
+   * is announced.
+   */
   private boolean isOfSchema(String path) {
     return definition.fields().stream().anyMatch(field -> field.identifier().equals(path));
   }

@@ -60,7 +60,7 @@ record GuardedDocument(StoredDocument document, Keyspace keyspace, long entry)
     try {
       return document.lastsUntil();
     } catch (DamagedValueException damaged) {
-      return Long.MAX_VALUE; // The sweep still removes the key, and so its document.
+      return Long.MAX_VALUE; // the sweep still removes the key and its document
     }
   }
 

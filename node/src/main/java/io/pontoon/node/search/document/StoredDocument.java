@@ -8,14 +8,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A hash or JSON document in a keyspace, valid until the keyspace changes. A path is the name of a
- * hash field, or a JSONPath. All methods throw a {@code SearchException} beyond the reader's
- * bounds.
+ * hash field, or a JSONPath. All methods throw a {@code SearchException} if the reader's limits are
+ * exceeded.
  */
 @NullMarked
 public interface StoredDocument {
   /**
    * The values to index for a field; null if the document lacks it. They are Doubles for a numeric
-   * field and byte strings for the others. A value of the wrong type is an exception.
+   * field and byte strings for the others. A value of the wrong type causes an exception.
    */
   @Nullable List<Object> values(Field field);
 

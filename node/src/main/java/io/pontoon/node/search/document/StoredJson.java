@@ -117,7 +117,7 @@ final class StoredJson implements StoredDocument {
     } else if (type != FieldType.VECTOR && type != FieldType.NUMERIC && kind == JsonKind.STRING) {
       values.add(string(node));
     } else if (kind != JsonKind.NULL && !reader.hasStrictArrays() && type != FieldType.GEOSHAPE) {
-      // An index that was created under Redis 7.4 keeps the words of release 0.5.0.
+      // An index that was created under Redis 7.4 keeps the error text of release 0.5.0.
       throw new SearchException(
           "Invalid JSON type: %s field `%s` cannot index a value of type %s"
               .formatted(type, field.name(), kind.word()));

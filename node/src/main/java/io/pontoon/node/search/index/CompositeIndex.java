@@ -36,7 +36,7 @@ public final class CompositeIndex {
     return ((long) tag << (Long.SIZE - TAG_BITS)) | (code >>> TAG_BITS);
   }
 
-  /** The least or the greatest code with this key. */
+  /** The lowest or the highest code with this key. */
   public static long code(long key, boolean greatest) {
     return (key << TAG_BITS) | (greatest ? TAGS_MAX - 1 : 0);
   }

@@ -10,17 +10,21 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Adds a {@link CompositeIndex} for a tag field and a numeric field once queries have spent about
- * its cost on intersecting them. A schema cannot declare one, and all pairs would be too many.
+ * as much on intersecting them as building it costs. A schema cannot declare one, and indexing all
+ * pairs would be too expensive.
  */
 @NullMarked
 public final class Composites {
   private static final int INDEXES_MAX = 4;
   private static final int OBSERVED_MAX = 64;
 
-  /** A query that tests fewer documents gains too little. */
+  /**
+   * Queries that test fewer documents than this are not counted, because they would gain too
+   * little.
+   */
   private static final int TESTED_MIN = 512;
 
-  /** An index is built when queries have tested so many times the number of its entries. */
+  /** An index is built once queries have tested this multiple of its number of entries. */
   private static final int BUILD_COST = 4;
 
   private record Pair(Terms tags, NumberIndex numbers) {}
@@ -34,7 +38,10 @@ public final class Composites {
     this.memory = memory;
   }
 
-  /** The index of two fields, or null; the query then tests about so many documents instead. */
+  /**
+   * Returns the composite index of two fields. If there is none, it returns null and records that
+   * the query tests about {@code documents} instead.
+   */
   public @Nullable CompositeIndex find(Terms tags, NumberIndex numbers, long documents) {
     Pair pair = new Pair(tags, numbers);
     CompositeIndex index = indexes.get(pair);
@@ -58,7 +65,10 @@ public final class Composites {
     return building != null;
   }
 
-  /** Queries may be open meanwhile, but no update. All documents' IDs are below {@code end}. */
+  /**
+   * Continues building. Queries may be open, but no update may be in progress. All document IDs are
+   * below {@code end}.
+   */
   public void build(int end, Budget budget) {
     if (building != null) {
       building.build(end, budget);

@@ -8,12 +8,13 @@ import java.util.function.IntPredicate;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The last millisecond in which each document is as the index holds it. Two levels of lower bounds,
- * for 64 documents and for a window, find the expired ones without a scan of all.
+ * Stores for each document the last millisecond before its key or an indexed field expires. Two
+ * levels of lower bounds, for 64 documents and for a window, find the expired ones without a full
+ * scan.
  */
 @NullMarked
 public final class Deadlines {
-  /** The columns hold the distance from "never", so that a new element has no deadline. */
+  /** The columns store the distance from "never", so that a zeroed element means no deadline. */
   private final Column documents;
 
   private final Column words;
@@ -50,7 +51,7 @@ public final class Deadlines {
     return documents.get(document) > Long.MAX_VALUE - Math.max(time, 0);
   }
 
-  /** As the other method, for all windows. */
+  /** Visits the expired documents of all windows. */
   public boolean visitExpired(long time, IntPredicate visitor) {
     for (int window = 0; count > 0 && window < Window.count(end); window++) {
       if (!visitExpired(window, time, visitor)) {
@@ -61,8 +62,8 @@ public final class Deadlines {
   }
 
   /**
-   * Visits the documents of a window that have expired at {@code time}, until the visitor returns
-   * false; so does this then. It also tightens the bounds that it passes.
+   * Visits the documents of a window that have expired at {@code time}. Stops and returns false
+   * when the visitor returns false. It also tightens the bounds that it passes.
    */
   public boolean visitExpired(int window, long time, IntPredicate visitor) {
     long limit = Long.MAX_VALUE - Math.max(time, 0);

@@ -26,7 +26,7 @@ public final class DocumentTable {
   private final Column places;
   private final Column scores;
 
-  /** The first bytes of each key behind the shared prefix, which decide most comparisons. */
+  /** The first bytes of each key after the shared prefix, which decide most comparisons. */
   private final CodeColumn heads;
 
   private final Sources sources = new Sources();
@@ -96,7 +96,7 @@ public final class DocumentTable {
     return keys.find(key, document -> source(document) == source);
   }
 
-  /** The accepted ID among those of a key, or {@link Dictionary#ABSENT}. */
+  /** The ID of a key that passes {@code accepted}, or {@link Dictionary#ABSENT}. */
   public int find(byte[] key, IntPredicate accepted) {
     return keys.find(key, accepted);
   }
@@ -128,7 +128,10 @@ public final class DocumentTable {
     return heads.select(first, candidates, 1, heads.get(last));
   }
 
-  /** Overwrites a bitmap with the documents of these sources in a window; the set is kept. */
+  /**
+   * Overwrites a bitmap with the documents of these sources in a window. The caller must not change
+   * {@code wanted}, which is cached.
+   */
   public void copy(BitSet wanted, int window, long[] bits, Budget budget) {
     long[] cached = sources.bitmap(wanted, window, () -> select(wanted, window, budget));
     System.arraycopy(cached, 0, bits, 0, bits.length);

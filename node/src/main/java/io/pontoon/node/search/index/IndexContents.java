@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 public final class IndexContents implements AutoCloseable {
   private static final int UNITS_OF_DOCUMENT = 60;
 
-  /** The heap that the analysis of a text of short words takes for each of its bytes. */
+  /** The heap per byte that analyzing a text of short words takes. */
   private static final int HEAP_OF_BYTE = 16;
 
   private final IndexDefinition definition;
@@ -134,7 +134,10 @@ public final class IndexContents implements AutoCloseable {
     return fields.get(field.number());
   }
 
-  /** The tags of a field, or the words of all text fields for null; null if none are indexed. */
+  /**
+   * Returns the tags of a field, or the words of all text fields if the field is null. The result
+   * is null if none are indexed.
+   */
   public @Nullable Terms terms(@Nullable Field tagField) {
     return tagField == null ? text.terms() : field(tagField).tags();
   }
@@ -149,7 +152,7 @@ public final class IndexContents implements AutoCloseable {
     return vectors;
   }
 
-  /** Grows with every update and removal. */
+  /** A counter that increases with every update and removal. */
   public long changes() {
     return changes;
   }
@@ -234,7 +237,7 @@ public final class IndexContents implements AutoCloseable {
     return !todo.isEmpty();
   }
 
-  /** About the heap that the update in progress holds. */
+  /** The approximate heap that the update in progress holds. */
   public long updateBytes() {
     return isUpdating() ? updateBytes : 0;
   }

@@ -16,7 +16,7 @@ final class MergeSort implements Work {
   private int sortedUpTo;
   private int width = RUN;
 
-  /** The next value of each of the two runs, their ends, and the place for the lesser value. */
+  /** The position and end of each of the two runs, and the output position. */
   private int left;
 
   private int right;

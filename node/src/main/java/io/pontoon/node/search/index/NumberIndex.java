@@ -18,7 +18,7 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public final class NumberIndex {
-  /** The code of no value. It is less than all others. */
+  /** The code for a missing value. It sorts before all others. */
   private static final long NONE = 0;
 
   private final CellArena cells;
@@ -47,7 +47,7 @@ public final class NumberIndex {
     }
   }
 
-  /** The code of a number that is not NaN. Both zeros have one code. */
+  /** The code of a number that is not NaN. Positive and negative zero have the same code. */
   public static long code(double number) {
     long bits = Double.doubleToRawLongBits(number + 0.0);
     return bits < 0 ? ~bits : bits | Long.MIN_VALUE;
@@ -124,7 +124,7 @@ public final class NumberIndex {
     several.fit(end);
   }
 
-  /** Sets a document's codes, and puts the work on their order at the front of {@code todo}. */
+  /** Sets a document's codes, and puts the update of the tree at the front of {@code todo}. */
   void set(int document, long[] after, Deque<Work> todo) {
     long[] before = read(document);
     if (Arrays.equals(before, after)) {

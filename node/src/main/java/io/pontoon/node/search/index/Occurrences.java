@@ -18,7 +18,10 @@ final class Occurrences {
   private static final float STEM_WEIGHT = 0.2f;
   private static final int WEIGHT_MAX = 1 << 20;
 
-  /** The positions between the elements of an array, which keep a phrase within one element. */
+  /**
+   * The position gap between the elements of an array, which keeps a phrase from spanning two
+   * elements.
+   */
   private static final int VALUE_GAP = 99;
 
   private final IndexDefinition definition;

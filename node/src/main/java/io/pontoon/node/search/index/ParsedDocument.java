@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
 import org.locationtech.jts.geom.Geometry;
 
 /**
- * A document's validated values. All that can fail happens here, before the index changes.
+ * A document's validated values. All validation happens here, before the index changes.
  *
- * @param fields by their numbers; empty for a document that is being removed
+ * @param fields the values by field number; empty for a document that is being removed
  */
 @NullMarked
 record ParsedDocument(List<Values> fields, Language language, float score, List<Object> payload) {
@@ -84,7 +84,7 @@ record ParsedDocument(List<Values> fields, Language language, float score, List<
           ? List.of(text)
           : List.of();
     } catch (SearchException tooLarge) {
-      return List.of(); // Only the scorer HAMMING needs it, so the document is still indexed.
+      return List.of(); // only the scorer HAMMING needs it, so index the document anyway
     }
   }
 
@@ -100,7 +100,7 @@ record ParsedDocument(List<Values> fields, Language language, float score, List<
     }
   }
 
-  /** The work that its shapes have taken. */
+  /** The work spent on parsing the document's shapes. */
   long shapeWork() {
     long points = 0;
     for (Values values : fields) {

@@ -17,7 +17,10 @@ public final class SortTexts {
   private long bytes;
   private int end;
 
-  /** The rare texts whose lower case is not their folded form, such as "Maße"; null without any. */
+  /**
+   * The rare texts whose lower case is not their folded form, such as "Maße"; null if there are
+   * none.
+   */
   private @Nullable SortTexts lowerCases;
 
   SortTexts(TableMemory memory, boolean folds) {

@@ -10,16 +10,16 @@ import io.pontoon.node.store.table.TableMemory;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Finds the term of a word's stem, and remembers it, because stemming costs more than the rest of
- * indexing a word. It may remember only if every document with a word also has the same stem:
- * otherwise the stem's ID could be freed before the word's.
+ * Finds the term of a word's stem, and caches it, because stemming costs more than the rest of
+ * indexing a word. Caching is safe only if every document with a word also has the same stem.
+ * Otherwise the stem's ID could be freed before the word's.
  */
 @NullMarked
 final class Stems {
   /** What {@link #intern} returns for a word that is its own stem. */
   static final int NONE = -1;
 
-  /** Added to a remembered result, so that 0 stands for an unknown one. */
+  /** Added to a cached result, so that 0 means unknown. */
   private static final int BIAS = 2;
 
   private final Terms terms;

@@ -18,7 +18,10 @@ final class TagIndex {
   private final CellArena cells;
   private final Terms terms;
 
-  /** Holds 0 for no tag, the complement of the only tag's ID, or a cell with a count and IDs. */
+  /**
+   * Each element is 0 for no tag, the complement of the only tag's ID, or a cell with a count and
+   * IDs.
+   */
   private final Column lists;
 
   private int severalCount;

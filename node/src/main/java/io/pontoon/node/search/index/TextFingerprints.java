@@ -17,7 +17,7 @@ final class TextFingerprints {
   private final TableMemory memory;
   private final List<Field> fields;
 
-  /** Holds 0 for a document without texts. */
+  /** Each document's hash; 0 for a document without texts. */
   private final Column hashes;
 
   TextFingerprints(TableMemory memory, List<Field> fields) {

@@ -11,10 +11,13 @@ interface Work {
   /** The units for adding or removing one term, tag or number. */
   int RECORD = 50;
 
-  /** Returns true when it is complete; otherwise the budget is spent. */
+  /** Continues the work. Returns true when it is complete, and false if the budget ran out. */
   boolean step(Budget budget);
 
-  /** Calls an action with each number below {@code count}, at the cost of a record. */
+  /**
+   * Calls an action with each number below {@code count}, and charges {@link #RECORD} for each
+   * call.
+   */
   static Work forEach(int count, IntConsumer action) {
     int[] next = {0};
     return budget -> {

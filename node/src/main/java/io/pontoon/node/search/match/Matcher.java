@@ -17,7 +17,7 @@ abstract class Matcher {
 
   double score;
 
-  /** Where {@link #verify} resumes; 0 unless it is under way. */
+  /** Where {@link #verify} resumes; 0 unless it is in progress. */
   private int nextBit;
 
   Matcher(Evaluation evaluation, double weight) {
@@ -34,7 +34,7 @@ abstract class Matcher {
   /** Tests one document, and sets {@link #score} if it matches. */
   abstract boolean test(int document);
 
-  /** About how many documents match; an intersection starts with its rarest child. */
+  /** The estimated number of matches, so that an intersection can start with its rarest child. */
   long estimate() {
     return evaluation.contents.documents().size();
   }
@@ -49,7 +49,7 @@ abstract class Matcher {
     return evaluation.scoring.statistics.documents();
   }
 
-  /** Whether EXPLAINSCORE shows it although it has weight 1 and one matching child. */
+  /** Whether EXPLAINSCORE shows this clause even if it has weight 1 and one matching child. */
   boolean isAlwaysExplained() {
     return false;
   }

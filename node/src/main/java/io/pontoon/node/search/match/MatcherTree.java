@@ -41,7 +41,10 @@ final class MatcherTree {
   private final BitSet textFields = new BitSet();
   private final List<TermMatcher> unresolved = new ArrayList<>();
 
-  /** Each does a piece of work, and returns true after its last. */
+  /**
+   * The remaining preparation steps. Each does some work per call, and returns true when it is
+   * finished.
+   */
   private final Deque<BooleanSupplier> preparations = new ArrayDeque<>();
 
   /** The inner intersections with a vector range, by the name of its distance. */
@@ -150,7 +153,7 @@ final class MatcherTree {
     return around == null || around.evaluate(document);
   }
 
-  /** A range's estimate takes two searches of a tree, so it is computed in the slices too. */
+  /** Schedules a range's estimate as a preparation step, because it takes two tree searches. */
   private Matcher estimated(Matcher range) {
     preparations.add(
         () -> {

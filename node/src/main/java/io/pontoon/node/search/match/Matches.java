@@ -42,10 +42,13 @@ public final class Matches {
   private static final int BYTES_OF_MATCHER = 200;
   private static final int BYTES_OF_NEIGHBOR = 24;
 
-  /** KNN over a smaller share of the index, as over slots that just moved, lists its documents. */
+  /**
+   * A KNN query over a smaller share of the index, such as slots that have just moved, lists its
+   * documents.
+   */
   private static final double LISTED_SHARE = 0.05;
 
-  /** Drops matches that the caller has no use for. They still count in the total. */
+  /** Drops matches that the caller does not need. They still count in the total. */
   @FunctionalInterface
   public interface Pruner {
     /** Returns which of the candidates among the 64 documents from {@code first} on to keep. */
@@ -105,17 +108,17 @@ public final class Matches {
     word = bits.length;
   }
 
-  /** Lets it skip the matches behind these rows. */
+  /** Allows the cursor to skip matches that sort after these rows. */
   public void limitTo(Top rows) {
     top = rows;
   }
 
-  /** Makes a KNN query return more neighbors, in place of some that no longer match. */
+  /** Makes a KNN query return more neighbors, to replace some that no longer match. */
   public void addNeighbors(int count) {
     spareNeighbors += count;
   }
 
-  /** Begins a slice. Returns false if its budget went into preparing the query. */
+  /** Begins a slice. Returns false if its budget was spent on preparing the query. */
   public boolean prepare(Budget slice) {
     budget = slice;
     if (statistics == null) {

@@ -9,7 +9,7 @@ import org.jspecify.annotations.NullMarked;
 /** The positions in one document of each operand of a clause that has text terms. */
 @NullMarked
 final class Positions {
-  /** Bounds the time for which one document keeps its lane. */
+  /** Limits how long one document can block its lane. */
   private static final int POSITIONS_MAX = 1 << 19;
 
   private final List<int[]> operands = new ArrayList<>();
@@ -89,7 +89,10 @@ final class Positions {
     return operands.isEmpty();
   }
 
-  /** Redis's penalty: the root of the summed squares of the least distances of neighbors. */
+  /**
+   * Redis's distance penalty: the square root of the sum of the squared minimum distances between
+   * neighboring operands.
+   */
   int spread(int children) {
     double squares = 0;
     for (int i = 0; i + 1 < operands.size(); i++) {

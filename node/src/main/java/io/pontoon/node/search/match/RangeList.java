@@ -46,7 +46,7 @@ record RangeList(
     return inOrder(false, _ -> true);
   }
 
-  /** Lists the range about in the order of the codes, while the best one that is left is wanted. */
+  /** Lists the range in approximate code order, as long as the best remaining code is wanted. */
   Listing inOrder(boolean descending, LongPredicate wanted) {
     OrderedIds ordered = composite == null ? numbers.ordered() : composite.ordered();
     long least = tag == null ? min : CompositeIndex.key(tag.term(), min);

@@ -121,7 +121,9 @@ final class RangeMatcher extends Matcher {
     return true;
   }
 
-  /** Returns false if it has kept documents with several values, which need a closer look. */
+  /**
+   * Returns false if it has kept documents with several values, which must be tested individually.
+   */
   private boolean select(long[] bits, int window) {
     long several = 0;
     for (int word = 0; word < bits.length; word++) {
@@ -134,7 +136,10 @@ final class RangeMatcher extends Matcher {
     return several == 0;
   }
 
-  /** Assumes that the remaining windows have as many candidates as this one. */
+  /**
+   * Switches to a list if that is cheaper, assuming that the remaining windows have as many
+   * candidates as this one.
+   */
   private void listIfCheaper(int candidates, int window) {
     int windows = Window.count(evaluation.contents.documents().end());
     long bitmaps = 1 + Math.min(windows, estimate());

@@ -29,7 +29,10 @@ final class Scoring {
   final TextStatistics statistics;
   private final double averageLength;
 
-  /** DOCSCORE if the query wants no scores, because that scorer ignores the clauses. */
+  /**
+   * The scorer. It is DOCSCORE if the query needs no scores, because that scorer ignores the
+   * clauses.
+   */
   private final Scorer scorer;
 
   Scoring(IndexContents contents, Query query, TextStatistics statistics) {
@@ -103,7 +106,10 @@ final class Scoring {
     };
   }
 
-  /** A document that was written since the best score was found may exceed that score. */
+  /**
+   * Divides a score by the best one. The result is capped, because a document written since then
+   * may score higher.
+   */
   double normalized(double score) {
     double top = query.settings().topScore();
     return top == 0 ? score : score >= top ? 1 : score / top;

@@ -21,16 +21,16 @@ final class Selection {
   /** Bounds the work of one batch. */
   private static final int CONDITIONS_MAX = 32;
 
-  /** Testing a listed document costs about as much as so many documents of a bitmap. */
+  /** Testing a listed document costs about as much as this many documents in a bitmap. */
   private static final int LISTING_COST = 32;
 
-  /** Evaluating all clauses for one document costs so many times more than a batched test. */
+  /** The cost of evaluating all clauses for one document, relative to a batched test. */
   private static final int EVALUATION_COST = 16;
 
   private final Listable.Listing listing;
   private final List<Listable> others;
 
-  /** Null if the listable conditions are all that the query has. */
+  /** The matcher for the remaining clauses; null if the query has only listable conditions. */
   private final @Nullable Matcher rest;
 
   private final int[] batch = new int[BATCH];
@@ -105,7 +105,7 @@ final class Selection {
     return !isBehindTop || top.countsAll();
   }
 
-  /** Whether the remaining matches sort behind the wanted rows, and so are only counted. */
+  /** Whether the remaining matches sort after the wanted rows, and so are only counted. */
   boolean isBehindTop() {
     return isBehindTop;
   }

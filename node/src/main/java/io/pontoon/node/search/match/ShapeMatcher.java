@@ -63,7 +63,7 @@ final class ShapeMatcher extends Matcher {
     };
   }
 
-  /** The predicate's subject is the query's shape. */
+  /** Tests a predicate with the query's shape as its first operand. */
   private boolean holds(int document, TopologyPredicate predicate) {
     Geometry shape = shapes.get(document);
     evaluation.budget.spend((4L + shape.getNumPoints()) * Shapes.UNITS_OF_POINT + points / 8);

@@ -42,14 +42,17 @@ final class TermMatcher extends Matcher {
     this.fields = fields;
   }
 
-  /** Looks the term up. A query may have so many that this happens in slices. */
+  /**
+   * Looks up the term. This is a separate step, because a query may have too many terms for one
+   * slice.
+   */
   void resolve() {
     evaluation.budget.spend(30 + text.length() / 16);
     id = terms.find(text);
     idf = id == Dictionary.ABSENT ? 0 : evaluation.scoring.idf(tagField, text);
   }
 
-  /** Whether its postings alone decide which documents match. */
+  /** Whether the term's postings alone decide which documents match. */
   boolean isExact() {
     return fields == null || id == Dictionary.ABSENT;
   }

@@ -30,7 +30,7 @@ public final class Visibility {
   private final DocumentTable documents;
   private final BitSet sources = new BitSet();
 
-  /** By source, as are the times. */
+  /** The visible slots of each source. The times are indexed by source too. */
   private final @Nullable BitSet[] slots;
 
   private final long[] times;
@@ -121,7 +121,7 @@ public final class Visibility {
     return allowed == null || allowed.get(documents.slot(document));
   }
 
-  /** About the share of the index's documents that are in the query's sources and slots. */
+  /** The approximate share of the index's documents that are in the query's sources and slots. */
   double share() {
     if (!checksSlots || documents.size() == 0) {
       return checksSources ? (double) count / documents.size() : 1;

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Opens a task at its first step, and refuses to continue it after the index has changed. The task
- * holds IDs and positions, which would then lead into freed memory.
+ * holds IDs and positions, which would then point into freed memory.
  */
 @NullMarked
 public final class DeferredTask implements QueryTask {

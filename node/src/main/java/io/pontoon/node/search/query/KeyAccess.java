@@ -57,7 +57,7 @@ final class KeyAccess {
   }
 
   /**
-   * Whether a changed key still meets the query's condition. If so, {@code visitor} is shown an
+   * Whether a changed key still meets the query's condition. If so, {@code visitor} receives an
    * index with only that key, as document 0, and the query's matches in it.
    */
   boolean stillMatches(
@@ -117,7 +117,7 @@ final class KeyAccess {
     budget.spend(UNITS_OF_LOOKUP + reader.takeWork());
   }
 
-  /** The hash field or JSONPath that a name in a query stands for; null if there can be none. */
+  /** The hash field or JSONPath that a name in a query refers to; null if there can be none. */
   @Nullable String path(String nameOrPath) {
     Field field = query.definition().field(nameOrPath);
     if (field != null) {

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /** Groups the matching words of a text into passages, and renders HIGHLIGHT and SUMMARIZE. */
 @NullMarked
 final class Passages {
-  /** A match that is more words away from the one before begins a new passage. */
+  /** A match that is more than this many words after the previous one begins a new passage. */
   private static final int GAP_MAX = 8;
 
   /** SUMMARIZE's LEN counts words, and Redis converts it to bytes with this factor. */
@@ -35,7 +35,7 @@ final class Passages {
     double score;
   }
 
-  /** False if texts are cut where release 0.5.0 has cut them. */
+  /** False if texts are cut as in release 0.5.0. */
   final boolean followsRedis8;
 
   private final String text;

@@ -23,7 +23,7 @@ final class Ranking {
   private final TopRows rows;
   private final Matches.Pruner pruner = this::keep;
 
-  /** The match that waits for its key, or what the cursor returned in its place. */
+  /** The match whose key is still held, or the cursor's status if there is no match. */
   private int current = Matches.PAUSED;
 
   Ranking(
@@ -46,7 +46,10 @@ final class Ranking {
     }
   }
 
-  /** A tie with the worst row is wanted, because its key decides. */
+  /**
+   * Whether a row with this code could be among the best. A tie with the worst row counts, because
+   * the key breaks ties.
+   */
   private boolean wants(long code) {
     if (!rows.isFull()) {
       return true;
@@ -79,7 +82,9 @@ final class Ranking {
     return rows;
   }
 
-  /** Compares 64 documents at a time with the worst row, which spares most of them the heap. */
+  /**
+   * Compares 64 documents at a time with the worst row, so that most of them never reach the heap.
+   */
   private long keep(int first, long candidates) {
     if (!rows.isFull()) {
       return candidates;

@@ -174,7 +174,7 @@ final class RowLoad {
     }
   }
 
-  /** A number as Redis prints it, unless that would lose digits. */
+  /** Formats a number as Redis does, unless that would lose digits. */
   private static String printed(String written) {
     double number = ByteStrings.number(written);
     String text = ByteStrings.shortNumber(number);

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 public final class SearchTask implements QueryTask {
   private static final int UNITS_OF_ROW = 30;
 
-  /** So many more rows are ranked, to replace those whose keys change before they are loaded. */
+  /** This many extra rows are ranked, to replace those whose keys change before they are loaded. */
   private static final int SPARE_ROWS = 16;
 
   private final IndexContents contents;
@@ -43,7 +43,7 @@ public final class SearchTask implements QueryTask {
   private int spareRows;
   private int spareNeighbors;
 
-  /** It begins with room for the header, which is known only after the last row. */
+  /** The output. It begins with room for the header, which is known only after the last row. */
   private final ByteWriter out = new ByteWriter(256);
 
   /** The row that is being written, and its contents while they are being highlighted. */
@@ -66,7 +66,8 @@ public final class SearchTask implements QueryTask {
     maxBytes = scope.maxBytes();
     loads = request.loadsContents() && round.kind() != Round.Kind.KEYS;
     access = new KeyAccess(contents, request.query(), scope);
-    // Without a total the cost follows the rows, so spare ones are ranked only when needed.
+    // Without a total, the cost is proportional to the rows, so spare rows are ranked only when
+    // needed.
     spareRows = loads && request.rowsPerGroup() > 0 && request.countsAll() ? SPARE_ROWS : 0;
     begin();
   }
@@ -102,7 +103,8 @@ public final class SearchTask implements QueryTask {
       budget.spend(UNITS_OF_ROW);
     }
     if (ranking != null && lacksRows() && (ranking.rows().isFull() || mayHaveMoreNeighbors())) {
-      // The index does not change during the query, so more spare rows outnumber the changed keys.
+      // The index does not change during the query, so the spare rows eventually outnumber the
+      // changed keys.
       spareRows = 2 * (spareRows + dropped + moved) + SPARE_ROWS;
       spareNeighbors = request.query().knn() == null ? 0 : spareRows;
       begin();

@@ -24,7 +24,7 @@ final class SortValues {
 
   @Nullable String text;
 
-  /** Those of the field that rows are sorted by, if it is numeric. */
+  /** The numbers of the sort field, if it is numeric. */
   final @Nullable NumberIndex numbers;
 
   private final SearchRequest request;
@@ -48,7 +48,7 @@ final class SortValues {
     distance = sortBy == null ? 0 : request.query().distanceNames().indexOf(sortBy);
   }
 
-  /** Whether a document's value is only in its key, and that is held. */
+  /** Whether a document's value must be read from its key, which a transaction holds. */
   boolean mustWait(int document) {
     return field != null && numbers == null && texts == null && access.isHeld(table.key(document));
   }

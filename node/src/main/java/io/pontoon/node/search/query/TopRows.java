@@ -20,7 +20,7 @@ final class TopRows {
   private final boolean descending;
   private final boolean reversesTies;
 
-  /** Each array has one spare element at {@link #size}, which holds the row on offer. */
+  /** Each array has one spare element at {@link #size}, which holds the row being offered. */
   private int[] documents = new int[16];
 
   private double[] numbers = new double[16];
@@ -74,7 +74,7 @@ final class TopRows {
     return sorted == size;
   }
 
-  /** Whether it is full; then the row at index 0 is the worst, until sorting begins. */
+  /** Whether the heap is full. The row at index 0 is then the worst, until sorting begins. */
   boolean isFull() {
     return size == capacity;
   }

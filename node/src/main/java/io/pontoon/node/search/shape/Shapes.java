@@ -23,7 +23,10 @@ public final class Shapes {
 
   private static final int HOLES_MAX = 256;
 
-  /** JTS cannot pause, and compares each pair of edges whose bounding boxes overlap. */
+  /**
+   * Limits the pairs of edges whose bounding boxes overlap, because JTS compares each pair and
+   * cannot pause.
+   */
   private static final long OVERLAPS_MAX = 10_000_000;
 
   private Shapes() {}

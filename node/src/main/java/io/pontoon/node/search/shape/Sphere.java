@@ -18,8 +18,8 @@ import org.locationtech.jts.operation.overlayng.OverlayNGRobust;
 import org.locationtech.jts.operation.overlayng.UnaryUnionNG;
 
 /**
- * Draws one shape of the globe on the map of longitudes and latitudes, because JTS knows only the
- * plane. An edge becomes short lines along its great circle, and a polygon is cut at the
+ * Projects a shape on the globe onto the plane of longitudes and latitudes, because JTS knows only
+ * the plane. An edge becomes short lines along its great circle, and a polygon is cut at the
  * antimeridian.
  */
 @NullMarked
@@ -57,7 +57,7 @@ final class Sphere {
         cut(FACTORY.createPolygon(shell)), OverlayNGRobust.union(all), OverlayNG.DIFFERENCE);
   }
 
-  /** The same meridian, at most half a turn from another. */
+  /** The equivalent longitude that is within 180 degrees of {@code other}. */
   private static double near(double longitude, double other) {
     return longitude - 360 * Math.rint((longitude - other) / 360);
   }
@@ -96,7 +96,7 @@ final class Sphere {
               StrictMath.atan(tangents / (2 * StrictMath.cos(Math.toRadians(width / 2)))));
       double length = StrictMath.hypot(width, to.y - from.y);
       double stray = Math.abs(latitude - (from.y + to.y) / 2) * width / length;
-      // An edge across the equator bends both ways, so its middle may lie on the line.
+      // An edge across the equator bends both ways, so its middle may be on the line.
       if (stray > TOLERANCE || (from.y * to.y < 0 && length > 1)) {
         Coordinate middle = new Coordinate((from.x + to.x) / 2, latitude);
         addEdge(from, middle, points);

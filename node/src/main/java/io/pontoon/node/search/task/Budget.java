@@ -5,7 +5,7 @@ import org.jspecify.annotations.NullMarked;
 /** The work that one slice may still do. A unit is about 10 ns; no clock is read. */
 @NullMarked
 public final class Budget {
-  /** About half a millisecond. */
+  /** The budget of one slice, about half a millisecond. */
   public static final long SLICE = 50_000;
 
   private long left;
@@ -22,7 +22,7 @@ public final class Budget {
     return left <= 0;
   }
 
-  /** Negative if the last piece of work was larger than the rest of the budget. */
+  /** The remaining work; negative if the last piece of work exceeded the budget. */
   public long left() {
     return left;
   }

@@ -9,9 +9,11 @@ public interface Documents {
   /** How a key relates to what the index holds of it. */
   enum State {
     INDEXED,
-    /** It has changed since it was indexed, so a row is checked again before it is loaded. */
+    /**
+     * The key has changed since it was indexed, so its row is checked again before it is loaded.
+     */
     CHANGED,
-    /** It has uncommitted changes, so the query waits. */
+    /** The key has uncommitted changes, so the query waits. */
     HELD
   }
 

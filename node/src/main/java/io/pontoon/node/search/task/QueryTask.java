@@ -18,6 +18,6 @@ public interface QueryTask {
   /** The group's answer, once {@link #step} has returned true. */
   byte[] result();
 
-  /** About the bytes that it holds now. */
+  /** The approximate heap that the task currently holds. */
   long heapBytes();
 }

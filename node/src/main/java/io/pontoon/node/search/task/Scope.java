@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * What a query may see and use.
  *
- * @param parts documents of other sources count as absent
+ * @param parts the visible sources; documents of all others count as absent
  * @param maxBytes the bound on the query's result
  */
 @NullMarked

@@ -11,7 +11,7 @@ import org.roaringbitmap.RoaringBitmap;
  * @param filter the matches of the query's filter, or null for all documents
  * @param visible whether a document counts at all
  * @param exact whether to compare with every candidate even if the field has a graph
- * @param share about the share of all documents that are visible
+ * @param share the approximate share of all documents that are visible
  */
 @NullMarked
 public record Candidates(

@@ -4,9 +4,10 @@ import io.pontoon.node.store.memory.KeyHash;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Lists the nodes with equal vectors behind one original, which alone is in the graph. Linked
- * copies would crowd each other out of the lists, and a search would miss most of them. A document
- * that moves between two groups of a lane is a copy for a moment, and so inherits the links.
+ * Chains nodes that have equal vectors to one original, and only the original is in the graph.
+ * Otherwise the copies would displace each other from the link lists, and a search would miss most
+ * of them. A document that moves between two groups of a lane is briefly a copy, and so inherits
+ * the links.
  */
 @NullMarked
 final class Copies {

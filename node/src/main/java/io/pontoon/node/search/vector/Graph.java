@@ -16,7 +16,7 @@ import org.roaringbitmap.RoaringBitmap;
 final class Graph {
   private static final long HASH_SEED = 0x484e5357;
 
-  /** A repair reads all links, so it waits until one node in so many is deleted. */
+  /** A repair reads all links, so it waits until 1/n of the nodes are deleted. */
   private static final int REPAIR_AT_ONE_IN = 128;
 
   private final VectorOptions options;
@@ -115,7 +115,7 @@ final class Graph {
     }
   }
 
-  /** Deletes a node that no document has any more. */
+  /** Deletes a node that no longer belongs to a document. */
   void delete(int node) {
     int copy = copies.isCopy(node) ? Nodes.NONE : copies.next(node);
     if (copy != Nodes.NONE) {
@@ -247,7 +247,10 @@ final class Graph {
     }
   }
 
-  /** Each level holds one in M nodes of the level below. A hash takes the place of chance. */
+  /**
+   * Chooses a node's level by a hash instead of a random number. Each level holds 1/M of the nodes
+   * of the level below.
+   */
   private int levelOf(int node) {
     long draw = KeyHash.mix(links.hash(node) + node) >>> 1;
     int level = 0;

@@ -6,7 +6,8 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * Gives pending nodes the links of a saved graph. The data may have changed since: a saved node
- * whose vector is gone becomes a deleted node and is repaired away, and a new vector stays pending.
+ * whose vector is gone becomes a deleted node that a repair removes, and a new vector stays
+ * pending.
  *
  * <p>Call {@link #accept} when {@link #needsPiece}, and otherwise {@link #work}, while the loader
  * {@link #isOpen}. Searches scan exactly meanwhile.
@@ -75,7 +76,7 @@ public final class GraphLoader extends GraphTransfer {
     return at * BUCKET;
   }
 
-  /** Takes the next piece. One that does not fit ends the load, and the graph is built anew. */
+  /** Takes the next piece. An inconsistent piece ends the load, and the graph is rebuilt. */
   public void accept(byte[] bytes) {
     if (!needsPiece()) {
       return;

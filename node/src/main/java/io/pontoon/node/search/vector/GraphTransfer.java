@@ -29,7 +29,10 @@ public abstract sealed class GraphTransfer implements AutoCloseable
     this.graph = graph;
   }
 
-  /** Whether the transfer goes on. It ends early if its index loses all vectors or is closed. */
+  /**
+   * Whether the transfer is still in progress. It ends early if its index loses all vectors or is
+   * closed.
+   */
   public final boolean isOpen() {
     return equals(graph.transfer());
   }

@@ -27,7 +27,7 @@ final class Insertion {
   private int position;
   private int backLevel;
 
-  /** The node is open in the links, and the graph has an entry point. */
+  /** The node must be open in the links, and the graph must have an entry point. */
   Insertion(Graph graph, int node, int ef) {
     this.graph = graph;
     this.node = node;
@@ -73,7 +73,7 @@ final class Insertion {
       descend();
     } else {
       candidates = walk.best().sorted();
-      // A node that is linked again, because nothing leads to it any more, keeps its own links.
+      // A node that is linked again, because it has become unreachable, keeps its own links.
       chosenCount = links.read(node, walk.level(), chosen);
       position = chosenCount > 0 ? candidates.length : 0;
       phase = Phase.CHOOSE;
@@ -115,7 +115,9 @@ final class Insertion {
     }
   }
 
-  /** If all chosen neighbors refused the node, the nearest candidate with room takes it. */
+  /**
+   * If all chosen neighbors refused the node, links it from the nearest candidate that has room.
+   */
   private void ensureReachable() {
     for (int i = 0; i < candidates.length && links.incoming(node) == 0; i++) {
       int other = NodeHeap.node(candidates[i]);

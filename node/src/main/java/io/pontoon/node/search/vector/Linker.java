@@ -69,7 +69,7 @@ final class Linker {
     return true;
   }
 
-  /** Adds a link. A full list gives up its least useful one, which can be the new link. */
+  /** Adds a link. A full list drops its least useful link, which can be the new link. */
   void link(int node, int level, int target) {
     if (linkIfRoom(node, level, target)) {
       return;
@@ -87,7 +87,10 @@ final class Linker {
     }
   }
 
-  /** The position of the farthest redundant link, or else of the farthest; never a node's last. */
+  /**
+   * The position of the farthest redundant link, or else of the farthest link. It never picks a
+   * node's last incoming link.
+   */
   private int leastUseful(int level, int count) {
     for (int i = 0; i <= count; i++) {
       ordered[i] = targets[NodeHeap.node(byDistance[i])];

@@ -7,8 +7,8 @@ import org.jspecify.annotations.NullMarked;
  * The adjacency lists of a graph, outside the heap. Each node has a row with its list of level 0;
  * the few nodes of upper levels have those lists in a pool. A list is its length and its links.
  *
- * <p>The rows lie without gaps, so that they shrink with the graph. Row 0 has only zeros, and
- * stands for every node that has none.
+ * <p>The rows are stored without gaps, so that they shrink with the graph. Row 0 has only zeros,
+ * and is shared by all nodes that have no row.
  */
 @NullMarked
 final class Links {

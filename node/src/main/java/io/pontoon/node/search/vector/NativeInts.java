@@ -40,7 +40,10 @@ public final class NativeInts {
     }
   }
 
-  /** Frees the memory behind so many elements if it is much. Those elements must not matter. */
+  /**
+   * Frees the memory beyond the first {@code elements} if it is a large amount. The elements there
+   * must be unused.
+   */
   public void shrink(long elements) {
     long kept = elements + elements / 8 + 16;
     if (length > kept + Math.max(elements / 8, SHRUNK_MIN)) {

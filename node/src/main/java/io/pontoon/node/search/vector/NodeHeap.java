@@ -6,7 +6,9 @@ import org.jspecify.annotations.NullMarked;
 /** A binary heap of nodes by distance. Each entry packs both into a long that sorts as they do. */
 @NullMarked
 final class NodeHeap {
-  /** Zero if the nearest entry is on top; all ones, which reverses the order, for the farthest. */
+  /**
+   * An XOR mask: zero to keep the nearest entry on top, or all ones to keep the farthest on top.
+   */
   private final long flip;
 
   private long[] entries = new long[64];

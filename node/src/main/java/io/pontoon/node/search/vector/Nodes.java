@@ -6,8 +6,8 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * The stored vectors. Each is a node with a stable number, which belongs to a document; a deleted
- * node that the graph still needs belongs to none. The vectors lie without gaps in chunks: the last
- * one moves into the place of a freed one, so memory shrinks with the data.
+ * node that the graph still needs belongs to none. The vectors are stored without gaps in chunks:
+ * the last one moves into the place of a freed one, so memory shrinks with the data.
  */
 @NullMarked
 final class Nodes {
@@ -15,7 +15,10 @@ final class Nodes {
 
   private static final int CHUNK_BYTES = 2 << 20;
 
-  /** A huge page is resident as a whole, which only a large index can afford. */
+  /**
+   * Huge pages are used from this chunk on. They are fully resident, which only a large index can
+   * afford.
+   */
   private static final int HUGE_PAGES_FROM_CHUNK = 4;
 
   // A node's row. Documents and nodes are stored plus one, so that zero means none.
@@ -65,7 +68,7 @@ final class Nodes {
     return rows.get((long) node * ROW + NEXT) - 1;
   }
 
-  /** The least distance from the origin to a document's vectors; NaN if it has none. */
+  /** The smallest distance from the origin to a document's vectors; NaN if it has none. */
   double distance(Space space, int document) {
     double least = Double.NaN;
     for (int node = first(document); node != NONE; node = next(node)) {
@@ -126,7 +129,10 @@ final class Nodes {
     return node;
   }
 
-  /** Gives a node's document, and its position among that document's nodes, to one without any. */
+  /**
+   * Gives a node's document, and its position among that document's nodes, to a node that has no
+   * document.
+   */
   void substitute(int node, int successor) {
     int document = document(node);
     rows.set((long) successor * ROW + DOCUMENT, document + 1);
@@ -191,7 +197,10 @@ final class Nodes {
     }
   }
 
-  /** An empty chunk stays until the one before it is half empty, so that it is not freed often. */
+  /**
+   * Frees an empty chunk only when the previous one is half empty, to avoid freeing and allocating
+   * it repeatedly.
+   */
   private void releaseSpareChunk() {
     int spare = (places + perChunk / 2) / perChunk + 1;
     if (spare < chunks.length && chunks[spare] != 0) {
@@ -205,12 +214,15 @@ final class Nodes {
     return (long) places * vectorBytes + usedPart(tables + placeOfNode.bytes());
   }
 
-  /** The bytes of a table by node without the rows of freed nodes, which new ones will reuse. */
+  /**
+   * The size of a table indexed by node, excluding the rows of freed nodes, which new nodes will
+   * reuse.
+   */
   long usedPart(long tableBytes) {
     return places == nodeLimit ? tableBytes : (long) ((double) tableBytes * places / nodeLimit);
   }
 
-  /** Frees one chunk with its vectors, on the way to {@link #clear}; false if there is none. */
+  /** Frees one chunk with its vectors, as a step towards {@link #clear}; false if there is none. */
   boolean releaseLastChunk() {
     for (int chunk = chunks.length - 1; chunk >= 0; chunk--) {
       if (chunks[chunk] != 0) {

@@ -3,13 +3,16 @@ package io.pontoon.node.search.vector;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Spares one walk from reading the whole of a vector whose first quarter is already too far away.
- * Models spread distance unevenly over the elements, so it learns from the nodes that the walk
- * keeps how much of a distance that quarter can hold.
+ * Lets a walk skip the rest of a vector whose first quarter is already too far away. Embedding
+ * models spread distance unevenly over the elements, so the share of the first quarter is learned
+ * from the nodes that the walk keeps.
  */
 @NullMarked
 final class Pruning {
-  /** A narrower walk has too few samples, and too few spare candidates for a wrong guess. */
+  /**
+   * The narrowest walk that is pruned. A narrower one has too few samples, and too few spare
+   * candidates to absorb a wrong guess.
+   */
   private static final int EF_MIN = 32;
 
   private final Space space;
@@ -45,7 +48,7 @@ final class Pruning {
     return kept;
   }
 
-  /** Records the whole distance of the retained node at this position. */
+  /** Records the full distance of the retained node at this position. */
   void sample(int position, float distance) {
     float share = partials[position] / distance;
     if (Float.isFinite(share)) {

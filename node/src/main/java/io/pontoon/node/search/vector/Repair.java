@@ -4,15 +4,18 @@ import org.jspecify.annotations.NullMarked;
 import org.roaringbitmap.RoaringBitmap;
 
 /**
- * Takes a batch of deleted nodes out of a graph, resumably. Links have one direction, so it reads
- * the lists of all nodes; a link to a deleted node is replaced by one to a node behind it. Then the
- * batch is freed.
+ * Removes a batch of deleted nodes from a graph, resumably. Links are one-way, so it reads the
+ * lists of all nodes, and replaces each link to a deleted node with a link to one of that node's
+ * neighbors. Then the batch is freed.
  */
 @NullMarked
 final class Repair {
   private static final int LINK_WORK = 6;
 
-  /** How many more deleted nodes a replacement is sought behind, if the first lead only to such. */
+  /**
+   * How many further deleted nodes are searched for a replacement, if the first ones link only to
+   * deleted nodes.
+   */
   private static final int MAX_DETOURS = 64;
 
   private final Graph graph;
@@ -128,7 +131,7 @@ final class Repair {
 
   /**
    * Adds as many links as were lost: diverse ones first, then the nearest of the others. Without
-   * those, lists would thin out with every repair, and recall with them.
+   * the latter, every repair would shorten the lists and lower the recall.
    */
   private void replace(int node, int level, int keptCount, int lostCount) {
     int count = keptCount;

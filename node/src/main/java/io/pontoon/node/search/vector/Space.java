@@ -39,7 +39,10 @@ final class Space {
   private final int distanceWork;
   private final int partialDimension;
 
-  /** Whether vectors are {@link SplitFloats}; only those of length one bound the error of that. */
+  /**
+   * Whether vectors are stored as {@link SplitFloats}. The error of that layout is bounded only for
+   * unit vectors.
+   */
   private final boolean isSplit;
 
   private final Sums sums = new Sums();
@@ -115,7 +118,7 @@ final class Space {
     return prepared;
   }
 
-  /** The usual type has loops of its own, which the compiler can vectorize. */
+  /** Normalizes the most common type in dedicated loops, which the compiler can vectorize. */
   private void normalizeFloats(ByteBuffer elements) {
     float[] values = new float[dimension];
     elements.asFloatBuffer().get(values);

@@ -38,7 +38,8 @@ public final class VectorIndex implements AutoCloseable {
   }
 
   /**
-   * Replaces a document's vectors. One that is unchanged, at the same position, keeps its links.
+   * Replaces a document's vectors. A vector that is unchanged and at the same position keeps its
+   * links.
    *
    * @param blobs little-endian, each of {@link VectorOptions#blobBytes}
    */
@@ -61,7 +62,7 @@ public final class VectorIndex implements AutoCloseable {
         continue;
       }
       if (node != Nodes.NONE && graph != null && graph.copies().isCopy(node)) {
-        // Copies are deleted first, so that no original takes over one without a document.
+        // Copies are deleted first, so that no original takes over a copy that has no document.
         replaced.addFirst(node);
       } else if (node != Nodes.NONE) {
         replaced.addLast(node);
@@ -116,12 +117,13 @@ public final class VectorIndex implements AutoCloseable {
   /**
    * Begins a search for the k nearest documents.
    *
-   * @param efRuntime 0 for that of the field
+   * @param efRuntime 0 for the field's default
    * @param tieOrder compares two documents at the same distance
    */
   public NearestSearch nearest(
       byte[] blob, int k, int efRuntime, Candidates candidates, IntBinaryOperator tieOrder) {
-    // Other lanes return the rest of the neighbors, so the walk need not be wider than over all.
+    // Other lanes return the remaining neighbors, so this walk needs only its share of the
+    // candidates.
     double kept = candidates.share() * (efRuntime > 0 ? efRuntime : options.efRuntime());
     int ef = Math.max(Math.max(1, k), (int) Math.ceil(kept));
     return new NearestSearch(this, blob, k, ef, candidates, tieOrder);
@@ -130,7 +132,7 @@ public final class VectorIndex implements AutoCloseable {
   /**
    * Begins a search for all documents within a radius.
    *
-   * @param epsilon 0 for that of the field
+   * @param epsilon 0 for the field's default
    */
   public RangeSearch within(byte[] blob, double radius, double epsilon, Candidates candidates) {
     // Distances have the precision of a float, so a radius of 0.1 must include 0.1f.
@@ -143,7 +145,9 @@ public final class VectorIndex implements AutoCloseable {
     return graph != null && graph.hasWork();
   }
 
-  /** Links pending vectors and repairs deletions for about a budget. Returns the units spent. */
+  /**
+   * Links pending vectors and repairs deletions within about this budget. Returns the units spent.
+   */
   public long work(long budget) {
     long before = space.work();
     if (graph != null) {
@@ -216,7 +220,10 @@ public final class VectorIndex implements AutoCloseable {
     space.clear();
   }
 
-  /** Frees a part of the memory; returns whether all is freed. Until then, call nothing else. */
+  /**
+   * Frees a part of the memory; returns whether all is freed. No other method may be called between
+   * the steps.
+   */
   public boolean closeStep() {
     if (graph != null) {
       graph.clear();

@@ -21,7 +21,10 @@ public record VectorOptions(
     int efConstruction,
     int efRuntime,
     double epsilon) {
-  /** More links or candidates gain no recall, and one step of an insertion would take too long. */
+  /**
+   * Limits M. More links or candidates would not improve recall, and one step of an insertion would
+   * take too long.
+   */
   private static final int MAX_M = 128;
 
   private static final int MAX_EF_CONSTRUCTION = 4096;

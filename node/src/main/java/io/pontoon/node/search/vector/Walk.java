@@ -11,7 +11,10 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 final class Walk {
-  /** One candidate on the upper levels, as in the paper, loses recall after many deletions. */
+  /**
+   * The candidates kept on the upper levels. Keeping only one, as in the paper, loses recall after
+   * many deletions.
+   */
   private static final int UPPER_EF = 2;
 
   private static final int LINK_WORK = 10;
@@ -69,7 +72,10 @@ final class Walk {
     descend(UPPER_EF, node -> true);
   }
 
-  /** Goes down one level to find its {@code ef} nearest admitted nodes; others are only crossed. */
+  /**
+   * Goes down one level to find its {@code ef} nearest admitted nodes; other nodes are only
+   * traversed.
+   */
   void descend(int ef, IntPredicate admitted) {
     long[] starts = best.sorted();
     this.ef = ef;
@@ -83,7 +89,8 @@ final class Walk {
       visited.add(NodeHeap.node(start));
       consider(NodeHeap.node(start), NodeHeap.distance(start));
     }
-    // The starts can be freed between two steps. The entry point is expanded only as a last resort.
+    // The start nodes can be freed between two steps. The entry point is expanded only as a last
+    // resort.
     if (graph.entry() != Nodes.NONE) {
       frontier.push(NodeHeap.entry(Float.POSITIVE_INFINITY, graph.entry()));
     }
@@ -122,7 +129,7 @@ final class Walk {
       }
     }
     if (pruning != null) {
-      // A range search wants all nodes up to its very edge.
+      // A range search needs all nodes up to its radius, so nothing is pruned for it.
       fresh =
           pruning.retain(
               neighbors, vectors, fresh, Float.isNaN(radius) ? worst() : Float.POSITIVE_INFINITY);

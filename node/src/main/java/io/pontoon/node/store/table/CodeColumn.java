@@ -3,14 +3,17 @@ package io.pontoon.node.store.table;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * A column of unsigned codes, in which 0 stands for none. It keeps the least and greatest code of
+ * A column of unsigned codes, in which 0 stands for none. It keeps the lowest and highest code of
  * each 64 elements, so that a search for the first rows of an order skips nearly all of them.
  */
 @NullMarked
 public final class CodeColumn {
   private final Column codes;
 
-  /** Holds the complement of each least code, so that 0 suits a word without codes. */
+  /**
+   * Holds the complement of each block's lowest code, so that 0 is correct for a block without
+   * codes.
+   */
   private final Column lows;
 
   private final Column highs;

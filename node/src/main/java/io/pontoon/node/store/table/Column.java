@@ -6,7 +6,9 @@ import org.jspecify.annotations.NullMarked;
 /** An off-heap array of ints or longs, indexed by ID. New elements are zero. */
 @NullMarked
 public final class Column {
-  /** Bounds what one resize has to clear. Large blocks move by the page table, without a copy. */
+  /**
+   * Limits what one resize has to clear. Large blocks are moved by remapping pages, without a copy.
+   */
   private static final int SLACK_MAX = 32_768;
 
   private final TableMemory memory;
@@ -20,7 +22,7 @@ public final class Column {
     this.width = width;
   }
 
-  /** Grows or shrinks so that it holds at least {@code count} elements, and few more. */
+  /** Grows or shrinks so that it holds at least {@code count} elements, with little spare room. */
   public void fit(int count) {
     memory.countIdle((long) (length - count) * width);
     length = count;
@@ -68,8 +70,8 @@ public final class Column {
   }
 
   /**
-   * Of the 64 elements from {@code first} on that {@code candidates} selects, returns the bits of
-   * those from {@code min} to {@code max}, compared as unsigned numbers.
+   * Selects among the 64 elements from {@code first} on. Returns the {@code candidates} whose
+   * values are between {@code min} and {@code max}, compared as unsigned numbers.
    */
   long select(int first, long candidates, long min, long max) {
     long base = address + (long) first * Long.BYTES;
@@ -111,7 +113,10 @@ public final class Column {
     return kept;
   }
 
-  /** Of the 64 ints from {@code first} on, returns the candidates whose values are in a bitmap. */
+  /**
+   * Selects among the 64 ints from {@code first} on, and returns the candidates whose values are in
+   * a bitmap.
+   */
   public long selectMembers(int first, long candidates, long[] members) {
     long base = address + (long) first * Integer.BYTES;
     long selected = 0;

@@ -31,10 +31,10 @@ public final class Dictionary {
   private int firstWordWithRoom;
 
   /**
-   * The rows of free IDs are not counted, just as free cells are not: new strings reuse them, and
-   * no eviction could free them.
+   * Creates a dictionary. Like free cells, the rows of free IDs do not count as used memory,
+   * because new strings reuse them and no eviction could free them.
    *
-   * @param rowBytes what an ID takes at least in the caller's columns
+   * @param rowBytes the minimum bytes per ID in the caller's columns
    */
   public Dictionary(TableMemory memory, int rowBytes) {
     this.rowBytes = rowBytes + Long.BYTES + 2 * Integer.BYTES;
@@ -79,7 +79,10 @@ public final class Dictionary {
     return find(string, _ -> true);
   }
 
-  /** The accepted ID of a string that may have been added several times. */
+  /**
+   * Finds a string that may have been added several times, and returns the ID that passes {@code
+   * accepted}.
+   */
   public int find(byte[] string, IntPredicate accepted) {
     if (size == 0) {
       return ABSENT;

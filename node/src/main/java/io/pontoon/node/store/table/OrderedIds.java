@@ -75,7 +75,10 @@ public final class OrderedIds {
     return NativeMemory.getInt(address(leaf(position), (int) position) + Long.BYTES);
   }
 
-  /** Visits the IDs from a position to the end of its leaf or to {@code to}; returns the next. */
+  /**
+   * Visits the IDs from a position to the end of its leaf or to {@code to}; returns the next
+   * position.
+   */
   public long visitLeaf(long from, long to, IntConsumer visitor) {
     int leaf = leaf(from);
     int end = to != END && leaf(to) == leaf ? (int) to : sizes[leaf];
@@ -86,7 +89,7 @@ public final class OrderedIds {
     return next(position(leaf, end - 1));
   }
 
-  /** An upper bound on the number of entries from one position to before another. */
+  /** An upper bound on the number of entries between two positions. */
   public long distance(long from, long to) {
     if (from == END) {
       return 0;

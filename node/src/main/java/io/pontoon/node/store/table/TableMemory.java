@@ -35,8 +35,9 @@ public final class TableMemory {
   }
 
   /**
-   * Registers a table that refers to cells; every such table must. For each ID below {@code end},
-   * {@code relocation} replaces its references with those of {@link CellArena#relocate}.
+   * Registers a table that refers to cells; every such table must be registered. For each ID below
+   * {@code end}, {@code relocation} replaces its references with those of {@link
+   * CellArena#relocate}.
    */
   public void holdsCells(IntSupplier end, IntConsumer relocation) {
     holders.add(new Holder(end, relocation));
@@ -80,7 +81,7 @@ public final class TableMemory {
     return register(new Column(this, Integer.BYTES));
   }
 
-  /** Sets the secret that makes hash collisions hard to aim at. No dictionary may have entries. */
+  /** Sets the secret that makes hash collisions hard to provoke. All dictionaries must be empty. */
   public void seed(long secret) {
     seed = secret;
   }
@@ -110,7 +111,10 @@ public final class TableMemory {
     return idleBytes;
   }
 
-  /** Frees a part of the memory; returns true when all is free. The tables are unusable then. */
+  /**
+   * Frees a part of the memory; returns true when all is free. The tables are unusable after the
+   * first step.
+   */
   public boolean closeStep() {
     if (!cleared) {
       cleared = true;

@@ -41,7 +41,7 @@ public final class Window {
     return (bits[(id & (SIZE - 1)) >>> 6] & (1L << id)) != 0;
   }
 
-  /** The first set bit at or behind {@code from}, or -1. */
+  /** The first set bit at or after {@code from}, or -1. */
   public static int next(long[] bits, int from) {
     long mask = -1L << from;
     for (int word = from >>> 6; word < bits.length; word++) {

@@ -26,9 +26,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/**
- * The indexes of one replica follow its keys, in slices and at a cost that idle ones do not add to.
- */
+/** Tests that a replica's indexes follow its keys in slices, and that idle indexes add no cost. */
 final class GroupIndexesTest {
   private final Store store = new Store();
   private final IndexDefinitions definitions = new IndexDefinitions();
@@ -37,7 +35,10 @@ final class GroupIndexesTest {
   private LaneIndexes lane;
   private GroupIndexes indexes;
 
-  /** Starts a replica whose state has these indexes: the words of FT.CREATE behind each name. */
+  /**
+   * Starts a replica with these indexes. Each is given as the arguments of FT.CREATE after the
+   * name.
+   */
   private void start(List<String> arguments) {
     entries =
         IntStream.range(0, arguments.size())

@@ -79,7 +79,10 @@ class GraphSearchTest {
     return count;
   }
 
-  /** The tighter clusters are finer than the upper halves of the floats, which walks compare. */
+  /**
+   * The tighter clusters cannot be told apart by the upper halves of the floats, which walks
+   * compare.
+   */
   @ParameterizedTest
   @ValueSource(doubles = {0.5, 0.15, 0.005})
   void longCosineVectorsKeepTheirRecallAndTheirExactDistances(double spread) {

@@ -25,5 +25,16 @@
  *
  * <p>Rejected: a timer that waits for more commands, since the disk's latency is already the
  * batching window; lanes that take turns writing, which makes batches smaller.
+ *
+ * <h2>At a node's own client port</h2>
+ *
+ * <p>A node can serve cluster-aware clients directly: {@code ops} starts the router's code in the
+ * node's process, on the lanes' event loops, with one port for each lane. {@code Redirects} sends a
+ * client to the lane that owns its key, and all steps of a command then run on one thread. {@code
+ * NodeLink.flush} calls {@code LaneConnection.onFrame} through the {@code LocalNetwork}, without a
+ * socket. Pending replies are sent before the lane writes the WAL, which it does when its thread is
+ * otherwise idle ({@code Scheduler.executeLast}). Sessions, retries and consistency levels work as
+ * in a router, so a group that has moved to another node is still served until the client follows
+ * the redirect.
  */
 package io.pontoon.node.lane;

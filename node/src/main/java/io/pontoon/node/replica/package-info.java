@@ -22,5 +22,15 @@
  * afterwards, because one of them may become the leader. A restart ends the retention. If the
  * leader changes late in a rebuild that takes longer than these limits, a second snapshot is
  * possible.
+ *
+ * <ul>
+ *   <li>a follower that replies: it has them, or the WAL reaches twice its bound and twice the
+ *       node's data; sooner on a small disk.
+ *   <li>an absent follower: the WAL reaches its bound, or they cost as much as four snapshots: by
+ *       default at least 256 MB for each group.
+ * </ul>
+ *
+ * <p>A node that leads no group receives a snapshot at full speed. Others spend at most three times
+ * {@code snapshot.disk-share} on it.
  */
 package io.pontoon.node.replica;

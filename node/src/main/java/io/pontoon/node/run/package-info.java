@@ -56,5 +56,35 @@
  *
  * <p>If one lane leads all groups, steps 2 and 4 are one message, and step 3 needs no reply: {@code
  * JointRounds}, {@code JointReservation}.
+ *
+ * <h2>How routers time their runs</h2>
+ *
+ * <p>On a connection that several callers share, those that have just received their replies
+ * usually send again at once. So after a run that wrote to several groups, the next one waits for
+ * their commands, which saves a log entry in each group. It waits at most as long as the last run
+ * took, within bounds of 2 and 8 ms. It does not wait if one lane leads all groups and there are at
+ * most eight.
+ *
+ * <p>A transaction's commit waits up to 5 ms to travel with the waiting run, and its keys stay
+ * locked meanwhile. A node with one lane also waits up to 3 ms for the run's entries from the other
+ * leaders, and syncs them together.
+ *
+ * <p>While a shared connection has a run in flight, the router leaves its new commands in the
+ * socket. It reads them together when the run ends, or after at most 10 ms.
+ *
+ * <ul>
+ *   <li>all for one group: in one log entry. Rounds: one through the log.
+ *   <li>each for one group, all led by one lane: in one message, with their keys. Rounds: one
+ *       through the log.
+ *   <li>the same with several lanes: the leaders first reserve their keys in memory. Rounds: one to
+ *       the leaders, one through the log.
+ *   <li>some over several groups, such as {@code MSET}: as one transaction of at most 256 commands.
+ *       Rounds: one through the log.
+ *   <li>only reads: to all leaders at once; with several lanes, reads behind a key that has just
+ *       changed are repeated. Rounds: one to the leaders, rarely more.
+ * </ul>
+ *
+ * <p>A {@code PUBLISH} is sent with the run if that is for the group of slot 0, and after it
+ * otherwise.
  */
 package io.pontoon.node.run;

@@ -25,5 +25,8 @@
  *   <li>it holds the oldest segment of a WAL above {@code wal.bytes-max}: the bound; by default
  *       twice the node's data, at least 1 GB.
  * </ul>
+ *
+ * <p>At a restart, one thread for each processor loads the snapshots of its groups and replays
+ * their committed entries. It streams the log, so a node needs memory only for its data.
  */
 package io.pontoon.node.snapshot;

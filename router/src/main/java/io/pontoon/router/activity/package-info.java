@@ -14,5 +14,15 @@
  *
  * <p>Rejected: pub/sub and the meta group's log, which need a majority just when the views matter
  * most; counting keys on the leaders, which miss reads from followers and the near cache.
+ *
+ * <h2>Limits of a survey</h2>
+ *
+ * <p>{@code count} is 10 by default and at most 1,000. A router sends fewer entries if they exceed
+ * 60 KiB after compression, or if all routers would send more than 10,000. A client's name is cut
+ * to 256 bytes.
+ *
+ * <p>A dead router is listed as missing for ten minutes. Hot keys count the first eight keys that a
+ * command names, and the first 512 bytes of each. A script counts as a write unless it is called
+ * read-only.
  */
 package io.pontoon.router.activity;

@@ -21,6 +21,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine.ParameterException;
 
@@ -53,17 +54,27 @@ class DocsCommandsTest {
   }
 
   @Test
-  void settingsExist() throws IOException {
+  void settingsAndPackagesExist() throws IOException {
     Set<String> sections =
         NodeConfig.SCHEMA.settings().stream()
             .map(setting -> setting.name().replaceFirst("\\..*", ""))
             .collect(Collectors.toCollection(TreeSet::new));
-    sections.add("router");
+    sections.addAll(List.of("router", "common", "ops", "tests"));
     assertAllValid(
         PROSE,
         "`((?:" + String.join("|", sections) + ")(?:\\.[a-z-]+)+)[`:=]",
         100,
-        name -> NodeConfig.SCHEMA.find(name) != null || RouterConfig.SCHEMA.find(name) != null);
+        name ->
+            NodeConfig.SCHEMA.find(name) != null
+                || RouterConfig.SCHEMA.find(name) != null
+                || isPackage(name));
+  }
+
+  private static boolean isPackage(String name) {
+    Path module = Sources.root().resolve(name.substring(0, name.indexOf('.')));
+    return Stream.of("main", "test")
+        .map(set -> module.resolve("src/" + set + "/java/io/pontoon/" + name.replace('.', '/')))
+        .anyMatch(Files::isDirectory);
   }
 
   @Test
@@ -98,11 +109,8 @@ class DocsCommandsTest {
     Set<String> invalid = new TreeSet<>();
     int found = 0;
     for (Path page : Pages.all()) {
-      // These name packages, chart values and fields of INFO, which look like settings or metrics.
-      if (!code
-          && (page.endsWith("ARCHITECTURE.md")
-              || page.endsWith("info.md")
-              || page.getParent().endsWith("charts/pontoon"))) {
+      // These name chart values and fields of INFO, which look like settings or metrics.
+      if (!code && (page.endsWith("info.md") || page.getParent().endsWith("charts/pontoon"))) {
         continue;
       }
       for (String line : Pages.lines(page, code)) {

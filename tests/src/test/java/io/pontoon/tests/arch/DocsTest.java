@@ -32,6 +32,9 @@ class DocsTest {
   private static final Pattern LINK =
       Pattern.compile("(?:\\]\\(|src=\")([^)#\"]*)(?:#([^)]*))?[)\"]");
 
+  private static final String GENERATED =
+      "<!-- made from the code: mvn verify -Dtest=DocsTest -Dpontoon.docs.write=true -->\n\n";
+
   @Test
   void theArchitectureNamesClassesThatExist() throws IOException {
     Set<String> classes =
@@ -80,6 +83,47 @@ class DocsTest {
         names("ops/docs").stream()
             .filter(name -> name.endsWith(".md") && !readme.contains("(ops/docs/" + name + ")"))
             .toList());
+  }
+
+  /** A manual that nobody can read to the end hides its important pages. Cut topics to fit. */
+  @Test
+  void theWrittenPagesStayShort() throws IOException {
+    int words =
+        names("ops/docs").stream()
+            .filter(name -> name.endsWith(".md"))
+            .map(name -> read("ops/docs/" + name))
+            .filter(text -> !text.contains(GENERATED))
+            .mapToInt(DocsTest::words)
+            .sum();
+    assertTrue(words <= 45_000, "the written pages of the manual have " + words + " words");
+    int map = words(read("ARCHITECTURE.md"));
+    assertTrue(map <= 2_000, "ARCHITECTURE.md has " + map + " words");
+  }
+
+  /** Counts as {@code wc -w} does. */
+  private static int words(String text) {
+    return text.strip().split("\\s+", -1).length;
+  }
+
+  private static String read(String file) {
+    return Sources.read(Sources.root().resolve(file));
+  }
+
+  @Test
+  void theTestcontainersRecipeIsTheCodeThatIsTested() {
+    String recipe = read("ops/docs/testcontainers.md").split("```(java\n)?", -1)[1];
+    String test =
+        read("tests/src/test/java/io/pontoon/tests/container/TestcontainersRecipeTest.java");
+    assertTrue(recipe.contains("@Test") && test.contains(recipe.replaceAll("(?m)^.", "  $0")));
+  }
+
+  @Test
+  void theIndexOfOpsNamesEverything() throws IOException {
+    String index = read("ops/README.md");
+    Set<String> unnamed = names("ops");
+    unnamed.removeAll(List.of("README.md", "pom.xml", "target"));
+    unnamed.removeIf(name -> name.startsWith(".") || index.contains("`" + name + "`"));
+    assertEquals(Set.of(), unnamed, "add these to ops/README.md");
   }
 
   @Test
@@ -197,12 +241,9 @@ class DocsTest {
   private static void assertSection(String file, String table) {
     Path path = Sources.root().resolve(file);
     String text = Sources.read(path);
-    String mark =
-        "<!-- made from the code: mvn verify -Dtest=DocsTest -Dpontoon.docs.write=true"
-            + " -->\n\n";
-    int at = text.indexOf(mark);
+    int at = text.indexOf(GENERATED);
     assertTrue(at >= 0, file + " has lost its mark");
-    assertFile(file, text.substring(0, at) + mark + table);
+    assertFile(file, text.substring(0, at) + GENERATED + table);
   }
 
   private static void assertFile(String file, String wanted) {

@@ -14,10 +14,11 @@ import java.util.stream.Stream;
 final class Pages {
   private Pages() {}
 
-  /** The top-level pages, the chart's, the manual and the runbooks. */
+  /** The top-level pages, the indexes, the chart's page, the manual and the runbooks. */
   static List<Path> all() throws IOException {
     List<Path> pages = new ArrayList<>();
-    for (String folder : List.of("", "charts/pontoon", "ops/docs", "ops/docs/runbooks")) {
+    for (String folder :
+        List.of("", "ops", "tests", "charts/pontoon", "ops/docs", "ops/docs/runbooks")) {
       try (Stream<Path> files = Files.list(Sources.root().resolve(folder))) {
         files.filter(file -> file.toString().endsWith(".md")).sorted().forEach(pages::add);
       }

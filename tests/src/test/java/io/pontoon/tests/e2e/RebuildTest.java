@@ -26,8 +26,8 @@ final class RebuildTest {
   private static final Duration BUILD_WITHIN = Duration.ofMinutes(15);
   private static final String COPY =
       "tar -C \"$0\" --exclude=target --exclude=node_modules -cf - .mvn charts common node router"
-          + " ops tests pom.xml LICENSE NOTICE ARCHITECTURE.md CHANGELOG.md CONTRIBUTING.md"
-          + " SECURITY.md | tar -C \"$1\" -xf -";
+          + " ops tests pom.xml LICENSE NOTICE README.md ARCHITECTURE.md CHANGELOG.md"
+          + " CONTRIBUTING.md SECURITY.md | tar -C \"$1\" -xf -";
 
   @TempDir private Path checkout;
 

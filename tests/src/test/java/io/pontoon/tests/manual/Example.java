@@ -25,8 +25,6 @@ record Example(String page, List<String> lines) {
       Map.of(
           "# From the checkout", "builds the project; DevTest, ArchiveTest and ImageTest run it",
           "ops/docker/build", "needs a container engine; ImageTest runs it",
-          "mkdir /opt/pontoon", "installs a system service",
-          "pontoon node --node.id 1 --node.host db1", "needs three machines",
           "ops/pontoon archive run s3://", "needs an S3 server; ArchiveInS3Test runs it",
           "ops/pontoon restore s3://", "needs an S3 server; ArchiveInS3Test runs it",
           "ops/pontoon backup s3://", "needs an S3 server; S3StoreTest runs it",

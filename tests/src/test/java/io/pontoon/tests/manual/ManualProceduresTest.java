@@ -69,7 +69,8 @@ class ManualProceduresTest {
 
   static Stream<String> otherPages() {
     return Example.pages().stream()
-        .filter(page -> !ManualExamplesTest.runs(page) && !List.of(DEPLOY, BACKUP).contains(page));
+        .filter(page -> !ManualExamplesTest.runs(page))
+        .filter(page -> !List.of(DEPLOY, BACKUP, ProductionPageTest.PAGE).contains(page));
   }
 
   /** A comment in an example may name the options of the cluster. */

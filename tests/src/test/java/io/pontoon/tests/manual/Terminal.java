@@ -43,7 +43,7 @@ final class Terminal implements AutoCloseable {
       Pattern.compile("^(ERR|NOAUTH|NOPERM|WRONGTYPE|CLUSTERDOWN|MOVED) |\"success\":false");
 
   private final Launcher launcher;
-  private final StringBuilder variables = new StringBuilder();
+  private final StringBuilder definitions = new StringBuilder();
   private String lastOutput = "";
   private int servers;
 
@@ -79,10 +79,12 @@ final class Terminal implements AutoCloseable {
     String command = parts[0].replace("/tmp/", launcher.dir() + "/tmp/");
     String comment = parts.length > 1 ? parts[1] : "";
     Matcher shows = SHOWS.matcher(comment);
-    if (command.matches("\\w+=\\S+")) {
-      variables.append(command).append('\n');
+    if (isAssignment(command)) {
+      define(command);
     } else if (command.matches("(ops/)?pontoon dev( .*)?")) {
       serve(command);
+    } else if (comment.equals("in a terminal of its own")) {
+      bash(command + " >/dev/null 2>&1 &");
     } else if (shows.find()) {
       Await.until(
           () -> line + ": " + lastOutput,
@@ -91,6 +93,15 @@ final class Terminal implements AutoCloseable {
     } else {
       check(line, bash(withFlushId(command)), comment);
     }
+  }
+
+  static boolean isAssignment(String line) {
+    return line.matches("(export )?\\w+=(\\S+|\\$\\(.*\\))");
+  }
+
+  /** Runs this script before each later command, because every command has a shell of its own. */
+  void define(String script) {
+    definitions.append(script).append('\n');
   }
 
   /** The manual's reader copies the ID from the listing before. */
@@ -127,7 +138,7 @@ final class Terminal implements AutoCloseable {
   /** The words follow the script, because the launcher must see which processes they kill. */
   private Processes.Ended bash(String command) {
     String script =
-        "cd '%s' && PATH=$PWD/ops:$PATH\n%s%s".formatted(launcher.dir(), variables, command);
+        "cd '%s' && PATH=$PWD/ops:$PATH\n%s%s".formatted(launcher.dir(), definitions, command);
     List<String> arguments = new ArrayList<>(List.of("-c", script, "bash"));
     arguments.addAll(List.of(command.split(" +", -1)));
     Processes.Ended ended = launcher.run(Path.of("bash"), arguments.toArray(String[]::new));

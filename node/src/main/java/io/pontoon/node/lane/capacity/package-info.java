@@ -59,5 +59,18 @@
  * send their leader the keys that they read, in the Raft frame of the same cycle, up to a budget;
  * above it they declare all keys used. Putting reads into the log was rejected, because it would
  * make them as expensive as writes.
+ *
+ * <h2>When a node gives up its leaderships</h2>
+ *
+ * <ul>
+ *   <li>Its disk is full: at once. To a node that: accepts writes, if a majority has disk space.
+ *   <li>It has reached {@code memory.max} with {@code noeviction}; until it is below 95%: at once.
+ *       To a node that: is below 90% of its limit.
+ *   <li>Its last three WAL syncs took 40 ms or more each, or one hangs: after 1 s. To a node that:
+ *       syncs at least four times as fast.
+ *   <li>It is {@code catching-up}: after 1 s. To a node that: has caught up.
+ *   <li>It is rebuilding its search indexes: after 1 s. To a node that: has its indexes and has
+ *       caught up.
+ * </ul>
  */
 package io.pontoon.node.lane.capacity;

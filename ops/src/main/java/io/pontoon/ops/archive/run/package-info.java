@@ -38,5 +38,30 @@
  *   <li>{@code Catalog}, {@code Restore}, {@code Replay} (restore): a base and the log after it are
  *       replayed into a dump, which is imported.
  * </ol>
+ *
+ * <h2>Wrong clocks</h2>
+ *
+ * <p>Points are dated by the router's clock, and the archiver checks each reading against its own
+ * monotonic clock. If the router's clock jumps by more than a second, the archiver reports an error
+ * and dates the points itself. It follows the new time if its own wall clock has made the same step
+ * and has kept it for a minute. A step forward then leaves a pause, and a step back begins a new
+ * range.
+ *
+ * <p>Pruning never relies on a clock alone. A time of more than 150 seconds without log objects
+ * does not count toward {@code archive.retention}, because it may be the step of a wrong clock. An
+ * archive that was stopped long ago therefore keeps its last week.
+ *
+ * <h2>Lost objects</h2>
+ *
+ * <p>Every 30 seconds, the archiver reads its newest manifest and log object back from the store.
+ * It also reads the other objects that the newest point needs in turn, about 2 MB of them each
+ * time. If one is missing or damaged, it reports an error, counts that in {@code
+ * pontoon_archive_gaps_total} and takes a new base. It also checks before each base. Only {@code
+ * verify} reads all objects at once, so run it regularly.
+ *
+ * <p>A small object under {@code markers/} names the newest log object and the bases of each
+ * timeline. It lets a restore notice that the end of the log is gone, which a listing cannot show.
+ * It is up to five seconds behind a busy archiver. Copy it with the archive: without it, {@code
+ * verify} and a restore of the latest point can only warn.
  */
 package io.pontoon.ops.archive.run;

@@ -24,5 +24,14 @@
  * <p>With keys in several groups the client has a {@code BlockedPart} queued in each. The group
  * that receives an element notifies the first client in its queue, which then pops it ({@code
  * BlockedCommand.Phase}).
+ *
+ * <h2>Bursts and half-closed connections</h2>
+ *
+ * <p>A router loop starts at most 512 blocking commands over several groups at a time. Others wait
+ * for up to four times {@code router.deadline}.
+ *
+ * <p>TCP cannot distinguish a client that has left from one that has only closed its output, as
+ * {@code nc -N} does. A client that closes within 100 ms of its last command still gets an element
+ * that is already there, if no reply takes over a second. Otherwise it counts as gone.
  */
 package io.pontoon.router.command.blocking;

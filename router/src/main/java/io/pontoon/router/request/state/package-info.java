@@ -22,5 +22,23 @@
  * command with several parts gets a session of its own, {@code ClientSession.timedBy}, which times
  * every sink that is sent through it. {@code CommandTiming} sums the parts and the router's own
  * work, and {@code SlowCommands} counts and logs the result.
+ *
+ * <h2>What the statistics count</h2>
+ *
+ * <ul>
+ *   <li>The commands within {@code MULTI} or a script are counted and logged on their own. {@code
+ *       EXEC} is logged only if none of its commands is.
+ *   <li>The commands of a {@code MULTI} count in {@code calls} when they are queued, even if it is
+ *       discarded; those of a script within it add only their time and failures. Such an {@code
+ *       EVAL} may be logged with its SHA-1 instead of its source. Over several groups its time
+ *       lacks the calls whose replies it ignores, which run at the commit.
+ *   <li>An error within {@code MULTI} or a script counts in {@code failed_calls}, but not in {@code
+ *       INFO errorstats}.
+ *   <li>Long intervals in which a thread had no processor do not count.
+ *   <li>Consecutive calls of one command of constant cost, such as {@code SET}, are timed together
+ *       and get equal shares.
+ *   <li>Nodes of 0.6.0 and earlier report no times. Their commands count in {@code calls}, but not
+ *       in {@code usec}, {@code usec_per_call}, the percentiles or {@code SLOWLOG}.
+ * </ul>
  */
 package io.pontoon.router.request.state;

@@ -37,5 +37,40 @@
  *       Lookahead} finds the calls for a {@code Prefetch}. {@code PlannedCommands} validates and
  *       executes each chunk.
  * </ul>
+ *
+ * <h2>When a group leaves a script to the router</h2>
+ *
+ * <p>A group that cannot finish a script undoes it, and the router runs it without an error. Even
+ * with one group, this applies to a script that:
+ *
+ * <ul>
+ *   <li>exceeds its step budget with hardly any calls, or within {@code MULTI}, or exceeds a
+ *       group's memory limit;
+ *   <li>calls {@code KEYS} among more than 65,536 keys;
+ *   <li>uses an undeclared key that is locked, or whose slot is frozen for a move;
+ *   <li>calls {@code SCAN}, {@code RANDOMKEY}, {@code FLUSHALL}, {@code FLUSHDB}, {@code SWAPDB},
+ *       or a server command such as {@code INFO}, {@code PUBSUB} or {@code CLUSTER};
+ *   <li>calls {@code OBJECT IDLETIME} or {@code OBJECT FREQ} and is not read-only, since replicas
+ *       would see different replies;
+ *   <li>is in a {@code MULTI} block with a command on all keys or a {@code SORT} with patterns;
+ *   <li>is a numbered write, belongs to a user with a private keyspace, or calls a command that its
+ *       user may not;
+ *   <li>may use undeclared keys while its client has {@code CLIENT TRACKING} on;
+ *   <li>is read-only, at a level other than {@code STRONG}, and uses keys outside the slots of its
+ *       declared keys.
+ * </ul>
+ *
+ * <h2>Long scripts</h2>
+ *
+ * <p>In one group it locks its declared keys first, then each key that it uses. Over several groups
+ * the router sends its calls in chunks of 8,192 and locks the keys of each; after a conflict it
+ * starts again with its keys locked, or all keys. After 16 round trips it predicts the next calls,
+ * and fetches up to 8,192 replies at once.
+ *
+ * <ul>
+ *   <li>From a script's fifth {@code SCAN} on, pages grow to 4,096 keys whatever its {@code COUNT}.
+ *       Deleting a key of the last page needs no round trip. If a script makes the same reads of
+ *       each key of a page, they are fetched together from the third key on.
+ * </ul>
  */
 package io.pontoon.router.transaction.plan;

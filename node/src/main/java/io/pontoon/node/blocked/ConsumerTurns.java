@@ -25,7 +25,7 @@ final class ConsumerTurns {
 
   private final Map<Command, Turn> byCommand = new LinkedHashMap<>();
 
-  /** This order is the same on a replica that was loaded from a snapshot. */
+  /** The turns by deadline. A replica that was loaded from a snapshot has the same order. */
   private final NavigableSet<Turn> byDeadline =
       new TreeSet<>(
           Comparator.comparingLong(Turn::deadline).thenComparingLong(turn -> turn.command.id()));

@@ -22,7 +22,8 @@ public final class LinkedKeys {
   void count(List<ByteBuffer> keys, int sign) {
     for (ByteBuffer key : keys) {
       count(KeyHashes.accessByName(crc, key.array(), key.arrayOffset(), key.limit(), true), sign);
-      // Reservations before cluster version 9 include the database.
+      // Before cluster version 9, reservations hash a key with its database prefix, so count that
+      // form too.
       if (Database.hasPrefix(key.array(), key.arrayOffset(), key.limit())) {
         count(KeyHashes.access(crc, key.array(), key.arrayOffset(), key.limit(), true), sign);
       }

@@ -45,7 +45,7 @@ public final class WaitQueue {
   private final NavigableSet<Command> all = new TreeSet<>(IN_ORDER);
   private final Map<WaitKind, Poppers> poppers = new EnumMap<>(WaitKind.class);
 
-  /** Stream readers by consumer group; those of XREAD have none. */
+  /** Stream readers by consumer group. XREAD readers are under the empty key. */
   private final Map<Optional<ByteBuffer>, NavigableSet<Command>> readers = new LinkedHashMap<>();
 
   /** How often the commands name each key. */

@@ -9,8 +9,8 @@
  *
  * <p>A blocked command is replicated state. A write to its key executes it in the same log entry,
  * and the reply is kept until the router acknowledges it. So each element goes to one client,
- * whoever leads, and nothing polls. The acknowledgement travels with the next write, so a job for a
- * blocked worker takes two log entries: its push and the next pop.
+ * regardless of leader changes, and nothing polls. The acknowledgement travels with the next write,
+ * so a job for a blocked worker takes two log entries: its push and the next pop.
  *
  * <p>The router returns undelivered elements, because only it knows whether the client received
  * them. A client blocked on several groups is queued in each; a group notifies the first client in

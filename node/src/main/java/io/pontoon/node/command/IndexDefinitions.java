@@ -10,8 +10,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * A group's copy of the value of the {@link SearchKey}, by which its replicas build their indexes.
- * It is replicated, but no command's result depends on it. Owned by the group's lane.
+ * A group's copy of the search catalog, the value of the {@link SearchKey}, from which its replicas
+ * build their indexes. It is replicated, but no command's result depends on it. Owned by the
+ * group's lane.
  */
 @NullMarked
 public final class IndexDefinitions {

@@ -264,7 +264,7 @@ public final class KeyChanges {
     try {
       return keyspace.expiry().removeExpiredFields(entry, x.now, fieldsMax, removed);
     } catch (DamagedValueException damaged) {
-      // Otherwise the leader would name the hash in every sweep.
+      // Otherwise the leader would list the damaged hash in every sweep.
       keyspace.expiry().stopSweepingFields(keyspace.find(key, offset, length, Long.MIN_VALUE));
       return 0;
     }

@@ -33,7 +33,7 @@ public final class LargeCommand {
   /** Marks a prepared part whose trial ran with {@code GroupSettings.followsVersion10} set. */
   public static final int TRIED_AT_VERSION_10 = CommandCodec.FOLLOWS;
 
-  /** A key must fit one block of a snapshot. */
+  /** The maximum key length. A key must fit one block of a snapshot. */
   private static final int KEY_MAX = 15 << 20;
 
   /** The heap overhead of one argument. In a transaction's part, most arguments are locked keys. */

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 public final class ScriptEffects {
-  /** Scripts beyond this size of an entry's effects are not recorded. */
+  /** Once an entry's effects reach this size, further scripts are not recorded. */
   private static final int BYTES_MAX = 1 << 20;
 
   private static final int HEADER = Integer.BYTES + Long.BYTES + Integer.BYTES;
@@ -41,7 +41,7 @@ public final class ScriptEffects {
   public record Totals(long spent, long work, long lookedAt, long lastTime) {}
 
   /** One script's effects: {@code bytes[from .. to)} are its calls. */
-  @SuppressWarnings("ArrayRecordComponent") // it is a view of the received bytes
+  @SuppressWarnings("ArrayRecordComponent") // the record is a view of the received bytes
   public record Script(byte[] bytes, int from, int to, Totals totals, int replyAt, int end) {}
 
   private final ByteWriter recorded = new ByteWriter(0);
@@ -170,7 +170,7 @@ public final class ScriptEffects {
     return ByteBuffer.wrap(recorded.array()).position(at);
   }
 
-  @SuppressWarnings("ByteBufferBackingArray") // the buffer wraps a whole array
+  @SuppressWarnings("ByteBufferBackingArray") // the buffer wraps an entire array
   private static Script read(ByteBuffer in) {
     int calls = in.position(in.position() + HEADER - Integer.BYTES).getInt();
     int from = skip(in, calls);

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class LoadTimers {
   private static final long MILLI = 1_000_000;
 
-  /** Pins restart the timers at most once in this multiple of the delay of load balancing. */
+  /** Pins restart the timers at most once per this many load-balancing delays. */
   private static final int PIN_INTERVAL = 8;
 
   private final TreeMap<Integer, Long> overloadedSince = new TreeMap<>();

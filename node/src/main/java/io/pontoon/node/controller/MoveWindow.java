@@ -12,7 +12,7 @@ import org.jspecify.annotations.NullMarked;
 final class MoveWindow {
   private static final long PERIOD_NANOS = 1_000_000_000;
 
-  /** The window holds the moves that complete in this time, so a move takes about as long. */
+  /** The target duration of a move. The window is sized to the moves that complete in this time. */
   private static final long MOVE_NANOS = 125_000_000;
 
   /** Without clients, the window is larger by this factor. */
@@ -56,7 +56,7 @@ final class MoveWindow {
   /** {@code moving} is the number of moves in progress. */
   void tick(long now, int activeNodes, int moving, boolean hasClients) {
     if (now - periodStart >= PERIOD_NANOS) {
-      // Moves that are stuck, for example behind a long script, must not hold up all others.
+      // Moves that are stuck, for example because of a long script, must not block all others.
       measured =
           arrivals == 0
               ? (hasClients ? 2 * moving : moving)

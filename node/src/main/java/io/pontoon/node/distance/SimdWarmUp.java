@@ -91,7 +91,7 @@ final class SimdWarmUp {
     }
   }
 
-  /** Takes every branch of one kernel, so that no later call makes the JVM compile it again. */
+  /** Times one kernel. It takes every branch, so that no later call makes the JVM recompile it. */
   private static long nanos(Kernels kernels, int kind, long zeros) {
     float[] floats = new float[Kernels.BLOCK / Float.BYTES];
     double[] doubles = new double[Kernels.BLOCK / Double.BYTES];

@@ -4,9 +4,10 @@ import java.nio.IntBuffer;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * A layout of floats whose first half approximates them all, so that a search can read half of the
- * memory. It has the upper 16 bits of each float, and the second half has the lower 16 bits. Word
- * {@code i} of each half has element {@code i} above element {@code i + count / 2}.
+ * A layout for an array of floats that lets an approximate search read only half of the memory. The
+ * first half holds the upper 16 bits of each float, and the second half the lower 16 bits. Word
+ * {@code i} of each half has element {@code i} in its high bits, and element {@code i + count / 2}
+ * in its low bits.
  */
 @NullMarked
 public final class SplitFloats {

@@ -9,12 +9,15 @@ import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Holds back the frames that one connection receives, in their order. Used on its loop only. */
+/**
+ * Delays the frames that one connection receives, and keeps their order. Used only on the
+ * connection's event loop.
+ */
 @NullMarked
 final class DelayedFrames {
   private static final Logger log = LoggerFactory.getLogger(DelayedFrames.class);
 
-  /** Above this, the oldest frames are delivered early. */
+  /** The most bytes that are delayed. Beyond this, the oldest frames are delivered early. */
   private static final long BYTES_MAX = 16 << 20;
 
   /** The approximate heap overhead of a delayed frame. */

@@ -79,7 +79,10 @@ final class HeartbeatLeases implements NodeLeases {
     return Math.clamp(heartbeat.sent() - heartbeat.echoArrived(), 0, settings.interval());
   }
 
-  /** A lane whose groups all hibernate ticks only once in an interval. */
+  /**
+   * Whether any lane has stopped ticking. A lane whose groups all hibernate ticks only once per
+   * interval, so two intervals are allowed.
+   */
   private boolean isAnyLaneStalled(long now) {
     return laneTicks.values().stream().anyMatch(at -> now - at > 2 * settings.interval());
   }

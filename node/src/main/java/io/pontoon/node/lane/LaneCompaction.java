@@ -28,7 +28,10 @@ final class LaneCompaction {
 
   private static final Pace RELAXED = new Pace(30_000, 250_000, 0.125, 1 / 16.0);
 
-  /** Any gap makes the event loop poll its sockets first. */
+  /**
+   * The pace under memory pressure. Its gap is tiny, but any gap makes the event loop poll its
+   * sockets first.
+   */
   private static final Pace URGENT = new Pace(60_000, 1_000, 1, 1 / 128.0);
 
   private static final Pace CRITICAL = new Pace(1_000_000, 1_000, 4, URGENT.gain);

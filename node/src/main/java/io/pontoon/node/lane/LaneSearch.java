@@ -17,7 +17,10 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 final class LaneSearch {
-  /** Any delay makes the event loop poll its sockets first. */
+  /**
+   * The gap between two turns. Any delay, however short, makes the event loop poll its sockets
+   * first.
+   */
   private static final long GAP_NANOS = 1_000;
 
   private static final long WAITING_BYTES_MAX = 16 << 20;

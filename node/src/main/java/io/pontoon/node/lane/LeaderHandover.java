@@ -158,7 +158,7 @@ final class LeaderHandover {
     return able.contains(first) ? first : able.get(Integer.bitCount(replica.group()) % able.size());
   }
 
-  /** Without a majority that has disk space, another leader could not accept writes either. */
+  /** Whether a majority has disk space. Otherwise another leader could not accept writes either. */
   private boolean othersCanCommit(Replica replica) {
     int able = 0;
     for (Status.Follower follower : replica.raftStatus().followers()) {

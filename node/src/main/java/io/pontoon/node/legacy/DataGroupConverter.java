@@ -119,7 +119,9 @@ final class DataGroupConverter implements GroupConverter {
     }
   }
 
-  /** COPY to any other database was an error. */
+  /**
+   * Whether a COPY stays in database 0. In the first format, any other destination was an error.
+   */
   private boolean isCopyWithinDatabase0() {
     for (int i = 2; i + 1 < args.count(); i++) {
       if (args.is(i, "DB") && !args.is(i + 1, "0")) {

@@ -30,7 +30,10 @@ final class LegacyFiles {
 
   private LegacyFiles() {}
 
-  /** The old file has four lines: cluster, node, store id, and "member" or "new". */
+  /**
+   * Parses the old identity file, which has four lines: cluster, node, store id, and "member" or
+   * "new".
+   */
   static NodeFiles.Identity identity(byte[] content) {
     String[] lines = new String(content, StandardCharsets.UTF_8).split("\n", -1);
     if (lines.length != 4) {
@@ -43,7 +46,9 @@ final class LegacyFiles {
         lines[3].equals("member"));
   }
 
-  /** The old file has one line for each other node: its id and its store id. */
+  /**
+   * Converts the old stores file, which has one line for each other node: its id and its store id.
+   */
   static byte[] convertStores(byte[] content) {
     List<Store> all =
         new String(content, StandardCharsets.UTF_8)

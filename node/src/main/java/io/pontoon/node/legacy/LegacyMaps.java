@@ -23,7 +23,10 @@ import org.jspecify.annotations.NullMarked;
 /** Reads cluster maps and map patches of the first format. */
 @NullMarked
 final class LegacyMaps {
-  /** Fixed, so that all nodes arrive at the same map whichever build converts them. */
+  /**
+   * The cluster version of converted maps. It is fixed, so that every build converts to the same
+   * map.
+   */
   private static final int CLUSTER_VERSION = 6;
 
   private static final List<NodeInfo.State> STATES =
@@ -33,7 +36,10 @@ final class LegacyMaps {
 
   private record RingInput(Map<Integer, Integer> weights, int virtualNodes) {}
 
-  /** A log holds many maps with the same ring, and computing one takes a while. */
+  /**
+   * Caches the computed rings, because a log holds many maps with the same ring and computing one
+   * is slow.
+   */
   private final Map<RingInput, SlotOwners> rings = new HashMap<>();
 
   ClusterMap map(byte[] bytes) {
@@ -71,7 +77,7 @@ final class LegacyMaps {
     long epoch = in.getLong();
     long slotsEpoch = in.getLong();
     int slots = in.getChar();
-    in.getChar(); // the number of moves, which fill the rest
+    in.getChar(); // the number of moves; they fill the remaining bytes
     List<MapPatch.Owner> owners = new ArrayList<>();
     for (int i = 0; i < slots; i++) {
       owners.add(new MapPatch.Owner(in.getChar(), in.getChar()));

@@ -48,7 +48,7 @@ final class LegacyMessage {
     return number;
   }
 
-  /** 0 if the field is absent. */
+  /** A numeric field's value; 0 if the field is absent. */
   long number(int field) {
     return numbers.getOrDefault(field, 0L);
   }

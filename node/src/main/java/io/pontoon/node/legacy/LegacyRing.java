@@ -13,7 +13,10 @@ import org.jspecify.annotations.NullMarked;
 final class LegacyRing {
   private LegacyRing() {}
 
-  /** Each slot belongs to the group of the first point after the slot's own hash. */
+  /**
+   * Computes the owners. Each slot belongs to the group of the first ring point after the slot's
+   * hash.
+   */
   static SlotOwners owners(List<GroupInfo> groups, int virtualNodes) {
     TreeMap<Long, Integer> points = new TreeMap<>(Long::compareUnsigned);
     for (GroupInfo group : groups) {

@@ -16,14 +16,17 @@ final class LegacySessions {
     private long usedAt;
     private long openedAt;
 
-    /** After one redirected write, all later commands of the session were redirected. */
+    /**
+     * Whether a write was redirected, after which all later commands of the session were redirected
+     * too.
+     */
     boolean redirected;
   }
 
   private final int max;
   private final long expiryMillis;
 
-  /** In access order, which decides the session that is evicted next. */
+  /** The sessions in access order, which decides the next one to evict. */
   private final Map<Long, Session> sessions = new LinkedHashMap<>(16, 0.75f, true);
 
   /** Every evicted session was opened by an entry up to this index. */

@@ -14,7 +14,9 @@ record MetaGroupConverter(LegacyMaps maps) implements GroupConverter {
   /** The meta group's snapshot, in the form that {@code MetaStateMachine} reads. */
   private record Snapshot(long stamp, List<ClusterMap> map) {}
 
-  /** The only block is a version byte, the timestamp, and the map if there is one. */
+  /**
+   * Converts the snapshot's only block: a version byte, the timestamp, and the map if there is one.
+   */
   @Override
   public List<byte[]> block(byte[] block) {
     byte[] map = Arrays.copyOfRange(block, 1 + Long.BYTES, block.length);

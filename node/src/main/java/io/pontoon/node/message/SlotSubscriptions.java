@@ -9,7 +9,9 @@ import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.NullMarked;
 
-/** A group's subscriptions, by the slot that they move with. Owned by the group's lane. */
+/**
+ * A group's subscriptions, grouped by the slot with which they migrate. Owned by the group's lane.
+ */
 @NullMarked
 final class SlotSubscriptions {
   /** The minimum heap that the shard channel tables may use together. */
@@ -27,7 +29,7 @@ final class SlotSubscriptions {
   private final SubscriptionTable none = new SubscriptionTable();
   private long shardBytes;
 
-  /** Only the table of {@link ChannelKind#SLOT} may be changed directly. */
+  /** The table of a slot. Only the table of {@link ChannelKind#SLOT} may be changed directly. */
   SubscriptionTable of(int slot) {
     return slot == ChannelKind.SLOT ? channels : shards.getOrDefault(slot, none);
   }
@@ -88,7 +90,10 @@ final class SlotSubscriptions {
     shardBytes = 0;
   }
 
-  /** Without shard channels in other slots, this is the form of cluster version 5. */
+  /**
+   * Encodes all tables. If no other slot has shard channels, the encoding is that of cluster
+   * version 5.
+   */
   void write(ByteWriter to) {
     channels.write(to);
     shards.forEach(

@@ -45,7 +45,7 @@ public final class GroupRules {
     DRAINING
   }
 
-  /** A snapshot stores the index in this list. */
+  /** The states in the order of the indexes that snapshots store for them. */
   private static final List<State> STORED_STATES =
       List.of(State.SERVING, State.FROZEN, State.DRAINING);
 
@@ -53,7 +53,7 @@ public final class GroupRules {
   private final SlotOwnership table;
   private final Mailboxes mailboxes;
 
-  /** By source group. Empty while serving. */
+  /** The incoming transfers by source group; empty while the group is serving. */
   private final TreeMap<Integer, Received> received = new TreeMap<>();
 
   private long revision;
@@ -149,8 +149,8 @@ public final class GroupRules {
   }
 
   /**
-   * A complete transfer is never replaced: its source may have reported it, and the change may be
-   * committed at any moment.
+   * Stores a piece. A complete transfer is never replaced, because its source may have reported it,
+   * and the change may then be committed at any moment.
    */
   private void receive(RuleStep.Piece piece) {
     Received transfer = received.get(piece.from());

@@ -73,7 +73,7 @@ public final class RuleSurvey implements AutoCloseable {
     return scanned || overflowed;
   }
 
-  @SuppressWarnings("ByteBufferBackingArray") // names wrap whole arrays
+  @SuppressWarnings("ByteBufferBackingArray") // each name wraps an entire array
   private byte[] visible(ByteBuffer stored) {
     return keyspace.databases().visibleName(stored.array());
   }

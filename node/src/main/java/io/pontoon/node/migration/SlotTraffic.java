@@ -24,7 +24,9 @@ public final class SlotTraffic {
 
   private static final int SAMPLES = 2048;
 
-  /** A plain command costs about as much as this many bytes, or this many steps of a long one. */
+  /**
+   * A plain command costs about as much as this many bytes, or this many steps of a slow command.
+   */
   private static final int BYTES_OF_COMMAND = 1024;
 
   private static final int STEPS_OF_COMMAND = 256;

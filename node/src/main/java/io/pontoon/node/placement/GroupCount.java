@@ -20,12 +20,15 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class GroupCount {
-  /** A node with one lane leads two groups, so that moving a leader can shift part of its load. */
+  /**
+   * The minimum groups per node. Even a node with one lane leads two, so that moving a leader can
+   * shift part of its load.
+   */
   private static final int PER_NODE_MIN = 2;
 
   private static final int GROUPS_MIN = 6;
 
-  /** Each group needs slots, and one of them to give away. */
+  /** The maximum number of groups. Each needs a slot of its own, and one to give away. */
   private static final int GROUPS_MAX = SlotOwners.SLOTS / 2;
 
   private static final int ADDED_AT_ONCE = 256;
@@ -108,8 +111,8 @@ final class GroupCount {
 
   /** The number of groups that could be merged into the others now. */
   int surplus() {
-    // Weights are an operator's choice of the groups' shares.
-    // An older cluster version has no min-shards, with which an operator could keep groups.
+    // Leave the count alone if an operator has set weights, or if the cluster version lacks
+    // min-shards, with which an operator could keep groups.
     boolean isAutomatic =
         PlacementOptions.hasAutoShards(map)
             && map.version() >= ClusterVersion.GROUPS_ON_DEMAND
@@ -128,7 +131,9 @@ final class GroupCount {
     return loads.matters((double) loads.totalWork()) ? loads.busy(g) : 0;
   }
 
-  /** Merged groups stay well below the limits at which a group is split. */
+  /**
+   * How many of the small groups can merge while the others stay well below the limits for a split.
+   */
   private int mergeable(List<Integer> small) {
     double needed =
         Math.max(

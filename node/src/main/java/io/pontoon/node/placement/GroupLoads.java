@@ -21,7 +21,8 @@ final class GroupLoads {
   private static final double OVERLOADED = 1.2;
 
   /**
-   * A move must leave the receiver below this share of the sender's load, so noise moves nothing.
+   * A move must leave the receiver below this share of the sender's load, so that noise causes no
+   * moves.
    */
   static final double WORTHWHILE = 0.9;
 
@@ -41,7 +42,7 @@ final class GroupLoads {
   private final boolean isPacked;
   private final PlacementLimits.Thresholds thresholds;
 
-  /** By node and lane: the time and the work of the groups that it should lead. */
+  /** The time and the work of the groups that each lane should lead, by node and lane. */
   private final double[][] laneBusy;
 
   private final long[][] laneWork;
@@ -135,7 +136,10 @@ final class GroupLoads {
                     >= thresholds.laneBusy());
   }
 
-  /** How busy the lane of a group's leader is; 0 if it leads too little to act on. */
+  /**
+   * How busy the lane of a group's leader is; 0 if the lane leads too little work to justify a
+   * change.
+   */
   double laneBusy(int g) {
     int node = layout.holders[g][0];
     int lane = plan.shares.lane(g, node);

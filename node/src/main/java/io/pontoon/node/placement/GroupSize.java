@@ -8,10 +8,10 @@ public final class GroupSize {
   /** With this many groups in a node's memory, placement can fill all nodes about evenly. */
   private static final int GROUPS_PER_NODE = 8;
 
-  /** A replica is rebuilt from one snapshot, which takes minutes at this size. */
+  /** The upper limit. A replica is rebuilt from one snapshot, which takes minutes at this size. */
   private static final long BYTES_MAX = 4L << 30;
 
-  /** Below this size a split helps only to use more nodes. */
+  /** The size below which a group is split only to use more nodes or to fit their memory. */
   private static final long BYTES_OF_RECOVERY = 1L << 30;
 
   private static final long BYTES_MIN = 1L << 20;

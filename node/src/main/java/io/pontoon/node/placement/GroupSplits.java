@@ -16,10 +16,16 @@ import org.jspecify.annotations.NullMarked;
 /** Gives parts of a group that is too large, or too busy for its lane, to new groups. */
 @NullMarked
 final class GroupSplits {
-  /** A group is not split for less than this share, as when one slot makes up nearly all of it. */
+  /**
+   * The smallest share of a group that is worth splitting off. Less is movable when, for example,
+   * one slot makes up nearly all of it.
+   */
   private static final double SHARE_MIN = 0.2;
 
-  /** Above this multiple of the threshold a lane no longer shows how much load is waiting. */
+  /**
+   * Above this multiple of the threshold a lane is saturated, so its utilization no longer shows
+   * the real demand.
+   */
   private static final double EXHAUSTED = 1.3;
 
   /**

@@ -20,7 +20,7 @@ final class LeaderExchange {
   /** The number of lanes that one search visits at most. */
   private static final int VISITS_MAX = 512;
 
-  /** One leadership that changes its node. */
+  /** One move of a group's leadership to another node. */
   record Step(int g, int from, int to) {}
 
   private final PlanBuilder plan;

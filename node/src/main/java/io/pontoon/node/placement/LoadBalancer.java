@@ -74,7 +74,7 @@ final class LoadBalancer {
 
   /** Relieves every uneven node at once, because the next change must wait for these slots. */
   void moveSlots() {
-    // Weights are an operator's choice of the groups' shares.
+    // Do not move slots if an operator has set the groups' shares with weights.
     if (!overloaded(SLOTS_AFTER).isEmpty()
         && layout.groups.stream().allMatch(group -> group.weight() <= 1)) {
       SlotShedding shedding = new SlotShedding(plan, loads, exchange);

@@ -8,8 +8,8 @@ import java.util.SortedMap;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * What a node tells the controller about its size, its memory, its disk and its replicas. Sizes are
- * in bytes.
+ * A node's report to the controller about its size, its memory, its disk and its replicas. Sizes
+ * are in bytes.
  *
  * @param memoryMax the node's {@code memory.max}; 0 if it has no limit
  * @param evicts whether the node may evict any key, so that it accepts writes at its limit
@@ -37,7 +37,7 @@ public record LoadReport(
    */
   public static final LoadReport UNLIMITED = new LoadReport(0, 0, false, 0, 0, false, List.of());
 
-  /** In quantiles, the slot of commands without a key. */
+  /** The slot number that quantiles use for commands without a key. */
   public static final int NO_SLOT = -1;
 
   private static final int QUANTILES = 128;

@@ -63,7 +63,7 @@ final class NodeShares {
     return IntStream.range(0, layout.takes.length).filter(node -> layout.takes[node]);
   }
 
-  /** A node that has not reported counts as an average one. */
+  /** Replaces the values of nodes that have not reported with the average. */
   private static double[] orAverage(double[] values) {
     double average = Arrays.stream(values).filter(value -> value > 0).average().orElse(1);
     return Arrays.stream(values).map(value -> value > 0 ? value : average).toArray();

@@ -29,7 +29,9 @@ final class NodeSpace {
   /** Above this share a node accepts no more data for new replicas. */
   private static final double REFUSING_FILL = 1.1;
 
-  /** A tenth of a disk stays free for the WAL, but no more than this. */
+  /**
+   * The cap on the disk space that stays free for the WAL, which is otherwise a tenth of the disk.
+   */
   private static final long DISK_RESERVE_MAX = 1L << 30;
 
   /** The fill ratio at which a node that evicts keys counts as full. */
@@ -104,7 +106,10 @@ final class NodeSpace {
     return (long) g << 32 | node;
   }
 
-  /** A group's size is known once a voter's node has reported: a joining replica may be empty. */
+  /**
+   * Records a group's size. It counts as known only once a voter's node has reported, because a
+   * joining replica may be empty.
+   */
   private void measure(int g, long bytes) {
     for (ReplicaInfo replica : layout.groups.get(g).replicas()) {
       int node = layout.node(replica.node());
@@ -254,7 +259,10 @@ final class NodeSpace {
         || report.diskFree() >= diskNeeded(node, report, bytes);
   }
 
-  /** New data is on disk twice, as a snapshot and as the log that grows until the next one. */
+  /**
+   * The disk space needed for new data, which is on disk twice: as a snapshot, and as the log that
+   * grows until the next one.
+   */
   private long diskNeeded(int node, LoadReport report, long bytes) {
     return 2 * (incoming[node] + bytes)
         + Math.max(largest[node], bytes)
@@ -303,7 +311,10 @@ final class NodeSpace {
         + "% of its memory.max; add a node or raise memory.max";
   }
 
-  /** Of two nodes, the one with the smaller share of its memory in use; -1 stands for none. */
+  /**
+   * Returns whichever of two nodes uses the smaller share of its memory. An argument of -1 means no
+   * node.
+   */
   int emptier(int one, int other) {
     return one < 0 || fill(other, 0) < fill(one, 0) ? other : one;
   }

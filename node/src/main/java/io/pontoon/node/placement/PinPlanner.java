@@ -36,15 +36,16 @@ public final class PinPlanner {
   private static final long ACTIVE_MILLIS = 60_000;
 
   /**
-   * About how many commands within a group cost as much as one across groups. A set that is rarer
-   * than this, such as a monitor's query, does not pull busy pins into one group.
+   * About how many commands within a group cost as much as one across groups. A set that is used
+   * less often than the pins by this factor, such as a monitor's query, does not pull busy pins
+   * into one group.
    */
   private static final int CROSS_GROUP_COST = 20;
 
-  /** Rarely used sets leave half of the table to hot ones. */
+  /** The most slots that steady sets may pin, so that half of the table is left for hot ones. */
   private static final int STEADY_SLOTS_MAX = Pins.SLOTS_MAX / 2;
 
-  /** Odd, so that stepping by it visits every slot. */
+  /** The stride of the search for an anchor. It is odd, so that it visits every slot. */
   private static final int ANCHOR_STEP = 7_919;
 
   private final List<GroupInfo> groups;
@@ -103,7 +104,10 @@ public final class PinPlanner {
     return slots.stream().anyMatch(slot -> ring.target(slot) != first);
   }
 
-  /** A monitor's rare query must not pull busy queues into one group. */
+  /**
+   * Whether pinning a set would merge at most one busy pin. A monitor's rare query must not pull
+   * busy queues into one group.
+   */
   private boolean mergesNoBusyPins(SlotUsage usage) {
     return anchorsOf(usage.slots()).stream()
             .filter(anchor -> history.countWithin(slotsOf(anchor)) >= UsageHistory.HOT_COUNT)

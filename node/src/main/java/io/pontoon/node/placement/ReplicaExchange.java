@@ -17,7 +17,7 @@ final class ReplicaExchange {
   /** Nodes whose bytes differ by less than this factor, relative to their sizes, are even. */
   private static final double UNEVEN = 1.15;
 
-  /** Each data group counts as this much larger, so that small differences move nothing. */
+  /** This is added to each data group's size, so that small differences cause no moves. */
   private static final long BASE_BYTES = 4 << 20;
 
   /** The number of partners that are tried for one node. */

@@ -153,7 +153,10 @@ public final class UsageHistory {
         .sum();
   }
 
-  /** How long a pinned slot has not been used with another of its pin, as of the last window. */
+  /**
+   * How long a pinned slot has not been used together with another slot of its pin, as of the last
+   * window.
+   */
   long idleMillis(int slot) {
     return Math.max(0, windowStart - lastUsed.getOrDefault(slot, windowStart));
   }

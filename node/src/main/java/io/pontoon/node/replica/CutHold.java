@@ -19,7 +19,7 @@ public final class CutHold {
     IDLE,
     /** No new reservation is granted, and the leader waits for the batches of the existing ones. */
     DRAINING,
-    /** The index is fixed. */
+    /** The cut's index is fixed. */
     HELD,
     CONFIRMING,
     CONFIRMED

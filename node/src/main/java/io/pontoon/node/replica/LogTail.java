@@ -44,7 +44,10 @@ public final class LogTail {
     }
   }
 
-  /** Applied entries need not stay in memory: restarts and followers read them from disk. */
+  /**
+   * Lets the core drop applied entries from memory. Restarts and lagging followers read them from
+   * disk.
+   */
   private void release() {
     unreleasedBytes = 0;
     raft.step(

@@ -5,7 +5,7 @@ import org.jspecify.annotations.NullMarked;
 /** The leases between this node and others, which replace the heartbeats of single groups. */
 @NullMarked
 public interface NodeLeases {
-  /** For a host without node heartbeats. */
+  /** The leases of a host that has no node heartbeats. */
   NodeLeases NONE = new NodeLeases() {};
 
   /**

@@ -10,7 +10,9 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class Outages {
-  /** A shorter outage is not logged, because every timeout that it affects is much longer. */
+  /**
+   * The shortest outage that is logged. The timeouts that an outage affects are all much longer.
+   */
   private static final long MILLIS_MIN = 500;
 
   private long term = -1;

@@ -23,7 +23,7 @@ final class ReplicaEffects {
    */
   private static final int EXECUTED_EVERY = 16;
 
-  /** A follower that lags further gets no effects, because it could not keep them. */
+  /** A follower that lags by more entries gets no effects, because it could not buffer them. */
   private static final long LAG_ENTRIES_MAX = 128;
 
   private static final long KEPT_BYTES_MAX = 4 << 20;

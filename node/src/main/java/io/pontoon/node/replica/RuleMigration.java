@@ -41,16 +41,19 @@ final class RuleMigration implements AutoCloseable {
   private final long number;
   private final long term;
 
-  /** By destination group. */
+  /** The senders of the outgoing transfers, by destination group. */
   private final TreeMap<Integer, RuleSender> senders = new TreeMap<>();
 
-  /** By source group. */
+  /** The piece of each incoming transfer that awaits its commit, by source group. */
   private final TreeMap<Integer, Proposed> proposed = new TreeMap<>();
 
   private @Nullable RuleSurvey survey;
   private long surveyedAt;
 
-  /** 1 once a freeze was proposed, 2 once it was repeated after the group had drained. */
+  /**
+   * The number of freezes proposed: 1 for the first, and 2 once it was repeated after the group had
+   * drained.
+   */
   private int freezes;
 
   private long freezeProposedAt;

@@ -63,7 +63,8 @@ public final class Footprint {
       int access = KeyHashes.accessByName(crc, args.array(), offset, length, spec.isWrite());
       hasLinked |= isLinked.test(access);
       add(access);
-      // Recent changes, and reservations before cluster version 9, include the database.
+      // Add the key with its database prefix too, as recent changes and reservations before cluster
+      // version 9 hash it.
       if (Database.hasPrefix(args.array(), offset, length)) {
         add(KeyHashes.access(crc, args.array(), offset, length, spec.isWrite()));
       }

@@ -70,8 +70,8 @@ public final class SearchIndex implements AutoCloseable {
   }
 
   /**
-   * As {@link #update}, but stops when the budget is spent. While {@link #isUpdating}, no query and
-   * no other update may begin; the key itself may change.
+   * Like {@link #update}, but stops when the budget is spent. While {@link #isUpdating}, no query
+   * and no other update may begin; the key itself may change.
    */
   public void beginUpdate(
       byte[] key, int place, Keyspace keyspace, long entry, long now, Budget budget) {

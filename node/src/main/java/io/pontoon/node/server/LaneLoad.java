@@ -93,7 +93,8 @@ final class LaneLoad {
     if (begun && now - measuredAt < PERIOD_MIN_NANOS) {
       return;
     }
-    // Every lane with a group works on every query, so a split would not relieve this one.
+    // Exclude query time: every lane with a group works on every query, so a split would not reduce
+    // it.
     long used = lane.threadNanos() - lane.queryNanos();
     long period = begun ? now - measuredAt : 2 * PERIOD_MIN_NANOS;
     double busy = begun ? Math.clamp((double) (used - threadNanos) / period, 0, 1) : 0;
@@ -183,7 +184,10 @@ final class LaneLoad {
     return LoadReport.quantiles(work);
   }
 
-  /** A slot's entries are its keys and the pages of its large values. */
+  /**
+   * Computes the size quantiles from each slot's number of entries, which are its keys and the
+   * pages of its large values.
+   */
   private static List<Integer> sizeQuantiles(SlotStateMachine slots, Pins pins) {
     TreeMap<Integer, Long> entries = new TreeMap<>();
     for (int slot = 0; slot < Slots.COUNT; slot++) {
@@ -195,7 +199,10 @@ final class LaneLoad {
     return LoadReport.quantiles(entries);
   }
 
-  /** Pinned slots move with their anchor. */
+  /**
+   * The slot under which a slot's load is counted. Pinned slots move with their anchor, and so
+   * count there.
+   */
   private static int position(int slot, Pins pins) {
     if (slot == SlotTraffic.NO_SLOT) {
       return LoadReport.NO_SLOT;

@@ -60,7 +60,10 @@ final class LoadReporter implements Supplier<LoadReport> {
     }
   }
 
-  /** Also starts the measurement for the next report, so that a stalled lane delays none. */
+  /**
+   * Builds the report, and starts the measurement for the next one, so that a stalled lane delays
+   * no report.
+   */
   @Override
   public LoadReport get() {
     List<LoadReport.Group> groups = new ArrayList<>();

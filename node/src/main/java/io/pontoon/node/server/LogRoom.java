@@ -30,7 +30,8 @@ record LogRoom(long dataBytes, long roomBytes) {
 
   /**
    * How far the WAL may exceed its bound for a follower that is catching up. The writes that arrive
-   * during a snapshot transfer grow with the data, so a low bound alone must not decide.
+   * during a snapshot transfer grow with the data, so a low configured bound alone would be too
+   * small.
    */
   long boundDuringCatchUp(long bound) {
     return Math.max(bound + bound / 2, Math.min(2 * Math.max(bound, dataBytes), roomBytes / 2));

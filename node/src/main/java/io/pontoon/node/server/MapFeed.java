@@ -57,7 +57,7 @@ public final class MapFeed {
     this.isMember = isMember;
   }
 
-  /** A router loop has connected. */
+  /** Called when a router loop has connected. */
   public void onRouterUp(PeerChannel router) {
     routers.add(router);
     if (maps.map().version() < ClusterVersion.MAP_EDITS) {
@@ -162,7 +162,8 @@ public final class MapFeed {
     if (leadsMeta) {
       GroupInfo meta = map.group(GroupInfo.META);
       for (NodeInfo node : map.nodes()) {
-        if (meta.replicaOn(node.id()) == null) { // the meta group's replicas have it in their log
+        if (meta.replicaOn(node.id())
+            == null) { // the meta group's replicas get the change from their log
           nodes.send(node.id(), update.kind, update.body);
         }
       }

@@ -42,7 +42,9 @@ import org.jspecify.annotations.Nullable;
 final class OriginalSearch {
   private static final int PEERS_MAX = 5;
 
-  /** An unreachable peer must not delay an ordinary restart for long. */
+  /**
+   * The wait for peers at an ordinary restart, which an unreachable peer must not delay for long.
+   */
   private static final long RESTART_WAIT_NANOS = 1_000_000_000;
 
   private static final long MOVE_WAIT_NANOS = 10_000_000_000L;
@@ -239,7 +241,7 @@ final class OriginalSearch {
       }
     }
 
-    /** A peer that hangs while it is asked again must not block the start. */
+    /** Gives up on a peer that hangs when it is asked again, so that it cannot block the start. */
     private void settleIfSilent(long lastAnswer) {
       if (answeredAt == lastAnswer) {
         settle();

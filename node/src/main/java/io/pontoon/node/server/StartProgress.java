@@ -68,7 +68,7 @@ public final class StartProgress {
     finished = true;
   }
 
-  /** Empty once the node has loaded its data. */
+  /** The current progress; empty once the node has loaded its data. */
   Optional<NodeProgress> current() {
     return finished ? Optional.empty() : Optional.of(progress());
   }

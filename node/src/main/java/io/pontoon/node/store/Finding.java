@@ -23,7 +23,7 @@ public record Finding(Kind kind, int database, String key, String problem) {
     BOOKKEEPING
   }
 
-  /** {@code name} has the prefix of its database. */
+  /** A finding about a key. {@code name} includes the database prefix. */
   public static Finding ofKey(byte[] name, String problem) {
     int prefix = Database.prefixLength(name, 0, name.length);
     String key = new String(name, prefix, name.length - prefix, StandardCharsets.ISO_8859_1);

@@ -64,7 +64,7 @@ public final class KeyspaceMemory {
     keyspace.writer().slotBytes().forEachAtLeast(bytes, visitor);
   }
 
-  /** A rough size of a value with all its pages, found without looking at them. */
+  /** Estimates the size of a value with all its pages, without reading them. */
   public long roughBytes(long entry) {
     long pages = Pages.isPaged(keyspace, entry) ? Pages.bound(keyspace, entry) : 0;
     return keyspace.valueLength(entry) + pages * NativeMemory.PAGE;

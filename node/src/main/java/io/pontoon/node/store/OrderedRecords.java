@@ -14,8 +14,8 @@ import org.jspecify.annotations.NullMarked;
 /**
  * A value that is a sorted sequence of records, each a number and bytes. The number and the first
  * bytes are a record's key, and no key may be a prefix of another. A small value has its records in
- * its cell, and a large one in a {@link ScoreTree}, which leaves the even pages to the value's
- * type.
+ * its cell, and a large one in a {@link ScoreTree}, which leaves the even page numbers free for the
+ * value's type to use.
  *
  * <pre>
  * head of {@link Pages} (13), number of records (8), the last one's number (8), tag (8), records or tree

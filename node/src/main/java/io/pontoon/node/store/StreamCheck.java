@@ -32,7 +32,7 @@ public final class StreamCheck {
   /** The next consumer number of each group, by group number. */
   private final Map<Long, Long> groups = new TreeMap<>();
 
-  /** Group numbers in the high half, and consumer numbers in the low half. */
+  /** Each element has a group number in its high half, and a consumer number in its low half. */
   private final Set<Long> consumers = new TreeSet<>();
 
   private @Nullable StreamId lastEntry;
@@ -79,7 +79,10 @@ public final class StreamCheck {
         "the indexes of its idempotent IDs disagree");
   }
 
-  /** After a trim and XSETID to a lower ID, {@code least} bounds only the entries' times. */
+  /**
+   * Checks entries. After a trim and an XSETID to a lower ID, {@code least} bounds only the
+   * entries' times.
+   */
   private void entries(StreamId least, ByteBuffer part, int from, int count) {
     entries.take(StoredValue.bytes(part), from, count);
     require(

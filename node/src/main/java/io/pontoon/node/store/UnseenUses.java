@@ -21,7 +21,7 @@ public final class UnseenUses {
   private boolean isOngoing;
   private long ofAllKeys;
 
-  /** Empty until a slot has arrived. */
+  /** The times for each class of slots; empty until a slot has arrived. */
   private long[] bySlot = {};
 
   /** When RESTORE last set each key's idle time, by key hash. Only the newest are kept. */

@@ -32,7 +32,7 @@ final class HashedKeys {
     return size;
   }
 
-  @SuppressWarnings("ByteBufferBackingArray") // names wrap whole arrays
+  @SuppressWarnings("ByteBufferBackingArray") // each name wraps an entire array
   private int hash(ByteBuffer name) {
     return KeyHashes.access(crc, name.array(), name.position(), name.remaining(), true);
   }

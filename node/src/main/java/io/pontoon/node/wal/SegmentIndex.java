@@ -13,7 +13,7 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class SegmentIndex {
-  /** Approximate memory of a group's offsets besides their array. */
+  /** The approximate heap overhead of a group's offsets, without their array. */
   private static final int OVERHEAD = 96;
 
   /** The offsets of consecutive entries of one group. */
@@ -45,7 +45,7 @@ final class SegmentIndex {
     }
   }
 
-  /** As in recovery, an entry supersedes those at and after its index. */
+  /** Adds an entry. As in recovery, it supersedes the entries at and after its index. */
   private void add(int group, long index, int offset) {
     Offsets offsets = groups.get(group);
     if (offsets == null) {

@@ -42,7 +42,7 @@ public final class WalReader {
   private final Clock clock;
   private final GroupTable groups;
 
-  /** By segment number, the least recently used first. */
+  /** The cached indexes by segment number, least recently used first. */
   private final LinkedHashMap<Long, SegmentIndex> indexes = new LinkedHashMap<>(16, 0.75f, true);
 
   private long indexBytes;

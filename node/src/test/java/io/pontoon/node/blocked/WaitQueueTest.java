@@ -29,7 +29,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Which blocked command a change wakes, what that costs, and when a router's waits are dropped. */
+/**
+ * Tests which blocked command a change wakes, what that costs, and when a router's waits are
+ * dropped.
+ */
 class WaitQueueTest {
   private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
   private static final long LOOP = 7;
@@ -124,7 +127,7 @@ class WaitQueueTest {
     assertEquals(0, blocked.bytes());
   }
 
-  /** Allocation measures the work, and does not depend on the machine's speed. */
+  /** Measures the work by allocation, which does not depend on the machine's speed. */
   @ParameterizedTest
   @ValueSource(
       strings = {"await list k 0", "blpop k 0", "xreadgroup GROUP g c BLOCK 0 STREAMS k >"})
@@ -158,7 +161,10 @@ class WaitQueueTest {
     return (THREADS.getCurrentThreadAllocatedBytes() - before) / clients;
   }
 
-  /** Old log entries must replay as they did, when the queue was scanned from its head. */
+  /**
+   * Compares the index with a scan from the queue's head, which is how old log entries were
+   * applied.
+   */
   @Test
   void theIndexFindsWhatAScanFinds() {
     Random random = new Random(1);

@@ -291,7 +291,7 @@ class BloomCommandsTest {
     }
   }
 
-  /** -Plong raises {@code hostile.inputs}. */
+  /** The profile -Plong raises the number of inputs, {@code hostile.inputs}. */
   @Test
   void damagedHeadersAndPayloadsAreRefusedOrWork() {
     SplittableRandom random = new SplittableRandom(Long.getLong("test.seed", 1));

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Takes a small and a paged value of every type through everything that handles any type. */
+/** Runs a small and a paged value of every type through all type-independent operations. */
 @ParameterizedClass
 @MethodSource("cases")
 class DataTypeContractTest {
@@ -149,7 +149,10 @@ class DataTypeContractTest {
     }
   }
 
-  /** Sorted, because the order of a hash or set depends on how it was built. */
+  /**
+   * Reads a key's content and sorts it, because the order of a hash or set depends on how it was
+   * built.
+   */
   private List<String> read(Store from, String key) {
     String reply = from.run(sample.read.replaceFirst(" k", " " + key).split(" ", -1));
     assertTrue(!reply.startsWith("-"), reply);

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A key lives through the millisecond of its deadline, also if a write keeps that deadline. */
+/** A key lives through the millisecond of its deadline, even if a write keeps that deadline. */
 final class LastMillisecondTest {
   private final Store store = new Store();
 

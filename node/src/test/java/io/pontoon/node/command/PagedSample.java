@@ -71,7 +71,9 @@ record PagedSample(String name, ValueType type, Consumer<Store> fill) {
         store -> IntStream.range(0, ELEMENTS).forEach(n -> sample.add().accept(store, n)));
   }
 
-  /** Each line is a count and a command, in which {@code #} stands for the repetition. */
+  /**
+   * Each line is a count and a command, in which {@code #} is replaced by the repetition number.
+   */
   private static PagedSample of(String name, ValueType type, String... lines) {
     return new PagedSample(
         name,

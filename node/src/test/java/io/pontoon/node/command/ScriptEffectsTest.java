@@ -9,7 +9,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class ScriptEffectsTest {
-  /** Scripts that a lock has delayed until the same entry have the same seed. */
+  /**
+   * The seed of all scripts here. Scripts that a lock delays until the same entry share their seed.
+   */
   private static final long SEED = 7;
 
   private static RespWriter replyOf(int script) {

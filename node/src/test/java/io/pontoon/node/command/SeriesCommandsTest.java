@@ -32,7 +32,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Single time series. Rules and label queries need a router; see {@code TimeSeriesTest}. */
+/**
+ * Tests commands on single time series. Rules and label queries need a router; see {@code
+ * TimeSeriesTest}.
+ */
 class SeriesCommandsTest {
   private final Store store = new Store(Limits.STANDARD);
   private final SplittableRandom random = new SplittableRandom(Long.getLong("test.seed", 1));

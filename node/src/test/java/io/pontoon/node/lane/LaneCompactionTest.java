@@ -15,7 +15,7 @@ import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** When a lane compacts, on a node with two lanes and a simulated clock. */
+/** Tests when a lane compacts, on a node with two lanes and a simulated clock. */
 class LaneCompactionTest {
   private static final long MEGABYTE = 1 << 20;
   private static final byte[] VALUE = new byte[1000];

@@ -151,7 +151,7 @@ class DataMigrationTest {
 
               @Override
               public void run() {
-                if (++steps != 2) { // the conversion itself is repeated, and must pass once
+                if (++steps != 2) { // a retry repeats the conversion step, so let it pass
                   throw new Interrupted();
                 }
               }

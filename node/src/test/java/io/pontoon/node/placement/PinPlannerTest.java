@@ -143,7 +143,7 @@ final class PinPlannerTest {
     int hub = slot(1, 0);
     List<SlotUsage> sets =
         List.of(
-            usage(3 * HOT, hub, slot(1, 1)), // in one group until the hub moves
+            usage(3 * HOT, hub, slot(1, 1)), // these are in one group until the hub moves
             usage(2 * HOT, hub, slot(2, 0), slot(2, 1)),
             usage(HOT, slot(2, 0), slot(3, 0), slot(4, 0)));
     run(3, sets);

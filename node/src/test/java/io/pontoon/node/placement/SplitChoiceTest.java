@@ -12,7 +12,10 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Which groups split, and where their parts go. All work is writes, which followers repeat. */
+/**
+ * Tests which groups split, and where their parts go. All work consists of writes, which followers
+ * repeat.
+ */
 final class SplitChoiceTest {
   private static final long LANE = 100_000;
 

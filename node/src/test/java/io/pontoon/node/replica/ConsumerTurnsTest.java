@@ -8,7 +8,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** A consumer that waits for its turn is blocked ahead of one that reads in the group. */
+/**
+ * Tests a consumer group in which a consumer that awaits a turn is blocked ahead of one that reads
+ * directly.
+ */
 final class ConsumerTurnsTest {
   private static final String READ = "GROUP g c BLOCK 0 STREAMS s >";
   private static final String ENTRY = "*1 *2 $1 s *1 *2 $3 1-1 *2 $1 f $1 v";

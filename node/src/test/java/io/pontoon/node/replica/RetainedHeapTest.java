@@ -21,7 +21,10 @@ class RetainedHeapTest {
   private static final String LONG = "v".repeat(100_000);
   private static final int MANY = 6_000;
 
-  /** Every group has a few smaller arrays of a fixed size. */
+  /**
+   * The size from which an array counts as large. Every group has a few smaller arrays of fixed
+   * size.
+   */
   private static final int LARGE_BYTES = 20_000;
 
   private final TwoReplicas group = new TwoReplicas();

@@ -8,7 +8,9 @@ import java.io.IOException;
 import java.lang.reflect.Proxy;
 import org.junit.jupiter.api.Test;
 
-/** Housekeeping can stay urgent, as eviction does while a group frees pages. */
+/**
+ * Tests housekeeping that stays urgent for a long time, as eviction does while a group frees pages.
+ */
 final class UrgentHousekeepingTest {
   private static final int CALLS_MAX = 50;
 

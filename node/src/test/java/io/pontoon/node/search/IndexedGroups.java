@@ -173,7 +173,10 @@ final class IndexedGroups implements AutoCloseable {
     return (List<?>) parse(out);
   }
 
-  /** Two groups of a lane are searched as one, as if the others were led elsewhere. */
+  /**
+   * Pairs the groups of each lane. A pair is searched as one, as if the other groups were led
+   * elsewhere.
+   */
   private List<List<Group>> pairs() {
     List<List<Group>> pairs = new ArrayList<>();
     for (Group group : groups) {
@@ -205,7 +208,10 @@ final class IndexedGroups implements AutoCloseable {
     return task.result();
   }
 
-  /** A compaction may come between any two steps of a query, and must find every cell. */
+  /**
+   * Moves all cells, because a compaction may run between any two steps of a query and must find
+   * every cell.
+   */
   private void moveAllCells() {
     for (Group group : groups) {
       if (group.source == 0 && !group.index.compactor().moveAll()) {

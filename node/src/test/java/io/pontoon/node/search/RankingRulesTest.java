@@ -8,7 +8,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Which documents Redis 8 finds, in which order, and with which fields. */
+/** Tests which documents Redis 8 finds, in which order, and with which fields. */
 class RankingRulesTest {
   private IndexedGroups index;
 
@@ -17,7 +17,10 @@ class RankingRulesTest {
     index.close();
   }
 
-  /** Each hash is its key, names and values, separated by semicolons. */
+  /**
+   * Creates an index and hashes. Each hash is given as its key, names and values, separated by
+   * semicolons.
+   */
   private void create(String definition, String... hashes) {
     index = new IndexedGroups(3, definition);
     for (String hash : hashes) {

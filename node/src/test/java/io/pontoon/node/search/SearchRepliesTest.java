@@ -11,7 +11,9 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** What FT.SEARCH answers for each kind of field and option, with the keys in three groups. */
+/**
+ * Tests the replies of FT.SEARCH for each kind of field and option, with the keys in three groups.
+ */
 class SearchRepliesTest {
   private static final String VECTOR = " VECTOR FLAT 6 TYPE FLOAT32 DIM 2 DISTANCE_METRIC L2";
 

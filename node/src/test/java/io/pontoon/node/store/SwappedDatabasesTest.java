@@ -26,7 +26,7 @@ final class SwappedDatabasesTest {
   /** The length of each name's value. */
   private Map<ByteBuffer, Integer> model = new HashMap<>();
 
-  @SuppressWarnings("ByteBufferBackingArray") // keys wrap whole arrays
+  @SuppressWarnings("ByteBufferBackingArray") // each key wraps an entire array
   private void change(Keyspace keyspace) {
     int one = random.nextInt(DATABASES);
     int other = random.nextInt(DATABASES);

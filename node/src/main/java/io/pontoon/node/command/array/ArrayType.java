@@ -9,7 +9,7 @@ import io.pontoon.node.command.type.DumpOutput;
 import io.pontoon.node.store.StoredValue;
 import org.jspecify.annotations.NullMarked;
 
-/** Arrays, for the commands that accept any type. */
+/** The {@link DataType} for arrays. */
 @NullMarked
 public final class ArrayType implements DataType {
   public static void bind(Binder binder) {

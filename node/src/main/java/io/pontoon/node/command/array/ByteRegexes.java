@@ -34,7 +34,7 @@ final class ByteRegexes {
     budget.accept(STEPS_OF_INSTRUCTION * (regex.size() + pattern.length()));
     try {
       return Automaton.ofBytes(Pattern.compile(regex.text()), most, budget);
-    } catch (RuntimeException unexpected) { // Any other exception would stop every replica.
+    } catch (RuntimeException unexpected) { // an escaping exception would stop every replica
       throw new Rejection(PosixRegex.INVALID + "Invalid regexp");
     }
   }

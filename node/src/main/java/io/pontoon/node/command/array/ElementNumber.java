@@ -17,7 +17,7 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An element as the long double that Redis computes with.
+ * An element's value as a long double, which Redis uses for arithmetic.
  *
  * @param whole the value if {@code extended} is null, which keeps integers fast
  * @param infinity 0 for a finite number; otherwise the value, which can be NaN for a sum

@@ -13,7 +13,7 @@ import org.jspecify.annotations.NullMarked;
 final class Indexes {
   private static final String INVALID = "ERR invalid array index";
 
-  /** Redis falls back to C's strtoull, which accepts these forms too. */
+  /** Matches the further number formats that Redis accepts through C's strtoull. */
   private static final Pattern LENIENT =
       Pattern.compile("\\s*+([-+]?)(?=[0-9])0*+([0-9]{0,20}+)(?:\\x00|\\z)");
 
@@ -35,7 +35,7 @@ final class Indexes {
     }
   }
 
-  /** Also accepts {@link SparseArray#END}. */
+  /** Parses a cursor, which is an index or {@link SparseArray#END}. */
   static long parseCursor(Args args, int i) {
     long index = Numbers.parse(args.array(), args.offset(i), args.length(i));
     if (index >= 0) {

@@ -19,7 +19,9 @@ final class PosixRegex {
   static final String TOO_LARGE =
       "ERR regular expression is too complex; use fewer repetitions or nested groups";
 
-  /** RE2/J compiles recursively, and no replica may overflow its stack. */
+  /**
+   * The maximum nesting depth. RE2/J compiles recursively, and no replica may overflow its stack.
+   */
   private static final int DEPTH_MAX = 50;
 
   private static final int REPEATS_MAX = 255;
@@ -68,7 +70,10 @@ final class PosixRegex {
     return whole;
   }
 
-  /** Each branch is a capturing group, which keeps RE2/J from factoring branches recursively. */
+  /**
+   * Translates alternatives. Each branch is a capturing group, which keeps RE2/J from factoring
+   * branches recursively.
+   */
   private Translation alternatives(int depth) {
     Rejection.unless(depth <= DEPTH_MAX, TOO_LARGE);
     StringBuilder text = new StringBuilder("(?:(");

@@ -159,7 +159,7 @@ final class BloomCommands {
     return added == Added.NEW || added == Added.PRESENT;
   }
 
-  /** As in Redis, a key of another type counts as missing. */
+  /** Tests items. As in Redis, a key of another type counts as missing. */
   private static void exists(Execution x, boolean asArray) {
     long entry = x.use(0);
     boolean isFilter = entry != ABSENT && x.keyspace.type(entry) == BLOOM;

@@ -43,9 +43,9 @@ final class BloomFilter {
     PRESENT,
     /** The filter is full and does not scale. */
     FULL,
-    /** Another layer would exceed the size limit. */
+    /** The filter is full, and another layer would exceed the size limit. */
     TOO_LARGE,
-    /** Another layer would exceed {@link BloomLayout#HASHES_MAX}. */
+    /** The filter is full, and another layer would exceed {@link BloomLayout#HASHES_MAX}. */
     TOO_DEEP
   }
 

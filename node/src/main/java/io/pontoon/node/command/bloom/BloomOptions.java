@@ -148,7 +148,7 @@ final class BloomOptions {
     return isPossible ? layout : null;
   }
 
-  /** A filter may be as large as a string. */
+  /** Whether a filter fits the size limit, which is the same as for strings. */
   static boolean fits(Execution x, BloomLayout layout) {
     if (layout.bytes() > x.limits.stringMax()) {
       x.reply.error(

@@ -11,7 +11,10 @@ import io.pontoon.node.store.Keyspace;
 import io.pontoon.node.store.StoredValue;
 import org.jspecify.annotations.NullMarked;
 
-/** Hashes. Those with expiring fields are dumped in the format of Redis 7.4. */
+/**
+ * The {@link DataType} for hashes. Those with expiring fields are dumped in the format of Redis
+ * 7.4.
+ */
 @NullMarked
 public final class HashType implements DataType {
   @Override

@@ -58,9 +58,7 @@ final class OpenTransaction implements Transactions.Open {
     return open;
   }
 
-  /**
-   * Keeps or undoes the changes of this transaction, if it is the open one; returns whether it was.
-   */
+  /** Commits or undoes this transaction if it is the open one, and returns whether it was. */
   static boolean end(Execution x, Transactions.Id id, boolean commit) {
     if (!(x.transactions.open() instanceof OpenTransaction open && open.id.equals(id))) {
       return false;

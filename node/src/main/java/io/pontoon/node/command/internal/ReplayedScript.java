@@ -16,7 +16,10 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class ReplayedScript {
-  /** A flag of a recorded call: the command reached all keys, or the group posted the message. */
+  /**
+   * Marks a recorded call whose command could access all keys, or whose message the group posted
+   * itself.
+   */
   static final int WHOLE_GROUP = CommandCodec.ROUGHLY;
 
   private ReplayedScript() {}

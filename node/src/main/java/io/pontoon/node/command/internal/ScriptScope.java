@@ -82,7 +82,7 @@ final class ScriptScope {
     deferred = sliced.deferred();
   }
 
-  /** Null unless this is a slice. */
+  /** The sliced script that this scope is a slice of; null for other scopes. */
   @Nullable SlicedScript sliced() {
     return sliced;
   }

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A transaction in one group that holds scripts or PUBLISH: {@link CompoundCommand#withScripts}. As
  * in Redis, an error of one command undoes nothing. If a script is refused, everything is undone,
- * the watch included, and the refusal is the whole reply. One instance serves all lanes.
+ * including the watch, and the refusal is the entire reply. One instance serves all lanes.
  */
 @NullMarked
 final class ScriptedTransaction {
@@ -118,8 +118,9 @@ final class ScriptedTransaction {
   }
 
   /**
-   * From cluster version 9 on, the router's flag decides even if the channels' slot has just left.
-   * Otherwise a later message for the same shard channel could overtake this one.
+   * Posts a PUBLISH, or returns it for the router to post. From cluster version 9, the router's
+   * flag decides this even if the channels' slot has just moved away. Otherwise a later message for
+   * the same shard channel could overtake this one.
    */
   private static @Nullable ScriptRefusal publish(
       Execution each, int flags, ScriptScope scope, int place) {

@@ -29,7 +29,7 @@ final class SlicedScript {
   private final Transactions.Id id;
   private final Publications deferred = new Publications();
 
-  /** Null before the first slice and after the last. */
+  /** The running script; null before the first slice and after the last. */
   private @Nullable AppliedScript script;
 
   private long messageBytes;
@@ -37,7 +37,10 @@ final class SlicedScript {
   /** The time that the script's commands see. As in Redis, no key expires while a script runs. */
   private long time;
 
-  /** False for scripts from before cluster version 7, in which unused keys do expire. */
+  /**
+   * Whether keys are kept from expiring while the script runs. Before cluster version 7, unused
+   * keys do expire.
+   */
   private boolean holdsExpiringKeys;
 
   SlicedScript(Transactions.Id id) {

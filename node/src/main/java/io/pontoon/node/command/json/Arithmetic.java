@@ -55,7 +55,8 @@ enum Arithmetic {
         switch (this) {
           case ADD -> a.add(b);
           case MULTIPLY -> a.multiply(b);
-          // Above 64 only the parity matters: 0, 1 and -1 stay in range, and all else overflows.
+          // For exponents above 64 only the parity matters: bases 0, 1 and -1 stay in range, and
+          // all others overflow.
           case POWER -> a.pow(b.bitLength() <= 6 ? b.intValue() : b.testBit(0) ? 65 : 66);
         };
     if (isUnsigned ? !JsonNumbers.fits(result) : result.bitLength() >= Long.SIZE) {

@@ -49,7 +49,10 @@ final class JsonCall {
   final RespWriter reply;
   final JsonBudget budget;
 
-  /** False where the results of release 0.5.0 apply: at cluster version 8, or under Redis 7.4. */
+  /**
+   * Whether replies follow Redis 8. The results of release 0.5.0 apply instead at cluster version
+   * 8, or if Redis 7.4 is announced.
+   */
   final boolean repliesAsRedis8;
 
   /** Whether FORMAT and FPHA are accepted, which cluster version 8 refuses. */
@@ -182,7 +185,7 @@ final class JsonCall {
   }
 
   Parsed value(int i) {
-    x.spend(x.args.length(i)); // Numbers, the slowest text, take about a step for each byte.
+    x.spend(x.args.length(i)); // Numbers are the slowest text to parse, at about one step per byte.
     try {
       Parsed value = JsonParser.parse(argument(i), sizeMax(), x.seed, budget);
       x.work().add(x.args.length(i), 0);
@@ -212,7 +215,10 @@ final class JsonCall {
     return x.parser.number;
   }
 
-  /** A document may be as large as RESTORE accepts, so that every backup can be loaded again. */
+  /**
+   * The maximum document size. It is the size that RESTORE accepts, so that every backup can be
+   * loaded again.
+   */
   int sizeMax() {
     return x.limits.unpackedMax();
   }
@@ -240,7 +246,10 @@ final class JsonCall {
     return new JsonException("ERR could not perform this operation on a key that doesn't exist");
   }
 
-  /** {@code otherwise} continues the message, as in " or not an array". */
+  /**
+   * The error for a missing path. {@code otherwise} is appended to the message, as in " or not an
+   * array".
+   */
   static JsonException noPath(JsonPath path, String otherwise) {
     return new JsonException("ERR Path '" + path + "' does not exist" + otherwise);
   }

@@ -57,7 +57,7 @@ final class JsonGet {
         space = call.optionValue(++i);
       } else if (args.is(i, "FORMAT") && i + 1 < args.count()) {
         readFormat(++i);
-      } else if (!args.is(i, "NOESCAPE")) { // Old clients send it, and Redis ignores it.
+      } else if (!args.is(i, "NOESCAPE")) { // old clients send NOESCAPE, which Redis ignores
         call.budget.hold(PATH_HEAP_BYTES);
         paths.add(call.argument(i));
         isLegacy &= JsonPath.isLegacy(paths.getLast());
@@ -68,7 +68,10 @@ final class JsonGet {
     }
   }
 
-  /** In RESP2 Redis refuses the option before the first path, and ignores it later. */
+  /**
+   * Parses FORMAT. In RESP2, Redis rejects the option before the first path, and ignores it after
+   * that.
+   */
   private void readFormat(int i) {
     if (!call.hasFormats) {
       throw new JsonException("ERR FORMAT is not supported; values are returned as JSON text");
@@ -100,7 +103,10 @@ final class JsonGet {
     }
   }
 
-  /** Each path gets an array of its matches, even a legacy path or an invalid one. */
+  /**
+   * Writes an expanded reply, in which each path gets an array of its matches, even a legacy or
+   * invalid path.
+   */
   private void replyExpanded(JsonNode root) {
     call.reply.array(paths.size());
     for (Slice text : paths) {
@@ -117,7 +123,10 @@ final class JsonGet {
     return JsonPath.isRoot(path) && !Pages.isPaged(call.x.keyspace, entry);
   }
 
-  /** A small document is stored as its text, so this is one copy, as for a string. */
+  /**
+   * Replies with a small document. It is stored as its text, so this takes one copy, as for a
+   * string.
+   */
   private void replyWithCell(long entry) {
     int length = call.x.keyspace.valueLength(entry);
     int bracket = isLegacy ? 0 : 1;
@@ -181,7 +190,10 @@ final class JsonGet {
     out.write(']');
   }
 
-  /** A key of another type counts as missing, and so does every key for an invalid path. */
+  /**
+   * Executes JSON.MGET. A key of another type counts as missing, and so does every key if the path
+   * is invalid.
+   */
   static void multiGet(JsonCall call) {
     Execution x = call.x;
     int keys = x.args.count() - 1;

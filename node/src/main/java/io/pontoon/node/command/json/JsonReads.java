@@ -141,7 +141,10 @@ final class JsonReads {
     }
   }
 
-  /** A whole document counts as in MEMORY USAGE, and a part of it as the length of its text. */
+  /**
+   * Reports memory use. An entire document is measured as by MEMORY USAGE, and a part by the length
+   * of its text.
+   */
   private static void memory(JsonCall call) {
     call.usesAtMost(3);
     JsonPath path = call.path(2);

@@ -21,7 +21,10 @@ import io.pontoon.node.store.json.text.Slice;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.NullMarked;
 
-/** JSON documents. A dumped one is a string: JSON text in encoding 3, and CBOR in encoding 4. */
+/**
+ * The data type of JSON documents. A dump is a string: JSON text in encoding 3, and CBOR in
+ * encoding 4.
+ */
 @NullMarked
 public final class JsonType implements ModuleDataType {
   /** The encoding that every Redis with JSON reads. */

@@ -27,7 +27,7 @@ final class JsonWrites {
   private static final Parsed EMPTY_ARRAY = new Parsed(Slice.of("[]"), 1);
   private static final Parsed EMPTY_OBJECT = new Parsed(Slice.of("{}"), 1);
 
-  /** What JSON.MSET keeps for a key, beside the text of its root. */
+  /** The heap overhead of JSON.MSET for each key, without the root's text. */
   private static final int DOCUMENT_HEAP_BYTES = 384;
 
   /** A document of JSON.MSET, and the argument that names its key. */
@@ -148,7 +148,7 @@ final class JsonWrites {
     call.reply.ok();
   }
 
-  /** Null if the triple is skipped. */
+  /** Applies one triple, and returns its document; null if the triple is skipped. */
   private static @Nullable JsonDocument setOne(
       JsonCall call, int key, @Nullable JsonDocument earlier) {
     JsonPath path = call.path(key + 1);
@@ -177,7 +177,10 @@ final class JsonWrites {
     throw JsonCall.noPath(path, "");
   }
 
-  /** As in Redis, a value for a new key or a new member is stored as it is, with its nulls. */
+  /**
+   * Executes JSON.MERGE. As in Redis, a value for a new key or a new member is stored as it is,
+   * with its nulls.
+   */
   private static void merge(JsonCall call) {
     SetOptions options = SetOptions.ofMerge(call);
     JsonPath path = call.path(1);
@@ -235,7 +238,7 @@ final class JsonWrites {
     return deleted;
   }
 
-  /** As in Redis, a value that is empty or zero already is not counted. */
+  /** Executes JSON.CLEAR. As in Redis, a value that is empty or zero already is not counted. */
   private static void clear(JsonCall call) {
     call.atMost(2);
     JsonPath path = call.path(1);

@@ -22,7 +22,10 @@ final class MergePatch {
     this.budget = budget;
   }
 
-  /** The depth is checked once, because every container of the patch ends up in the target. */
+  /**
+   * Applies the patch. The depth is checked only once, because every container of the patch ends up
+   * in the target.
+   */
   void applyTo(JsonNode target) {
     JsonText.checkDepth(target.depth() + depth);
     target.edit(); // An empty patch is a write too.

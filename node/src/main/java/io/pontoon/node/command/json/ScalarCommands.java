@@ -34,7 +34,10 @@ final class ScalarCommands {
     JsonCall.bind(binder, "json.strappend", ScalarCommands::append);
   }
 
-  /** RESP3 gets an array of numbers for either kind of path, and RESP2 gets JSON text. */
+  /**
+   * Applies an arithmetic operation. RESP3 gets an array of numbers for either kind of path, and
+   * RESP2 gets JSON text.
+   */
   private static void calculate(JsonCall call, Arithmetic operation) {
     JsonPath path = call.path(1);
     Supplier<Slice> operand = call.onFirstUse(() -> operand(call));
@@ -94,7 +97,10 @@ final class ScalarCommands {
     return result;
   }
 
-  /** An integer of RESP has 63 bits and a sign, so a larger one is sent as a double. */
+  /**
+   * Writes a number. RESP integers are signed 64-bit values, so a larger integer is sent as a
+   * double.
+   */
   static void writeNumber(JsonCall call, Slice number) {
     String text = number.toString();
     if (JsonNumbers.isInteger(number) && new BigInteger(text).bitLength() < Long.SIZE) {

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 final class SetOptions {
   private static final int VALUE = 2;
 
-  /** Rounding a number takes several times as long as parsing it. */
+  /** The steps per byte for rounding numbers, which takes several times as long as parsing them. */
   private static final int ROUNDING_STEPS_OF_BYTE = 4;
 
   enum Condition {
@@ -106,7 +106,10 @@ final class SetOptions {
         floatType.roundArrays(value.text(), call.sizeMax(), call.budget), value.depth());
   }
 
-  /** Redis stores only the first member of a BSON document, and null for an empty one. */
+  /**
+   * Decodes BSON as Redis does: it stores only the document's first member, or null if there is
+   * none.
+   */
   private Parsed firstOfBson() {
     call.x.spend(args.length(VALUE));
     Parsed document = parse(BsonDecoder.toText(call.argument(VALUE), call.budget));

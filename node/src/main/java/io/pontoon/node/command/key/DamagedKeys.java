@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 public final class DamagedKeys {
-  /** Keeps the reply short enough to be stored in any session. */
+  /** The most bytes of a key that the error quotes, so that the reply fits any session. */
   private static final int NAME_MAX = 100;
 
   private DamagedKeys() {}

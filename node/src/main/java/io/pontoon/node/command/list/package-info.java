@@ -1,2 +1,5 @@
-/** List commands. A blocking pop only reports that it found nothing; {@code internal} blocks it. */
+/**
+ * List commands. A blocking pop only reports that it found nothing; the package {@code internal}
+ * blocks it.
+ */
 package io.pontoon.node.command.list;

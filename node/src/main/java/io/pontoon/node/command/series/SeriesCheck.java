@@ -44,7 +44,7 @@ final class SeriesCheck {
     new SampleCodec().readState(cell);
     long expected = cell.getLong();
     long lastTime = cell.getLong();
-    cell.position(cell.position() + 2 * Long.BYTES); // The last value and the time of an import.
+    cell.position(cell.position() + 2 * Long.BYTES); // skip the last value and the import time
     int tailCount = cell.getInt();
     int firstFree = cell.getInt();
     if (series.isPaged()) {

@@ -8,7 +8,7 @@ import org.jspecify.annotations.NullMarked;
 /** A list of means with their weights. */
 @NullMarked
 final class Centroids {
-  /** Sorting may take this many times n log n comparisons before it changes its algorithm. */
+  /** The quicksort falls back to a merge sort after this multiple of n log n comparisons. */
   private static final int PATIENCE = 4;
 
   double[] means;

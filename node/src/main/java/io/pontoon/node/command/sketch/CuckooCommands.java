@@ -182,7 +182,7 @@ final class CuckooCommands {
     finish(x, value, budget - filter.steps(), hasChanged);
   }
 
-  /** As in Redis, a key of another type counts as missing. */
+  /** Opens a filter for a lookup. As in Redis, a key of another type counts as missing. */
   private static @Nullable CuckooFilter openForTesting(Execution x) {
     SketchValue value = CUCKOO.findLeniently(x, 0);
     int items = x.args.count() - 1;

@@ -20,7 +20,7 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class CuckooFilter {
-  // The fields are those of CuckooHeader; these three change.
+  // The field indexes follow CuckooHeader. Only these three fields change.
   private static final int ITEMS = 0;
   private static final int DELETES = 2;
   private static final int LAYERS = 3;
@@ -169,7 +169,9 @@ final class CuckooFilter {
     return newestSlot(hash, fingerprint(hash)) != NOWHERE;
   }
 
-  /** As in Redis, an item whose two buckets coincide counts twice. */
+  /**
+   * Counts an item's fingerprints. As in Redis, an item whose two buckets coincide counts twice.
+   */
   long count(long hash) {
     int fingerprint = fingerprint(hash);
     long count = 0;

@@ -49,7 +49,7 @@ final class SketchCheck {
     }
   }
 
-  /** Only page 0 must exist, because a missing page stands for zeros. */
+  /** Claims the next page. Only page 0 must exist, because a missing page represents zeros. */
   private void claimNext() {
     int page = nextPage++;
     require(page < cell.getInt(Pages.BOUND), "its size is wrong");

@@ -17,10 +17,10 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class TDigest {
-  /** A digest of this compression takes 10 MB, and every estimate may have to sort it. */
+  /** The maximum compression. Such a digest takes 10 MB, and every estimate may have to sort it. */
   static final int COMPRESSION_MAX = 100_000;
 
-  /** Dumps hold weights as doubles, which are exact up to here. */
+  /** The maximum weight. Dumps store weights as doubles, which are exact up to this value. */
   static final long WEIGHT_MAX = 1L << 53;
 
   /** The steps for loading, sorting and merging one centroid. */
@@ -113,7 +113,7 @@ final class TDigest {
         : Math.max(low, Math.min(high, low * (1 - share) + high * share));
   }
 
-  /** The dumped form has only merged centroids. */
+  /** Dumps the digest. The dumped form has only merged centroids. */
   boolean dump(ModuleOutput out, DumpOutput to) {
     to.keyspace().effort().spend((long) centroids.size * STEPS_OF_CENTROID);
     compress();

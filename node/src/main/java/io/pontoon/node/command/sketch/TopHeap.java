@@ -73,7 +73,7 @@ final class TopHeap {
     return value.field(ITEM_BYTES);
   }
 
-  /** No item is longer than this. */
+  /** An upper bound on the length of the items. */
   long lengthMax() {
     return value.field(LONGEST);
   }

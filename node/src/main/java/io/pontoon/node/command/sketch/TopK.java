@@ -30,7 +30,7 @@ final class TopK {
   /** Limits k, because every lookup scans the heap and TOPK.LIST sorts it. */
   static final int K_MAX = 1_000_000;
 
-  // The fields before these belong to TopHeap.
+  // Field indexes. The lower ones belong to TopHeap.
   private static final int K = 5;
   private static final int WIDTH = 6;
   private static final int DEPTH = 7;
@@ -40,7 +40,7 @@ final class TopK {
   private static final int COUNT = 4;
   private static final int FINGERPRINT_SEED = 1919;
 
-  /** A lower probability counts as 0, which bounds the decrements of one bucket. */
+  /** A probability below this counts as 0, which bounds the decrements of one bucket. */
   private static final double CHANCE_MIN = 0x1p-31;
 
   // A dumped heap entry has a fingerprint, a length, a stale pointer, a count and padding.
@@ -66,7 +66,7 @@ final class TopK {
     heap = new TopHeap(value, width * depth * BUCKET_BYTES, k);
   }
 
-  /** A sketch must fit one RESTORE, because no command loads it in pieces. */
+  /** Checks that a sketch fits one RESTORE, because no command loads it in pieces. */
   static void checkSize(Execution x, long k, long width, long depth, long itemBytes) {
     final String error = "ERR Insufficient memory to create topk data structure";
     Rejection.unless(k <= K_MAX, error + ": k may be at most " + K_MAX);

@@ -31,7 +31,7 @@ final class StreamIdempotence {
   private final Execution x;
   private final byte[] producer;
 
-  /** Empty for IDMPAUTO until the fields are known. */
+  /** The idempotent ID. For IDMPAUTO it is empty until the fields have been hashed. */
   private byte[] id;
 
   private StreamIdempotence(Execution x, byte[] producer, byte[] id) {

@@ -17,8 +17,8 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * INCREX: an increment with bounds and an expiry. Integers are computed as {@link ExtendedFloat}
- * too: its 64 bits of precision hold the sum and the difference of any two exactly.
+ * INCREX: an increment with bounds and an expiry. Integers are also computed as {@link
+ * ExtendedFloat}, whose 64 bits of precision hold the sum and the difference of any two exactly.
  */
 @NullMarked
 final class BoundedIncrement {

@@ -10,7 +10,7 @@ import io.pontoon.node.store.encoding.Numbers;
 import io.pontoon.node.store.index.ValueType;
 import org.jspecify.annotations.NullMarked;
 
-/** Strings, which include bitmaps and HyperLogLogs. */
+/** The {@link DataType} for strings, which include bitmaps and HyperLogLogs. */
 @NullMarked
 public final class StringType implements DataType {
   private static final int EMBEDDED_MAX = 44;

@@ -112,7 +112,10 @@ final class Completions {
     }
   }
 
-  /** Redis puts the typed word first, and recognizes it by its length and its first half. */
+  /**
+   * Whether an entry is the typed word, which Redis ranks first. Redis compares only the length and
+   * the first half.
+   */
   private boolean isTypedWord(Suggestions.Entry entry) {
     return entry.characters() == typedCharacters
         && Texts.decode(entry.text())

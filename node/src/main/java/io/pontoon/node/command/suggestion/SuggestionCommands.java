@@ -21,7 +21,9 @@ import org.jspecify.annotations.Nullable;
 /** FT.SUGADD, FT.SUGGET, FT.SUGDEL and FT.SUGLEN. */
 @NullMarked
 final class SuggestionCommands {
-  /** A payload is one member of a sorted set, which is copied in one piece. */
+  /**
+   * The maximum payload size. A payload is one member of a sorted set, and is copied in one piece.
+   */
   static final int PAYLOAD_MAX = 1 << 20;
 
   static final String PAYLOAD_TOO_LARGE = "Payload too large: the limit is 1 MiB";

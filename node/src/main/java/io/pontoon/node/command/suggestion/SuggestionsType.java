@@ -16,7 +16,7 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
-/** Suggestion dictionaries, for the commands that accept any type. */
+/** The data type of suggestion dictionaries. */
 @NullMarked
 public final class SuggestionsType implements ModuleDataType {
   /** The cost of storing an entry, relative to visiting an element. */

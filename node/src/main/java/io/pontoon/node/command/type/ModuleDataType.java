@@ -9,8 +9,8 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * A type that Redis implements in a module. Its value is never empty. It begins with {@link
- * Pages#PAGED} exactly if it has pages, and then has the head that {@link Pages#writeHead} writes,
- * unless it is stored as a sorted set.
+ * Pages#PAGED} if and only if it has pages, and then has the head that {@link Pages#writeHead}
+ * writes, unless it is stored as a sorted set.
  */
 @NullMarked
 public interface ModuleDataType extends DataType {

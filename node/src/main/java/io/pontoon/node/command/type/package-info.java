@@ -1,5 +1,5 @@
 /**
- * What commands for keys of any type, dumps and backups need from each type of value. The package
- * of each type implements it, and {@code key.DataTypes} lists the implementations.
+ * The interfaces through which generic key commands, dumps and backups use each type of value. Each
+ * type's package implements them, and {@code key.DataTypes} lists the implementations.
  */
 package io.pontoon.node.command.type;

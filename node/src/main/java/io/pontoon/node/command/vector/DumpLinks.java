@@ -29,7 +29,8 @@ final class DumpLinks implements AutoCloseable {
 
   private static final int LINKS_MAX = 48;
 
-  // An insertion follows the links of its nearest nodes, the beam. DUMP narrows it for a large set.
+  // The beam is the number of nearest nodes whose links an insertion follows. DUMP narrows it for a
+  // large set.
   private static final int BEAM_MIN = 12;
   private static final int BEAM_MAX = 40;
   private static final int EXPANSIONS_PER_BEAM = 2;

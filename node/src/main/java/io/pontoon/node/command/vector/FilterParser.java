@@ -95,7 +95,7 @@ final class FilterParser {
     throw invalid();
   }
 
-  /** As in Redis, a string keeps the backslashes of its escapes. */
+  /** Parses a constant. As in Redis, a string keeps the backslashes of its escapes. */
   private Object constant() {
     if (isQuote(in.peek(0))) {
       String text = in.takeQuoted();

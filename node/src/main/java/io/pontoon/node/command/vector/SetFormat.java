@@ -18,7 +18,10 @@ public record SetFormat(Quantization quantization, int dimension, int inputDimen
   static final int DEFAULT_M = 16;
   static final int M_MAX = 4096;
 
-  /** Bounds the time of a projection, and the matrix in a dump. */
+  /**
+   * The maximum size of a projection matrix, which bounds the time of a projection and the size of
+   * a dump.
+   */
   static final int MATRIX_CELLS_MAX = 1 << 24;
 
   static final String MATRIX_TOO_LARGE =
@@ -48,7 +51,10 @@ public record SetFormat(Quantization quantization, int dimension, int inputDimen
     return (long) dimension * inputDimension;
   }
 
-  /** Redis projects with the first rows of a Hadamard matrix, so the matrix need not be stored. */
+  /**
+   * Computes a row of the projection matrix. Redis uses the first rows of a Hadamard matrix, so it
+   * need not be stored.
+   */
   void matrixRow(int row, float[] into) {
     int scale = Float.floatToIntBits((float) (1 / Math.sqrt(inputDimension)));
     for (int column = 0; column < inputDimension; column++) {

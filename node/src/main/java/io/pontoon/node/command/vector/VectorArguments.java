@@ -31,7 +31,7 @@ final class VectorArguments {
     return found;
   }
 
-  /** Takes a word only if a value follows it. */
+  /** Consumes an option's name, but only if a value follows it. */
   boolean takeOption(String word) {
     return left() > 1 && takeFlag(word);
   }
@@ -40,7 +40,7 @@ final class VectorArguments {
     return args.bytes(at++);
   }
 
-  /** A name or attributes that will be stored. */
+  /** Reads a name or attributes that will be stored. */
   byte[] text() {
     Rejection.unless(args.length(at) <= VectorElement.TEXT_MAX, VectorElement.TOO_LARGE);
     return bytes();

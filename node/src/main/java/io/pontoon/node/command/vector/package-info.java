@@ -4,10 +4,10 @@
  *
  * <h2>Design decisions</h2>
  *
- * <p>A vector set stores names, vectors and attributes, and each replica derives a graph with the
- * code above. A replicated graph would make every {@code VADD} cost a search inside apply, and
- * would freeze the algorithm, because old entries must replay as they did. The price is a second
- * copy of the vectors, and a rebuild after a restart.
+ * <p>A vector set stores names, vectors and attributes, and each replica derives a graph with
+ * {@code node.search.vector}. A replicated graph would make every {@code VADD} cost a search inside
+ * apply, and would freeze the algorithm, because old entries must replay as they did. The price is
+ * a second copy of the vectors, and a rebuild after a restart.
  *
  * <p>The value has a digest of its vectors, and so has the graph. A search uses the graph only if
  * both are equal, and otherwise reads the stored vectors. So rollbacks and slot moves cannot make

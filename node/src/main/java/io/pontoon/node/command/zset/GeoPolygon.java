@@ -65,7 +65,9 @@ final class GeoPolygon {
     return new GeoArea(longitude, latitude, true, 2 * radius, 2 * radius);
   }
 
-  /** By the even-odd rule: a ray from a point inside crosses an odd number of edges. */
+  /**
+   * Tests a point by the even-odd rule: a ray from a point inside crosses an odd number of edges.
+   */
   boolean contains(double longitude, double latitude) {
     boolean inside = false;
     double[] from = vertices[vertices.length - 1];

@@ -10,7 +10,7 @@ import io.pontoon.node.store.SortedSets;
 import io.pontoon.node.store.StoredValue;
 import org.jspecify.annotations.NullMarked;
 
-/** Sorted sets, which include geospatial indexes. */
+/** The {@link DataType} for sorted sets, which include geospatial indexes. */
 @NullMarked
 public final class SortedSetType implements DataType {
   @Override

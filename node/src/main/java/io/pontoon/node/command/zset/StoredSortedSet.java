@@ -26,7 +26,7 @@ final class StoredSortedSet {
   /** Combines the scores of a repeated member; null if all members are distinct. */
   private final @Nullable DoubleBinaryOperator merge;
 
-  /** Null once members are inserted one by one. */
+  /** The members collected on the heap; null once members are inserted one by one. */
   private @Nullable MemberScores collected;
 
   private long draft = ABSENT;

@@ -8,7 +8,10 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 
-/** What the archive's classes need of their lane. All calls are made on the lane's thread. */
+/**
+ * The operations that the archive's classes need from their lane. All calls are made on the lane's
+ * thread.
+ */
 @NullMarked
 public interface ArchiveLane {
   LaneReplicas replicas();

@@ -37,7 +37,7 @@ public record ArchiveProgress(
   }
 
   /**
-   * A new run continues the ages of its predecessor, so that restarts in a loop do not hide lag.
+   * Starts a new run. It keeps its predecessor's ages, so that a restart loop does not hide lag.
    */
   ArchiveProgress withRun(String next, long now) {
     return isEnabled() && !next.isEmpty()

@@ -21,7 +21,8 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds the leaders of one lane for a cut, and answers for all of them in as few frames as it can.
+ * Pauses the leaders of one lane for a cut, and combines their replies into as few frames as
+ * possible.
  */
 @NullMarked
 final class LaneCuts {

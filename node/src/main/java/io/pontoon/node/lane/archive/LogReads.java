@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /** Sends committed entries to the archiver, from memory if they are still there. */
 @NullMarked
 final class LogReads {
-  /** A reply is short, because the replies to clients share its connection. */
+  /** The size of a reply. It is small, because replies to clients share the connection. */
   private static final int REPLY_BYTES = 512 << 10;
 
   /**

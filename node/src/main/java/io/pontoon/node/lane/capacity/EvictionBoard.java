@@ -30,7 +30,9 @@ public final class EvictionBoard {
   /** Leaders keep sampling for this long after a node has fallen below its limit. */
   private static final long LINGER_NANOS = 10_000_000_000L;
 
-  /** Lanes that tick at about the same time share one computation of the demand. */
+  /**
+   * How long a computed demand is reused, so that lanes which tick at about the same time share it.
+   */
   private static final long PLAN_NANOS = 5_000_000;
 
   private final Map<Integer, Dated<KeyRanks>> samples = new TreeMap<>();

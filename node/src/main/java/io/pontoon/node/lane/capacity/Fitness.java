@@ -41,7 +41,10 @@ public record Fitness(int troubles, int syncMinMillis, int syncMaxMillis) {
 
   private static final int REFUSES_WRITES = DISK_FULL | MEMORY_FULL;
 
-  /** A disk is very slow if every sync takes this long, and a multiple of another node's. */
+  /**
+   * A disk counts as very slow if every sync takes this long, and several times as long as on
+   * another node.
+   */
   private static final int SLOW_MILLIS = 40;
 
   private static final int SLOW_FACTOR = 4;
@@ -78,7 +81,10 @@ public record Fitness(int troubles, int syncMinMillis, int syncMaxMillis) {
         && !isSlowerThan(leader, 2);
   }
 
-  /** {@code strictness} divides both thresholds. */
+  /**
+   * Whether this node's disk is much slower than the other's. Both thresholds are divided by {@code
+   * strictness}.
+   */
   private boolean isSlowerThan(Fitness other, int strictness) {
     return syncMinMillis >= SLOW_MILLIS / strictness
         && syncMinMillis >= (long) other.syncMaxMillis * SLOW_FACTOR / strictness;

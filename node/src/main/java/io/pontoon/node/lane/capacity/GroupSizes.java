@@ -224,7 +224,10 @@ public final class GroupSizes {
     return Math.min(group.localBytes, group.announced + growth);
   }
 
-  /** A deposed leader's size may include slots that its successor has given up. */
+  /**
+   * Whether a term belongs to a deposed leader, whose size may include slots that its successor has
+   * given up.
+   */
   private boolean isDeposed(Group group, long term) {
     return term < group.term && now - group.receivedAt < TERM_NANOS;
   }

@@ -58,7 +58,7 @@ public final class NodeFitness {
 
   /** Sets whether a lane's voters, and its learners, are rebuilding search indexes. */
   public void restoresIndexes(Object lane, boolean voters, boolean learners) {
-    // Older builds know only that a cold node should not get leadership back.
+    // Also set COLD, because older builds know no other flag that keeps leadership from returning.
     indexing.put(
         lane,
         (voters ? Fitness.INDEXING | Fitness.COLD : 0) | (learners ? Fitness.INDEXING_LEARNER : 0));
@@ -104,7 +104,10 @@ public final class NodeFitness {
     return new Fitness(troubles, Math.max(range.min(), stalled), Math.max(range.max(), stalled));
   }
 
-  /** Only leaders evict, so a node with an eviction policy must keep leading at its limit. */
+  /**
+   * The trouble flags for this node's memory. Only leaders evict, so a node with an eviction policy
+   * must keep leading at its limit.
+   */
   private int memoryTroubles() {
     long max = memory.max();
     if (max == 0 || memory.policy().evicts()) {

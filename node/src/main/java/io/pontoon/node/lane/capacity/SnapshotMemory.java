@@ -11,7 +11,10 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public final class SnapshotMemory {
-  /** A full cluster is slightly above its limit, and its replicas must still be able to recover. */
+  /**
+   * The fill ratio up to which snapshots are accepted. A full cluster is slightly above its limit,
+   * and its replicas must still be able to recover.
+   */
   private static final double FILL_MAX = 1.1;
 
   private final long limit;

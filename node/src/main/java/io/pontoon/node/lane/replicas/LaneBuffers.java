@@ -62,7 +62,10 @@ public final class LaneBuffers {
     }
   }
 
-  /** Reusable buffers are freed only here, since a busy replica would grow them in every cycle. */
+  /**
+   * Runs the periodic work. Reusable buffers are freed only here, because a busy replica would
+   * regrow them in every cycle.
+   */
   public void tick(long now, long wallMillis) {
     report();
     for (int i = 0; i < replicas.size() && isTight(); i++) {

@@ -21,7 +21,7 @@ public final class ProgressBoard {
   private static final Logger log = LoggerFactory.getLogger(ProgressBoard.class);
   private static final long LOG_NANOS = 5_000_000_000L;
 
-  /** A loading node repeats its progress every second. */
+  /** How long a peer's progress stays valid. A loading node repeats it every second. */
   private static final long VALID_NANOS = 3_000_000_000L;
 
   /** The units of progress that one replica counts for. */

@@ -50,7 +50,10 @@ public final class Quarantine {
       return !all && byGroup.isEmpty();
     }
 
-    /** A group's only replica is exempt from {@code all}: no newer data of that group exists. */
+    /**
+     * Whether a replica is quarantined. A group's only replica is exempt from {@code all}, because
+     * no newer data of that group exists.
+     */
     public boolean holds(GroupInfo group, int replica) {
       Held held = byGroup.get(group.id());
       return (held != null && held.replica() == replica) || (all && group.replicas().size() > 1);

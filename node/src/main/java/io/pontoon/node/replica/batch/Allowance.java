@@ -14,7 +14,7 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public record Allowance(long heapBytes, long uploadBytes) {
-  /** Only the group's own bounds apply. */
+  /** An allowance under which only the group's own limits apply. */
   public static final Allowance UNLIMITED = new Allowance(Long.MAX_VALUE, Long.MAX_VALUE);
 
   byte[] encode() {

@@ -31,7 +31,10 @@ public final class ExecutionTimer implements CallTimer {
    */
   private static final int HEAVY = 8;
 
-  /** A batch reports no further slow calls beyond this size; their callers are still timed. */
+  /**
+   * Once a batch's timing data reaches this size, further slow calls are not reported. Their
+   * callers are still timed.
+   */
   private static final int BYTES_MAX = 256 << 10;
 
   private static final int CALL_FIELDS = 4;
@@ -72,7 +75,7 @@ public final class ExecutionTimer implements CallTimer {
     this.clock = new RunningClock(monotonicNanos, threadNanos);
   }
 
-  /** A timer for a state outside any lane, which reports nothing. */
+  /** A timer that reports nothing, for a state machine outside any lane. */
   public static ExecutionTimer disabled() {
     return new ExecutionTimer(false, () -> 0, () -> 0);
   }

@@ -86,7 +86,7 @@ public final class LongReplies {
     now = nanos;
   }
 
-  /** Takes over a reply. */
+  /** Takes ownership of a reply. */
   public void put(long id, Held reply) {
     remove(id);
     reply.usedAt = now;

@@ -16,9 +16,9 @@
  * <h2>Replies that differ between replicas</h2>
  *
  * <p>Some replies differ between replicas, such as a page of {@code SCAN} or an idle time. Sessions
- * keep replies, and their total size decides whether a later write is refused. So such a reply
- * counts for a constant, and each replica bounds the real bytes by itself: above its bound the
- * router must fetch the reply.
+ * keep replies, and their total size decides whether a later write is refused. So such a reply has
+ * a fixed charge, and each replica limits its real size locally: above its bound the router must
+ * fetch the reply.
  *
  * <p>Rejected: subtracting the differing bytes from a reply's length, which every path that
  * replaces a reply would have to correct.

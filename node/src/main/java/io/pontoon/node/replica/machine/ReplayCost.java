@@ -10,8 +10,8 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class ReplayCost {
   /**
-   * Plain commands apply faster than this, also on a busy machine, so that only their bytes trigger
-   * snapshots, and timing them needs no system call.
+   * The usual apply time per byte. Plain commands are faster even on a busy machine, so only their
+   * size triggers snapshots, and timing them needs no system call.
    */
   private static final long USUAL_NANOS_PER_BYTE = 80;
 
@@ -21,7 +21,10 @@ public final class ReplayCost {
    */
   private static final long USUAL_NANOS_PER_ENTRY = 20_000;
 
-  /** Fast entries offset slow ones by at most this, which absorbs pauses of the lane's thread. */
+  /**
+   * The most by which fast entries offset slow ones. This credit absorbs pauses of the lane's
+   * thread.
+   */
   private static final long CREDIT_NANOS = 100_000_000;
 
   /** The most that one entry counts while its measured time may include other threads' work. */
@@ -48,7 +51,7 @@ public final class ReplayCost {
 
   /** The size of a group's state. */
   public record State(long bytes, long keys) {
-    /** An estimate: a nanosecond for each byte, and more for each key. */
+    /** Estimates a snapshot's duration as a nanosecond per byte, plus a cost per key. */
     long snapshotNanos() {
       return bytes + keys * SNAPSHOT_NANOS_PER_KEY;
     }

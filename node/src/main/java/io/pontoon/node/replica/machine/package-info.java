@@ -4,15 +4,15 @@
  * <p>An entry's work is counted in Lua steps, bytes touched and elements examined. Once it has used
  * a budget of some tens of milliseconds, or a batch has 4 MiB of replies to keep, marked commands
  * are deferred; the router resends the oldest first, about as many as the group last executed.
- * Unmarked commands are executed at once: the lane announces its silence every 100 ms, and replies
- * that do not fit the batch are fetched like long ones. Plain reads are bounded by the clock
- * instead, at 10 ms for a batch.
+ * Unmarked commands are executed at once: the lane tells its peers every 100 ms that it is busy,
+ * and replies that do not fit the batch are fetched like long ones. Plain reads are bounded by the
+ * clock instead, at 10 ms for a batch.
  *
  * <h2>Slow commands and large replies</h2>
  *
  * <p>Apply must be deterministic, so a log entry is bounded by counted work instead of time. Once
  * an entry has used its budget, the group defers the commands that the router has marked, and
- * executes the quick ones behind them. A router marks a command only if deferring it cannot reorder
+ * executes the quick ones after them. A router marks a command only if deferring it cannot reorder
  * its connection, and resends deferred commands in rounds, so a flood has one slow entry in flight.
  *
  * <p>Counted work decides only what is deferred, so a prepared transaction commits with the same

@@ -19,7 +19,10 @@ final class AggregateTask implements QueryTask {
   private final QueryTask matching;
   private boolean hasMatched;
 
-  /** {@code statistics}: the encoded text statistics of all groups, or empty if none are needed. */
+  /**
+   * {@code statistics} holds the encoded text statistics of all groups, or is empty if none are
+   * needed.
+   */
   AggregateTask(SearchIndex index, AggregateRequest request, byte[] statistics, Scope scope) {
     this.memory = new MemoryAccount(new MemoryPool(scope.maxBytes()));
     this.aggregation = new GroupAggregation(request, memory);

@@ -37,7 +37,10 @@ final class DirtyKeys {
    */
   private final LinkedHashSet<String> held = new LinkedHashSet<>();
 
-  /** As {@link #held}, but indexed with their uncommitted values for that transaction's query. */
+  /**
+   * Like {@link #held}, but these keys were indexed with their uncommitted values, for that
+   * transaction's own query.
+   */
   private final LinkedHashSet<String> uncommitted = new LinkedHashSet<>();
 
   private long marked;

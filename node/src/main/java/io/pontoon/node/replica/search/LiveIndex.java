@@ -355,19 +355,27 @@ final class LiveIndex {
     return index.composites().isBuilding() && failure == null && !lane.isFull();
   }
 
-  /** A backfill comes first, since its vectors may inherit the links of the dropped ones. */
+  /**
+   * Whether documents of dropped feeds may be removed. A backfill goes first, because its vectors
+   * may inherit their links.
+   */
   private boolean mayPurge() {
     return unpurged > 0 && failure == null && (scanningFeeds == 0 || lane.isFull()) && claim();
   }
 
-  /** Whether the columns have so many rows of deleted documents that they should shrink. */
+  /**
+   * Whether the columns should shrink, because too many of their rows belong to deleted documents.
+   */
   private boolean isSparse() {
     DocumentTable documents = index.documents();
     return unmoved > 0
         || (documents.end() != movedEnd && documents.end() > documents.denseEnd() * 3L / 2);
   }
 
-  /** Changed keys come first, so renumbering never builds a backlog that delays writers. */
+  /**
+   * Whether documents may be renumbered. Changed keys go first, so that renumbering never builds a
+   * backlog that delays writers.
+   */
   private boolean mayRenumber() {
     return isSparse()
         && failure == null

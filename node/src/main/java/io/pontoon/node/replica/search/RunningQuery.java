@@ -30,10 +30,15 @@ final class RunningQuery {
   /** The heap overhead of a query, without its task and its result. */
   private static final int HEAP_BYTES = 4 << 10;
 
-  /** An evaluation may hold up others for so many steps, about a tenth of a second of work. */
+  /**
+   * An evaluation may block others for this many steps, which is about a tenth of a second of work.
+   */
   private static final int UNSPLIT_STEPS = 512;
 
-  /** A paused backfill advances only in the steps of its deletion, so those are longer. */
+  /**
+   * The length of a deletion's step, in slices. It is longer, because a paused backfill advances
+   * only in these steps.
+   */
   private static final int DELETION_SLICES = 4;
 
   private static final byte[] NONE = {};

@@ -27,7 +27,7 @@ public final class WriterDelay {
   /** The longest delay. Routers consider a leader lost after a second. */
   static final long DELAY_NANOS_MAX = 750_000_000;
 
-  /** Entries stay small for this long after the indexes were last busy with one. */
+  /** Entries stay small for this long after the indexes last had work from one. */
   private static final long PRESSURE_NANOS = 200_000_000;
 
   /** The time that indexing one entry should take. */

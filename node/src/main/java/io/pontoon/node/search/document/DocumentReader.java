@@ -23,7 +23,10 @@ import org.jspecify.annotations.Nullable;
 public final class DocumentReader {
   private static final long STEPS_MAX = 5_000_000;
 
-  /** A document is read in one piece, so the lane tells its peers when that may take long. */
+  /**
+   * The work from which reading a document is announced to the lane's peers, because it cannot be
+   * interrupted.
+   */
   private static final long ANNOUNCED_FROM = 100_000;
 
   private static final int LANE_STEPS_OF_STEP = 50;

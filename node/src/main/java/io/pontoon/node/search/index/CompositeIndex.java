@@ -13,7 +13,7 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public final class CompositeIndex {
-  /** Tags with higher IDs do not fit into a key. */
+  /** The limit on tag IDs. Higher ones do not fit into an entry's key. */
   static final int TAGS_MAX = 1 << 24;
 
   private static final int TAG_BITS = Integer.numberOfTrailingZeros(TAGS_MAX);

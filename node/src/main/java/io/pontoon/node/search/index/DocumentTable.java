@@ -17,7 +17,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class DocumentTable {
 
-  /** A place, a score, the head of a key and a deadline. */
+  /** The bytes per document: a place, a score, the first bytes of its key and a deadline. */
   private static final int ROW_BYTES = 2 * Integer.BYTES + 2 * Long.BYTES;
 
   private static final int SPARE_IDS = 256;
@@ -48,7 +48,7 @@ public final class DocumentTable {
     sharedPrefix = shared;
   }
 
-  /** A source and a slot as one number. */
+  /** Packs a source and a slot into one number, a document's place. */
   public static int place(int source, int slot) {
     return source * Slots.COUNT + slot;
   }
@@ -69,7 +69,7 @@ public final class DocumentTable {
     return keys.size();
   }
 
-  /** All documents' IDs are below this. */
+  /** An exclusive upper bound on the document IDs. */
   public int end() {
     return keys.end();
   }

@@ -30,7 +30,10 @@ final class Occurrences {
   private final Stems stems;
   private final Language language;
 
-  /** Each has a term's ID in its high half, and its index in the other arrays in the low half. */
+  /**
+   * Each key has a term's ID in its high half, and the occurrence's index in the other arrays in
+   * its low half.
+   */
   private long[] keys = new long[32];
 
   private int[] positions = new int[32];

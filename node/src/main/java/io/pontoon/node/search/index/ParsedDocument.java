@@ -21,7 +21,10 @@ import org.locationtech.jts.geom.Geometry;
  */
 @NullMarked
 record ParsedDocument(List<Values> fields, Language language, float score, List<Object> payload) {
-  /** Bounds the heap and the pause that indexing one document takes. */
+  /**
+   * The most indexed bytes in a document, which bounds the heap and the pause that indexing it
+   * takes.
+   */
   static final int BYTES_MAX = 8 << 20;
 
   private static final int TAGS_MAX = 1 << 17;

@@ -34,7 +34,9 @@ public final class SortTexts {
     return cell == 0 ? null : ByteStrings.of(memory.load(cell));
   }
 
-  /** Release 0.5.0 orders texts by their lower case, and does not fold them. */
+  /**
+   * The sort text under Redis 7.4. As in release 0.5.0, it is lowercased instead of case-folded.
+   */
   public @Nullable String getForRedis7(int document) {
     String lower = lowerCases == null ? null : lowerCases.get(document);
     return lower == null ? get(document) : lower;

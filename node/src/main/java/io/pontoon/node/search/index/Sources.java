@@ -16,7 +16,10 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 public final class Sources {
-  /** Queries mostly ask for the groups that the lane leads, so few sets are in use at a time. */
+  /**
+   * The number of source sets whose bitmaps are cached. Queries mostly ask for the groups that the
+   * lane leads, so few are needed.
+   */
   private static final int SETS_MAX = 8;
 
   /** The sums over the documents of one source. */
@@ -28,7 +31,7 @@ public final class Sources {
 
   private final List<Totals> totals = new ArrayList<>(1);
 
-  /** For the sets of sources that were queried last: the bitmaps of their documents, by window. */
+  /** Caches the document bitmaps, by window, of the most recently queried sets of sources. */
   private final LinkedHashMap<BitSet, List<long @Nullable []>> bitmaps =
       new LinkedHashMap<>(2, 1, true);
 

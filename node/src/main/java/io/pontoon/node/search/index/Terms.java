@@ -66,7 +66,7 @@ public final class Terms {
     return ordered.seek(Dictionary.head(bytes, 0), id -> dictionary.compare(bytes, id) > 0);
   }
 
-  /** All terms' IDs are below this. */
+  /** An exclusive upper bound on the term IDs. */
   int end() {
     return dictionary.end();
   }

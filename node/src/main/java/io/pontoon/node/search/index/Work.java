@@ -28,7 +28,7 @@ interface Work {
     };
   }
 
-  /** An action that is too short to be divided. */
+  /** Wraps an action that is too short to need slices. */
   static Work once(Runnable action) {
     return _ -> {
       action.run();

@@ -4,10 +4,10 @@
  *
  * <h2>The inverted index</h2>
  *
- * <p>Tags, numbers and words lie off the heap and change in place. A document keeps a small ID, and
- * a record of its terms, so an overwrite or a deletion touches only those terms and frees their
- * memory at once. Postings hold only IDs, as arrays or bitmaps; frequencies and positions are in
- * the document's record. Numbers are in a column for wide ranges and sorting, and in a tree for
+ * <p>Tags, numbers and words are stored off the heap and change in place. A document keeps a small
+ * ID, and a record of its terms, so an overwrite or a deletion touches only those terms and frees
+ * their memory at once. Postings hold only IDs, as arrays or bitmaps; frequencies and positions are
+ * in the document's record. Numbers are in a column for wide ranges and sorting, and in a tree for
  * narrow ranges.
  *
  * <p>A selective query lists the documents of its rarest condition, and tests them against the

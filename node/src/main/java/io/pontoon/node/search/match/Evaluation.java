@@ -33,7 +33,7 @@ final class Evaluation {
     scratch = Window.bitmap(contents.documents().end());
   }
 
-  /** One of two bitmaps that belong to whichever matcher is running at a depth of the tree. */
+  /** One of two scratch bitmaps for the matcher that is running at this depth of the tree. */
   long[] bitmap(int depth, int which) {
     while (bitmaps.size() <= 2 * depth + which) {
       bitmaps.add(new long[scratch.length]);

@@ -44,7 +44,7 @@ abstract class Matcher {
     return false;
   }
 
-  /** As {@link #estimate}, but for all groups, so that a score may depend on it. */
+  /** Like {@link #estimate}, but for all groups, so that a score may depend on it. */
   long commonness() {
     return evaluation.scoring.statistics.documents();
   }

@@ -147,7 +147,10 @@ final class MatcherTree {
     return matcher;
   }
 
-  /** A vector range yields no distance for a document that fails the intersection around it. */
+  /**
+   * Whether a vector range reports a distance for a document. It does not if the document fails the
+   * enclosing intersection.
+   */
   boolean yields(VectorClause range, int document) {
     Matcher around = aroundRanges.get(range.distanceName());
     return around == null || around.evaluate(document);
@@ -171,7 +174,10 @@ final class MatcherTree {
     return field.has(Field.Flag.NOINDEX) ? null : contents.field(field).numbers();
   }
 
-  /** A clause's text fields; null if they exclude none, so that no occurrence needs a check. */
+  /**
+   * The text fields that a clause is limited to; null if it excludes none, so that occurrences need
+   * no check.
+   */
   private @Nullable BitSet limited(Clause clause) {
     BitSet fields = clause.fields();
     return textFields.equals(fields) ? null : fields;

@@ -193,7 +193,10 @@ public final class Matches {
         : 0;
   }
 
-  /** A match's distance with this position in the query's distance names, or NaN. */
+  /**
+   * A match's value for the distance at this position in the query's list of distance names, or
+   * NaN.
+   */
   public double distance(int document, int position) {
     VectorClause clause = query.distances().get(position);
     if (!vectors(contents, clause).contains(document)

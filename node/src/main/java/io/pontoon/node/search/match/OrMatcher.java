@@ -22,7 +22,10 @@ final class OrMatcher extends Matcher {
 
   private final List<Matcher> matching = new ArrayList<>();
 
-  /** Each term's ID in the high half and its child's index in the low half, sorted; or empty. */
+  /**
+   * A sorted index with each term's ID in the high half and its child's index in the low half. It
+   * may be empty.
+   */
   private long @Nullable [] byTerm;
 
   private long estimate = -1;

@@ -20,7 +20,7 @@ final class RangeMatcher extends Matcher {
   /** Bounds the heap of all lists of one query to 8 MiB. */
   private static final int LISTED_WINDOWS_MAX = 4096;
 
-  /** Listing a document takes about as long as comparing this many. */
+  /** The cost of listing a document, relative to comparing one. */
   private static final int LISTING_COST = 2;
 
   private static final int UNITS_OF_LEAF = 150;

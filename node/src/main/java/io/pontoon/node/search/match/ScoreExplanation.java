@@ -172,7 +172,7 @@ final class ScoreExplanation {
     };
   }
 
-  /** A clause without terms, such as a range, a negation or the wildcard. */
+  /** Explains a clause without terms, such as a range, a negation or the wildcard. */
   private String condition(Matcher matcher) {
     boolean counts = matcher.score != 0;
     return switch (scoring.scorer()) {

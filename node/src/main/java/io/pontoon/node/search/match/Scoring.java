@@ -74,7 +74,7 @@ final class Scoring {
     };
   }
 
-  /** What a condition without terms adds, such as a numeric range. */
+  /** The score that a condition without terms adds, such as a numeric range. */
   double condition(int document, double weight) {
     return isStandard() ? 0 : term(document, weight, 1, 1);
   }
@@ -129,7 +129,7 @@ final class Scoring {
     return bits;
   }
 
-  /** What the TFIDF scorers divide by. */
+  /** The value by which the TFIDF scorers normalize a document's score. */
   int norm(int document) {
     return scorer == Scorer.TFIDF ? text.maxFrequency(document) : text.length(document);
   }

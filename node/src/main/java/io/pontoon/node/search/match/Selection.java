@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class Selection {
   private static final int BATCH = 64;
 
-  /** Bounds the work of one batch. */
+  /** The most conditions that are tested in a batch, which bounds its work. */
   private static final int CONDITIONS_MAX = 32;
 
   /** Testing a listed document costs about as much as this many documents in a bitmap. */
@@ -110,7 +110,10 @@ final class Selection {
     return isBehindTop;
   }
 
-  /** A range of the sorted field that has all matches; null if some may lack a single value. */
+  /**
+   * A range of the sort field that contains all matches; null if some matches may not have exactly
+   * one value.
+   */
   private static @Nullable RangeList sortedRange(
       NumberIndex numbers, List<Listable> required, int documents) {
     for (Listable condition : required) {

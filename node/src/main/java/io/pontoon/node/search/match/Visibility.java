@@ -23,7 +23,10 @@ import org.jspecify.annotations.Nullable;
 public final class Visibility {
   private static final int SAMPLES = 256;
 
-  /** A term with fewer documents in a window is counted by document, not by bitmap. */
+  /**
+   * A term with fewer documents per window than this is counted document by document instead of by
+   * bitmap.
+   */
   private static final int LISTED_OF_WINDOW = 32;
 
   private final IndexContents contents;
@@ -37,7 +40,7 @@ public final class Visibility {
   private final boolean checksSources;
   private final boolean checksTimes;
 
-  /** By window: the documents of the sources that are hidden, or null if there are none. */
+  /** For each window, the hidden documents of the query's sources; null if there are none. */
   private final List<long @Nullable []> hidden = new ArrayList<>();
 
   private long[] scratch = {};
@@ -222,7 +225,10 @@ public final class Visibility {
     }
   }
 
-  /** {@link #scratch} holds the window's documents of the query's sources. */
+  /**
+   * Hides the documents in other slots. {@link #scratch} must hold the window's documents of the
+   * query's sources.
+   */
   private void hideOtherSlots(int window, Budget budget) {
     budget.spend(Window.size(scratch) / 8);
     long[] unseen = scratch.clone();

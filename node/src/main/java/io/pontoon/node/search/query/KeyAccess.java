@@ -126,7 +126,7 @@ final class KeyAccess {
     return query.definition().json() && !nameOrPath.startsWith("$") ? null : nameOrPath;
   }
 
-  /** Release 0.5.0 hides the payload only in FT.SEARCH. */
+  /** Whether FT.AGGREGATE hides a hash field. Release 0.5.0 hides the payload only in FT.SEARCH. */
   boolean hidesInAggregations(String hashField) {
     return query.followsRedis8() && query.hides(hashField);
   }

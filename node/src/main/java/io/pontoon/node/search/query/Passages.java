@@ -165,7 +165,10 @@ final class Passages {
     return at;
   }
 
-  /** Redis 8 ends a passage at punctuation or a blank, but not at a line break. */
+  /**
+   * Whether a passage may end here. Redis 8 ends one at punctuation or a blank, but not at a line
+   * break.
+   */
   private boolean mayCutAt(int at) {
     char c = text.charAt(at);
     return !Tokenizer.isWordByte(c) && (!followsRedis8 || (c != '\n' && c != '\r'));

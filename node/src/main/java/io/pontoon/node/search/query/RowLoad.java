@@ -126,7 +126,9 @@ final class RowLoad {
     }
   }
 
-  /** Without RETURN, Redis puts the field that the rows are sorted by before the document. */
+  /**
+   * Loads all fields. Without RETURN, Redis puts the sort field before the document's other fields.
+   */
   private void readAll(StoredDocument stored, KeyAccess access) {
     String sortBy = request.sortBy();
     Field sorted = sortBy == null ? null : definition.field(sortBy);

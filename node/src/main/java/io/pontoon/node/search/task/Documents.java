@@ -6,7 +6,7 @@ import org.jspecify.annotations.NullMarked;
 /** A query's access to the keys of its index, which may change while the query runs. */
 @NullMarked
 public interface Documents {
-  /** How a key relates to what the index holds of it. */
+  /** The state of a key relative to its indexed version. */
   enum State {
     INDEXED,
     /**

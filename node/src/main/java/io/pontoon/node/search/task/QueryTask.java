@@ -3,8 +3,8 @@ package io.pontoon.node.search.task;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * One group's part of a query. The index must not change between its first and last step. It holds
- * only heap, so its owner cancels it by dropping it.
+ * One group's part of a query. The index must not change between its first and last step. A task
+ * holds no native memory, so its owner can cancel it by dropping the reference.
  */
 @NullMarked
 public interface QueryTask {

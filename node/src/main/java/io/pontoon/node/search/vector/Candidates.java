@@ -18,7 +18,7 @@ public record Candidates(
     @Nullable RoaringBitmap filter, IntPredicate visible, boolean exact, double share) {
   public static final Candidates ALL = new Candidates(null, document -> true, false);
 
-  /** For a search that sees nearly all documents. */
+  /** Creates the candidates of a search that sees nearly all documents. */
   public Candidates(@Nullable RoaringBitmap filter, IntPredicate visible, boolean exact) {
     this(filter, visible, exact, 1);
   }

@@ -11,13 +11,13 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class Copies {
-  /** Bounds the cost of hashes that were chosen to collide; further vectors are not looked up. */
+  /** The longest hash chain that is searched, which bounds the cost of deliberate collisions. */
   private static final int CHAIN_MAX = 32;
 
   private final Nodes nodes;
   private final Links links;
 
-  /** A table of originals with linear hashing. All three arrays hold nodes plus one. */
+  /** A linear hash table of the originals. All three arrays store node numbers plus one. */
   private final NativeInts buckets = new NativeInts();
 
   /** For an original, the next one in its bucket; for a copy, its negated predecessor. */

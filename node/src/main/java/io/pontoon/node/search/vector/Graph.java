@@ -102,7 +102,7 @@ final class Graph {
     return entry != Nodes.NONE && !(transfer instanceof GraphLoader);
   }
 
-  /** A vector without finite distances stays out of the graph: only a scan can return it. */
+  /** Adds a node. A vector without finite distances is not linked, so only a scan can return it. */
   void add(int node, byte[] stored) {
     long vector = nodes.vector(node);
     space.setOrigin(vector);
@@ -119,7 +119,7 @@ final class Graph {
   void delete(int node) {
     int copy = copies.isCopy(node) ? Nodes.NONE : copies.next(node);
     if (copy != Nodes.NONE) {
-      // The node has the links, so it takes over the document of a copy.
+      // This node has the links, so it stays and takes over a copy's document.
       nodes.substitute(copy, node);
       delete(copy);
       return;
@@ -276,7 +276,7 @@ final class Graph {
     return transfer;
   }
 
-  /** While a graph is saved or loaded, its background work pauses. */
+  /** Sets the running save or load, during which the graph's background work pauses. */
   void setTransfer(@Nullable GraphTransfer transfer) {
     this.transfer = transfer;
   }

@@ -16,7 +16,7 @@ import org.jspecify.annotations.NullMarked;
 public final class GraphLoader extends GraphTransfer {
   private static final int NODE_WORK = 200;
 
-  // A bucket: a hash, and the first pending node with it plus one.
+  // A bucket holds a hash and the first pending node with that hash, stored plus one.
   private static final int FIRST = 2;
   private static final int BUCKET = 3;
 

@@ -9,7 +9,7 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class Linker {
-  /** Bounds the comparisons for one full list, which are quadratic in M. */
+  /** The most comparisons for one full list. Without a limit they would be quadratic in M. */
   private static final int MAX_COMPARISONS = 1024;
 
   private final Space space;
@@ -30,8 +30,8 @@ final class Linker {
   }
 
   /**
-   * Under L2 the zero vector is nearer to most vectors than they are to each other. It would make
-   * all their long links redundant, so the rule ignores it.
+   * Sets the hash of the zero vector, which the diversity rule ignores. Under L2 it is nearer to
+   * most vectors than they are to each other, and would make all their long links redundant.
    */
   void setZeroHash(long hash) {
     zeroHash = hash;

@@ -18,7 +18,10 @@ final class Links {
   private static final int INCOMING = 2;
   private static final int UPPER = 3;
 
-  /** Stored plus one, so that zero means that the node is not in the graph. */
+  /**
+   * The row offset of a node's level. It is stored plus one, so that zero means that the node is
+   * not in the graph.
+   */
   private static final int LEVEL = 4;
 
   private static final int LIST = 5;
@@ -30,7 +33,7 @@ final class Links {
   private final NativeInts nodeOfRow = new NativeInts();
   private final NativeInts pool = new NativeInts();
 
-  /** For each level, the first of a chain of free places in the pool, plus one. */
+  /** For each level, the head of the pool's free list, plus one. */
   private final int[] firstFree = new int[MAX_LEVEL + 1];
 
   private int poolLists;

@@ -21,7 +21,8 @@ final class Nodes {
    */
   private static final int HUGE_PAGES_FROM_CHUNK = 4;
 
-  // A node's row. Documents and nodes are stored plus one, so that zero means none.
+  // Offsets in a node's row. Document and node numbers are stored plus one, so that zero means
+  // none.
   private static final int ADDRESS = 0;
   private static final int DOCUMENT = 2;
   private static final int NEXT = 3;
@@ -78,7 +79,7 @@ final class Nodes {
     return least;
   }
 
-  /** Every node's number is below this. */
+  /** An exclusive upper bound on the node numbers. */
   int nodeLimit() {
     return nodeLimit;
   }

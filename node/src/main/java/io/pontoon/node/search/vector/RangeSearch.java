@@ -6,7 +6,7 @@ import org.roaringbitmap.RoaringBitmap;
 /** The search for all documents within a radius of a vector. */
 @NullMarked
 public final class RangeSearch extends VectorSearch {
-  /** The walk keeps so many nodes even outside the radius, to find its way into it. */
+  /** The walk keeps this many nodes even outside the radius, so that it can find its way inside. */
   private static final int EF = 64;
 
   private final RoaringBitmap documents = new RoaringBitmap();

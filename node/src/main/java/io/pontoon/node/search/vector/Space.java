@@ -18,17 +18,27 @@ final class Space {
   private static final int CACHE_LINE = 64;
   private static final int PREFETCHED_BYTES = 8192;
 
-  /** Shorter vectors take too few cache lines to gain from {@link SplitFloats}. */
+  /**
+   * The smallest dimension that uses {@link SplitFloats}. Shorter vectors span too few cache lines
+   * to benefit.
+   */
   private static final int SPLIT_DIMENSION_MIN = 128;
 
-  /** A quarter of a shorter vector predicts its distance too poorly. */
+  /**
+   * The smallest dimension that uses partial distances. A quarter of a shorter vector predicts its
+   * distance too poorly.
+   */
   private static final int PARTIAL_DIMENSION_MIN = 512;
 
-  /** Below this distance the upper halves are too coarse to order neighbors. */
+  /**
+   * The smallest distance that is computed from the floats' upper halves, which are too coarse to
+   * order closer neighbors.
+   */
   private static final float COARSE_FROM = 0.02f;
 
   /**
-   * Dropping the lower halves increases the length of two vectors' difference by less than this.
+   * An upper bound on how much dropping the floats' lower halves lengthens the difference of two
+   * vectors.
    */
   private static final float COARSE_ERROR = 0.012f;
 
@@ -49,7 +59,7 @@ final class Space {
   private final short[] halves;
   private final float[] widened;
 
-  /** Room for a query, then for the origin and one other vector widened to floats. */
+  /** Native memory for a query, followed by the origin and one other vector widened to floats. */
   private long scratch;
 
   private long origin;
@@ -263,7 +273,7 @@ final class Space {
     return scratch;
   }
 
-  /** All work so far. */
+  /** The total work so far. */
   long work() {
     return work;
   }

@@ -38,7 +38,10 @@ public final class OldCopyCheck {
   private final Quarantine quarantine;
   private final RunHistory history;
 
-  /** False when the disk had no space to record this run, which then announces no mark. */
+  /**
+   * Whether this run is recorded on disk. If the disk had no space for that, the run announces no
+   * mark.
+   */
   private final boolean recorded;
 
   /** The latest mark of each other node; written by the files thread. */

@@ -42,7 +42,10 @@ public final class Refill {
   private static final String FILE = "quarantine";
   private static final long PERIOD_NANOS = 500_000_000;
 
-  /** A new leader may not have applied the newest map when it first replies. */
+  /**
+   * The number of replies to await from the meta group's leader. A new leader may not have applied
+   * the newest map when it first replies.
+   */
   private static final int META_REPLIES = 2;
 
   private record Stored(boolean all, long listedAt, List<Held> replicas) {}
@@ -56,7 +59,10 @@ public final class Refill {
   private final int self;
   private final NodeFiles files;
 
-  /** In a new fork, a replica conflicts with its group only because it was copied later. */
+  /**
+   * Whether this is a new fork, in which a replica conflicts with its group only because it was
+   * copied later.
+   */
   private final boolean forked;
 
   private final CurrentMap maps;
@@ -73,7 +79,7 @@ public final class Refill {
   private boolean ticking;
   private boolean toldVersion;
 
-  /** Null until the node has started, and after it has stopped. */
+  /** The node's lanes; null until the node has started, and after it has stopped. */
   private volatile @Nullable Lanes lanes;
 
   public Refill(

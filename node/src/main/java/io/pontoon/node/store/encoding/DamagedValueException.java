@@ -3,8 +3,9 @@ package io.pontoon.node.store.encoding;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * A stored value lacks a page or is malformed. Releases up to 0.6.0 could give two values the same
- * page ID, so a page may hold any bytes. Whether it is thrown depends only on replicated state.
+ * Thrown if a stored value lacks a page or is malformed. Releases up to 0.6.0 could give two values
+ * the same page ID, so a page may hold any bytes. Whether it is thrown depends only on replicated
+ * state.
  */
 @NullMarked
 public final class DamagedValueException extends IllegalStateException {

@@ -75,17 +75,17 @@ public final class MemberScores {
     }
   }
 
-  /** An estimate that is the same on all replicas. */
+  /** An estimate of the heap in use, which is the same on all replicas. */
   public long heapBytes() {
     return heapBytes;
   }
 
-  /** In the order in which they were first added. */
+  /** The members in the order in which they were first added. */
   public Collection<Member> added() {
     return members.keySet();
   }
 
-  /** In the order of a sorted set. */
+  /** The members in the order of a sorted set. */
   public List<Member> sorted() {
     List<Member> sorted = new ArrayList<>(members.keySet());
     sorted.sort(ORDER);

@@ -11,7 +11,7 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public final class Effort {
-  /** About a millisecond of work. */
+  /** The steps between two progress reports, about a millisecond of work. */
   private static final long REPORTED_STEPS = 200_000;
 
   private static final int STEPS_OF_COMPARISON = 10;

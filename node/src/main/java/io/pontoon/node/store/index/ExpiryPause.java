@@ -9,7 +9,7 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public final class ExpiryPause {
-  /** Unix time in ms; 0 for no pause. */
+  /** The end of the pause in Unix ms; 0 for no pause. */
   private long until;
 
   private long unixAhead;
@@ -32,7 +32,7 @@ public final class ExpiryPause {
     return until == 0 ? Long.MIN_VALUE : Math.min(until, Long.MAX_VALUE / 2) - unixAhead - 1;
   }
 
-  /** {@code now}, or during the pause a time before all deadlines. */
+  /** Returns {@code now}, or during the pause a time before all deadlines. */
   public long expiryTime(long now) {
     return covers(now) ? Long.MIN_VALUE : now;
   }

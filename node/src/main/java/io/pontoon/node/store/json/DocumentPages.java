@@ -49,7 +49,7 @@ final class DocumentPages {
   private long leafBytes;
   private int references;
 
-  /** For a document that has no pages in a keyspace. */
+  /** Creates the pages of a document that is not stored in a keyspace yet. */
   DocumentPages(JsonBudget budget, long seed) {
     this(budget, seed, null, 0, 0, 0, 0);
   }
@@ -100,7 +100,7 @@ final class DocumentPages {
     leafBytes += bytes;
   }
 
-  /** The caller must not change the array unless it writes the page afterwards. */
+  /** Reads a page. The caller must not change the array unless it writes the page afterwards. */
   byte[] read(int page) {
     byte[] bytes = written.get(page);
     if (bytes == null) {

@@ -48,8 +48,8 @@ final class Editor {
   }
 
   /**
-   * A buffer can hold one copy of a value for each match before it becomes pages, so the copies are
-   * charged as steps.
+   * Packs a value, and charges the copy as steps, because a buffer can hold one copy for each match
+   * before it becomes pages.
    */
   private void pack(Slice value, ByteWriter out) {
     pages.budget.step(1 + Math.min(value.length(), Packer.INLINE_MAX) / 16);

@@ -15,8 +15,9 @@ import java.nio.ByteOrder;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * One document during one command. The cell of a small document is its text. That of a large one is
- * the head of {@link Pages}, the bytes of its leaves as a long, and the text of its root.
+ * One document during one command. A small document's cell holds its text. A large document's cell
+ * holds the head of {@link Pages}, the total size of its leaves as a long, and the text of its
+ * root.
  */
 @NullMarked
 public final class JsonDocument {

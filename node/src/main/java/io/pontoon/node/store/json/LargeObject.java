@@ -66,7 +66,10 @@ final class LargeObject {
     require(head.length == HEAD_BYTES, "an object has no valid head");
   }
 
-  /** The random seed keeps clients from choosing names whose hashes collide. */
+  /**
+   * Creates an empty object with a random hash seed, which keeps clients from choosing names that
+   * collide.
+   */
   static LargeObject create(DocumentPages pages) {
     byte[] head = new byte[HEAD_BYTES];
     putInt(head, SEED, (int) KeyHash.mix(pages.seed));

@@ -20,7 +20,9 @@ final class LeafTree {
   private static final int CHILDREN_MAX = 64;
   static final int CHILD_BYTES = 2 * Integer.BYTES;
 
-  /** Enough for more leaves than a document can have, even if its branches are sparse. */
+  /**
+   * The maximum height. It allows more leaves than a document can have, even with sparse branches.
+   */
   static final int HEIGHT_MAX = 16;
 
   record Child(int page, int count) {}

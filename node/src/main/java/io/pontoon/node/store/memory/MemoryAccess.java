@@ -67,14 +67,14 @@ final class MemoryAccess {
     }
   }
 
-  /** Takes an address, and returns the value there. */
+  /** A handle that takes an address, and returns the value there. */
   MethodHandle getter(ValueLayout layout) {
     return unsafe == null
         ? ofSegment(layout, VarHandle.AccessMode.GET)
         : bind(unsafe, "get" + name(layout), MethodType.methodType(layout.carrier(), long.class));
   }
 
-  /** Takes an address and a value. */
+  /** A handle that takes an address and a value, and stores the value. */
   MethodHandle setter(ValueLayout layout) {
     MethodType type = MethodType.methodType(void.class, long.class, layout.carrier());
     return unsafe == null
@@ -83,8 +83,9 @@ final class MemoryAccess {
   }
 
   /**
-   * Takes a source, a destination and a length. Each of the first two is a byte array and an offset
-   * from {@link #arrayBase}, or null and an address. The caller checks the bounds of arrays.
+   * A handle that takes a source, a destination and a length. Each of the first two is a byte array
+   * and an offset from {@link #arrayBase}, or null and an address. The caller checks the bounds of
+   * arrays.
    */
   MethodHandle copier() {
     return unsafe == null ? bind(this, "copy", COPY) : bind(unsafe, "copyMemory", COPY);

@@ -21,7 +21,7 @@ final class SlabMemory {
   private static final int SLABS_OF_HUGE_PAGE = HUGE_PAGE / SLAB;
   private static final int PAGES_OF_SLAB = SLAB / PAGE;
 
-  /** Chunk 0 does not exist, so that no reference is 0. */
+  /** The addresses of the chunks. Chunk 0 is unused, so that no reference is 0. */
   long[] chunks = new long[2];
 
   private int chunkCount = 1;
@@ -129,7 +129,7 @@ final class SlabMemory {
     chunks = new long[0];
   }
 
-  /** A keyspace of a few keys must not cost a huge page. */
+  /** Whether a chunk may use huge pages. A keyspace with only a few keys must not cost one. */
   private static boolean mayBeHuge(int chunk) {
     return chunk > 1;
   }

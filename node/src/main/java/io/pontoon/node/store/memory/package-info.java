@@ -4,7 +4,7 @@
  * <h2>Compaction</h2>
  *
  * <p>A slab does not know who refers to its cells, so compaction walks the index and moves the
- * cells that lie in the chosen slabs. The walk reads only the tables, and the chosen slabs are
+ * cells that are in the chosen slabs. The walk reads only the tables, and the chosen slabs are
  * those whose cells fit the holes of the others, so a pass needs no extra memory. Search tables
  * register their references for the same walk.
  *
@@ -22,11 +22,11 @@
  * memory segments take the JIT compilers longer. Nodes use ZGC, because the log tails on the heap
  * cause long pauses with other collectors.
  *
- * <p>Values of up to 16 KiB lie in 64 KiB slabs of one size class each, and longer ones have whole
- * pages of their own. Allocation cannot fail during apply, so the leader checks {@code memory.max}
- * before it proposes a write. A node keeps the collector's soft maximum near its live heap, unless
- * you set {@code -XX:SoftMaxHeapSize}. An idle node returns free heap and allocator memory to the
- * OS.
+ * <p>Values of up to 16 KiB are stored in 64 KiB slabs of one size class each, and longer ones have
+ * whole pages of their own. Allocation cannot fail during apply, so the leader checks {@code
+ * memory.max} before it proposes a write. A node keeps the collector's soft maximum near its live
+ * heap, unless you set {@code -XX:SoftMaxHeapSize}. An idle node returns free heap and allocator
+ * memory to the OS.
  *
  * <h2>When a lane compacts</h2>
  *

@@ -56,7 +56,7 @@ public final class CodeColumn {
     }
   }
 
-  /** As {@link Column#select}; {@code min} must not be 0. */
+  /** Like {@link Column#select}; {@code min} must not be 0. */
   public long select(int first, long candidates, long min, long max) {
     int word = first >>> 6;
     boolean apart =

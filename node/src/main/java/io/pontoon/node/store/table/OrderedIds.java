@@ -14,7 +14,7 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public final class OrderedIds {
-  /** The position behind the last entry. */
+  /** The position after the last entry. */
   public static final long END = -1;
 
   private static final int LEAF_MAX = 256;

@@ -1,5 +1,5 @@
 /**
- * The off-heap tables of search indexes and of the label index. They know nothing of fields or
- * queries. Every change costs time in proportion to itself, and returns the memory that it frees.
+ * The off-heap tables of search indexes and of the label index. They do not depend on fields or
+ * queries. Each change takes time proportional to its size, and releases unused memory.
  */
 package io.pontoon.node.store.table;

@@ -121,7 +121,7 @@ class HostileJsonTest {
     assertEquals("[]", documents.text("JSON.GET", "k", "$[?(@=~'(?i)[一-龥]')]"));
   }
 
-  /** RE2/J recurses when it compiles and matches these. */
+  /** RE2/J recurses when it compiles and matches these patterns. */
   @Test
   void theDeepestPatternsFitAThreadsStack() throws InterruptedException {
     set(nested(127, "\"ab\""));

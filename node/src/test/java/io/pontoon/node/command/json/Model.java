@@ -98,7 +98,10 @@ final class Model {
     return integer.bitLength() < 64 ? (Object) integer.longValue() : integer;
   }
 
-  /** Valid, but not canonical. Equal texts mean equal values with their members in equal order. */
+  /**
+   * Formats a value as valid but non-canonical JSON. Equal texts mean equal values with members in
+   * the same order.
+   */
   static String text(Object value) {
     return switch (value) {
       case Map<?, ?> object ->
@@ -160,7 +163,7 @@ final class Model {
     return random.nextBoolean() ? array : object;
   }
 
-  /** RFC 7396. The target is null if it is missing. */
+  /** Applies a merge patch as in RFC 7396. The target is null if it is missing. */
   static Object merge(Object target, Object patch) {
     if (!(patch instanceof Map)) {
       return patch;

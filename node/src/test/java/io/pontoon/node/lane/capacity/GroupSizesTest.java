@@ -42,7 +42,10 @@ final class GroupSizesTest {
         List.of(new GroupSizes.Size(group, bytes, term)), List.of(), map(2).epoch());
   }
 
-  /** Node 1, which leads group 2 with a slot of 1,000 bytes that has come from group 1. */
+  /**
+   * Returns the sizes at node 1, which leads group 2 and has received a slot of 1,000 bytes from
+   * group 1.
+   */
   private static GroupSizes afterAMove(ClusterMap map) {
     GroupSizes sizes = new GroupSizes(1);
     sizes.follow(map);
@@ -55,7 +58,7 @@ final class GroupSizesTest {
     return sizes.excess(MAXMEMORY, false) > 0;
   }
 
-  /** One lane gets the new map before the lane of the group that has left measures again. */
+  /** One lane gets the new map before the departed group's lane has measured again. */
   @Test
   void aGroupThatLeavesTheNodeCountsOnce() {
     GroupSizes sizes = new GroupSizes(1);

@@ -8,7 +8,7 @@ import io.pontoon.common.env.Clock;
 import io.pontoon.common.env.WarmUp;
 import org.junit.jupiter.api.Test;
 
-/** What a node tells the others about its fitness to lead. */
+/** Tests what a node reports to the others about its fitness to lead. */
 final class NodeFitnessTest {
   @Test
   void aColdNodeIsNotColderThanAColdPeer() {

@@ -68,7 +68,7 @@ final class GroupIndexesTest {
     store.close();
   }
 
-  /** One cycle and one turn of a lane; returns whether there was work. */
+  /** Runs one cycle and one turn of a lane, and returns whether there was work. */
   private boolean turn() {
     indexes.review();
     boolean hasWork = lane.review();

@@ -32,7 +32,9 @@ public final class Automaton {
   private static final int END = -1;
   private static final int DECODED_AT_ONCE = 4096;
 
-  /** Bounds the heap to a few megabytes; further transitions are computed each time. */
+  /**
+   * The most cached transitions, which take a few megabytes. Further ones are computed each time.
+   */
   static final int TRANSITIONS_MAX = 4096;
 
   /** The instructions that follow the last character. */

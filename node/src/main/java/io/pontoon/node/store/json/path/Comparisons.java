@@ -69,7 +69,7 @@ final class Comparisons {
     return Arrays.compareUnsigned(a.bytes(), a.from(), a.to(), b.bytes(), b.from(), b.to());
   }
 
-  /** In release 0.5.0 only numbers and strings are ordered. */
+  /** Compares as release 0.5.0 does, in which only numbers and strings are ordered. */
   static boolean atVersion8(@Nullable JsonNode left, Operator operator, @Nullable JsonNode right) {
     if (left == null || right == null) {
       return operator == Operator.NOT_EQUAL;

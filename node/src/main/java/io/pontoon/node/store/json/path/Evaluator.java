@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 final class Evaluator {
   /**
-   * Bounds the stack. Any path without filters stays below it, but each filter can start again at
-   * the root.
+   * The recursion limit, which protects the stack. Paths without filters stay below it, but each
+   * filter can start again at the root.
    */
   private static final int RECURSION_MAX = 400;
 
@@ -143,7 +143,7 @@ final class Evaluator {
     };
   }
 
-  /** Null unless the term has exactly one value. */
+  /** The term's value; null unless it has exactly one. */
   private @Nullable JsonNode value(Term term, JsonNode current) {
     if (term instanceof Filter.Literal(JsonNode literal)) {
       return literal;

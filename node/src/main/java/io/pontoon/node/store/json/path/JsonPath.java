@@ -81,7 +81,9 @@ public final class JsonPath {
     return new Evaluator(root, budget);
   }
 
-  /** A legacy name may begin with a dollar sign. */
+  /**
+   * Whether a text is a legacy path. Its first name may begin with a dollar sign, like a JSONPath.
+   */
   public static boolean isLegacy(Slice text) {
     if (text.length() == 0 || text.first() != '$') {
       return true;

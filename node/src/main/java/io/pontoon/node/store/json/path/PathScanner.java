@@ -98,7 +98,7 @@ final class PathScanner {
   }
 
   /**
-   * A string in either kind of quotes. An escape that JSON lacks stands for itself, so that regular
+   * A string in either kind of quotes. An escape that JSON lacks is kept as it is, so that regular
    * expressions can use {@code \d} and {@code \.}.
    */
   Slice string() {

@@ -23,12 +23,15 @@ final class Regex {
   /** While instructions times characters is below this, RE2/J's own matcher is faster. */
   private static final int AUTOMATON_FROM = 4_000;
 
-  /** A class such as {@code \pL} expands to hundreds of ranges, and folding visits each letter. */
+  /**
+   * The steps for compiling a class. One such as {@code \pL} expands to hundreds of ranges, and
+   * case folding visits each letter.
+   */
   private static final int STEPS_OF_CLASS = 500;
 
   private static final int STEPS_OF_FOLDED_RANGE = 20_000;
 
-  /** RE2/J 1.8 never finishes folding the case of these old Cyrillic letters. */
+  /** The first of some old Cyrillic letters whose case folding makes RE2/J 1.8 loop forever. */
   private static final int FIRST_UNFOLDABLE = 0x1c80;
 
   private static final int LAST_UNFOLDABLE = 0x1c88;
@@ -78,7 +81,7 @@ final class Regex {
       }
       try {
         compiled = Pattern.compile(text);
-      } catch (RuntimeException invalid) { // Any exception would stop every replica.
+      } catch (RuntimeException invalid) { // an escaping exception would stop every replica
         compiled = null;
       }
     }
@@ -118,7 +121,7 @@ final class Regex {
       budget.step(STEPS_OF_CLASS * UNICODE_CLASS.matcher(widened).results().count());
       try {
         unicodeProgram = new RegexProgram(Pattern.compile(widened));
-      } catch (RuntimeException unexpected) { // Any other exception would stop every replica.
+      } catch (RuntimeException unexpected) { // an escaping exception would stop every replica
         throw new JsonException("ERR a regular expression cannot be applied to text beyond ASCII");
       }
     }

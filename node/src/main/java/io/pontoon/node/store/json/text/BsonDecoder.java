@@ -18,7 +18,10 @@ public final class BsonDecoder {
   private static final int INT32 = 16;
   private static final int INT64 = 18;
 
-  /** An escape takes six bytes, and the text is copied into a buffer that doubles. */
+  /**
+   * The heap per input byte. An escape takes six bytes, and the text is copied into a buffer that
+   * doubles.
+   */
   private static final int HEAP_OF_BYTE = 18;
 
   private final byte[] bytes;

@@ -75,7 +75,9 @@ public final class CborDecoder {
     return info < ONE_BYTE ? info : bits(1 << (info - ONE_BYTE), false);
   }
 
-  /** Every item takes at least a byte, so a length cannot exceed the rest of the input. */
+  /**
+   * Reads a length. Every item takes at least a byte, so it cannot exceed the rest of the input.
+   */
   private int length() {
     long length = argument();
     check(length >= 0 && length <= in.length - at);
@@ -163,7 +165,7 @@ public final class CborDecoder {
     }
   }
 
-  /** JSON has no infinity and no NaN; Redis loads them as null. */
+  /** Formats a float. JSON has no infinity or NaN, so Redis loads those as null. */
   private static String floatText(long bits, int width) {
     double number =
         switch (width) {

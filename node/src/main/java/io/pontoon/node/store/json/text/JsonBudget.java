@@ -26,7 +26,7 @@ public final class JsonBudget {
     this.heapMax = heapMax;
   }
 
-  /** For work that is linear in the size of its input. */
+  /** A budget without limits, for work that is linear in the size of its input. */
   public static JsonBudget unlimited() {
     return new JsonBudget(steps -> {}, Long.MAX_VALUE);
   }

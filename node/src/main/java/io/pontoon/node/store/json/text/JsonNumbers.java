@@ -63,7 +63,8 @@ public final class JsonNumbers {
   /** The text of a finite double. */
   public static String text(double number) {
     if (number == 0
-        || (Math.abs(number) >= 1e-3 && Math.abs(number) < 1e7)) { // Java's form is the same.
+        || (Math.abs(number) >= 1e-3
+            && Math.abs(number) < 1e7)) { // in this range Java's format is the same
       return Double.toString(number);
     }
     BigDecimal decimal = shortest(Math.abs(number));

@@ -329,7 +329,10 @@ public final class JsonParser {
     }
   }
 
-  /** As in Redis, -0 and integers beyond 64 bits are doubles. */
+  /**
+   * Whether a number is kept as an integer. As in Redis, -0 and integers beyond 64 bits are
+   * doubles.
+   */
   private boolean isInteger(int from, int firstDigit) {
     if (at - firstDigit <= INTEGER_DIGITS) {
       return from == firstDigit || in[firstDigit] != '0';

@@ -32,7 +32,7 @@ public record Slice(byte[] bytes, int from, int to) {
     return bytes[from];
   }
 
-  /** Without the first and the last byte, which are quotes or brackets. */
+  /** This slice without its first and last byte, which are quotes or brackets. */
   public Slice inner() {
     return new Slice(bytes, from + 1, to - 1);
   }

@@ -272,7 +272,7 @@ public final class GroupSizes {
   /**
    * How many bytes this node's groups may use; 0 if it has none.
    *
-   * @param maxMemory {@code maxmemory}
+   * @param maxMemory the memory limit of the entire cluster
    */
   synchronized long share(long maxMemory, boolean evicts) {
     if (hostedGroups == 0) {

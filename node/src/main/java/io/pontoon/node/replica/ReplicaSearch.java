@@ -19,6 +19,7 @@ import io.pontoon.node.replica.search.Slice;
 import io.pontoon.node.replica.search.StepContext;
 import io.pontoon.node.replica.search.StepRequest;
 import io.pontoon.node.replica.search.WriterDelay;
+import io.pontoon.node.store.KeyUse;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -92,7 +93,9 @@ public final class ReplicaSearch {
     CommandCodec.readArgs(command, 0, command.length, args);
     Step step;
     try {
-      step = new Step(StepRequest.of(args, replica.group()), origin);
+      step =
+          new Step(
+              StepRequest.of(args, replica.group()), origin, CommandCodec.isNoTouch(command, 0));
     } catch (IllegalArgumentException damaged) {
       RespWriter out = new RespWriter(128);
       out.error(GroupQueries.damaged(damaged));
@@ -131,10 +134,12 @@ public final class ReplicaSearch {
     private final List<ReadTerms> terms = new ArrayList<>();
     private final @Nullable ReplicaSearch[] proved;
     private final int bytes;
+    private final boolean isNoTouch;
     private final long replicationNanos = host.timer().replication();
     private int unanswered;
 
-    Step(StepRequest request, BatchOrigin origin) {
+    Step(StepRequest request, BatchOrigin origin, boolean isNoTouch) {
+      this.isNoTouch = isNoTouch;
       this.request = request;
       this.origin = origin;
       QueryGroups groups = request.groups();
@@ -188,7 +193,7 @@ public final class ReplicaSearch {
       for (int place = 0; place < proved.length; place++) {
         ReplicaSearch other = proved[place];
         if (other != null) {
-          other.addTo(groups, place);
+          other.addTo(groups, place, isNoTouch);
         }
       }
       RespWriter out = new RespWriter(512);
@@ -202,12 +207,40 @@ public final class ReplicaSearch {
     }
   }
 
-  private void addTo(List<StepContext.Proved> groups, int place) {
+  private void addTo(List<StepContext.Proved> groups, int place, boolean isNoTouch) {
     if (attached != null) {
       boolean reserved = attached.machine.runs().hidesAny(replica.appliedIndex());
       groups.add(
           new StepContext.Proved(
-              place, attached.indexes, replica.stampNow(), reserved, replica::appliedIndex));
+              place,
+              attached.indexes,
+              replica.stampNow(),
+              reserved,
+              replica::appliedIndex,
+              new Reads(attached.machine.keyspace().use(), isNoTouch)));
+    }
+  }
+
+  /** A query's reads at this replica. A follower reports them to its leader. */
+  private final class Reads implements StepContext.KeyReads {
+    private final KeyUse use;
+    private final boolean isNoTouch;
+
+    Reads(KeyUse use, boolean isNoTouch) {
+      this.use = use;
+      this.isNoTouch = isNoTouch;
+    }
+
+    @Override
+    public void begin() {
+      use.ignores(isNoTouch);
+      replica.uses().beforeReads();
+    }
+
+    @Override
+    public void end() {
+      replica.uses().afterReads();
+      use.ignores(false);
     }
   }
 

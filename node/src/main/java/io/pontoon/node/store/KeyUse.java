@@ -77,6 +77,15 @@ public final class KeyUse {
 
   /** As {@link #touch(long, long)}, for a command that names the entry's key. */
   public void touch(long entry, long now, Args args, int key) {
+    touch(entry, now, args.array(), args.offset(key), args.length(key));
+  }
+
+  /** As {@link #touch(long, long)}, for a command that has found the entry by this key. */
+  public void touch(long entry, long now, byte[] key) {
+    touch(entry, now, key, 0, key.length);
+  }
+
+  private void touch(long entry, long now, byte[] key, int offset, int length) {
     if (listener == null) {
       touch(entry, now);
       return;
@@ -84,7 +93,7 @@ public final class KeyUse {
     int before = Cell.access(keyspace.cell(entry));
     touch(entry, now);
     if (Cell.access(keyspace.cell(entry)) != before) {
-      listener.used(args.array(), args.offset(key), args.length(key));
+      listener.used(key, offset, length);
     }
   }
 

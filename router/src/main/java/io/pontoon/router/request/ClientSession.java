@@ -212,7 +212,17 @@ public final class ClientSession implements Submitter {
     return reads.alone(
         group,
         preferred,
-        () -> reads.add(group, mode(level), atLeast, maxLag, spec.id(), 0, args, to, loop.now()));
+        () ->
+            reads.add(
+                group,
+                mode(level),
+                atLeast,
+                maxLag,
+                spec.id(),
+                flags(spec, 0) & CommandCodec.NO_TOUCH,
+                args,
+                to,
+                loop.now()));
   }
 
   /** What a plain read at this level demands of a replica of the group. */

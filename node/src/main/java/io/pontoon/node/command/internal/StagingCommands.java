@@ -79,6 +79,9 @@ public final class StagingCommands {
     require(entry != Keyspace.ABSENT && (at.limit() == 0 || at.limit() == POSITION_BYTES));
     Position from =
         at.limit() == 0 ? Position.FIRST : new Position(at.getInt(), at.getInt(), at.getInt());
+    if (at.limit() == 0) {
+      x.keyspace.use().touch(entry, x.now, key);
+    }
     ByteWriter piece = new ByteWriter(256);
     piece.extend(Integer.BYTES);
     Position next = new StagedValues(x.keyspace).read(entry, from, PIECE_BYTES, piece);

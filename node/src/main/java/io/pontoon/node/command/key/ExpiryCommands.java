@@ -93,7 +93,7 @@ public final class ExpiryCommands {
   }
 
   private static void persist(Execution x) {
-    long entry = x.find(0);
+    long entry = x.use(0);
     if (entry == ABSENT || x.keyspace.expiry().expireAt(entry) == NO_EXPIRY) {
       x.reply.integer(0);
       return;

@@ -69,6 +69,9 @@ final class KeyPattern {
     key = Database.named(database, key);
     x.spend(Work.of(2L * key.length + (field == null ? 0 : field.length), 1));
     long entry = x.findOther(key);
+    if (entry != ABSENT) {
+      x.keyspace.use().touch(entry, x.now, key);
+    }
     if (entry == ABSENT
         || x.keyspace.type(entry) != (field == null ? ValueType.STRING : ValueType.HASH)) {
       return null;

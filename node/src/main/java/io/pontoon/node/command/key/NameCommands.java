@@ -28,7 +28,7 @@ public final class NameCommands {
   }
 
   private static void rename(Execution x, boolean onlyToNew) {
-    long entry = x.find(0);
+    long entry = x.use(0);
     if (entry == ABSENT) {
       x.reply.error(Errors.NO_SUCH_KEY);
       return;
@@ -109,7 +109,7 @@ public final class NameCommands {
       return;
     }
     byte[] to = inDatabase(x, (int) x.parser.number, 0);
-    long entry = x.find(0);
+    long entry = x.use(0);
     if (entry == ABSENT || x.keyspace.find(to, 0, to.length, x.now) != ABSENT) {
       x.reply.integer(0);
       return;

@@ -36,7 +36,7 @@ final class StreamInfo {
 
   /** Null when there is none: then the error is the reply. */
   private static Streams find(Execution x) {
-    long entry = x.find(KEY, STREAM);
+    long entry = x.use(KEY, STREAM);
     if (entry == ABSENT) {
       x.reply.error(Errors.NO_SUCH_KEY);
     }

@@ -63,6 +63,9 @@ final class SetCommand {
       }
       refused = !condition.holds(x, entry, operand);
     }
+    if (refused && entry != ABSENT) {
+      x.keyspace.use().touch(entry, x.now); // Otherwise the write counts as the use.
+    }
     if ((options & GET) != 0 && !x.result.value(entry)) {
       return;
     }
@@ -123,7 +126,7 @@ final class SetCommand {
       return;
     }
     for (int key = 1; (options & (NX | XX)) != 0 && key < end; key += 2) {
-      if (isRefused(options, x.find(key))) {
+      if (isRefused(options, x.use(key))) {
         x.reply.integer(0);
         return;
       }

@@ -35,7 +35,7 @@ public final class StringCommands {
   }
 
   private static void setNx(Execution x) {
-    if (x.find(0) != ABSENT) {
+    if (x.use(0) != ABSENT) {
       x.reply.integer(0);
       return;
     }
@@ -94,7 +94,7 @@ public final class StringCommands {
       return;
     }
     for (int i = 0; i < x.args.count(); i += 2) {
-      if (x.find(i) != ABSENT) {
+      if (x.use(i) != ABSENT) {
         x.reply.integer(0);
         return;
       }

@@ -109,7 +109,7 @@ enum ValueCondition {
       x.reply.error(CommandErrors.wrongArity(x.spec()));
       return;
     }
-    long entry = x.find(0);
+    long entry = x.use(0);
     if (entry == ABSENT || x.args.count() == 1) {
       delete(x, entry, entry != ABSENT);
       return;
@@ -125,7 +125,7 @@ enum ValueCondition {
   }
 
   private static void delIfEq(Execution x) {
-    long entry = x.find(0, STRING);
+    long entry = x.use(0, STRING);
     if (entry != WRONG_TYPE) {
       delete(x, entry, IFEQ.holds(x, entry, 1));
     }

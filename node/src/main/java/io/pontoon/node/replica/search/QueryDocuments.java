@@ -17,9 +17,14 @@ final class QueryDocuments implements Documents {
   private final LiveIndex index;
   private final DirtyKeys dirty;
   private final QueryStep step;
+
+  /** The time at which the keys count as used. */
+  private final long millis;
+
   private StepReply.@Nullable Status obstacle;
 
-  QueryDocuments(Feed feed, QueryStep step) {
+  QueryDocuments(Feed feed, QueryStep step, long millis) {
+    this.millis = millis;
     this.group = feed.owner().state();
     this.index = feed.index();
     this.dirty = feed.dirty();
@@ -39,9 +44,14 @@ final class QueryDocuments implements Documents {
   @Override
   public long find(byte[] key) {
     byte[] name = index.name(text(key));
-    return state(key) == State.HELD
-        ? Keyspace.ABSENT
-        : group.keyspace().find(name, 0, name.length, group.stamp().getAsLong());
+    long entry =
+        state(key) == State.HELD
+            ? Keyspace.ABSENT
+            : group.keyspace().find(name, 0, name.length, group.stamp().getAsLong());
+    if (entry != Keyspace.ABSENT) {
+      group.keyspace().use().touch(entry, millis, name);
+    }
+    return entry;
   }
 
   @Override

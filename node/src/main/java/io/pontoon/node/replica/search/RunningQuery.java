@@ -145,7 +145,12 @@ final class RunningQuery {
       }
     }
     if (obstacle == null && evaluation != null) {
-      obstacle = evaluate(evaluation, step, context.slice());
+      groups.forEach(group -> group.proved.reads().begin());
+      try {
+        obstacle = evaluate(evaluation, step, context.slice());
+      } finally {
+        groups.forEach(group -> group.proved.reads().end());
+      }
     }
     return obstacle != null
         ? StepReply.of(obstacle)
@@ -240,7 +245,7 @@ final class RunningQuery {
     boolean isComplete = true;
     stamp = 0;
     for (QueriedGroup group : serving) {
-      documents.add(new QueryDocuments(group.feed(), step));
+      documents.add(new QueryDocuments(group.feed(), step, group.proved.millis()));
       parts.add(group.scope(documents.getLast()));
       stamp += parts.getLast().now();
       unindexed += group.unindexedSlots();

@@ -22,5 +22,17 @@ public record StepContext(Slice slice, long nanos, boolean strong, List<Proved> 
    * @param reserved whether pipelines have reserved writes that a strong read must follow
    */
   public record Proved(
-      int place, GroupIndexes indexes, long millis, boolean reserved, LongSupplier appliedIndex) {}
+      int place,
+      GroupIndexes indexes,
+      long millis,
+      boolean reserved,
+      LongSupplier appliedIndex,
+      KeyReads reads) {}
+
+  /** Brackets the reading of a replica's keys, which then counts as their use for eviction. */
+  public interface KeyReads {
+    void begin();
+
+    void end();
+  }
 }

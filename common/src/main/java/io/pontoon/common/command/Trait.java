@@ -54,6 +54,8 @@ public enum Trait {
    * A group may refuse it because a compaction rule leads to other keys; see {@code LinkedCall}.
    */
   FOLLOWS_LINKS,
+  /** It merges sketches, in slices if they are many; see {@link LongMerge}. */
+  MERGES,
   /** An internal row that a router may plan. It checks its own arguments, and waits for locks. */
   PLANNED,
   /** Also writes its key in another database. */

@@ -220,6 +220,12 @@ public final class ClusterVersion {
    */
   public static final int UNIQUE_PAGE_IDS = 10;
 
+  /** From here on routers execute a merge of many sketches in slices. */
+  public static final int SLICED_MERGES = 10;
+
+  /** From here on routers execute a long label query in slices. */
+  public static final int SLICED_LABEL_QUERIES = 10;
+
   /** From here on a cluster that announces Redis 7.4 gives the replies of version 8 again. */
   public static final int ANNOUNCED_REPLIES = 10;
 

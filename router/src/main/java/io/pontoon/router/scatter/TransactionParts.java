@@ -6,6 +6,7 @@ import io.pontoon.common.command.CommandSpec.Combine;
 import io.pontoon.common.command.CommandSpec.Route;
 import io.pontoon.common.command.CompoundCommand;
 import io.pontoon.common.command.KeyCursor;
+import io.pontoon.common.command.LongMerge;
 import io.pontoon.common.command.SortSyntax;
 import io.pontoon.common.command.Trait;
 import io.pontoon.common.command.wire.CommandCodec;
@@ -159,6 +160,7 @@ public final class TransactionParts {
       of.add(parts.isEmpty() ? part(table.groupOf(0)) : parts.firstEntry().getValue());
     }
     if (SortSyntax.hasPatterns(spec, args)
+        || (alone && LongMerge.of(spec, args, clusterVersion()) != null)
         || (spec.across() == Across.PATTERNS && SortSyntax.leavesSlot(args))) {
       carriesData = true;
     } else if (of.size() == 1) {

@@ -129,11 +129,7 @@ final class CountMin {
     for (int first = 0; first < width * depth; first += BLOCK) {
       Arrays.fill(sums, 0);
       for (int source = 0; source < weights.length; source++) {
-        sources.get(source).value.read(first * Integer.BYTES, page.array(), 0, page.capacity());
-        for (int i = 0; i < BLOCK; i++) {
-          long count = Integer.toUnsignedLong(page.getInt(i * Integer.BYTES));
-          sums[i] = Math.addExact(sums[i], Math.multiplyExact(count, weights[source]));
-        }
+        sources.get(source).addBlock(first, weights[source], page, sums, 0);
       }
       for (int i = 0; i < BLOCK; i++) {
         checkRange(sums[i], COUNTER_MAX);
@@ -143,6 +139,35 @@ final class CountMin {
         value.write(first * Integer.BYTES, page.array(), 0, page.capacity());
       }
     }
+  }
+
+  private void addBlock(int first, long weight, ByteBuffer page, long[] sums, int at) {
+    value.read(first * Integer.BYTES, page.array(), 0, page.capacity());
+    for (int i = 0; i < Math.min(BLOCK, sums.length - at); i++) {
+      long count = Integer.toUnsignedLong(page.getInt(i * Integer.BYTES));
+      sums[at + i] = Math.addExact(sums[at + i], Math.multiplyExact(count, weight));
+    }
+  }
+
+  /** Adds each weighted counter to its sum; throws an {@link ArithmeticException} on overflow. */
+  void addTo(long[] sums, long weight) {
+    ByteBuffer page = ByteBuffer.allocate(SketchValue.PAGE).order(ByteOrder.nativeOrder());
+    for (int first = 0; first < sums.length; first += BLOCK) {
+      addBlock(first, weight, page, sums, first);
+    }
+  }
+
+  /** Sets all counters; throws as {@link #merge} does. */
+  void assign(long[] sums, long total) {
+    checkRange(total, Long.MAX_VALUE);
+    ByteBuffer body = ByteBuffer.allocate(sums.length * Integer.BYTES);
+    body.order(ByteOrder.nativeOrder());
+    for (long sum : sums) {
+      checkRange(sum, COUNTER_MAX);
+      body.putInt((int) sum);
+    }
+    value.write(0, body.array(), 0, body.capacity());
+    value.setField(TOTAL, total);
   }
 
   private static void checkRange(long sum, long most) {

@@ -14,6 +14,9 @@ import org.jspecify.annotations.NullMarked;
 /** The CMS commands. */
 @NullMarked
 final class CountMinCommands {
+  static final String UNEQUAL = "CMS: width/depth is not equal";
+  static final String OVERFLOW = "CMS: MERGE overflow";
+  static final String BAD_WEIGHT = "CMS: invalid weight value";
   private static final String EXISTS = "CMS: key already exists";
   private static final String BAD_NUMBER = "CMS: Cannot parse number";
 
@@ -115,18 +118,15 @@ final class CountMinCommands {
     long[] weights = new long[(int) keys];
     List<CountMin> sources = new ArrayList<>();
     for (int i = 0; i < weights.length; i++) {
-      weights[i] =
-          hasWeights ? Checks.integer(x, 3 + weights.length + i, "CMS: invalid weight value") : 1;
+      weights[i] = hasWeights ? Checks.integer(x, 3 + weights.length + i, BAD_WEIGHT) : 1;
       CountMin source = new CountMin(COUNT_MIN.open(x, 2 + i));
-      Rejection.unless(
-          source.width == target.width && source.depth == target.depth,
-          "CMS: width/depth is not equal");
+      Rejection.unless(source.width == target.width && source.depth == target.depth, UNEQUAL);
       sources.add(source);
     }
     try {
       target.merge(sources, weights);
     } catch (ArithmeticException overflow) {
-      x.reply.error("CMS: MERGE overflow");
+      x.reply.error(OVERFLOW);
       return;
     }
     target.value.save();

@@ -61,6 +61,14 @@ enum SketchKind {
     return Checks.present(find(x, i), missing);
   }
 
+  /** As {@link #open}, for a key that a transaction holds, and that may have expired since. */
+  SketchValue openHeld(Execution x, int i) {
+    long entry =
+        x.keyspace.find(x.args.array(), x.args.offset(i), x.args.length(i), Long.MIN_VALUE);
+    Rejection.unless(isOf(x.keyspace, entry), missing);
+    return new SketchValue(x.keyspace, entry);
+  }
+
   private boolean isOf(Keyspace keyspace, long entry) {
     return entry != Keyspace.ABSENT
         && keyspace.type(entry) == ValueType.SKETCH

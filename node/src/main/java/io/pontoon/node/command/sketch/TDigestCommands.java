@@ -23,6 +23,7 @@ final class TDigestCommands {
     Checks.bind(binder, "tdigest.add", TDigestCommands::add);
     Checks.bind(binder, "tdigest.reset", TDigestCommands::reset);
     Checks.bind(binder, "tdigest.merge", TDigestCommands::merge);
+    MergeSlices.bind(binder);
     Checks.bind(binder, "tdigest.min", x -> x.result.number(open(x, 0).min()));
     Checks.bind(binder, "tdigest.max", x -> x.result.number(open(x, 0).max()));
     Checks.bind(binder, "tdigest.quantile", TDigestCommands::quantile);
@@ -75,7 +76,6 @@ final class TDigestCommands {
     SketchReplies.changed(x);
   }
 
-  /** As in Redis, the result replaces the destination, which loses its TTL. */
   private static void merge(Execution x) {
     boolean keepsOwn = T_DIGEST.find(x, 0) != null;
     long keys = Checks.integer(x, 1, ERR + "error parsing numkeys");
@@ -94,17 +94,12 @@ final class TDigestCommands {
     for (int i = 2; i < end; i++) {
       highest = Math.max(highest, open(x, i).compression());
     }
-    TDigest result =
-        new TDigest(
-            compression > 0 ? compression : keepsOwn ? open(x, 0).compression() : highest, 0);
-    if (keepsOwn) {
-      result.addAll(open(x, 0).load(x));
-    }
+    Merger merger = new DigestMerger(x);
+    merger.begin(0, compression, highest, keepsOwn);
     for (int i = 2; i < end; i++) {
-      Checks.affordable(x, (result.centroids.size + 1.0) * TDigest.STEPS_OF_CENTROID, 0);
-      result.addAll(open(x, i).load(x));
+      merger.add(T_DIGEST.open(x, i), 1);
     }
-    StoredDigest.create(x, result);
+    merger.store();
     SketchReplies.changed(x);
   }
 

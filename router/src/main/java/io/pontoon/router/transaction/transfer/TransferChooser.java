@@ -1,6 +1,7 @@
 package io.pontoon.router.transaction.transfer;
 
 import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.command.LongMerge;
 import io.pontoon.common.resp.Args;
 import io.pontoon.router.cluster.reply.Failure;
 import io.pontoon.router.scatter.TransactionParts;
@@ -33,6 +34,7 @@ public final class TransferChooser {
   /** Keys that the commands need without naming them; one list for each time more were found. */
   private final List<List<byte[]>> unnamed = new ArrayList<>();
 
+  private boolean maySlice = true;
   private boolean mayStage;
   private boolean mustStage;
   private int stagings;
@@ -54,6 +56,11 @@ public final class TransferChooser {
   public Transfer choose(TransactionParts parts, @Nullable Supplier<byte[]> transactionId) {
     if (ElementPlan.takes(spec, command)) {
       return new ElementPlan(rows.table(), spec, command, parts, resp3);
+    }
+    LongMerge merge = LongMerge.of(spec, command, parts.clusterVersion());
+    if (merge != null && transactionId != null && maySlice) {
+      stagings++;
+      return new MergePlan(rows, spec, command, merge, parts, () -> maySlice = false);
     }
     StagingPlan staging =
         transactionId == null ? null : StagingPlan.of(rows, spec, command, parts, transactionId);

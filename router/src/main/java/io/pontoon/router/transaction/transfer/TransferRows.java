@@ -18,6 +18,8 @@ public record TransferRows(
     CommandSpec stage,
     CommandSpec stageMoved,
     CommandSpec withStaged,
+    CommandSpec mergeRead,
+    CommandSpec mergeStore,
     CommandSpec evaluate,
     CommandSpec assign,
     CommandSpec event) {
@@ -32,6 +34,8 @@ public record TransferRows(
         table.internal("stage"),
         table.internal("stage_moved"),
         table.internal("with_staged"),
+        table.internal("merge_read"),
+        table.internal("merge_store"),
         table.internal("evaluate"),
         table.internal("assign"),
         table.internal("notify"));

@@ -1,7 +1,7 @@
 /**
- * The three ways to execute a command that needs in one group what another holds: by single
- * elements, by fetching whole values, and by staging large values in pieces. They decide what is
- * sent; the transaction sends it.
+ * The four ways to execute a command that needs in one group what another holds: by single
+ * elements, by fetching whole values, by staging large values in pieces, and by merging sketches in
+ * slices. They decide what is sent; the transaction sends it.
  *
  * <h2>Large values across groups</h2>
  *
@@ -11,5 +11,12 @@
  *
  * <p>Rejected: copying without locks, which needs a change listener that outlives leaders; a hidden
  * growing key, which eviction and backups would see half built.
+ *
+ * <h2>Long merges</h2>
+ *
+ * <p>A merge of many sketches is a transaction even within one group, because only held keys stay
+ * the same between its slices. The slices keep the order of the sources, on which a t-digest
+ * depends. Rejected: one partial digest from each group, which would change the estimates with the
+ * placement of the keys.
  */
 package io.pontoon.router.transaction.transfer;

@@ -48,6 +48,9 @@ final class CountedWorkTest {
                   + " cases",
               "series_links series_relink series_compact series_read series_query"),
           internal(
+              "it merges with the counted code of the sketches, in slices that a router bounds",
+              "merge_read merge_store"),
+          internal(
               "it executes or ends other commands, which count themselves",
               "commit abort resolve release run_upload compute evaluate with_staged"),
           internal(

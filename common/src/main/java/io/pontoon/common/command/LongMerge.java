@@ -1,0 +1,91 @@
+package io.pontoon.common.command;
+
+import io.pontoon.common.rdb.ModuleType;
+import io.pontoon.common.resp.Args;
+import io.pontoon.common.topology.ClusterVersion;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A well-formed TDIGEST.MERGE or CMS.MERGE with so many sources that a router executes it in
+ * slices. Each slice is the internal command {@code merge_read command step (key word)…}, and
+ * {@code merge_store destination command state} ends the merge. A <i>state</i> is an encoded
+ * sketch.
+ *
+ * @param sources how many keys follow the destination and their count
+ * @param hasWeights whether the keys are followed by WEIGHTS and a number for each
+ * @param compression that of the option COMPRESSION; 0 without it
+ */
+@NullMarked
+public record LongMerge(int sources, boolean hasWeights, long compression, boolean overrides) {
+  public static final int FIRST_SOURCE = 2;
+
+  /** Fewer sketches of a usual size take a few milliseconds, and fit into one fetch. */
+  private static final int SOURCES_MIN = 32;
+
+  private static final Pattern COUNT = Pattern.compile("[1-9]\\d{0,8}");
+
+  /** What {@code merge_read} does. A source's word is its weight, or the wanted compression. */
+  public enum Step {
+    /**
+     * Checks the sources. Replies with the most steps of work that one takes, the most bytes that a
+     * state takes, and the highest compression.
+     */
+    INSPECT,
+    /**
+     * Replies with the first state. The keys are three times the destination, and the words are the
+     * wanted compression, the highest one, and 1 for OVERRIDE.
+     */
+    BEGIN,
+    /** Replies with a state for each source. It is empty if another state includes that source. */
+    EXPORT,
+    /**
+     * Replies with the next state. The first word is the last state. A word that begins with {@link
+     * #STATE} is an exported source, and its key means nothing.
+     */
+    FOLD
+  }
+
+  /** The first byte of a state, which no number begins with. */
+  public static final byte STATE = 0;
+
+  /** Null for any other command, which one group then executes in one piece. */
+  public static @Nullable LongMerge of(CommandSpec spec, Args args, int clusterVersion) {
+    if (!spec.has(Trait.MERGES)
+        || clusterVersion < ClusterVersion.SLICED_MERGES
+        || args.count() < FIRST_SOURCE + SOURCES_MIN) {
+      return null;
+    }
+    int sources = count(args, 1);
+    int end = FIRST_SOURCE + sources;
+    if (sources < SOURCES_MIN || end > args.count()) {
+      return null;
+    } else if (spec.group().equals(ModuleType.T_DIGEST.commandGroup())) {
+      return withOptions(args, sources);
+    }
+    boolean hasWeights = args.count() == end + 1 + sources && args.is(end, "WEIGHTS");
+    return hasWeights || end == args.count() ? new LongMerge(sources, hasWeights, 0, false) : null;
+  }
+
+  private static @Nullable LongMerge withOptions(Args args, int sources) {
+    long compression = 0;
+    boolean overrides = false;
+    for (int i = FIRST_SOURCE + sources; i < args.count(); i++) {
+      if (args.is(i, "OVERRIDE")) {
+        overrides = true;
+      } else if (args.is(i, "COMPRESSION") && count(args, i + 1) > 0) {
+        compression = count(args, ++i);
+      } else {
+        return null;
+      }
+    }
+    return new LongMerge(sources, false, compression, overrides);
+  }
+
+  /** 0 unless the argument is a positive integer. */
+  private static int count(Args args, int i) {
+    boolean isCount = i < args.count() && COUNT.matcher(args.text(i)).matches();
+    return isCount ? Integer.parseInt(args.text(i)) : 0;
+  }
+}

@@ -13,5 +13,11 @@ public enum QueryPhase {
   /** For each of these, from the group of its source: the {@link Sample} of the open bucket. */
   OPEN_BUCKETS,
   /** For each match: its part of the reply, or with GROUPBY its label's value and its samples. */
-  RESULTS
+  RESULTS;
+
+  /**
+   * Follows the phase's name in a slice, and precedes the least key to return. A group that stops
+   * early ends its reply with one more string: the last key that it has examined.
+   */
+  public static final char SLICE = '>';
 }

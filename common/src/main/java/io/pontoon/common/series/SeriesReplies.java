@@ -10,7 +10,10 @@ import org.jspecify.annotations.Nullable;
 /** The parts of replies that several time series commands share. */
 @NullMarked
 public final class SeriesReplies {
-  /** From here on, Redis writes a whole number with an exponent in RESP2. */
+  /**
+   * From here on, Redis writes a whole number with an exponent in RESP2, unless it needs all
+   * digits.
+   */
   private static final double PLAIN_END = 0x1p53;
 
   private SeriesReplies() {}
@@ -64,14 +67,15 @@ public final class SeriesReplies {
     words.forEach(out::bulk);
   }
 
-  public static void row(RespWriter out, long time, double... values) {
+  /** {@code isVersion10} is false for log entries that were written before that version. */
+  public static void row(RespWriter out, boolean isVersion10, long time, double... values) {
     out.array(1 + values.length);
     out.integer(time);
     for (double value : values) {
       if (out.resp3()) {
         out.number(DoubleText.of(value));
       } else {
-        out.simple(text(value));
+        out.simple(text(value, isVersion10));
       }
     }
   }
@@ -84,7 +88,7 @@ public final class SeriesReplies {
   }
 
   /** A value in RESP2, where Redis writes 0.5 as 5E-1. */
-  static String text(double value) {
+  static String text(double value, boolean isVersion10) {
     double size = Math.abs(value);
     if (size < PLAIN_END && value == Math.rint(value)) {
       return DoubleText.of(value);
@@ -93,7 +97,7 @@ public final class SeriesReplies {
     }
     BigDecimal exact = BigDecimal.valueOf(value).stripTrailingZeros();
     int exponent = exact.precision() - exact.scale() - 1;
-    return size >= 1 && size < PLAIN_END
+    return size >= 1 && (size < PLAIN_END || (isVersion10 && exact.scale() == 0))
         ? exact.toPlainString()
         : exact.scaleByPowerOfTen(-exponent).toPlainString() + "E" + exponent;
   }

@@ -117,8 +117,13 @@ public final class KeyspaceEvents {
 
   /** Emits so many events of a module type for the key that an internal command has written. */
   public static void ofInternalWrite(Execution x, String event, int count) {
+    ofInternalWrite(x, 0, event, count);
+  }
+
+  /** The same for the key in any argument. */
+  public static void ofInternalWrite(Execution x, int argument, String event, int count) {
     if (x.changes.eventClasses() != 0) {
-      byte[] key = x.args.bytes(0);
+      byte[] key = x.args.bytes(argument);
       int place = x.events.nextPlace(x.keyspace.rules().slot(key));
       IntStream.range(0, count).forEach(_ -> x.changes.event(EventClass.MODULE, event, key, place));
     }

@@ -156,6 +156,24 @@ class SeriesCommandsTest {
         List.of(Map.entry(1L, expected), Map.entry(2L, expected)), samples("TS.RANGE k - +"));
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "10 13 k 11 8, TS.RANGE k - + FILTER_BY_TS 11 AGGREGATION twa 25, +35.5, +8",
+    "1 1 k 9 2 k 11 nan, TS.RANGE k - + AGGREGATION twa 10 EMPTY, +NaN, +2",
+    "1 1 k 2 2 k 11 nan, TS.RANGE k - + AGGREGATION twa 10 EMPTY, +NaN, +NaN",
+    "1 nan k 11 3 k 19 2, TS.REVRANGE k - + AGGREGATION twa 10 EMPTY, +NaN, +3",
+    "1 20377935550324988, TS.GET k, +2.0377935550324988E16, +20377935550324988",
+    "1 2e16, TS.GET k, +2E16, +2E16"
+  })
+  void correctedValuesStayAsTheyWereInOldLogEntries(
+      String samples, String read, String before, String corrected) {
+    run("TS.CREATE k");
+    run("TS.MADD k " + samples);
+    assertTrue(run(read).endsWith(" " + corrected), run(read));
+    store.atClusterVersion(9);
+    assertTrue(run(read).endsWith(" " + before), run(read));
+  }
+
   @Test
   void aStarIsTheTimeOfTheLog() {
     assertEquals(":" + store.now, run("TS.ADD k * 1"));

@@ -113,7 +113,7 @@ public final class Store implements AutoCloseable {
   }
 
   /** Runs a command as a call of a transaction that a router has planned. */
-  void runPlanned(String... words) {
+  byte[] runPlanned(String... words) {
     reply.truncate(0);
     fill(
         execution.args(),
@@ -123,6 +123,7 @@ public final class Store implements AutoCloseable {
     execution.begin(TABLE.find(words[0]), now, seed++);
     execution.script.markPlanned();
     COMMANDS.run(execution);
+    return reply.toBytes();
   }
 
   public byte[] runRaw(byte[]... words) {

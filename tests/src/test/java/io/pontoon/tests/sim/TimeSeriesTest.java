@@ -164,6 +164,22 @@ class TimeSeriesTest extends Scenario {
   }
 
   @Test
+  void aLabelQueryInSlicesHasTheResultOfOneInATransaction() {
+    // Empty buckets make each series take a fifth of a slice.
+    for (int i = 0; i < 12; i++) {
+      String key = key(1 + i % 2);
+      expect("TS.ADD " + key + " 0 " + i + " LABELS room a", ":0");
+      expect("TS.ADD " + key + " 7000 1", ":7000");
+    }
+    expect("TS.ADD RAW 5 100", ":5");
+    String query =
+        "TS.MRANGE - + LATEST AGGREGATION sum 1 EMPTY FILTER room=a GROUPBY room REDUCE sum";
+    String reply = call(query);
+    assertTrue(reply.contains("[:0, +166]") && reply.contains("[:7000, +12]"));
+    expect("MULTI; " + query + "; EXEC", "[" + reply.replace("*[", "[") + "]");
+  }
+
+  @Test
   void labelQueriesSpanGroupsButNotDatabases() {
     expect("SELECT 1; TS.ADD other 1 1 LABELS room a; TS.QUERYINDEX room=a", "[$other]");
     expect(

@@ -35,6 +35,8 @@ final class Compaction {
   /** The most that one rule adds to a reply, besides the name of its destination. */
   private static final int REPLY_BYTES = 96;
 
+  private static final int CHANGE_BYTES = 1 + 2 * Long.BYTES;
+
   private final Series series;
   private final Links links;
   private final Map<String, ByteWriter> changes = new LinkedHashMap<>();
@@ -44,34 +46,62 @@ final class Compaction {
     links = series.cell.links();
   }
 
+  /** Null if the series has no rules. */
+  static @Nullable Compaction ifAny(Series series) {
+    Compaction rules = series.cell.hasLinks() ? new Compaction(series) : null;
+    return rules != null && rules.hasRules() ? rules : null;
+  }
+
+  List<Rule> rules() {
+    return links.rules;
+  }
+
   boolean hasRules() {
     return !links.rules.isEmpty();
   }
 
-  /** Whether a sample at this time leaves all destinations as they are. */
-  boolean staysOpen(long time) {
-    return links.rules.stream()
-        .allMatch(rule -> rule.open == rule.buckets.start(time) && rule.open == openBucket(rule));
+  /** Refuses a sample that may change a destination, unless a router has planned the command. */
+  void checkReach(Execution x, long time) {
+    if (!x.script.isPlanned() && hasRules() && (series.isImporting() || !staysOpen(time))) {
+      throw SeriesCall.followsLinks();
+    }
   }
 
-  private long openBucket(Rule rule) {
+  /** Whether a sample at this time leaves all destinations as they are. */
+  boolean staysOpen(long time) {
+    for (Rule rule : links.rules) {
+      if (rule.open != rule.buckets.start(time) || rule.open != openBucket(rule)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  long openBucket(Rule rule) {
     return series.count() == 0 ? Rule.NONE : rule.buckets.start(series.lastTime());
   }
 
   /** Counts the work of computing the buckets of this time anew. */
   void afford(Execution x, long time) {
-    for (Rule rule : links.rules) {
-      int neighbors = rule.aggregate.type() == Aggregation.TWA ? 2 * Series.BLOCK_SAMPLES : 0;
-      SeriesCall.afford(
-          x, neighbors + series.scanBound(rule.buckets.start(time), rule.buckets.last(time)));
-    }
+    links.rules.forEach(rule -> afford(x, rule, time));
   }
 
-  /** The most bytes that {@link #finish} writes. */
+  void afford(Execution x, Rule rule, long time) {
+    int neighbors = rule.aggregate.type() == Aggregation.TWA ? 2 * Series.BLOCK_SAMPLES : 0;
+    SeriesCall.afford(
+        x, neighbors + series.scanBound(rule.buckets.start(time), rule.buckets.last(time)));
+  }
+
+  /** The most bytes that {@link #reply} writes. */
   long replyBound() {
     return links.rules.stream()
         .mapToLong(rule -> (long) REPLY_BYTES + rule.destination.length())
         .sum();
+  }
+
+  /** The same after so many samples, each of which changes at most one bucket of a rule. */
+  long replyBound(int samples) {
+    return replyBound() + (long) samples * CHANGE_BYTES * links.rules.size();
   }
 
   void appended(long time, double value) {
@@ -92,13 +122,32 @@ final class Compaction {
 
   /** A sample was replaced, or was added before the newest. */
   void changed(long time) {
-    for (Rule rule : links.rules) {
-      if (time >= openBucket(rule)) {
-        reopen(rule);
-      } else {
-        correct(rule, time, rule.aggregate.type().isCount());
-      }
+    links.rules.forEach(rule -> changed(rule, time, null));
+  }
+
+  /** As {@link #changed(long)}, for one rule. Null stands for the present surroundings. */
+  void changed(Rule rule, long time, @Nullable Surroundings then) {
+    if (time >= openBucket(rule)) {
+      reopen(rule, then);
+    } else {
+      correct(rule, time, rule.aggregate.type().isCount(), then);
     }
+  }
+
+  /**
+   * What a bucket's result depends on besides its own samples.
+   *
+   * @param retainedFrom the retention's limit
+   * @param before for TWA, the last sample before the bucket
+   * @param after for TWA, the first sample after it
+   */
+  record Surroundings(long retainedFrom, @Nullable Sample before, @Nullable Sample after) {}
+
+  Surroundings surroundings(Rule rule, long time) {
+    return new Surroundings(
+        series.retainedFrom(),
+        neighbor(rule, rule.buckets.start(time) - 1, true),
+        neighbor(rule, rule.buckets.end(time), false));
   }
 
   /** A bucket that has lost samples to the retention cannot be computed again. */
@@ -126,34 +175,34 @@ final class Compaction {
           .map(rule.buckets::start)
           .distinct()
           .filter(start -> start < open)
-          .forEach(start -> correct(rule, start, false));
+          .forEach(start -> correct(rule, start, false, null));
       if (to >= wasOpen) {
-        reopen(rule);
+        reopen(rule, null);
       }
     }
   }
 
-  private void reopen(Rule rule) {
+  private void reopen(Rule rule, @Nullable Surroundings then) {
     rule.open = openBucket(rule);
-    compute(rule, series.lastTime(), rule.aggregate);
+    compute(rule, series.lastTime(), rule.aggregate, then);
   }
 
   /** A count becomes 0 if the last sample that it counted was replaced. */
-  private void correct(Rule rule, long time, boolean keepsEmpty) {
+  private void correct(Rule rule, long time, boolean keepsEmpty, @Nullable Surroundings then) {
     Aggregate aggregate = new Aggregate(rule.aggregate.type());
-    compute(rule, time, aggregate);
+    compute(rule, time, aggregate, then);
     if (keepsEmpty || !aggregate.isEmpty()) {
       long end = rule.buckets.end(time);
-      double result = aggregate.result(end, neighbor(rule, end, false));
+      double result = aggregate.result(end, then == null ? neighbor(rule, end, false) : then.after);
       new Sample(rule.buckets.start(time), result).write(change(rule, CORRECTED));
     }
   }
 
-  private void compute(Rule rule, long time, Aggregate aggregate) {
+  private void compute(Rule rule, long time, Aggregate aggregate, @Nullable Surroundings then) {
     long start = rule.buckets.start(time);
-    aggregate.begin(start, neighbor(rule, start - 1, true));
-    series.scan(
-        start,
+    aggregate.begin(start, then == null ? neighbor(rule, start - 1, true) : then.before);
+    series.scanStored(
+        Math.max(start, then == null ? series.retainedFrom() : then.retainedFrom),
         rule.buckets.last(time),
         false,
         (at, value) -> {
@@ -169,20 +218,23 @@ final class Compaction {
   }
 
   private ByteWriter change(Rule rule, int kind) {
-    ByteWriter out =
-        changes.computeIfAbsent(rule.destination, _ -> new ByteWriter(1 + 2 * Long.BYTES));
+    ByteWriter out = changes.computeIfAbsent(rule.destination, _ -> new ByteWriter(CHANGE_BYTES));
     out.putByte(kind);
     return out;
   }
 
-  /** Stores the rules, and writes the command's reply in the form that {@code LinkedCall} reads. */
-  void finish(Execution x, long reply) {
-    assert x.script.isPlanned() || changes.isEmpty();
+  /** Stores the rules. */
+  void save() {
     series.cell.links(links);
+  }
+
+  /** Wraps a sample's reply, so that the router finds the changes of the destinations in it. */
+  void reply(Execution x, Runnable own) {
+    assert x.script.isPlanned() || changes.isEmpty();
     if (x.script.isPlanned()) {
       x.reply.array(1 + 2 * changes.size());
     }
-    x.reply.integer(reply);
+    own.run();
     changes.forEach(
         (destination, its) -> {
           x.reply.bulk(destination);
@@ -203,12 +255,18 @@ final class Compaction {
     if (!x.mayLookAt(cost(destination, changes) / SeriesCall.SAMPLES_OF_ELEMENT)) {
       return;
     }
+    boolean isVersion10 = x.settings().followsVersion10();
+    if (isVersion10) {
+      destination.bufferWrites();
+    }
     int ended = 0;
     for (Change change : changes) {
+      double value = Double.longBitsToDouble(change.operand);
       if (change.kind == DELETED) {
         destination.delete(change.time, change.operand);
-      } else if (change.time >= destination.retainedFrom()) {
-        destination.put(change.time, Double.longBitsToDouble(change.operand), DuplicatePolicy.LAST);
+      } else if (change.time >= destination.retainedFrom()
+          && !(isVersion10 && change.kind == ENDED && destination.ignores(change.time, value))) {
+        destination.put(change.time, value, DuplicatePolicy.LAST);
       }
       ended += change.kind == ENDED ? 1 : 0;
     }

@@ -22,7 +22,7 @@ import io.pontoon.node.store.SeriesIndex;
 import io.pontoon.node.store.index.ValueType;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.NavigableSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.ToLongFunction;
@@ -36,8 +36,13 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 final class LabelSearch {
+  private static final int ELEMENTS_OF_SERIES = 8;
+
   /** Finding a series and writing its entry takes as long as reading so many samples. */
-  private static final int SAMPLES_OF_SERIES = 8 * SeriesCall.SAMPLES_OF_ELEMENT;
+  private static final int SAMPLES_OF_SERIES = ELEMENTS_OF_SERIES * SeriesCall.SAMPLES_OF_ELEMENT;
+
+  /** The work of one slice: about a million samples, or ten milliseconds. */
+  private static final int SLICE_ELEMENTS = 32_768;
 
   /** Labels are decoded once, and searched again for each of SELECTED_LABELS. */
   private static final int LABEL_BYTES_OF_SAMPLE = 4;
@@ -53,11 +58,23 @@ final class LabelSearch {
 
   private int written;
 
+  /** In a slice: the least key that it may return. Null for a query in one piece. */
+  private final @Nullable String cursor;
+
+  private final QueryPhase phase;
+
+  /** The last key that a slice has examined, if it has left some for the next. */
+  private @Nullable String stoppedAt;
+
   private LabelSearch(Execution x) {
     this.x = x;
     SeriesArguments words = SeriesCall.held(x, 3, 0);
     query = new LabelQuery(words.spec(), words.args());
     prefix = x.args.text(x.args.count() - 3);
+    String word = x.args.text(x.args.count() - 2);
+    int end = word.indexOf(QueryPhase.SLICE);
+    phase = QueryPhase.valueOf(end < 0 ? word : word.substring(0, end));
+    cursor = end < 0 ? null : word.substring(end + 1);
     byte[] bytes = x.args.bytes(x.args.count() - 1);
     for (ByteReader in = new ByteReader(bytes, 0, bytes.length); in.hasMore(); ) {
       SeriesCall.afford(x, SAMPLES_OF_SERIES);
@@ -68,12 +85,15 @@ final class LabelSearch {
   static void run(Execution x) {
     LabelSearch search = new LabelSearch(x);
     int start = x.reply.length();
-    switch (QueryPhase.valueOf(x.args.text(x.args.count() - 2))) {
+    switch (search.phase) {
       case SOURCES -> search.forEachMatch((name, series, _) -> search.source(name, series));
       case OPEN_BUCKETS -> search.input.forEach(search::openBucket);
       case RESULTS -> search.forEachMatch(search::result);
     }
-    SeriesReplies.endArray(3 * search.written, start, x.reply);
+    if (search.stoppedAt != null) {
+      x.reply.bulk(search.stoppedAt);
+    }
+    SeriesReplies.endArray(3 * search.written + (search.stoppedAt == null ? 0 : 1), start, x.reply);
   }
 
   private interface Visitor {
@@ -96,32 +116,52 @@ final class LabelSearch {
             .map(labels -> Map.entry(labels, size.applyAsLong(labels)))
             .min(Map.Entry.comparingByValue())
             .orElseThrow();
-    SeriesCall.afford(x, SAMPLES_OF_SERIES * narrowest.getValue());
-    Set<String> names = new TreeSet<>();
+    long candidates = narrowest.getValue();
+    // Each slice lists all candidates, so it does at least as much other work.
+    long allowance = cursor == null ? Long.MAX_VALUE : Math.max(SLICE_ELEMENTS, candidates);
+    long most = cursor == null ? candidates : allowance / ELEMENTS_OF_SERIES;
+    SeriesCall.afford(x, SAMPLES_OF_SERIES * Math.min(most, candidates));
+    NavigableSet<String> names = new TreeSet<>();
     narrowest
         .getKey()
-        .forEach(label -> index.forEach(label, stored -> addIfVisible(stored, names)));
-    for (String name : names) {
-      Series series = find(key(name));
-      if (series == null) {
-        continue;
-      }
-      SeriesCall.afford(
-          x, series.cell.labelsLength() * (query.selected.size() + 1L) / LABEL_BYTES_OF_SAMPLE);
-      List<Label> labels = series.cell.decodedLabels();
-      SeriesCall.afford(x, labels.size() * (query.filters.size() + 8L));
-      if (query.filters.stream().allMatch(filter -> filter.matches(labels))) {
-        visitor.visit(name, series, labels);
+        .forEach(label -> index.forEach(label, stored -> addIfVisible(stored, names, most + 1)));
+    long began = x.lookedAt();
+    for (int visited = 1; !names.isEmpty(); visited++) {
+      String name = names.removeFirst();
+      visitIfMatching(name, visitor);
+      if (!names.isEmpty() && (visited == most || x.lookedAt() - began > allowance)) {
+        stoppedAt = name;
+        return;
       }
     }
   }
 
-  private void addIfVisible(byte[] stored, Set<String> names) {
+  private void visitIfMatching(String name, Visitor visitor) {
+    Series series = find(key(name));
+    if (series == null) {
+      return;
+    }
+    SeriesCall.afford(
+        x, series.cell.labelsLength() * (query.selected.size() + 1L) / LABEL_BYTES_OF_SAMPLE);
+    List<Label> labels = series.cell.decodedLabels();
+    SeriesCall.afford(x, labels.size() * (query.filters.size() + 8L));
+    if (query.filters.stream().allMatch(filter -> filter.matches(labels))) {
+      visitor.visit(name, series, labels);
+    }
+  }
+
+  /** Keeps the {@code most} first names from the cursor on. */
+  private void addIfVisible(byte[] stored, NavigableSet<String> names, long most) {
     SeriesCall.afford(x, 2L * stored.length);
     String name = SeriesNames.withoutDatabase(stored);
     if (Database.of(stored, 0, stored.length) == x.keyspace.databases().stored(x.database())
-        && name.startsWith(prefix)) {
+        && name.startsWith(prefix)
+        && (cursor == null || name.compareTo(cursor) >= 0)
+        && (names.size() < most || name.compareTo(names.last()) < 0)) {
       names.add(name);
+      if (names.size() > most) {
+        names.removeLast();
+      }
     }
   }
 
@@ -145,6 +185,7 @@ final class LabelSearch {
   private void openBucket(String destination, byte[] sourceKey) {
     Series source = SeriesNames.mayLink(sourceKey, key(destination)) ? find(sourceKey) : null;
     if (source != null) {
+      x.keyspace.use().touch(source.cell.entry(), x.now, sourceKey);
       source
           .cell
           .links()
@@ -155,6 +196,9 @@ final class LabelSearch {
   }
 
   private void result(String name, Series series, List<Label> labels) {
+    if (!query.listsKeys) {
+      x.keyspace.use().touch(series.cell.entry(), x.now, key(name));
+    }
     byte[] bucket = input.get(name);
     Sample latest = bucket == null ? null : Sample.read(new ByteReader(bucket, 0, bucket.length));
     LabelQuery.Grouping grouping = query.grouping;
@@ -184,7 +228,7 @@ final class LabelSearch {
     SeriesReplies.entry(name, range != null && x.reply.resp3() ? 3 : 2, x.reply);
     query.writeLabels(labels, x.reply);
     if (range == null) {
-      SeriesReads.newest(series, latest, x.reply);
+      SeriesReads.newest(x, series, latest);
       return;
     } else if (x.reply.resp3()) {
       SeriesReplies.metadata(

@@ -64,7 +64,7 @@ final class RangeScan {
   static void reply(
       Execution x, Series series, RangeQuery query, boolean isReverse, @Nullable Sample latest) {
     int start = x.reply.length();
-    Rows rows = (time, values) -> SeriesReplies.row(x.reply, time, values);
+    Rows rows = (time, values) -> SeriesCall.row(x, time, values);
     int count = new RangeScan(x, series, query, isReverse, query.count, rows).run(latest);
     SeriesReplies.endArray(count, start, x.reply);
   }
@@ -77,7 +77,7 @@ final class RangeScan {
             && series.scan(query.firstKept(), query.lastKept(), isReverse, this::visit)
             && (isReverse || acceptLatest(latest));
     if (isComplete && first >= 0) {
-      finishBucket(beyond(previousTime, isReverse));
+      finishBucket(outside(previousTime, isReverse));
     }
     if (isComplete && interpolates && query.from <= query.to) {
       fill(isReverse ? query.from : query.to);
@@ -130,7 +130,7 @@ final class RangeScan {
     }
     for (Aggregate aggregate : aggregates) {
       if (isFirst) {
-        aggregate.begin(edge(time, isReverse), beyond(time, !isReverse));
+        aggregate.begin(edge(time, isReverse), outside(time, !isReverse));
       } else {
         aggregate.beginNext(edge(time, isReverse));
       }
@@ -199,11 +199,24 @@ final class RangeScan {
 
   /** The time-weighted average of a bucket that has no sample of its own. */
   private double between(@Nullable Sample before, @Nullable Sample after, long time) {
-    return before == null || after == null
-        ? Double.NaN
-        : (before.interpolate(after, edge(time, false))
-                + before.interpolate(after, edge(time, true)))
-            / 2;
+    long start = edge(time, false);
+    long end = edge(time, true);
+    if (before != null && after != null) {
+      return (before.interpolate(after, start) + before.interpolate(after, end)) / 2;
+    }
+    Sample outermost = before == null ? after : before;
+    Sample inner =
+        outermost == null || !x.settings().followsVersion10()
+            ? null
+            : beyond(outermost.time(), before != null);
+    if (outermost == null || inner == null) {
+      return Double.NaN;
+    }
+    // As in Redis, the first or last number holds for half of the interval to its neighbor.
+    long distance = before == null ? outermost.time() - end : start - outermost.time();
+    return distance < Math.abs(outermost.time() - inner.time()) / 2
+        ? outermost.value()
+        : Double.NaN;
   }
 
   /** The start or the end of a time's bucket, within the range. */
@@ -211,6 +224,15 @@ final class RangeScan {
     return isEnd
         ? Math.min(buckets.end(time), query.to)
         : Math.max(buckets.start(time), query.from);
+  }
+
+  /**
+   * For TWA: the nearest number before or after a sample's bucket. Before cluster version 10 it may
+   * be one within the bucket that a filter has dropped.
+   */
+  private @Nullable Sample outside(long time, boolean isBefore) {
+    long limit = isBefore ? edge(time, false) : Math.min(buckets.last(time), query.to);
+    return beyond(x.settings().followsVersion10() ? limit : time, isBefore);
   }
 
   /** For TWA: the nearest number before or after a time, whatever the filters are. */

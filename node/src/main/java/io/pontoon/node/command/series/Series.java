@@ -15,7 +15,9 @@ import io.pontoon.node.store.Keyspace;
 import io.pontoon.node.store.encoding.DamagedValueException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BiPredicate;
 import java.util.function.DoublePredicate;
 import java.util.function.LongConsumer;
@@ -41,6 +43,9 @@ final class Series {
 
   /** After the retention has been shortened, each new block drops at most so many old ones. */
   private static final int TRIMMED_MAX = 1024;
+
+  /** So many decoded blocks take 32 MiB, and hold more than a million samples. */
+  private static final int BUFFERED_MAX = 4096;
 
   private static final int STEPS_OF_DECODING = 2;
   private static final int STEPS_OF_ENCODING = 6;
@@ -68,6 +73,14 @@ final class Series {
   private int tailCount;
   private LongConsumer meter = _ -> {};
 
+  /** The changed blocks that are not encoded yet, by key; null unless writes are buffered. */
+  private @Nullable Map<Long, Samples> buffered;
+
+  /** The trims that wait for {@link #save}, and the retention's limit at the last of them. */
+  private int trims;
+
+  private long trimmedBefore;
+
   Series(Keyspace keyspace, long entry, long seed) {
     this.keyspace = keyspace;
     this.seed = seed;
@@ -85,7 +98,31 @@ final class Series {
     blocks.count = in.getInt();
   }
 
+  /**
+   * Keeps changed blocks decoded until {@link #save}, so that many late samples rewrite each only
+   * once. The blocks behind the retention stay until then, for {@link #scanStored}.
+   */
+  void bufferWrites() {
+    buffered = new LinkedHashMap<>();
+  }
+
+  private void flushBlocks() {
+    if (buffered != null) {
+      buffered.forEach(this::rewrite);
+      buffered.clear();
+    }
+  }
+
+  private void flushTail() {
+    Samples tail = buffered == null || buffered.isEmpty() ? null : buffered.remove(TAIL);
+    if (tail != null) {
+      rewriteTail(tail);
+    }
+  }
+
   void save() {
+    flushBlocks();
+    trim();
     byte[] fields = new byte[SeriesCell.FIELD_BYTES];
     ByteBuffer out = ByteBuffer.wrap(fields);
     options.write(out);
@@ -123,6 +160,24 @@ final class Series {
     return count == 0 || time > lastTime;
   }
 
+  boolean isImporting() {
+    return lastTime < importedUntil;
+  }
+
+  /** Whether a sample at this time belongs to an import, and so bypasses the rules. */
+  boolean isImported(long time) {
+    return isImporting() && time <= importedUntil;
+  }
+
+  /** Whether the option IGNORE drops this sample under the policy LAST. */
+  boolean ignores(long time, double value) {
+    return count > 0
+        && time >= lastTime
+        && time - lastTime <= options.ignoredTime()
+        && Math.abs(value - lastValue) <= options.ignoredValue()
+        && !isImporting();
+  }
+
   /** The earliest time that the retention keeps. */
   long retainedFrom() {
     return options.retention() == 0 ? 0 : Math.max(0, lastTime - options.retention());
@@ -139,26 +194,50 @@ final class Series {
 
   /** Adds a sample at any time. Throws, and changes nothing, if the policy refuses a duplicate. */
   void put(long time, double value, DuplicatePolicy policy) {
+    if (time >= lastTime) {
+      flushTail();
+    }
     if (isNewest(time)) {
       append(time, value);
     } else if (time == lastTime) {
       lastValue = policy.resolve(lastValue, value);
     } else {
-      long key = blocks.ceiling(time);
-      Samples samples = decode(key, new Samples(BLOCK_SAMPLES + 1));
-      int at = samples.from(time);
-      if (samples.time(at) == time) {
-        samples.set(at, time, policy.resolve(samples.value(at), value));
-      } else {
-        samples.insert(at, time, value);
-        count++;
-      }
-      if (samples.size() > blockSamples()) {
-        seal(samples, samples.size() / 2);
-        samples.remove(0, samples.size() / 2);
-      }
+      putLate(time, value, policy);
+    }
+  }
+
+  private void putLate(long time, double value, DuplicatePolicy policy) {
+    long key = blocks.ceiling(time);
+    Samples samples = edit(key);
+    int at = samples.from(time);
+    if (samples.time(at) == time) {
+      samples.set(at, time, policy.resolve(samples.value(at), value));
+    } else {
+      samples.insert(at, time, value);
+      count++;
+    }
+    if (samples.size() > blockSamples()) {
+      seal(samples, samples.size() / 2);
+      samples.remove(0, samples.size() / 2);
+    }
+    if (buffered == null) {
       rewrite(key, samples);
     }
+  }
+
+  /** The samples of a block or the tail, for a change. */
+  private Samples edit(long key) {
+    Samples samples = buffered == null ? null : buffered.get(key);
+    if (samples == null) {
+      samples = decode(key, new Samples(BLOCK_SAMPLES + 1));
+      if (buffered != null) {
+        if (buffered.size() == BUFFERED_MAX) {
+          flushBlocks();
+        }
+        buffered.put(key, samples);
+      }
+    }
+    return samples;
   }
 
   private void append(long time, double value) {
@@ -169,7 +248,11 @@ final class Series {
     }
     if (tailCount >= blockSamples() || cell.tailLength() >= blockBytes()) {
       putBlock(lastTime, tailCount, cell.tail());
-      trim();
+      trims++;
+      trimmedBefore = retainedFrom();
+      if (buffered == null) {
+        trim();
+      }
       cell.clearTail();
       codec = new SampleCodec();
       tailCount = 0;
@@ -181,13 +264,16 @@ final class Series {
   }
 
   private void trim() {
-    for (int i = 0; i < TRIMMED_MAX && blocks.ceiling(0) < retainedFrom(); i++) {
+    for (long i = 0; i < (long) trims * TRIMMED_MAX && blocks.ceiling(0) < trimmedBefore; i++) {
       drop(blocks.ceiling(0));
     }
+    trims = 0;
   }
 
   /** Deletes the samples from one time to another, and returns their number. */
   long delete(long from, long to) {
+    flushBlocks();
+    trim();
     long before = count;
     importedUntil = 0;
     Samples samples = new Samples(BLOCK_SAMPLES);
@@ -299,11 +385,17 @@ final class Series {
    * Visits the retained samples from one time to another. Returns false if the sink has stopped.
    */
   boolean scan(long start, long to, boolean isReverse, SampleSink sink) {
-    long from = Math.max(start, retainedFrom());
-    Samples samples = new Samples((int) Math.min(count, BLOCK_SAMPLES));
+    return scanStored(Math.max(start, retainedFrom()), to, isReverse, sink);
+  }
+
+  /** As {@link #scan}, including the samples behind the retention. */
+  boolean scanStored(long from, long to, boolean isReverse, SampleSink sink) {
+    Samples decoded = new Samples(buffered == null ? (int) Math.min(count, BLOCK_SAMPLES) : 0);
     long key = blocks.ceiling(isReverse ? to : from);
     for (boolean hasMore = from <= Math.min(to, lastTime); hasMore; ) {
-      int first = decode(key, samples).from(from);
+      Samples changed = buffered == null ? null : buffered.get(key);
+      Samples samples = changed == null ? decode(key, decoded) : changed;
+      int first = samples.from(from);
       int end = samples.after(to);
       for (int i = first; i < end; i++) {
         int at = isReverse ? end - 1 - (i - first) : i;

@@ -11,6 +11,7 @@ import io.pontoon.common.series.Links;
 import io.pontoon.common.series.SeriesArguments;
 import io.pontoon.common.series.SeriesException;
 import io.pontoon.common.series.SeriesOptions;
+import io.pontoon.common.series.SeriesReplies;
 import io.pontoon.node.command.CommandFunction;
 import io.pontoon.node.command.Errors;
 import io.pontoon.node.command.Execution;
@@ -124,6 +125,11 @@ final class SeriesCall {
               + " batch");
     }
     x.mayLookAt(elements);
+  }
+
+  /** Writes a sample, or a bucket with the values of its aggregations. */
+  static void row(Execution x, long time, double... values) {
+    SeriesReplies.row(x.reply, x.settings().followsVersion10(), time, values);
   }
 
   /** Refuses the command unless its reply may grow by so many bytes. */

@@ -79,16 +79,16 @@ final class SeriesReads {
     } else if (words.count() == 2 && !words.is(1, "LATEST")) {
       throw SeriesException.of("wrong 3rd argument");
     }
-    newest(series, latest(), reply);
+    newest(x, series, latest());
   }
 
-  static void newest(Series series, @Nullable Sample latest, RespWriter reply) {
+  static void newest(Execution x, Series series, @Nullable Sample latest) {
     if (latest != null) {
-      SeriesReplies.row(reply, latest.time(), latest.value());
+      SeriesCall.row(x, latest.time(), latest.value());
     } else if (series.count() > 0) {
-      SeriesReplies.row(reply, series.lastTime(), series.lastValue());
+      SeriesCall.row(x, series.lastTime(), series.lastValue());
     } else {
-      reply.array(0);
+      x.reply.array(0);
     }
   }
 

@@ -14,6 +14,7 @@ import io.pontoon.common.series.DumpedChunk;
 import io.pontoon.common.series.DuplicatePolicy;
 import io.pontoon.common.series.Links;
 import io.pontoon.common.series.Sample;
+import io.pontoon.common.series.SampleRun;
 import io.pontoon.common.series.Samples;
 import io.pontoon.common.series.SeriesDump;
 import io.pontoon.common.series.SeriesException;
@@ -64,6 +65,7 @@ public final class SeriesType implements ModuleDataType {
         table.internal("series_links"),
         guarded(x -> x.reply.bulk(SeriesCall.existing(x).cell.links().encode())));
     binder.bind(table.internal("series_relink"), internal(SeriesWrites::relink));
+    binder.bind(SampleRun.ROW, internal(ManySamples::addRun));
     binder.bind(table.internal("series_compact"), internal(Compaction::apply));
     binder.bind(table.internal("series_read"), internal(SeriesReads::withLinks));
     binder.bind(table.internal("series_query"), internal(LabelSearch::run));

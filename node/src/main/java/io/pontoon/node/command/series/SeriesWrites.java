@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 final class SeriesWrites {
   /** The longest reply to one sample of TS.MADD, which is an error. */
-  private static final int SAMPLE_REPLY_BYTES = 180;
+  static final int SAMPLE_REPLY_BYTES = 180;
 
   private SeriesWrites() {}
 
@@ -69,6 +69,15 @@ final class SeriesWrites {
     if (words.count() % 3 != 0) {
       throw words.wrongArity();
     }
+    if (x.settings().followsVersion10()) {
+      ManySamples.add(x, words, 3);
+    } else {
+      addOneByOne(x, words);
+    }
+  }
+
+  /** TS.MADD in log entries before cluster version 10, which count the work of each sample. */
+  private static void addOneByOne(Execution x, SeriesArguments words) {
     checkMany(x, words);
     x.reply.array(words.count() / 3);
     for (int key = 0; key < words.count(); key += 3) {
@@ -91,7 +100,7 @@ final class SeriesWrites {
       long entry = x.find(key);
       replyBytes += SAMPLE_REPLY_BYTES;
       if (SeriesType.hasLinks(x, entry)) {
-        long time = words.is(key + 1, "*") ? now(x) : Math.max(0, words.number(key + 1));
+        long time = uncheckedTime(x, words, key + 1);
         Series series = open(x, entry);
         Compaction rules = rules(x, series, time);
         long bound = rules == null ? 0 : rules.replyBound();
@@ -150,9 +159,7 @@ final class SeriesWrites {
 
   private static void put(
       Execution x, int key, Series series, long time, double value, DuplicatePolicy policy) {
-    if (time < series.retainedFrom()) {
-      throw SeriesException.of("Timestamp is older than retention");
-    } else if (policy == DuplicatePolicy.LAST && isIgnored(series, time, value)) {
+    if (!accepts(series, time, value, policy)) {
       x.reply.integer(series.lastTime());
       return;
     }
@@ -174,13 +181,22 @@ final class SeriesWrites {
     finish(x, key, series, rules, time);
   }
 
+  /** Throws for a sample behind the retention, and returns false for one that IGNORE drops. */
+  static boolean accepts(Series series, long time, double value, DuplicatePolicy policy) {
+    if (time < series.retainedFrom()) {
+      throw SeriesException.of("Timestamp is older than retention");
+    }
+    return policy != DuplicatePolicy.LAST || !series.ignores(time, value);
+  }
+
   private static void finish(
       Execution x, int key, Series series, @Nullable Compaction rules, long reply) {
     series.save();
     if (rules == null) {
       x.reply.integer(reply);
     } else {
-      rules.finish(x, reply);
+      rules.save();
+      rules.reply(x, () -> x.reply.integer(reply));
     }
     x.changes.changed(key);
   }
@@ -189,25 +205,12 @@ final class SeriesWrites {
    * The rules that a sample concerns, if any. Only a planned write may reach their destinations.
    */
   private static @Nullable Compaction rules(Execution x, Series series, long time) {
-    Compaction rules = series.cell.hasLinks() ? new Compaction(series) : null;
-    if (rules == null || !rules.hasRules()) {
+    Compaction rules = Compaction.ifAny(series);
+    if (rules == null) {
       return null;
-    } else if (!x.script.isPlanned() && (isImporting(series) || !rules.staysOpen(time))) {
-      throw SeriesCall.followsLinks();
     }
-    return isImporting(series) && time <= series.importedUntil ? null : rules;
-  }
-
-  private static boolean isImporting(Series series) {
-    return series.lastTime() < series.importedUntil;
-  }
-
-  private static boolean isIgnored(Series series, long time, double value) {
-    return series.count() > 0
-        && time >= series.lastTime()
-        && time - series.lastTime() <= series.options.ignoredTime()
-        && Math.abs(value - series.lastValue()) <= series.options.ignoredValue()
-        && !isImporting(series);
+    rules.checkReach(x, time);
+    return series.isImported(time) ? null : rules;
   }
 
   private static Series created(Execution x, SeriesArguments words) {
@@ -219,19 +222,24 @@ final class SeriesWrites {
     return SeriesOptions.defaults(x.settings().current()).with(words, true);
   }
 
-  private static Series open(Execution x, long entry) {
+  static Series open(Execution x, long entry) {
     if (!SeriesCall.isSeries(x, entry)) {
       throw SeriesException.of("the key is not a TSDB key");
     }
     return SeriesCall.open(x, entry);
   }
 
-  private static long time(Execution x, SeriesArguments words, int at) {
+  static long time(Execution x, SeriesArguments words, int at) {
     long time = words.is(at, "*") ? now(x) : words.integer(at, "invalid timestamp");
     if (time < 0) {
       throw SeriesException.of("invalid timestamp, must be a nonnegative integer");
     }
     return time;
+  }
+
+  /** As {@link #time}, but a wrong word counts as 0. */
+  static long uncheckedTime(Execution x, SeriesArguments words, int at) {
+    return words.is(at, "*") ? now(x) : Math.max(0, words.number(at));
   }
 
   private static long now(Execution x) {

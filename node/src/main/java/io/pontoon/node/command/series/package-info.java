@@ -18,10 +18,15 @@
  * <p>{@code ts-compaction-policy} would let any {@code TS.ADD} create further keys. Leaders could
  * then reserve no key for a sample, so it is left out.
  *
+ * <p>A late sample makes each rule read its bucket again, once for each command, and routers
+ * combine a pipeline's samples into one command. Rejected: adjusting a stored sum, or adding up
+ * sums of blocks. Both round differently from a sum in the order of time, so a destination would
+ * differ from a query of its source, and from Redis in an import.
+ *
  * <p>A rule counts only while both series name each other. Deletion, expiry and eviction therefore
  * touch one key, and the other end is removed when it is next used.
  *
- * <p>Each replica indexes labels with the dictionary and posting lists of search. The index follows
- * the stored entries, so snapshots, slot moves and undone transactions need no code for it.
+ * <p>Each replica indexes labels with the same tables as search does. The index follows the stored
+ * entries, so snapshots, slot moves and undone transactions need no code for it.
  */
 package io.pontoon.node.command.series;

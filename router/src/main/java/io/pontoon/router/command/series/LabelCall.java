@@ -1,11 +1,7 @@
 package io.pontoon.router.command.series;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-
-import io.pontoon.common.codec.ByteWriter;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.resp.Args;
-import io.pontoon.common.resp.ReplyScan;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.common.ring.PrefixRules;
 import io.pontoon.common.search.ByteStrings;
@@ -17,10 +13,7 @@ import io.pontoon.router.cluster.reply.Failure;
 import io.pontoon.router.search.Caller;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collections;
-import java.util.Comparator;
-import java.util.Iterator;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -35,9 +28,6 @@ final class LabelCall {
       "NOPERM TSDB: current user doesn't have read permission to one or more keys that match the"
           + " specified filter";
 
-  /** The router holds the groups' replies and their merged copy. */
-  private static final long BYTES_MAX = Math.min(512 << 20, Runtime.getRuntime().maxMemory() / 8);
-
   /** Sends {@code series_query} to all groups. */
   interface Groups {
     void ask(Args args, Consumer<byte[][]> then);
@@ -47,6 +37,7 @@ final class LabelCall {
   record Found(String key, String text, ByteBuffer payload) {}
 
   private final Groups groups;
+  private final boolean inSlices;
   private final Consumer<Runnable> later;
   private final Caller caller;
   private final Consumer<byte[]> done;
@@ -54,8 +45,14 @@ final class LabelCall {
   private final List<byte[]> words = new ArrayList<>();
 
   /** {@code later} continues in another turn of the loop, and {@code done} takes the reply. */
-  LabelCall(Groups groups, Consumer<Runnable> later, Caller caller, Consumer<byte[]> done) {
+  LabelCall(
+      Groups groups,
+      boolean inSlices,
+      Consumer<Runnable> later,
+      Caller caller,
+      Consumer<byte[]> done) {
     this.groups = groups;
+    this.inSlices = inSlices;
     this.later = later;
     this.caller = caller;
     this.done = done;
@@ -83,34 +80,7 @@ final class LabelCall {
   }
 
   private void ask(QueryPhase phase, List<Found> before, Consumer<List<Found>> then) {
-    ByteWriter input = new ByteWriter(0);
-    for (Found each : before) {
-      input.putText(each.key);
-      input.putText(text(each.payload));
-    }
-    List<byte[]> all = new ArrayList<>(words);
-    Collections.addAll(all, ByteStrings.bytes(phase.name()), input.toBytes());
-    groups.ask(Args.of(all), replies -> merge(replies, then));
-  }
-
-  private void merge(byte[][] replies, Consumer<List<Found>> then) {
-    if (ReplyScan.isError(replies[0], 0)) {
-      done.accept(replies[0]);
-      return;
-    } else if (Arrays.stream(replies).mapToLong(reply -> reply.length).sum() > BYTES_MAX) {
-      fail(
-          "ERR TSDB: the result is too large for the router's heap; use COUNT, AGGREGATION or"
-              + " narrower filters");
-      return;
-    }
-    List<Found> found = new ArrayList<>();
-    for (byte[] reply : replies) {
-      for (Iterator<ByteBuffer> in = ReplyScan.strings(reply, 0).iterator(); in.hasNext(); ) {
-        found.add(new Found(text(in.next()), text(in.next()), in.next()));
-      }
-    }
-    found.sort(Comparator.comparing(Found::key));
-    then.accept(found);
+    new LabelPhase(groups, inSlices, words, phase, done, then).start(before);
   }
 
   /** As in Redis, TS.QUERYINDEX lists keys that the user may not read, like KEYS. */
@@ -148,9 +118,5 @@ final class LabelCall {
 
   private void fail(String error) {
     done.accept(Failure.of(error).reply());
-  }
-
-  private static String text(ByteBuffer bytes) {
-    return ISO_8859_1.decode(bytes.duplicate()).toString();
   }
 }

@@ -5,6 +5,7 @@ import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.rdb.ModuleType;
 import io.pontoon.common.resp.Args;
+import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.router.cluster.reply.Failure;
 import io.pontoon.router.cluster.reply.ReplySink;
 import io.pontoon.router.request.ClientSession;
@@ -50,6 +51,8 @@ public final class LabelCommands {
   public void run(Request own, Caller caller, ReplySink sink) {
     new LabelCall(
             (args, then) -> ask(own, args, 1, then, sink),
+            loop.clusterClient().table().map().effectiveVersion()
+                >= ClusterVersion.SLICED_LABEL_QUERIES,
             next -> loop.later(0, () -> own.session().timing().execute(next)),
             caller,
             reply -> sink.onReply(reply, 0, reply.length))
@@ -96,7 +99,7 @@ public final class LabelCommands {
                     next.run();
                   }
                 });
-    new LabelCall(groups, later, caller, done).start(spec, args);
+    new LabelCall(groups, false, later, caller, done).start(spec, args);
   }
 
   private static int flags(boolean resp3, int database) {

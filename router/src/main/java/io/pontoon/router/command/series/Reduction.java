@@ -120,7 +120,7 @@ final class Reduction {
       offer(next);
     }
     boolean isUndefined = aggregate.isEmpty() && !grouping.reducer().isCount();
-    SeriesReplies.row(out, time, isUndefined ? Double.NaN : aggregate.result());
+    SeriesReplies.row(out, true, time, isUndefined ? Double.NaN : aggregate.result());
     rows++;
     return samples;
   }

@@ -1,0 +1,140 @@
+package io.pontoon.router.command.series;
+
+import io.pontoon.common.codec.ByteWriter;
+import io.pontoon.common.resp.Args;
+import io.pontoon.common.resp.ReplyScan;
+import io.pontoon.common.search.ByteStrings;
+import io.pontoon.common.series.QueryPhase;
+import io.pontoon.router.cluster.reply.Failure;
+import io.pontoon.router.command.series.LabelCall.Found;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One {@link QueryPhase} of a label query, in slices if it is long. All groups answer a slice for
+ * the same range of keys, so slots may move between two slices.
+ */
+@NullMarked
+final class LabelPhase {
+  /** The router holds the groups' replies and their merged copy. */
+  private static final long BYTES_MAX = Math.min(512 << 20, Runtime.getRuntime().maxMemory() / 8);
+
+  /** What the framing of one series takes in a reply, at least. */
+  private static final int ENTRY_BYTES = 18;
+
+  private static final String TOO_LARGE =
+      "ERR TSDB: the result is too large for the router's heap; use COUNT, AGGREGATION or narrower"
+          + " filters";
+
+  /** A slice takes at most so many payloads of the phase before. */
+  private static final int SLICE_INPUTS = 4096;
+
+  private final LabelCall.Groups groups;
+  private final boolean inSlices;
+  private final List<byte[]> words;
+  private final QueryPhase phase;
+  private final Consumer<byte[]> failed;
+  private final Consumer<List<Found>> then;
+  private final List<Found> found = new ArrayList<>();
+
+  /** The payloads of the phase before that no finished slice has covered, by key. */
+  private List<Found> inputs = List.of();
+
+  private long bytes;
+
+  /** {@code failed} takes an error reply, and {@code then} the results in the order of keys. */
+  LabelPhase(
+      LabelCall.Groups groups,
+      boolean inSlices,
+      List<byte[]> words,
+      QueryPhase phase,
+      Consumer<byte[]> failed,
+      Consumer<List<Found>> then) {
+    this.groups = groups;
+    this.inSlices = inSlices;
+    this.words = words;
+    this.phase = phase;
+    this.failed = failed;
+    this.then = then;
+  }
+
+  void start(List<Found> before) {
+    inputs = before;
+    ask("");
+  }
+
+  private void ask(String leastKey) {
+    int count = inSlices ? Math.min(SLICE_INPUTS, inputs.size()) : inputs.size();
+    ByteWriter input = new ByteWriter(0);
+    for (Found each : inputs.subList(0, count)) {
+      input.putText(each.key());
+      input.putText(text(each.payload()));
+    }
+    String lastKey = count < inputs.size() ? inputs.get(count - 1).key() : null;
+    List<byte[]> all = new ArrayList<>(words);
+    String word = inSlices ? phase.name() + QueryPhase.SLICE + leastKey : phase.name();
+    Collections.addAll(all, ByteStrings.bytes(word), input.toBytes());
+    groups.ask(Args.of(all), replies -> merge(replies, lastKey));
+  }
+
+  /** {@code lastInput} is the last key that the slice had a payload for, unless it had all. */
+  private void merge(byte[][] replies, @Nullable String lastInput) {
+    if (ReplyScan.isError(replies[0], 0)) {
+      failed.accept(replies[0]);
+      return;
+    }
+    String end = lastInput;
+    List<Found> slice = new ArrayList<>();
+    for (byte[] reply : replies) {
+      List<ByteBuffer> strings = ReplyScan.strings(reply, 0);
+      for (int i = 0; i + 2 < strings.size(); i += 3) {
+        slice.add(new Found(text(strings.get(i)), text(strings.get(i + 1)), strings.get(i + 2)));
+      }
+      String stoppedAt = strings.size() % 3 == 0 ? null : text(strings.getLast());
+      end = end == null || (stoppedAt != null && stoppedAt.compareTo(end) < 0) ? stoppedAt : end;
+    }
+    keep(slice, end);
+    if (bytes > BYTES_MAX) {
+      failed.accept(Failure.of(TOO_LARGE).reply());
+    } else if (end == null) {
+      then.accept(found);
+    } else {
+      int covered = 0;
+      while (covered < inputs.size() && inputs.get(covered).key().compareTo(end) <= 0) {
+        covered++;
+      }
+      inputs = inputs.subList(covered, inputs.size());
+      ask(end + '\0');
+    }
+  }
+
+  /** Keeps the results up to a key. Copies let the rest of the replies be freed. */
+  private void keep(List<Found> slice, @Nullable String end) {
+    slice.sort(Comparator.comparing(Found::key));
+    for (Found each : slice) {
+      if (end != null && each.key().compareTo(end) > 0) {
+        return;
+      }
+      ByteBuffer payload = each.payload();
+      bytes += ENTRY_BYTES + each.key().length() + each.text().length() + payload.remaining();
+      found.add(
+          end == null
+              ? each
+              : new Found(
+                  each.key(),
+                  each.text(),
+                  ByteBuffer.allocate(payload.remaining()).put(payload).flip()));
+    }
+  }
+
+  private static String text(ByteBuffer bytes) {
+    return StandardCharsets.ISO_8859_1.decode(bytes.duplicate()).toString();
+  }
+}

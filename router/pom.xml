@@ -12,6 +12,7 @@
 
   <dependencies>
     <dependency><groupId>io.pontoon</groupId><artifactId>common</artifactId></dependency>
+    <dependency><groupId>io.pontoon</groupId><artifactId>common</artifactId><classifier>sim</classifier><scope>test</scope></dependency>
     <dependency><groupId>com.github.ben-manes.caffeine</groupId><artifactId>caffeine</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>net.jqwik</groupId><artifactId>jqwik</artifactId></dependency>

@@ -194,20 +194,6 @@ public final class CompoundCommand {
     return isTransaction(spec) || spec == once && isTransaction(command(args, firstCommand(args)));
   }
 
-  /** Whether it is a transaction or a numbered write that holds a RENAME or RENAMENX. */
-  public boolean holdsRename(CommandSpec spec, Args args) {
-    if (spec != transaction && spec != once) {
-      return false;
-    }
-    for (int i = firstCommand(args); i < args.count(); i++) {
-      CommandSpec inner = command(args, i);
-      if (inner.across().renames() || (inner == transaction && holdsRename(inner, held(args, i)))) {
-        return true;
-      }
-    }
-    return false;
-  }
-
   /** Whether commands of this row end such a part, or ask for its end. */
   public boolean endsPart(CommandSpec spec) {
     return spec == commit || spec == abort || spec == resolve || spec == release;

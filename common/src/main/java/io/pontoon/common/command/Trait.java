@@ -50,9 +50,7 @@ public enum Trait {
   BY_SHA1,
   /** Touches no other keys than those that it names; see {@link KeyReach}. */
   NAMED_KEYS,
-  /**
-   * A group may refuse it because a compaction rule leads to other keys; see {@code LinkedCall}.
-   */
+  /** A group may refuse it because its value links to other keys; see {@code common.link}. */
   FOLLOWS_LINKS,
   /** It merges sketches, in slices if they are many; see {@link LongMerge}. */
   MERGES,

@@ -1,6 +1,10 @@
 package io.pontoon.common.protocol;
 
 import io.netty.buffer.ByteBuf;
+import io.pontoon.common.codec.ByteWriter;
+import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.command.wire.CommandCodec;
+import io.pontoon.common.resp.Args;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import org.jspecify.annotations.NullMarked;
@@ -11,14 +15,31 @@ import org.jspecify.annotations.NullMarked;
  * must know the session (1), then each key's slot (2) and access (4, see {@code KeyHashes}).
  * Without keys it cancels the session's reservation and gets no reply.
  *
- * <p>The reply with status OK lists the accesses that were not reserved, four bytes each.
+ * <p>From cluster version 10 on, the run's commands that may reach linked keys can follow the keys,
+ * with their length (4) and number (4) at the end. The second bit of the header's last byte says
+ * so. The highest bit of a slot says that all such commands on that key are among them.
+ *
+ * <p>The reply with status OK lists the accesses that were not reserved, four bytes each. For keys
+ * with that bit, a 0 in front of the access says that a command would reach a linked key.
  */
 @NullMarked
 public final class ReserveRequest {
   private static final int HEADER = 2 * Long.BYTES + 1;
   private static final int KEY = Short.BYTES + Integer.BYTES;
 
+  private static final int FLAGS = 2 * Long.BYTES;
+  private static final int SESSION_IS_OPEN = 1;
+  private static final int HAS_COMMANDS = 2;
+  private static final int NAMES_COMMANDS = 0x8000;
+  private static final int TRAILER = 2 * Integer.BYTES;
+
   private ByteBuffer bytes;
+  private int keys;
+
+  /** The commands of a request that is being built. */
+  private final ByteWriter added = new ByteWriter(0);
+
+  private int commands;
 
   /** Creates a request without keys. */
   public ReserveRequest() {
@@ -35,12 +56,18 @@ public final class ReserveRequest {
    * @throws IllegalArgumentException when they are not one
    */
   public static ReserveRequest read(ByteBuf from, int length, int slots) {
-    if (length < HEADER || (length - HEADER) % KEY != 0) {
-      throw new IllegalArgumentException("damaged batch: a reservation of " + length + " bytes");
-    }
     byte[] encoded = new byte[length];
     from.readBytes(encoded);
     ReserveRequest request = new ReserveRequest(encoded);
+    long keyBytes = (long) length - HEADER;
+    if (keyBytes >= TRAILER && (encoded[FLAGS] & HAS_COMMANDS) != 0) {
+      keyBytes -= TRAILER + Integer.toUnsignedLong(request.bytes.getInt(length - TRAILER));
+      request.commands = request.bytes.getInt(length - Integer.BYTES);
+    }
+    if (keyBytes < 0 || keyBytes % KEY != 0 || request.commands < 0) {
+      throw new IllegalArgumentException("damaged batch: a reservation of " + length + " bytes");
+    }
+    request.keys = (int) (keyBytes / KEY);
     for (int i = 0; i < request.keys(); i++) {
       if (request.slot(i) >= slots) {
         throw new IllegalArgumentException("damaged batch: reserves slot " + request.slot(i));
@@ -52,19 +79,36 @@ public final class ReserveRequest {
   /** Names the batch that will use the keys. */
   public void batch(long session, long seq, boolean sessionIsOpen) {
     bytes.putLong(0, session).putLong(Long.BYTES, seq);
-    bytes.put(2 * Long.BYTES, (byte) (sessionIsOpen ? 1 : 0));
+    bytes.put(FLAGS, (byte) (sessionIsOpen ? SESSION_IS_OPEN : 0));
   }
 
-  public void add(int slot, int access) {
-    if (bytes.remaining() < KEY) {
-      byte[] larger = Arrays.copyOf(bytes.array(), bytes.capacity() * 4);
-      bytes = ByteBuffer.wrap(larger).position(bytes.position());
+  /** {@code hasCommands}: see {@link #hasCommands}. */
+  public void add(int slot, int access, boolean hasCommands) {
+    makeRoom(KEY);
+    bytes.putShort((short) (hasCommands ? slot | NAMES_COMMANDS : slot)).putInt(access);
+    keys++;
+  }
+
+  /** Adds a command that may reach linked keys. */
+  public void add(CommandSpec spec, Args args) {
+    int at = added.extend(CommandCodec.sizeBound(args));
+    added.truncate(CommandCodec.write(added.array(), at, spec.id(), 0, args));
+    commands++;
+  }
+
+  private void makeRoom(int more) {
+    if (bytes.remaining() < more) {
+      int capacity = Math.max(bytes.capacity() * 4, bytes.position() + more);
+      bytes = ByteBuffer.wrap(Arrays.copyOf(bytes.array(), capacity)).position(bytes.position());
     }
-    bytes.putShort((short) slot).putInt(access);
   }
 
+  /** Removes the commands too. */
   public void removeKeys() {
-    bytes.position(HEADER);
+    bytes.position(HEADER).put(FLAGS, (byte) (bytes.get(FLAGS) & SESSION_IS_OPEN));
+    keys = 0;
+    commands = 0;
+    added.truncate(0);
   }
 
   public long session() {
@@ -77,26 +121,53 @@ public final class ReserveRequest {
 
   /** Whether the group has applied a batch of the session, so that it should know it. */
   public boolean sessionIsOpen() {
-    return bytes.get(2 * Long.BYTES) != 0;
+    return (bytes.get(FLAGS) & SESSION_IS_OPEN) != 0;
   }
 
   public int keys() {
-    return (bytes.position() - HEADER) / KEY;
+    return keys;
   }
 
   public int slot(int key) {
-    return bytes.getChar(HEADER + key * KEY);
+    return bytes.getChar(HEADER + key * KEY) & ~NAMES_COMMANDS;
+  }
+
+  /** Whether the request has all of the run's commands that may follow this key's links. */
+  public boolean hasCommands(int key) {
+    return (bytes.getChar(HEADER + key * KEY) & NAMES_COMMANDS) != 0;
+  }
+
+  public int commands() {
+    return commands;
+  }
+
+  /** Where the commands of a request that was read begin in its {@link #array}. */
+  public int commandsFrom() {
+    return HEADER + keys * KEY;
+  }
+
+  public int commandsTo() {
+    return commands == 0 ? commandsFrom() : bytes.position() - TRAILER;
   }
 
   public int access(int key) {
     return bytes.getInt(HEADER + key * KEY + Short.BYTES);
   }
 
+  /** The encoded request. */
   public byte[] array() {
+    if (added.length() > 0) {
+      makeRoom(added.length() + TRAILER);
+      int at = bytes.position();
+      bytes.put(at, added.array(), 0, added.length());
+      bytes.putInt(at + added.length(), added.length());
+      bytes.putInt(at + added.length() + Integer.BYTES, commands);
+      bytes.put(FLAGS, (byte) (bytes.get(FLAGS) | HAS_COMMANDS));
+    }
     return bytes.array();
   }
 
   public int length() {
-    return bytes.position();
+    return bytes.position() + (added.length() == 0 ? 0 : added.length() + TRAILER);
   }
 }

@@ -3,6 +3,7 @@ package io.pontoon.common.series;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.pontoon.common.command.Across;
+import io.pontoon.common.command.Calls;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.Trait;
@@ -17,7 +18,6 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -27,39 +27,20 @@ import org.jspecify.annotations.NullMarked;
  * Executes a command that follows {@link Links}, as calls that each touch only the keys they name.
  * A router makes these calls within one planned transaction, wherever the series are.
  *
- * <p>The first call is the command itself. A planned write returns, in place of each reply that
- * concerns other series, an array of that reply and of pairs of a destination and its changes. Any
- * other command is refused with {@link Signal.NeedsOtherKeys} if it needs another series.
+ * <p>A planned write returns, in place of each reply that concerns other series, an array of that
+ * reply and of pairs of a destination and its changes. Any other command is refused with {@link
+ * Signal.NeedsOtherKeys} if it needs another series.
  */
 @NullMarked
 public final class LinkedCall {
   private static final byte[] OK = bytes("+OK\r\n");
-
-  /** Executes the calls, all of which belong to one transaction. */
-  public interface Calls {
-    /**
-     * Makes one call.
-     *
-     * @param isReplyUsed if not, any reply that is no error will do
-     * @param then takes the reply, at once or later
-     */
-    void call(CommandSpec spec, Args args, boolean isReplyUsed, Consumer<byte[]> then);
-
-    /** Whether the user may read and write a key, which is named without its database. */
-    default boolean mayUpdate(String key) {
-      return true;
-    }
-
-    /** Notes that a write has found a series with rules. */
-    default void metRules() {}
-  }
 
   private final Calls calls;
   private final CommandSpec spec;
   private final Args args;
   private final Consumer<byte[]> done;
 
-  /** The command is one that {@link #mayFollowLinks}; {@code done} takes its reply. */
+  /** The command is a RENAME, or one that {@link #needsLinks}; {@code done} takes its reply. */
   public LinkedCall(Calls calls, CommandSpec spec, Args args, Consumer<byte[]> done) {
     this.calls = calls;
     this.spec = spec;
@@ -67,17 +48,9 @@ public final class LinkedCall {
     this.done = done;
   }
 
-  /** Whether a group may refuse the command because it needs linked series. */
-  public static boolean mayFollowLinks(CommandSpec spec, Args args) {
-    return isSeriesCommand(spec, args) || spec.across().renames();
-  }
-
-  /** The same without RENAME, whose refusal a group foresees before it begins a transaction. */
-  public static boolean isSeriesCommand(CommandSpec spec, Args args) {
-    return spec.has(Trait.FOLLOWS_LINKS)
-        && (spec.isWrite()
-            || isInfo(spec)
-            || new SeriesArguments(spec, args, 1).find("LATEST") >= 0);
+  /** Whether a command of a row that follows links may need another series with these options. */
+  public static boolean needsLinks(CommandSpec spec, Args args) {
+    return spec.isWrite() || isInfo(spec) || new SeriesArguments(spec, args, 1).find("LATEST") >= 0;
   }
 
   /** Whether the command creates or deletes a rule, which no group does by itself. */
@@ -85,7 +58,8 @@ public final class LinkedCall {
     return spec.has(Trait.FOLLOWS_LINKS) && spec.across() == Across.VALUES;
   }
 
-  private static boolean isInfo(CommandSpec spec) {
+  /** Whether the command shows the links, which only the other series can confirm. */
+  public static boolean isInfo(CommandSpec spec) {
     return spec.name().equals("ts.info");
   }
 
@@ -94,25 +68,32 @@ public final class LinkedCall {
       createRule(args.bytes(0), args.bytes(1));
     } else if (changesRules(spec)) {
       deleteRule(args.bytes(0), args.bytes(1));
-    } else if (spec.isWrite() && spec.has(Trait.FOLLOWS_LINKS)) {
+    } else if (spec.across().renames()) {
+      calls.call(spec, args, isReplyUsed, this::renameIfRefused);
+    } else if (spec.isWrite()) {
       calls.call(spec, args, true, this::compact);
     } else {
-      calls.call(spec, args, isReplyUsed, this::unlessRefused);
+      call("series_links", this::read, args.bytes(0));
     }
   }
 
-  private void unlessRefused(byte[] reply) {
-    byte[] key = args.bytes(0);
-    if (!(Signal.of(reply) instanceof Signal.NeedsOtherKeys)) {
-      done.accept(reply);
-    } else if (spec.isWrite()) {
-      validLinks(key, links -> rename(key, links, args.bytes(1)));
-    } else if (isInfo(spec)) {
-      validLinks(key, this::readWith);
+  private void renameIfRefused(byte[] reply) {
+    if (Signal.of(reply) instanceof Signal.NeedsOtherKeys) {
+      validLinks(args.bytes(0), links -> rename(args.bytes(0), links, args.bytes(1)));
     } else {
-      links(
-          key,
-          own -> linksOfPartner(key, Objects.requireNonNullElse(own.source, ""), this::readWith));
+      done.accept(reply);
+    }
+  }
+
+  /** Continues a read with the links of its series. Without one, the command has its own error. */
+  private void read(byte[] ownLinks) {
+    Links own = ReplyScan.isError(ownLinks, 0) ? new Links() : decode(ownLinks);
+    if (isInfo(spec) && !own.names().isEmpty()) {
+      confirmAll(args.bytes(0), own, this::readWith);
+    } else if (own.source != null) {
+      linksOfPartner(args.bytes(0), own.source, this::readWith);
+    } else {
+      calls.call(spec, args, true, done);
     }
   }
 
@@ -135,7 +116,6 @@ public final class LinkedCall {
     for (int key = 0; at < reply.length; key += spec.keyStep()) {
       int[] parts = {at};
       if (reply[at] == '*') {
-        calls.metRules();
         parts = ReplyScan.elements(reply, at);
       }
       out.raw(reply, parts[0], ReplyScan.afterLine(reply, parts[0]) - parts[0]);
@@ -296,13 +276,14 @@ public final class LinkedCall {
 
   /** As {@link #links}, without those that the other series does not confirm. */
   private void validLinks(byte[] key, Consumer<Links> then) {
-    links(
-        key,
-        links ->
-            inTurn(
-                links.names().iterator(),
-                (name, next) -> confirm(key, links, name, next),
-                () -> then.accept(links)));
+    links(key, links -> confirmAll(key, links, then));
+  }
+
+  private void confirmAll(byte[] key, Links links, Consumer<Links> then) {
+    inTurn(
+        links.names().iterator(),
+        (name, next) -> confirm(key, links, name, next),
+        () -> then.accept(links));
   }
 
   private void confirm(byte[] key, Links links, String name, Runnable next) {

@@ -238,6 +238,9 @@ public final class ClusterVersion {
   /** From here on followers tell their leader which keys their reads have used. */
   public static final int REPORTED_READS = 10;
 
+  /** From here on a reservation names its commands that may reach linked keys. */
+  public static final int RESERVED_LINKS = 10;
+
   private ClusterVersion() {}
 
   /** What a build says of itself: its own version, then the highest that it knows. */

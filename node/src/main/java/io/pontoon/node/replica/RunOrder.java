@@ -7,6 +7,7 @@ import io.pontoon.common.protocol.ClientBatch;
 import io.pontoon.common.protocol.ReplyBatch.Status;
 import io.pontoon.common.protocol.ReserveRequest;
 import io.pontoon.common.ring.Slots;
+import io.pontoon.node.command.type.DataType;
 import io.pontoon.node.migration.SlotOwnership;
 import io.pontoon.node.raft.Entry;
 import io.pontoon.node.raft.RaftCore;
@@ -24,6 +25,7 @@ import java.util.HashSet;
 import java.util.Iterator;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -136,7 +138,7 @@ public final class RunOrder {
    * Tries to reserve the keys. If it returns OK, {@link #refused} has the keys that were left out.
    */
   private Status grant(KeyspaceStateMachine machine, ReserveRequest request, long epoch) {
-    Reservations.Keys keys = mayReserve(request) ? keys(machine, epoch) : null;
+    Reservations.Keys keys = mayReserve(request) ? keys(machine, request, epoch) : null;
     if (keys == null || reservations().awaitsRetry(request.session())) {
       return Status.BUSY;
     }
@@ -165,7 +167,8 @@ public final class RunOrder {
   }
 
   /** The state of the keys when the next batch is applied; null when any may be locked. */
-  private Reservations.@Nullable Keys keys(KeyspaceStateMachine machine, long epoch) {
+  private Reservations.@Nullable Keys keys(
+      KeyspaceStateMachine machine, ReserveRequest request, long epoch) {
     RunState runs = machine.runs();
     runs.beginLocks();
     forEachBatch(replica.appliedIndex(), runs::addLocks);
@@ -178,7 +181,21 @@ public final class RunOrder {
     return runs.keys(
         slot -> !freezing && !slots.redirects(slot, epoch) && !replica.slots().isLeaving(slot),
         slot -> machine.keyspace().expiry().nextExpiryHint(slot) < until,
+        reachesOthers(machine, request),
         replica.appliedIndex());
+  }
+
+  private IntPredicate reachesOthers(KeyspaceStateMachine machine, ReserveRequest request) {
+    EncodedCommands commands =
+        new EncodedCommands(
+            request.array(), request.commandsFrom(), request.commandsTo(), request.commands());
+    if (commands.count() > 0) {
+      machine.check(commands);
+    }
+    long unixNow = replica.stampNow() + replica.unixAhead();
+    // A slow command of the lane restarts a reservation's timeout once.
+    DataType.Period applied = new DataType.Period(unixNow, unixNow + 2 * OPEN_MILLIS);
+    return machine.runs().links().of(request, commands, applied);
   }
 
   private void forEachBatch(long after, Consumer<EncodedCommands> action) {

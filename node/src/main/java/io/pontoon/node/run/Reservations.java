@@ -65,7 +65,8 @@ public final class Reservations {
    * @param mayExpire by slot: whether one of its keys may expire before a reservation ends
    * @param isPending by access: whether an unapplied command writes the key, perhaps with a
    *     deadline
-   * @param hasRules by access: whether a compaction rule may make the group refuse its command
+   * @param reachesOthers by position in the request: whether a link may make the group refuse a
+   *     command on the key
    */
   public record Keys(
       KeyHashes locked,
@@ -74,7 +75,7 @@ public final class Reservations {
       IntPredicate isAvailable,
       IntPredicate mayExpire,
       IntPredicate isPending,
-      IntPredicate hasRules) {}
+      IntPredicate reachesOthers) {}
 
   /**
    * Replaces the session's open reservation. Keys that another session has reserved, that are
@@ -95,7 +96,10 @@ public final class Reservations {
       }
       boolean isLinked = keys.isLinked().test(access) || keys.linking().conflicts(access);
       int link = Footprint.LINKED | (access & KeyHashes.WRITE);
-      if (keys.hasRules().test(access)) {
+      if (keys.reachesOthers().test(i)) {
+        if (request.hasCommands(i)) {
+          refused.accept(0); // The router then plans the command; see ReserveRequest.
+        }
         refused.accept(access);
         continue;
       }

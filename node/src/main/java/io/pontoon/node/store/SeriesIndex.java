@@ -76,8 +76,9 @@ public final class SeriesIndex implements TypeIndex {
   }
 
   @Override
-  public boolean isLinked(int access) {
-    return linked > 0 && terms.find(termOfLinked(access)) != Dictionary.ABSENT;
+  public int linkedKeys(int access) {
+    int term = linked == 0 ? Dictionary.ABSENT : terms.find(termOfLinked(access));
+    return term == Dictionary.ABSENT ? 0 : postings.size(term);
   }
 
   /** A value that arrives in pieces counts once it has its labels. */

@@ -17,14 +17,14 @@ public interface TypeIndex {
   /** Called before a key is removed or gets a value of another type. */
   void remove(long cell);
 
-  /** Whether any key {@link #isLinked}. */
+  /** Whether any key has links to others. */
   default boolean hasLinks() {
     return false;
   }
 
-  /** Whether commands on the key of this {@code KeyHashes} access may also touch other keys. */
-  default boolean isLinked(int access) {
-    return false;
+  /** How many keys with the name of this {@code KeyHashes} access have links, in any database. */
+  default int linkedKeys(int access) {
+    return 0;
   }
 
   /** Whether the index agrees with a key's value, for the structural check. */

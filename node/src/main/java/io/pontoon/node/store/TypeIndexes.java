@@ -106,13 +106,13 @@ public final class TypeIndexes {
     return false;
   }
 
-  public boolean isLinked(int access) {
+  /** See {@link TypeIndex#linkedKeys}. */
+  public int linkedKeys(int access) {
+    int keys = 0;
     for (int i = 0; i < all.size(); i++) {
-      if (all.get(i).isLinked(access)) {
-        return true;
-      }
+      keys += all.get(i).linkedKeys(access);
     }
-    return false;
+    return keys;
   }
 
   boolean describes(long cell) {

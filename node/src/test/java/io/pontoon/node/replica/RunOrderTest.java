@@ -64,7 +64,8 @@ class RunOrderTest {
     request.batch(RUNS, seq, false);
     for (String key : keys) {
       byte[] bytes = key.getBytes(StandardCharsets.US_ASCII);
-      request.add(Slots.plain(bytes), KeyHashes.access(new CRC32C(), bytes, 0, bytes.length, true));
+      request.add(
+          Slots.plain(bytes), KeyHashes.access(new CRC32C(), bytes, 0, bytes.length, true), false);
     }
     leader.send(
         ClientBatch.RESERVE,

@@ -1,9 +1,11 @@
 package io.pontoon.router.cluster;
 
+import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.KeyHashes;
 import io.pontoon.common.protocol.ClientBatch;
 import io.pontoon.common.protocol.ReplyBatch.Status;
 import io.pontoon.common.protocol.ReserveRequest;
+import io.pontoon.common.resp.Args;
 import io.pontoon.common.topology.ClientPorts;
 import io.pontoon.router.cluster.group.GroupLink;
 import io.pontoon.router.cluster.group.GroupLinks;
@@ -59,6 +61,7 @@ public final class ReserveRound {
     final GroupLink link;
     final ReserveRequest request = new ReserveRequest();
     final KeyHashes refused = new KeyHashes(0);
+    final KeyHashes reaching = new KeyHashes(0);
     State state = State.IDLE;
     boolean asked;
     int node;
@@ -109,8 +112,13 @@ public final class ReserveRound {
   }
 
   /** Adds a key of a group that was admitted. */
-  public void add(int group, int slot, int access) {
-    part(group).request.add(slot, access);
+  public void add(int group, int slot, int access, boolean hasCommands) {
+    part(group).request.add(slot, access, hasCommands);
+  }
+
+  /** Adds a command that may reach linked keys; see {@link ReserveRequest}. */
+  public void add(int group, CommandSpec spec, Args args) {
+    part(group).request.add(spec, args);
   }
 
   /** Sends the requests; {@code slotsEpoch} is that of the map by which the keys were routed. */
@@ -210,7 +218,12 @@ public final class ReserveRound {
       part.link.reserved(node, reply.index());
       ByteBuffer refused = ByteBuffer.wrap(reply.bytes(), reply.offset(), reply.length());
       while (refused.remaining() >= Integer.BYTES) {
-        part.refused.add(refused.getInt() | KeyHashes.WRITE);
+        int access = refused.getInt();
+        if (access == 0) {
+          access = refused.getInt();
+          part.reaching.add(access | KeyHashes.WRITE);
+        }
+        part.refused.add(access | KeyHashes.WRITE);
       }
     }
   }
@@ -283,6 +296,11 @@ public final class ReserveRound {
     return part.state == State.GRANTED && !part.refused.conflicts(access);
   }
 
+  /** Whether the key of an access was refused because a command on it reaches linked keys. */
+  public boolean reachesLinks(int group, int access) {
+    return part(group).reaching.conflicts(access);
+  }
+
   /** The link for the commands whose keys are reserved. They must fit one batch. */
   public GroupLink link(int group) {
     return part(group).link;
@@ -298,6 +316,7 @@ public final class ReserveRound {
       part.state = State.IDLE;
       part.request.removeKeys();
       part.refused.clear();
+      part.reaching.clear();
     }
     parts.clear();
   }

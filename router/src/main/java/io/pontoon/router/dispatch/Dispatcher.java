@@ -100,7 +100,8 @@ public final class Dispatcher implements CommandDispatcher {
     this.handlers = new HandlerTable(table);
     FanOut fanOut = new FanOut(table, randomness);
     TransactionCoordinator coordinator = new TransactionCoordinator(table, loop, randomness);
-    this.routing = new GroupRouting(facts, loop, gate, handlers, fanOut, coordinator, randomness);
+    this.routing =
+        new GroupRouting(facts, loop, gate, redirects, handlers, fanOut, coordinator, randomness);
     BackupCommands backups = new BackupCommands(table, loop, coordinator.endings());
     this.outcomes = new Outcomes(table, loop);
     this.startOptions = new StartOptions(facts, loop, routing.search());
@@ -122,12 +123,13 @@ public final class Dispatcher implements CommandDispatcher {
     new PubSubCommands(table, loop.bus(), routing.pipelines()).register(handlers);
     new TrackingCommands(loop.bus()).register(handlers);
     new ActivityCommands(table, activity).register(handlers);
-    routing.register();
+    routing.scripts().register(handlers);
+    routing.search().register(handlers);
     new RouterCommands(facts, loop, routing, fanOut)
         .register(handlers, routing.search(), routing.scripts());
     handlers.checkComplete();
 
-    cluster.rerouter(new Resubmitter(table, cluster, fanOut, coordinator));
+    cluster.rerouter(new Resubmitter(table, routing.paths(), cluster, fanOut, coordinator));
     cluster.lateReplies(blocking.late());
   }
 
@@ -275,7 +277,11 @@ public final class Dispatcher implements CommandDispatcher {
       }
     } else {
       client.transaction().number(number);
-      routing.start(request);
+      if (PathChooser.isAnswered(request.spec())) {
+        handlers.start(request);
+      } else {
+        routing.start(request);
+      }
     }
   }
 

@@ -144,14 +144,9 @@ final class Gate {
   }
 
   private @Nullable String redirect(Request request) {
-    CommandSpec spec = request.spec();
-    return redirects == null || spec.route() == CommandSpec.Route.ROUTER
+    return redirects == null || request.spec().route() == CommandSpec.Route.ROUTER
         ? null
-        : redirects.of(
-            spec,
-            request.args(),
-            loop.clusterClient().table(),
-            request.session().takesReplica(spec));
+        : redirects.of(request, loop.clusterClient().table());
   }
 
   private static boolean isQueued(Request request) {

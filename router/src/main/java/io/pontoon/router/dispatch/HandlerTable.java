@@ -2,6 +2,7 @@ package io.pontoon.router.dispatch;
 
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
+import io.pontoon.common.command.Trait;
 import io.pontoon.router.request.Handler;
 import io.pontoon.router.request.Handlers;
 import io.pontoon.router.request.Request;
@@ -12,7 +13,10 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 
-/** The handler of each row of the command table, by the row's id. One for each loop. */
+/**
+ * The handlers of the rows that block or that the router answers, by the row's id. One for each
+ * loop.
+ */
 @NullMarked
 final class HandlerTable implements Handlers {
   private final CommandTable table;
@@ -55,12 +59,22 @@ final class HandlerTable implements Handlers {
     return row.id();
   }
 
-  /** Stops the start if a row has no handler. */
+  /** Stops the start if a row whose path leads to a handler has none. */
   void checkComplete() {
     for (CommandSpec row : table.rows()) {
-      if (handlers[row.id()] == null) {
+      boolean needsHandler = PathChooser.isAnswered(row) || row.has(CommandSpec.Flag.BLOCKING);
+      if (needsHandler && handlers[row.id()] == null) {
         throw new IllegalStateException("no handler is bound to " + row.quoted());
       }
+    }
+  }
+
+  /** Runs a command that the router answers, as soon as the client's earlier commands allow. */
+  void start(Request request) {
+    if (request.client().hasQueued() && !request.spec().has(Trait.PIPELINED)) {
+      request.afterEarlier(this::run);
+    } else {
+      run(request);
     }
   }
 

@@ -1,44 +1,107 @@
 package io.pontoon.router.dispatch;
 
 import io.pontoon.common.command.Across;
+import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.command.CommandTable;
+import io.pontoon.common.command.CompoundCommand;
+import io.pontoon.common.command.KeyReach;
+import io.pontoon.common.command.Trait;
+import io.pontoon.common.command.wire.Signal;
+import io.pontoon.common.resp.Args;
 import io.pontoon.router.cluster.group.RouteTable;
+import io.pontoon.router.cluster.reply.Failure;
+import io.pontoon.router.cluster.reply.ReplySink;
+import io.pontoon.router.cluster.reply.Timing;
+import io.pontoon.router.dispatch.CommandPath.Fixed;
+import io.pontoon.router.dispatch.CommandPath.OneGroup;
+import io.pontoon.router.dispatch.CommandPath.Planned;
+import io.pontoon.router.dispatch.CommandPath.Transaction;
+import io.pontoon.router.dispatch.PathChooser.Origin;
 import io.pontoon.router.pipeline.Step;
 import io.pontoon.router.read.Level;
 import io.pontoon.router.request.Request;
 import org.jspecify.annotations.NullMarked;
-import org.jspecify.annotations.Nullable;
 
-/** A command or a MULTI block that names all its keys and never blocks, as a step of a pipeline. */
+/**
+ * A command or a MULTI block without scripts that never blocks, as a step of a pipeline. If it may
+ * reach linked keys, it travels like any other until a group refuses it. It is then planned.
+ */
 @NullMarked
-class KeyStep extends Step {
-  private final GroupRouting routing;
+final class KeyStep extends Step {
+  private static final CompoundCommand COMPOUND = new CompoundCommand(CommandTable.standard());
 
-  /** The table by which {@link #target} was found. */
-  private @Nullable RouteTable routedBy;
+  private final PathChooser paths;
+  private final PathRunner runner;
+  private final boolean mayReach;
+  private CommandPath path;
 
-  private int target;
+  /** The table by which {@link #path} was chosen. */
+  private RouteTable routedBy;
 
-  KeyStep(GroupRouting routing, Request request) {
+  KeyStep(
+      Request request,
+      CommandPath path,
+      RouteTable routedBy,
+      PathChooser paths,
+      PathRunner runner) {
     super(request);
-    this.routing = routing;
+    this.path = path;
+    this.routedBy = routedBy;
+    this.paths = paths;
+    this.runner = runner;
+    this.mayReach = path == Planned.LINKS || path.fallback() == Planned.LINKS;
+    if (path == Planned.LINKS) {
+      fallBack();
+    }
+  }
+
+  static Origin originOf(Request request) {
+    return request.session().consistency().level() == Level.STRONG ? Origin.STRONG : Origin.RELAXED;
+  }
+
+  /** Whether a command has this path because its keys are in several groups. */
+  static boolean spansGroups(CommandPath path) {
+    return path instanceof Transaction || path == Fixed.SNAPSHOT_READ || path == Fixed.SPLIT;
   }
 
   @Override
   protected int route(RouteTable routes) {
     if (routedBy != routes) {
       routedBy = routes;
-      int found = routing.groupOf(request, routes);
-      target = found == KeyGroups.SEVERAL ? SEVERAL : found == KeyGroups.NONE ? ALONE : found;
+      path = paths.of(request.spec(), request.args(), originOf(request), routes);
     }
-    return target;
+    if (mayReach && !maySharePlainRun()) {
+      return ALONE;
+    }
+    return path instanceof OneGroup one ? one.group() : spansGroups(path) ? SEVERAL : ALONE;
+  }
+
+  /** A step that may be refused is queued even if it is no plain command of its client. */
+  private boolean maySharePlainRun() {
+    return !request.spec().equals(COMPOUND.once())
+        && request.reply().parts() == null
+        && (request.spec().isWrite() || readsAtLeader());
   }
 
   @Override
   protected void runAlone() {
-    RouteTable routes = request.client().clusterClient().table();
-    int found = route(routes);
-    routing.byKeys(
-        request, found == SEVERAL ? KeyGroups.SEVERAL : found == ALONE ? KeyGroups.NONE : found);
+    route(request.client().clusterClient().table());
+    if (!mayReach) {
+      runner.run(request, path);
+    } else if (needsPlan()) {
+      runner.plan(request);
+    } else {
+      runner.run(request.part(request.spec(), request.args(), new UnlessRefused()), path);
+    }
+  }
+
+  @Override
+  protected Result take(byte[] from, int offset, int length) {
+    if (!needsPlan() && Signal.of(from, offset, length) instanceof Signal.NeedsOtherKeys) {
+      fallBack();
+      return Result.REFUSED;
+    }
+    return super.take(from, offset, length);
   }
 
   @Override
@@ -48,19 +111,88 @@ class KeyStep extends Step {
 
   @Override
   protected boolean isCertain() {
-    return routing.isExact(request);
+    return KeyReach.STANDARD.isExact(request.spec(), request.args());
+  }
+
+  @Override
+  protected boolean mayReach() {
+    return mayReach;
+  }
+
+  /** The refusal of a read would not stop the steps behind it. */
+  @Override
+  protected boolean endsRun() {
+    return mayReach && !request.spec().isWrite();
   }
 
   @Override
   protected boolean isRead() {
-    Level level = request.session().consistency().level();
     return !request.spec().isWrite()
-        && (level == Level.STRONG || level == Level.QUORUM)
-        && (target != SEVERAL || request.spec().across() == Across.SPLIT);
+        && readsAtLeader()
+        && (!spansGroups(path) || request.spec().across() == Across.SPLIT);
+  }
+
+  private boolean readsAtLeader() {
+    Level level = request.session().consistency().level();
+    return level == Level.STRONG || level == Level.QUORUM;
   }
 
   @Override
   protected boolean mayJoin() {
-    return request.client().tracking() == null && routing.needsNoValues(request);
+    if (request.client().tracking() != null) {
+      return false;
+    } else if (!COMPOUND.isTransaction(request.spec())) {
+      return needsNoValues(request.spec());
+    }
+    Args args = request.args();
+    for (int i = COMPOUND.firstCommand(args); i < args.count(); i++) {
+      if (!needsNoValues(COMPOUND.command(args, i))) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  @Override
+  protected boolean mayBePlanned() {
+    CommandSpec spec = request.spec();
+    boolean isSuitable =
+        mayReach
+            ? spec.has(Trait.FOLLOWS_LINKS)
+            : needsNoValues(spec) && (spec.isWrite() || readsAtLeader());
+    return isSuitable
+        && request.reply().parts() == null
+        && (spec.isWrite() || request.client().tracking() == null);
+  }
+
+  /** Whether each group can execute its part of the command without the others. */
+  private static boolean needsNoValues(CommandSpec spec) {
+    return (spec.across() == Across.NONE || spec.across() == Across.SPLIT)
+        && spec.hasKeys()
+        && !spec.has(CommandSpec.Flag.BLOCKING)
+        && spec.has(Trait.NAMED_KEYS);
+  }
+
+  /** Takes the reply to the step outside a run. */
+  private final class UnlessRefused implements ReplySink {
+    @Override
+    public Timing timing() {
+      return request.reply().timing();
+    }
+
+    @Override
+    public void onReply(byte[] from, int offset, int length) {
+      if (Signal.of(from, offset, length) instanceof Signal.NeedsOtherKeys) {
+        fallBack();
+        requeue();
+      } else {
+        request.reply().onReply(from, offset, length);
+      }
+    }
+
+    @Override
+    public void onError(Failure failure) {
+      request.reply().onError(failure);
+    }
   }
 }

@@ -3,12 +3,12 @@ package io.pontoon.router.dispatch;
 import io.pontoon.common.command.Across;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.KeyCursor;
-import io.pontoon.common.resp.Args;
 import io.pontoon.common.ring.Slots;
 import io.pontoon.common.topology.ClientPorts;
 import io.pontoon.common.topology.NodeInfo;
 import io.pontoon.router.cluster.ClusterClient;
 import io.pontoon.router.cluster.group.RouteTable;
+import io.pontoon.router.request.Request;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
@@ -49,13 +49,10 @@ final class Redirects {
     return ClientPorts.lane(group, lanes) == lane;
   }
 
-  /**
-   * Returns the error for a command that is not served here; null when it is.
-   *
-   * @param byReplica whether any replica on this node may serve the command
-   */
-  String of(CommandSpec spec, Args args, RouteTable routes, boolean byReplica) {
-    keys.reset(spec, args);
+  /** Returns the error for a command that is not served here; null when it is. */
+  String of(Request request, RouteTable routes) {
+    CommandSpec spec = request.spec();
+    keys.reset(spec, request.args());
     if (!keys.next()) {
       return spec.across() == Across.SWAP
           ? "ERR " + spec.title() + " is not allowed in cluster mode"
@@ -72,7 +69,7 @@ final class Redirects {
     if (leader == 0 || leader == self && isHere(group)) {
       return null;
     }
-    if (byReplica && routes.map().group(group).replicaOn(self) != null) {
+    if (request.session().takesReplica(spec) && routes.map().group(group).replicaOn(self) != null) {
       return null;
     }
     NodeInfo node = routes.map().node(leader);

@@ -13,6 +13,7 @@ import io.pontoon.router.cluster.reply.Failure;
 import io.pontoon.router.cluster.reply.MovedCommand;
 import io.pontoon.router.cluster.reply.ReplySink;
 import io.pontoon.router.cluster.reply.Rerouter;
+import io.pontoon.router.dispatch.PathChooser.Origin;
 import io.pontoon.router.scatter.FanOut;
 import io.pontoon.router.transaction.TransactionCoordinator;
 
@@ -23,7 +24,7 @@ import io.pontoon.router.transaction.TransactionCoordinator;
 final class Resubmitter implements Rerouter, Submitter {
   private final CommandTable table;
   private final ClusterClient clusterClient;
-  private final KeyGroups keyGroups = new KeyGroups();
+  private final PathChooser paths;
   private final FanOut fanOut;
   private final TransactionCoordinator coordinator;
   private final Args args = new Args();
@@ -32,10 +33,12 @@ final class Resubmitter implements Rerouter, Submitter {
 
   Resubmitter(
       CommandTable table,
+      PathChooser paths,
       ClusterClient clusterClient,
       FanOut fanOut,
       TransactionCoordinator coordinator) {
     this.table = table;
+    this.paths = paths;
 
     this.clusterClient = clusterClient;
     this.fanOut = fanOut;
@@ -48,17 +51,11 @@ final class Resubmitter implements Rerouter, Submitter {
     now = time;
     CommandSpec spec = table.byId(command.id());
     command.args(args);
-    int group = keyGroups.of(spec, args, clusterClient.table());
-
-    if (group == KeyGroups.NONE || spec.across() == Across.PART) {
+    Origin origin = command.mode() == null ? Origin.MOVED_FROM_LEADER : Origin.MOVED_FROM_REPLICA;
+    if (spec.across() == Across.PART) {
       command.sink().onMoved();
-    } else if (group != KeyGroups.SEVERAL) {
-      String refused = submit(group, spec, args, command.sink(), 0);
-      if (refused != null) {
-        command.sink().onError(Failure.of(refused));
-      }
     } else {
-      toSeveral(spec, command.sink());
+      run(spec, paths.byKeys(spec, args, origin, clusterClient.table()), command.sink());
     }
     current = null;
     if (args.isShared()) {
@@ -66,21 +63,23 @@ final class Resubmitter implements Rerouter, Submitter {
     }
   }
 
-  private void toSeveral(CommandSpec spec, ReplySink sink) {
-    CrossGroupPath.Origin origin =
-        current.mode() == null
-            ? CrossGroupPath.Origin.MOVED_FROM_LEADER
-            : CrossGroupPath.Origin.MOVED_FROM_REPLICA;
-    switch (CrossGroupPath.of(spec, origin, fanOut, clusterClient.table())) {
-      case BOUNCE -> {
-        byte[] reply = CrossGroupPath.bounceReply(spec);
+  private void run(CommandSpec spec, CommandPath path, ReplySink sink) {
+    switch (path) {
+      case CommandPath.OneGroup one -> {
+        String refused = submit(one.group(), spec, args, sink, 0);
+        if (refused != null) {
+          sink.onError(Failure.of(refused));
+        }
+      }
+      case CommandPath.Bounce bounce -> {
+        byte[] reply = bounce.signal().reply();
         sink.onReply(reply, 0, reply.length);
       }
-      case TRANSACTION ->
+      case CommandPath.Transaction _ ->
           coordinator.run(new Rerouted(clusterClient, resp3()), spec, args.copy(), now, sink);
-      case SPLIT -> fanOut.split(spec, args, this, sink);
-      case REJECT -> sink.onError(Failure.of(KeyGroups.crossSlot(spec)));
-      case SNAPSHOT_READ -> throw new AssertionError(origin);
+      case CommandPath.Fixed.SPLIT -> fanOut.split(spec, args, this, sink);
+      case CommandPath.Fixed.CROSS_SLOT -> sink.onError(Failure.of(KeyGroups.crossSlot(spec)));
+      default -> sink.onMoved(); // It has no keys, and its sender asks all groups again.
     }
   }
 

@@ -168,7 +168,7 @@ final class Pipeline implements CommandQueue {
     if (step.finishes || now - step.request.reply().since < cluster.deadline()) {
       return false;
     }
-    step.group = step.route(cluster.table());
+    step.group = step.needsPlan() ? Step.ALONE : step.route(cluster.table());
     GroupLink link = cluster.link(step.group);
     return link == null || link.leader() == 0 || silent.get(step.group);
   }

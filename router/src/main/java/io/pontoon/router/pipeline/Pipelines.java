@@ -15,7 +15,9 @@ import io.pontoon.router.request.ClientTracking;
 import io.pontoon.router.request.Request;
 import io.pontoon.router.request.RouterLoop;
 import io.pontoon.router.scatter.FanOut;
+import io.pontoon.router.transaction.RetryDriver;
 import io.pontoon.router.transaction.TransactionCoordinator;
+import io.pontoon.router.transaction.plan.PlannedTransaction;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,6 +33,7 @@ public final class Pipelines {
   private final ClusterClient cluster;
   private final FanOut fanOut;
   final TransactionCoordinator coordinator;
+  private final RetryDriver<PlannedTransaction> planned;
   private final ReservedRuns reserved;
   private final HeldReads held;
   private final RunPlan plan = new RunPlan();
@@ -46,7 +49,12 @@ public final class Pipelines {
   /** Of the steps of all pipelines. */
   long bytes;
 
-  public Pipelines(RouterLoop loop, FanOut fanOut, TransactionCoordinator coordinator) {
+  public Pipelines(
+      RouterLoop loop,
+      FanOut fanOut,
+      TransactionCoordinator coordinator,
+      RetryDriver<PlannedTransaction> planned) {
+    this.planned = planned;
     this.loop = loop;
     this.cluster = loop.clusterClient();
     this.fanOut = fanOut;
@@ -111,7 +119,7 @@ public final class Pipelines {
       return;
     }
     int limit = steps.size() == 1 ? 1 : runLimit(pipeline);
-    if (limit == 1 && steps.getFirst().isPlain()) {
+    if (limit == 1 && steps.getFirst().isPlain() && !steps.getFirst().needsPlan()) {
       steps.getFirst().group = steps.getFirst().route(cluster.table()); // in case it times out
       endFullBatch(steps.getFirst().group);
       alone(pipeline);
@@ -126,7 +134,8 @@ public final class Pipelines {
       case READS ->
           new ReadRun(pipeline, Math.min(plan.count, pipeline.readLimit), held).send(fanOut);
       case GROUP -> toGroup(pipeline, plan.count);
-      case TRANSACTION -> asTransaction(pipeline, plan.count, now);
+      case TRANSACTION -> coordinator.runAsOne(join(pipeline, plan.count), now);
+      case PLANNED -> planned.run(PlannedRun.of(join(pipeline, plan.count)));
       case RESERVED -> reserve(pipeline, plan.count, now);
     }
   }
@@ -243,7 +252,8 @@ public final class Pipelines {
     run.landed();
   }
 
-  private void asTransaction(Pipeline pipeline, int count, long now) {
+  /** Begins a run that is one transaction, and returns its commands. */
+  private List<TransactionCoordinator.Command> join(Pipeline pipeline, int count) {
     List<TransactionCoordinator.Command> commands = new ArrayList<>(count);
     for (Step step : pipeline.steps.subList(0, count)) {
       Request request = step.request;
@@ -259,7 +269,7 @@ public final class Pipelines {
     }
     pipeline.begin(count, count).isTransaction = true;
     pipeline.linger.sent(pipeline.steps.size());
-    coordinator.runAsOne(commands, now);
+    return commands;
   }
 
   /** A step of a transaction. If that fails as a whole, each of its steps runs alone. */

@@ -1,5 +1,6 @@
 package io.pontoon.router.pipeline;
 
+import io.pontoon.common.command.wire.Signal;
 import io.pontoon.router.cluster.reply.Failure;
 import io.pontoon.router.cluster.reply.ReplySink;
 import io.pontoon.router.cluster.reply.Timing;
@@ -125,6 +126,11 @@ final class ReadRun {
     Step step = read.step;
     if (step.group == Step.SEVERAL && read.state == State.LATE) {
       step.goesAlone = true; // its parts may be of different moments
+      valid = delivered;
+      return;
+    }
+    if (step.mayReach() && Signal.of(from, offset, length) instanceof Signal.NeedsOtherKeys) {
+      step.fallBack();
       valid = delivered;
       return;
     }

@@ -1,8 +1,13 @@
 package io.pontoon.router.pipeline;
 
+import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.command.CommandTable;
+import io.pontoon.common.command.CompoundCommand;
 import io.pontoon.common.command.KeyCursor;
 import io.pontoon.common.command.KeyHashes;
+import io.pontoon.common.command.Trait;
 import io.pontoon.common.command.wire.CommandCodec;
+import io.pontoon.common.link.LinkedCommands;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.router.cluster.ClusterClient;
@@ -45,6 +50,7 @@ final class ReservedRuns {
   private final ClusterClient cluster;
   private final ReserveRound round;
   private final List<Run> runs = new ArrayList<>();
+  private final CompoundCommand compound = new CompoundCommand(CommandTable.standard());
   private final KeyCursor cursor = new KeyCursor();
   private final CRC32C crc = new CRC32C();
 
@@ -57,6 +63,9 @@ final class ReservedRuns {
 
   /** Whether the collected round has {@link ClusterVersion#RESERVED_NAMES}. */
   private boolean byName;
+
+  /** Whether it has {@link ClusterVersion#RESERVED_LINKS}. */
+  private boolean namesLinks;
 
   /** The lane that leads all groups of the collected runs; 0 if there is no such lane. */
   private long lane;
@@ -155,18 +164,39 @@ final class ReservedRuns {
     long its = laneOf(steps, admitted);
     lane = runs.isEmpty() || its == lane ? its : 0;
     RouteTable routes = cluster.table();
-    byName = runs.isEmpty() ? routes.map().version() >= ClusterVersion.RESERVED_NAMES : byName;
+    if (runs.isEmpty()) {
+      byName = routes.map().version() >= ClusterVersion.RESERVED_NAMES;
+      namesLinks = routes.map().version() >= ClusterVersion.RESERVED_LINKS;
+    }
     for (int i = 0; i < admitted; i++) {
       Step step = steps.get(i);
       Request keys = step.keys();
+      boolean hasCommands = namesLinks && addCommands(step.group, keys.spec(), keys.args());
       for (cursor.reset(keys.spec(), keys.args()); !step.mayFollowRun() && cursor.next(); ) {
-        round.add(step.group, cursor.slot(routes.rules()), access(step, keys.args()));
+        round.add(step.group, cursor.slot(routes.rules()), access(step, keys.args()), hasCommands);
       }
       bytes += step.bytes();
     }
     pipeline.linger.sent(steps.size());
     runs.add(pipeline.begin(admitted, 1));
     return true;
+  }
+
+  /**
+   * Tells the leader of the commands that may reach linked keys. Returns false for a script, whose
+   * commands are not known; the leader then reserves no key that has links.
+   */
+  private boolean addCommands(int group, CommandSpec spec, Args args) {
+    if (compound.is(spec)) {
+      boolean areKnown = true;
+      for (int i = compound.firstCommand(args); i < args.count(); i++) {
+        areKnown &= addCommands(group, compound.command(args, i), CompoundCommand.held(args, i));
+      }
+      return areKnown;
+    } else if (LinkedCommands.mayReach(spec, args)) {
+      round.add(group, spec, args);
+    }
+    return spec.has(Trait.NAMED_KEYS) || !spec.hasKeys();
   }
 
   private boolean admits(Step step, long now) {
@@ -248,7 +278,14 @@ final class ReservedRuns {
       }
       Request keys = step.keys();
       for (cursor.reset(keys.spec(), keys.args()); !step.mayFollowRun() && cursor.next(); ) {
-        if (!round.isReserved(step.group, access(step, keys.args()))) {
+        int access = access(step, keys.args());
+        if (!round.isReserved(step.group, access)) {
+          // Older leaders reserve no key that has links, and give no reason.
+          if (namesLinks
+              ? round.reachesLinks(step.group, access) && step.mayBePlanned()
+              : step.mayReach()) {
+            step.fallBack();
+          }
           return i;
         }
       }

@@ -1,5 +1,7 @@
 package io.pontoon.router.pipeline;
 
+import io.pontoon.common.command.CommandCost;
+import io.pontoon.common.command.CommandSpec;
 import io.pontoon.router.cluster.group.RouteTable;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
@@ -26,6 +28,9 @@ final class RunPlan {
 
   private static final int JOINED_MAX = 256;
 
+  /** A group executes the commands of a planned run at once, so few of its reads may be slow. */
+  private static final int PLANNED_SLOW_READS_MAX = 64;
+
   /** The ways in which a run keeps its order, the cheapest first. */
   enum Kind {
     /** One step, by its handler. */
@@ -37,7 +42,9 @@ final class RunPlan {
     /** Steps for several groups, sent when all keys are reserved; see {@link ReservedRuns}. */
     RESERVED,
     /** One transaction, because some steps have keys in several groups. */
-    TRANSACTION
+    TRANSACTION,
+    /** One planned transaction, because some steps reach linked keys; see {@link PlannedRun}. */
+    PLANNED
   }
 
   Kind kind = Kind.ALONE;
@@ -56,6 +63,11 @@ final class RunPlan {
   void choose(
       List<Step> steps, int limit, RouteTable routes, boolean shortReplies, boolean mayReserve) {
     int routed = route(steps, Math.min(limit, STEPS_MAX), routes);
+    if (steps.getFirst().group == Step.PLANNED) {
+      count = planned(steps, routed);
+      kind = count == 0 ? Kind.ALONE : Kind.PLANNED;
+      return;
+    }
     int reads = 0;
     while (reads < routed && steps.get(reads).isRead()) {
       reads++;
@@ -91,8 +103,12 @@ final class RunPlan {
       if (i > 0 && steps.get(i - 1).request.reply().hasUnqueuedBefore(step.request.reply())) {
         return i; // that read could otherwise see this step's write
       }
-      step.group = step.goesAlone || step.finishes ? Step.ALONE : step.route(routes);
-      if (step.group == Step.ALONE) {
+      step.group = step.target(routes);
+      boolean fits =
+          steps.getFirst().group == Step.PLANNED
+              ? step.mayBePlanned() && !step.goesAlone
+              : step.group != Step.ALONE && step.group != Step.PLANNED;
+      if (!fits) {
         return i;
       }
       bytes += step.bytes();
@@ -140,6 +156,23 @@ final class RunPlan {
       count++;
     }
     return count;
+  }
+
+  /** Returns 0 unless a step that may reach linked keys is among them. */
+  private static int planned(List<Step> steps, int routed) {
+    int last = -1;
+    int count = 0;
+    int slowReads = 0;
+    while (count < routed
+        && (last < 0 || count - last <= JOINED_GAP_MAX)
+        && slowReads < PLANNED_SLOW_READS_MAX) {
+      Step step = steps.get(count);
+      CommandSpec spec = step.request.spec();
+      slowReads += !spec.isWrite() && CommandCost.isVariable(spec) ? 1 : 0;
+      last = step.mayReach() ? count : last;
+      count++;
+    }
+    return last < 0 ? 0 : count;
   }
 
   /** Returns 0 unless a step for several groups is among them. */

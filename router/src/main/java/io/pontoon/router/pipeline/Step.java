@@ -10,9 +10,6 @@ import io.pontoon.router.cluster.reply.ReplySink;
 import io.pontoon.router.cluster.reply.Timing;
 import io.pontoon.router.request.ClientTracking;
 import io.pontoon.router.request.Request;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +25,9 @@ public abstract class Step implements ReplySink {
 
   /** In place of a group: only {@link #runAlone} can execute it. */
   protected static final int ALONE = -2;
+
+  /** In place of a group: it begins a planned run. */
+  static final int PLANNED = -3;
 
   private static final int DEFERRABLE_BYTES_MAX = 8 << 10;
 
@@ -51,6 +51,7 @@ public abstract class Step implements ReplySink {
   /** Set when a run could not execute it, and the next attempt must be by {@link #runAlone}. */
   boolean goesAlone;
 
+  private boolean needsPlan;
   private boolean isWrite;
 
   /** Whether it was last sent as {@link CommandCodec#DEFERRABLE}. */
@@ -72,6 +73,24 @@ public abstract class Step implements ReplySink {
 
   /** Returns the group that can execute it, {@link #SEVERAL} or {@link #ALONE}. */
   protected abstract int route(RouteTable routes);
+
+  /** As {@link #route}, after the attempts so far. */
+  final int target(RouteTable routes) {
+    if (goesAlone || finishes) {
+      return ALONE;
+    }
+    return !needsPlan ? route(routes) : mayBePlanned() ? PLANNED : ALONE;
+  }
+
+  /** Its group cannot execute it, because it needs keys that it does not name. */
+  protected final void fallBack() {
+    needsPlan = true;
+  }
+
+  /** Whether it has fallen back, so that the router must plan it. */
+  protected final boolean needsPlan() {
+    return needsPlan;
+  }
 
   /**
    * Executes and answers it outside a run. All earlier commands of its client have their replies,
@@ -118,6 +137,16 @@ public abstract class Step implements ReplySink {
 
   /** Whether it can be one of the commands of a transaction over several groups. */
   protected boolean mayJoin() {
+    return false;
+  }
+
+  /** Whether it can be one of the commands of a {@link PlannedRun}. */
+  protected boolean mayBePlanned() {
+    return false;
+  }
+
+  /** Whether its group refuses it if it needs keys that are linked to its own. */
+  protected boolean mayReach() {
     return false;
   }
 
@@ -178,34 +207,6 @@ public abstract class Step implements ReplySink {
   protected final void requeue() {
     done = false;
     pipeline().addFirst(this);
-  }
-
-  /** Whether a reservation has failed for it, and other steps wait behind it. */
-  protected final boolean lacksReservation() {
-    return !pipeline().mayReserve && pipeline().steps.size() > 1;
-  }
-
-  /**
-   * In {@link #runAlone}: its request and those of the next steps that pass a test, as many as a
-   * run may have. The caller answers all of them.
-   */
-  protected final List<Request> withFollowing(Predicate<Request> test) {
-    List<Request> all = new ArrayList<>(List.of(request));
-    long size = bytes();
-    for (Step next : pipeline().steps) {
-      // The test comes first, because a script or a transaction has no size until it is routed.
-      if (!test.test(next.request)
-          || all.size() == RunPlan.STEPS_MAX
-          || size + next.bytes() > RunPlan.BYTES_MAX
-          || all.getLast().reply().hasUnqueuedBefore(next.request.reply())) {
-        break;
-      }
-      size += next.bytes();
-      next.done = true;
-      all.add(next.request);
-    }
-    pipeline().remove(all.size() - 1);
-    return all;
   }
 
   /** Sends it as the only step of a run: a read need not go through the log then. */
@@ -280,7 +281,7 @@ public abstract class Step implements ReplySink {
 
   @Override
   public final void onError(Failure failure) {
-    if (failure.is(Failure.Kind.NEEDS_OTHER_KEYS)) { // A slot move has made it a transaction.
+    if (failure.is(Failure.Kind.NEEDS_OTHER_KEYS)) { // It was a part of a transaction.
       byte[] refusal = failure.reply();
       onReply(refusal, 0, refusal.length);
       return;

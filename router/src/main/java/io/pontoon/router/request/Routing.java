@@ -21,32 +21,24 @@ public interface Routing {
    */
   void runInstead(Request request);
 
+  /**
+   * As {@link #start}, for a MULTI block, which may be a numbered write.
+   *
+   * @param isWatchSpread whether its watched keys are in several groups, or were
+   */
+  void startBlock(Request block, boolean isWatchSpread);
+
   /** Calls the handler of the request's row at once. */
   void handle(Request request);
 
   /** Sends a command to the group of its keys, or by its {@code Across} strategy to several. */
   void byKeys(Request request);
 
-  /** Sends a command to the group that has all its keys. */
-  void send(Request request, int group);
-
-  /**
-   * Executes a command as a transaction over several groups. It begins when the client's earlier
-   * commands have their replies, and the later ones wait for its own.
-   */
-  void runAcross(Request request);
-
-  /** Queues a transaction with scripts or PUBLISH, which one group may execute alone. */
-  void runWithScripts(Request exec);
-
   /** Executes a command as a transaction at once; the client has nothing else in flight. */
   void lock(Submitter session, CommandSpec spec, Args own, ReplySink sink);
 
   /** Whether the command has keys in several groups, and the cluster supports transactions. */
   boolean isAcross(CommandSpec spec, Args args);
-
-  /** Whether the command needs keys that it does not name, of any group. */
-  boolean reachesFurther(CommandSpec spec, Args args);
 
   /** Whether commands may need keys of any group; not so at a node's own client port. */
   boolean servesAllKeys();

@@ -16,7 +16,6 @@ import io.pontoon.common.ring.Slots;
 import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.router.cluster.ClusterClient;
 import io.pontoon.router.cluster.Submitter;
-import io.pontoon.router.cluster.group.RouteTable;
 import io.pontoon.router.cluster.reply.Failure;
 import io.pontoon.router.cluster.reply.ReplySink;
 import java.nio.charset.StandardCharsets;
@@ -61,13 +60,6 @@ public final class FanOut {
     this.compute = table.internal("compute");
     this.keyspace = table.internal("keyspace");
     this.randomness = randomness;
-  }
-
-  /** Whether a command may have keys in several groups. */
-  public boolean splits(CommandSpec spec, RouteTable table) {
-    return spec.route() == CommandSpec.Route.SPLIT_KEYS
-        && (spec.combine() != CommandSpec.Combine.GATHER
-            || table.map().effectiveVersion() >= gather.clusterVersion());
   }
 
   /**

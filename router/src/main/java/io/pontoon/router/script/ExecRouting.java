@@ -12,10 +12,10 @@ import io.pontoon.common.command.ScriptRequest;
 import io.pontoon.common.command.SortSyntax;
 import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.command.wire.UploadHeader;
+import io.pontoon.common.link.LinkedCommands;
 import io.pontoon.common.message.ChannelKind;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.script.Invocation;
-import io.pontoon.common.series.LinkedCall;
 import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.router.cluster.group.RouteTable;
 import java.nio.ByteBuffer;
@@ -26,6 +26,7 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -85,6 +86,12 @@ public final class ExecRouting {
         || group != context.routes().groupOf(ChannelKind.SLOT);
   }
 
+  /** Whether a transaction has queued a script or a message. */
+  public boolean mayPublish(Args exec) {
+    return IntStream.range(compound.firstCommand(exec), exec.count())
+        .anyMatch(i -> compound.command(exec, i).route() == CommandSpec.Route.ROUTER);
+  }
+
   /** Whether a transaction has queued an SPUBLISH. */
   public boolean hasShardMessage(Args exec) {
     for (int i = compound.firstCommand(exec); i < exec.count(); i++) {
@@ -107,7 +114,7 @@ public final class ExecRouting {
       Args args = CompoundCommand.held(exec, i);
       if (!spec.hasKeys()
           || !spec.hasWholeKeys(args.count())
-          || LinkedCall.changesRules(spec)
+          || LinkedCommands.alwaysReaches(spec)
           || SortSyntax.hasPatterns(spec, args)) {
         return null;
       }

@@ -277,9 +277,12 @@ final class ClientTransaction extends QueuedTransaction<ClientTransaction> {
 
   /** An error that one of its commands may have caused must not reach the others. */
   private void failRun(Failure error) {
-    boolean ofCluster = error.is(Failure.Kind.CLUSTERDOWN) || error.isIndeterminate();
+    boolean isForAll =
+        error.is(Failure.Kind.CLUSTERDOWN)
+            || error.isIndeterminate()
+            || error.is(Failure.Kind.NEEDS_OTHER_KEYS); // They are then planned together.
     for (Command each : commands) {
-      if (ofCluster) {
+      if (isForAll) {
         each.sink().onError(context.compound.isTransaction(each.spec()) ? error.ofExec() : error);
       } else {
         each.sink().onMoved();

@@ -22,7 +22,7 @@
  * <h2>The path of an MSET over two groups</h2>
  *
  * <ol>
- *   <li>{@code GroupRouting.byKeys}, {@code CrossGroupPath}, {@code TransactionCoordinator}, {@code
+ *   <li>{@code PathChooser}, {@code PathRunner}, {@code TransactionCoordinator}, {@code
  *       TransactionParts} (router loop): the row is a write, so the path is a transaction. The
  *       client's earlier commands are awaited; then each group gets its part, all in one tick.
  *   <li>{@code LockedKeys}, {@code PreparedTransactions} (lane): applied from the log: the group

@@ -55,6 +55,7 @@ class LawsTest {
     "io.pontoon.common.search.result..",
     "io.pontoon.common.search.text..",
     "io.pontoon.common.series..",
+    "io.pontoon.common.link..",
     "io.pontoon.common.acl..",
     "io.pontoon.common.codec..",
     "io.pontoon.common.lua..",
@@ -325,6 +326,18 @@ class LawsTest {
           .resideInAnyPackage("io.pontoon.router.dispatch..", "io.pontoon.router.command..");
 
   @ArchTest
+  static final ArchRule ONLY_THE_SERIES_PACKAGES_KNOW_COMPACTION_RULES =
+      noClasses()
+          .that()
+          .resideOutsideOfPackages("..series..", "io.pontoon.common.link..")
+          .and()
+          .haveNameNotMatching(".*\\.SeriesTransfer(\\$.*)?") // The import's code for the type.
+          .should()
+          .dependOnClassesThat()
+          .haveNameMatching("io\\.pontoon\\..*\\.series\\.(Rule|Links|LinkedCall|Compaction)")
+          .because("commands that reach other keys use the general mechanism of common.link");
+
+  @ArchTest
   static final ArchRule DISPATCHER_KNOWS_NO_SOCKET =
       noClasses()
           .that()
@@ -341,7 +354,7 @@ class LawsTest {
           .resideInAnyPackage("io.pontoon.router..", "io.pontoon.node..")
           // Handlers that tell their own rows apart, or name them in an error.
           .and()
-          .haveNameNotMatching(".*\\.(AppliedScript|GeoSearch|SortedSetAlgebra)")
+          .haveNameNotMatching(".*\\.(AppliedScript|GeoSearch|SeriesWrites|SortedSetAlgebra)")
           // Internal rows, the copy-free path of large strings, and logs of the first data format.
           .and()
           .haveNameNotMatching(".*\\.(LockedKeys|WaitKind|LargeCommand|DataGroupConverter)")

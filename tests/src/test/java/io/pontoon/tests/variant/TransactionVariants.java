@@ -275,10 +275,9 @@ final class TransactionVariants {
               .under("change-while-exec-waits", 0),
           Variant.of(
                   "a WATCH whose keys were split is rejected",
-                  ROUTER + "dispatch/CrossGroupPath.java",
-                  "WATCH -> Refusal.MOVED.reply()",
-                  "WATCH ->"
-                      + " io.pontoon.router.cluster.reply.Failure.of(KeyGroups.crossSlot(spec)).reply()",
+                  ROUTER + "dispatch/PathChooser.java",
+                  "return new Bounce(Refusal.MOVED);",
+                  "return Fixed.CROSS_SLOT;",
                   10,
                   "WATCH .* was: <-")
               .under("watched-keys-split", 0),

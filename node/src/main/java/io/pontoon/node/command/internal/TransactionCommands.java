@@ -90,9 +90,10 @@ public final class TransactionCommands {
       if (compound.command(x.args, i).across().renames()) {
         Args names = CompoundCommand.held(x.args, i);
         if (names.count() > 0
-            && indexes.isLinked(
-                KeyHashes.accessByName(
-                    new CRC32C(), names.array(), names.offset(0), names.length(0), true))) {
+            && indexes.linkedKeys(
+                    KeyHashes.accessByName(
+                        new CRC32C(), names.array(), names.offset(0), names.length(0), true))
+                > 0) {
           return true;
         }
       }

@@ -5,17 +5,22 @@ import static io.pontoon.node.command.series.SeriesCall.internal;
 
 import io.pontoon.common.codec.ByteReader;
 import io.pontoon.common.codec.ByteWriter;
+import io.pontoon.common.command.Across;
+import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.wire.Signal;
 import io.pontoon.common.rdb.ModuleInput;
 import io.pontoon.common.rdb.ModuleOutput;
 import io.pontoon.common.rdb.ModuleType;
+import io.pontoon.common.resp.Args;
 import io.pontoon.common.series.DumpedChunk;
 import io.pontoon.common.series.DuplicatePolicy;
+import io.pontoon.common.series.LinkedCall;
 import io.pontoon.common.series.Links;
 import io.pontoon.common.series.Sample;
 import io.pontoon.common.series.SampleRun;
 import io.pontoon.common.series.Samples;
+import io.pontoon.common.series.SeriesArguments;
 import io.pontoon.common.series.SeriesDump;
 import io.pontoon.common.series.SeriesException;
 import io.pontoon.common.series.SeriesNames;
@@ -23,6 +28,7 @@ import io.pontoon.node.command.Binder;
 import io.pontoon.node.command.Execution;
 import io.pontoon.node.command.type.DumpOutput;
 import io.pontoon.node.command.type.ModuleDataType;
+import io.pontoon.node.store.Keyspace;
 import io.pontoon.node.store.StoredValue;
 import java.util.ArrayList;
 import java.util.List;
@@ -74,6 +80,18 @@ public final class SeriesType implements ModuleDataType {
   @Override
   public boolean isLinked(Execution x, long entry) {
     return hasLinks(x, entry);
+  }
+
+  @Override
+  public boolean needsNoLink(
+      Keyspace keyspace, long entry, CommandSpec spec, Args args, int key, Period applied) {
+    Series series = new Series(keyspace, entry, 0);
+    if (!series.cell.hasLinks() || spec.across() != Across.NONE && spec.across() != Across.SPLIT) {
+      return false;
+    }
+    return spec.isWrite()
+        ? SeriesWrites.staysInSeries(series, new SeriesArguments(spec, args, 1), key, applied)
+        : !LinkedCall.isInfo(spec) && series.cell.links().source == null;
   }
 
   static boolean hasLinks(Execution x, long entry) {

@@ -11,6 +11,7 @@ import io.pontoon.common.series.SeriesException;
 import io.pontoon.common.series.SeriesOptions;
 import io.pontoon.node.command.Execution;
 import io.pontoon.node.command.KeyspaceEvents;
+import io.pontoon.node.command.type.DataType;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -211,6 +212,34 @@ final class SeriesWrites {
     }
     rules.checkReach(x, time);
     return series.isImported(time) ? null : rules;
+  }
+
+  /** Whether a write at this key's argument will certainly leave all destinations as they are. */
+  static boolean staysInSeries(
+      Series series, SeriesArguments words, int key, DataType.Period applied) {
+    Compaction rules = Compaction.ifAny(series);
+    if (rules == null) {
+      return true;
+    }
+    boolean isNow;
+    int at;
+    switch (words.spec().name()) {
+      case "ts.add", "ts.madd" -> {
+        at = key + 1;
+        isNow = words.is(at, "*");
+      }
+      case "ts.incrby", "ts.decrby" -> {
+        at = words.find("TIMESTAMP") + 1;
+        isNow = at == 0 || words.is(at, "*");
+      }
+      default -> {
+        return false;
+      }
+    }
+    long from = Math.max(0, isNow ? applied.from() : words.number(at));
+    return !series.isImporting()
+        && rules.staysOpen(from)
+        && (!isNow || rules.staysOpen(Math.max(from, applied.until())));
   }
 
   private static Series created(Execution x, SeriesArguments words) {

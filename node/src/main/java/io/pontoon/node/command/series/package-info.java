@@ -11,12 +11,13 @@
  * <p>A {@code TS.ADD} names one key, but a rule may lead to any group. Treating every sample as a
  * transaction would slow down all series. Instead, the source holds each rule's open bucket, and
  * its group refuses, without any change, only the commands that need another series. The router
- * then plans these as it plans a script with undeclared keys. Leaders reserve no series with rules,
- * so nothing in a pipeline overtakes a refused sample. A {@code MULTI} block with {@code RENAME}
- * takes the usual path, and its group refuses it as a whole if the key is part of a rule.
+ * then plans these as it plans a script with undeclared keys. A leader reserves a series with rules
+ * only for samples that stay in their open buckets, so nothing in a pipeline overtakes a refused
+ * sample. A {@code MULTI} block with {@code RENAME} takes the usual path, and its group refuses it
+ * as a whole if the key is part of a rule.
  *
  * <p>{@code ts-compaction-policy} would let any {@code TS.ADD} create further keys. Leaders could
- * then reserve no key for a sample, so it is left out.
+ * then reserve no new key for a sample, so it is left out.
  *
  * <p>A late sample makes each rule read its bucket again, once for each command, and routers
  * combine a pipeline's samples into one command. Rejected: adjusting a stored sum, or adding up

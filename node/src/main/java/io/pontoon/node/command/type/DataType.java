@@ -1,6 +1,9 @@
 package io.pontoon.node.command.type;
 
+import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.resp.Args;
 import io.pontoon.node.command.Execution;
+import io.pontoon.node.store.Keyspace;
 import io.pontoon.node.store.StoredValue;
 import org.jspecify.annotations.NullMarked;
 
@@ -39,6 +42,21 @@ public interface DataType {
 
   /** Whether other keys name this one, so that only a router can rename it. */
   default boolean isLinked(Execution x, long entry) {
+    return false;
+  }
+
+  /** Two Unix times in milliseconds, both included. */
+  record Period(long from, long until) {}
+
+  /**
+   * Whether this value {@link #isLinked}, but a command will certainly need none of its links. The
+   * answer must stay true whatever the group executes outside transactions.
+   *
+   * @param key the index of the argument that names the value
+   * @param applied when the command will be applied
+   */
+  default boolean needsNoLink(
+      Keyspace keyspace, long entry, CommandSpec spec, Args args, int key, Period applied) {
     return false;
   }
 

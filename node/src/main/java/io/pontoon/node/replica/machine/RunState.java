@@ -32,7 +32,7 @@ public final class RunState {
   private final RecentChanges changes;
   private final BlockedCommands blocked;
   private final LinkedKeys linked;
-  private final Keyspace keyspace;
+  private final LinkForecast links;
   private final Reservations reservations = new Reservations();
   private final Footprint footprint;
   private final UnappliedWrites unapplied;
@@ -47,7 +47,7 @@ public final class RunState {
 
   RunState(
       CommandTable table, Transactions transactions, BlockedCommands blocked, Keyspace keyspace) {
-    this.keyspace = keyspace;
+    this.links = new LinkForecast(table, keyspace);
     this.blocked = blocked;
     this.linked = blocked.linked();
     this.table = table;
@@ -71,6 +71,10 @@ public final class RunState {
     }
     Footprint keys = footprint.of(spec, flags, read);
     return reservations.hides(keys, applied) || unapplied.conflicts(keys, applied);
+  }
+
+  public LinkForecast links() {
+    return links;
   }
 
   public UnappliedWrites unapplied() {
@@ -188,7 +192,7 @@ public final class RunState {
    * when any key may be locked.
    */
   public Reservations.@Nullable Keys keys(
-      IntPredicate isAvailable, IntPredicate mayExpire, long applied) {
+      IntPredicate isAvailable, IntPredicate mayExpire, IntPredicate reachesOthers, long applied) {
     return allLocked
         ? null
         : new Reservations.Keys(
@@ -198,7 +202,7 @@ public final class RunState {
             isAvailable,
             mayExpire,
             access -> unapplied.writes(access, applied),
-            keyspace.writer().indexes()::isLinked);
+            reachesOthers);
   }
 
   private boolean any(EncodedCommands commands, Predicate<Footprint> test) {

@@ -399,29 +399,15 @@ public final class Transactions {
     routing.observe(queued);
     boolean numbered = number > 0 && queued.spec().isWrite();
     boolean ofAllKeys = transaction.isOfAllKeys();
-    boolean scripted = transaction.hasScripts() && !transaction.isWatchOfSeveral();
-    boolean several =
-        transaction.isWatchOfSeveral()
-            || ofAllKeys
-            || transaction.hasScripts()
-            || transaction.leavesSlots() && routing.servesAllKeys();
-    if (transaction.followsLinks()) {
-      // A group can undo a transaction with scripts, or a prepared part, but no plain one.
-      scripted |= !several && !routing.isAcross(queued.spec(), args);
-      several = true;
-    }
+    boolean isWatchSpread = transaction.isWatchOfSeveral();
     transaction.close();
     transaction.unwatch();
     if (numbered && ofAllKeys) {
       queued.fail(OF_ALL_KEYS);
     } else if (numbered) {
-      numberedWrites.runTransaction(queued, number, several);
-    } else if (scripted) {
-      routing.runWithScripts(queued);
-    } else if (several) { // even if one group has all keys now: it need not have seen all changes
-      routing.runAcross(queued);
+      numberedWrites.runTransaction(queued, number, isWatchSpread);
     } else {
-      routing.runInstead(queued);
+      routing.startBlock(queued, isWatchSpread);
     }
     if (args.isShared()) {
       args.forget();

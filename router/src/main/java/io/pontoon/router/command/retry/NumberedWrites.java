@@ -207,22 +207,21 @@ public final class NumberedWrites {
               + " affects all groups and cannot be retried safely, so it is not allowed in a"
               + " session");
     } else {
-      run(request, 0, number, routing.reachesFurther(spec, request.args()));
+      run(request, 0, number, false);
     }
   }
 
   /**
    * Runs the commands of a transaction; its reply may be a part of another.
    *
-   * @param several whether it depends on keys of several groups, though those that it names may be
-   *     in one
+   * @param isWatchSpread see {@link Routing#startBlock}
    */
-  public void runTransaction(Request request, long number, boolean several) {
+  public void runTransaction(Request request, long number, boolean isWatchSpread) {
     int first = compound.firstCommand(request.args()); // what it watches is another thing each time
-    run(request, first, number, several);
+    run(request, first, number, isWatchSpread);
   }
 
-  private void run(Request request, int digested, long number, boolean across) {
+  private void run(Request request, int digested, long number, boolean isWatchSpread) {
     ClientContext client = request.client();
     ClientSession session = request.session();
     CommandSpec spec = request.spec();
@@ -242,8 +241,8 @@ public final class NumberedWrites {
     WriteNumber write = new WriteNumber(numbers.connection(), number, digest);
     if (!NumberedWrite.write(compound, numbers.key(), write, spec, command, args)) {
       request.fail(UploadHeader.TOO_LARGE);
-    } else if (across) {
-      routing.runAcross(request.with(compound.once(), args));
+    } else if (compound.isTransaction(spec)) {
+      routing.startBlock(request.with(compound.once(), args), isWatchSpread);
     } else if (BlockingCommands.waits(spec, command)) {
       blocking.runNumbered(
           request,

@@ -5,6 +5,7 @@ import io.pontoon.common.message.ChannelKind;
 import io.pontoon.common.script.Invocation;
 import io.pontoon.router.cluster.group.RouteTable;
 import io.pontoon.router.cluster.reply.Failure;
+import io.pontoon.router.request.Handler;
 import io.pontoon.router.request.Request;
 import io.pontoon.router.script.GroupRequest;
 import io.pontoon.router.script.ScriptContext;
@@ -12,7 +13,7 @@ import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** A MULTI block with scripts or PUBLISH. */
+/** A MULTI block that its group must be able to undo, or that has PUBLISH. */
 @NullMarked
 final class ExecStep extends ScriptStep {
   /** What its EVALs and FCALLs run; null until the router has all their sources. */
@@ -23,8 +24,11 @@ final class ExecStep extends ScriptStep {
 
   private @Nullable RouteTable routedBy;
 
-  ExecStep(ScriptCommands scripts, Request request) {
+  private final Handler fallback;
+
+  ExecStep(ScriptCommands scripts, Request request, Handler fallback) {
     super(scripts, request);
+    this.fallback = fallback;
   }
 
   @Override
@@ -72,8 +76,7 @@ final class ExecStep extends ScriptStep {
   }
 
   private void plan() {
-    request.client().loop().cachedReads().wrote(request.spec(), request.args());
-    scripts.plan(request);
+    fallback.run(request);
   }
 
   @Override
@@ -91,7 +94,8 @@ final class ExecStep extends ScriptStep {
   protected boolean isCertain() {
     return routedBy != null
         && scripts.execRouting().isExact(routed())
-        && routed().group() != routedBy.groupOf(ChannelKind.SLOT);
+        && (routed().group() != routedBy.groupOf(ChannelKind.SLOT)
+            || !scripts.execRouting().mayPublish(request.args()));
   }
 
   /** A group without slot 0 returns an SPUBLISH, but would post that of a later step at once. */

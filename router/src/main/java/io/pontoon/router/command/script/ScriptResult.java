@@ -38,7 +38,7 @@ import java.util.function.LongConsumer;
  * Between a script and its client, whose next commands it blocks. When the script has committed it
  * publishes the script's messages, and then passes on the reply.
  */
-final class ScriptResult implements ScriptCaller, ReplySink {
+public final class ScriptResult implements ScriptCaller, ReplySink {
   /** So many messages leave together, so that those of a later script do not come between them. */
   private static final int MESSAGES_AT_ONCE = 256;
 
@@ -83,7 +83,7 @@ final class ScriptResult implements ScriptCaller, ReplySink {
   }
 
   /** The transaction that runs the procedure for this client. */
-  PlannedTransaction transaction(
+  public PlannedTransaction transaction(
       ClientSession session, CommandSpec spec, Args args, Procedure procedure) {
     usage = client.loop().usage().beginScript(spec, args);
     writes.add(spec, args);
@@ -196,7 +196,7 @@ final class ScriptResult implements ScriptCaller, ReplySink {
   }
 
   /** Plans a PUBLISH that a transaction has queued; it is sent after the commit. */
-  void publishQueued(CommandSpec spec, Args args, Consumer<byte[]> reply) {
+  public void publishQueued(CommandSpec spec, Args args, Consumer<byte[]> reply) {
     publications.add(spec, args);
     receivers(
         spec,
@@ -230,7 +230,7 @@ final class ScriptResult implements ScriptCaller, ReplySink {
   }
 
   /** Times a script that the router runs within a MULTI block as a command of its own. */
-  Procedure timed(CommandSpec spec, Args args, Procedure script) {
+  public Procedure timed(CommandSpec spec, Args args, Procedure script) {
     CommandTiming timing = pendingReply.keep();
     return (planner, reply) -> {
       long before = timing.execution();

@@ -29,9 +29,6 @@ abstract class ScriptStep extends Step {
 
   final ScriptCommands scripts;
 
-  /** Whether a group has refused it, so that it must be planned. */
-  private boolean isRefused;
-
   private @Nullable GroupRequest sent;
 
   /** Whether the steps behind {@link #sent} are executed even if the group refuses it. */
@@ -67,7 +64,7 @@ abstract class ScriptStep extends Step {
 
   @Override
   protected final int route(RouteTable routes) {
-    return isRefused ? ALONE : group(context(routes));
+    return group(context(routes));
   }
 
   @Override
@@ -90,7 +87,9 @@ abstract class ScriptStep extends Step {
     }
     Signal signal = Signal.of(from, offset, length);
     if (signal instanceof ScriptRefusal refusal) {
-      isRefused = !sent.refused(refusal, request.client().now());
+      if (!sent.refused(refusal, request.client().now())) {
+        fallBack();
+      }
       if (mayBeOvertaken && isFollowed()) { // Executing it now would reorder the connection.
         byte[] error = failure(Failure.of(OVERTAKEN)).reply();
         answer(error, 0, error.length);

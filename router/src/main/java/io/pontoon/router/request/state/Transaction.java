@@ -10,7 +10,6 @@ import io.pontoon.common.command.Trait;
 import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.protocol.ClientBatch;
 import io.pontoon.common.resp.Args;
-import io.pontoon.common.series.LinkedCall;
 import io.pontoon.router.audit.PendingCalls;
 import io.pontoon.router.cluster.group.LargeLimits;
 import io.pontoon.router.scatter.CommandList;
@@ -47,7 +46,6 @@ public final class Transaction {
 
   private boolean ofAllKeys;
   private boolean leavesSlots;
-  private boolean followsLinks;
   private boolean hasScripts;
 
   /** What a SELECT among the commands chose; -1: there was none. */
@@ -163,7 +161,6 @@ public final class Transaction {
     boolean fits = commands.addOwn(spec, flags, args);
     count += fits ? 1 : 0;
     ofAllKeys |= spec.isOfAllKeys();
-    followsLinks |= LinkedCall.isSeriesCommand(spec, args);
     hasScripts |= ScriptCatalog.isPlanned(spec);
     leavesSlots |= spec.across() == Across.PATTERNS && SortSyntax.leavesSlot(args);
     return fits;
@@ -225,11 +222,6 @@ public final class Transaction {
   /** Whether a command may need keys of other slots than those that it names (SORT). */
   public boolean leavesSlots() {
     return leavesSlots;
-  }
-
-  /** Whether a group may refuse a command because it needs linked time series. */
-  public boolean followsLinks() {
-    return followsLinks;
   }
 
   /** The database for the next command, when the client has selected this one. */
@@ -369,7 +361,6 @@ public final class Transaction {
     aborted = false;
     ofAllKeys = false;
     leavesSlots = false;
-    followsLinks = false;
     hasScripts = false;
     selected = -1;
     count = 0;

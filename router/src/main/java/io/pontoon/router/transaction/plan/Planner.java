@@ -1,6 +1,7 @@
 package io.pontoon.router.transaction.plan;
 
 import io.pontoon.common.command.Across;
+import io.pontoon.common.command.Calls;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.KeyCursor;
 import io.pontoon.common.command.RedisVersion;
@@ -8,10 +9,10 @@ import io.pontoon.common.command.SortSyntax;
 import io.pontoon.common.command.Trait;
 import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.command.wire.Conditions;
+import io.pontoon.common.link.LinkedCommands;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.ReplyScan;
 import io.pontoon.common.resp.RespWriter;
-import io.pontoon.common.series.LinkedCall;
 import io.pontoon.router.cluster.group.RouteTable;
 import io.pontoon.router.cluster.reply.Failure;
 import io.pontoon.router.cluster.reply.Timing;
@@ -61,7 +62,6 @@ public final class Planner {
   private final SplittableRandom seeds;
   private final Map<Integer, byte[]> lastReplies = new HashMap<>();
   private long trials;
-  private boolean hasMetRules;
 
   Planner(TransactionContext context, PlannedAttempt attempt, Plan plan, RouteTable routes) {
     this.context = context;
@@ -90,15 +90,11 @@ public final class Planner {
    */
   public void call(
       CommandSpec spec, int flags, Args args, boolean isReplyUsed, Consumer<byte[]> then) {
-    if (LinkedCall.mayFollowLinks(spec, args)) {
-      new LinkedCall(callsWith(flags), spec, args, then).run(isReplyUsed);
-    } else {
-      callAsNamed(spec, flags, args, isReplyUsed, then);
-    }
+    LinkedCommands.run(callsWith(flags), spec, args, isReplyUsed, then);
   }
 
-  private LinkedCall.Calls callsWith(int flags) {
-    return new LinkedCall.Calls() {
+  private Calls callsWith(int flags) {
+    return new Calls() {
       @Override
       public void call(CommandSpec spec, Args args, boolean isReplyUsed, Consumer<byte[]> then) {
         callAsNamed(spec, flags, args, isReplyUsed, then);
@@ -106,19 +102,13 @@ public final class Planner {
 
       @Override
       public boolean mayUpdate(String key) {
-        return attempt.caller().mayUpdate(key);
-      }
-
-      @Override
-      public void metRules() {
-        hasMetRules = true;
+        return Planner.this.mayUpdate(key);
       }
     };
   }
 
-  /** Whether a call has written a time series that has compaction rules. */
-  public boolean hasMetRules() {
-    return hasMetRules;
+  boolean mayUpdate(String key) {
+    return attempt.caller().mayUpdate(key);
   }
 
   private void callAsNamed(

@@ -25,19 +25,19 @@ final class Predictions {
   /** By key, in their order. */
   private final Map<ByteBuffer, ArrayDeque<Call>> expected = new HashMap<>();
 
-  /** Returns false for a read that only repeats the call before it. */
-  boolean add(Call call) {
+  /** Returns the call, or the one before it if it is a read that only repeats that. */
+  Call add(Call call) {
     ArrayDeque<Call> first = expected.get(call.keys.getFirst());
     if (!call.spec.isWrite()
         && call.keys.size() == 1
         && first != null
         && first.getLast().isSameAs(call)) {
-      return false;
+      return first.getLast();
     }
     for (ByteBuffer key : distinctKeys(call)) {
       expected.computeIfAbsent(key, none -> new ArrayDeque<>(2)).add(call);
     }
-    return true;
+    return call;
   }
 
   /** Must be told every call that the procedure makes. Returns the expected one, if it is one. */

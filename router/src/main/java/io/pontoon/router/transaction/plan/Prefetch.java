@@ -14,10 +14,14 @@ import io.pontoon.router.scatter.TransactionParts;
 import io.pontoon.router.transaction.plan.Plan.Call;
 import io.pontoon.router.transaction.transfer.ElementPlan;
 import io.pontoon.router.transaction.transfer.Transfer;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -38,6 +42,7 @@ public final class Prefetch {
   private final Map<Integer, List<Call>> byGroup = new TreeMap<>();
   private int calls;
   private long bytes;
+  private boolean hasQuestions;
 
   Prefetch(Planner planner, PlannedAttempt attempt, Plan plan) {
     this.planner = planner;
@@ -103,13 +108,25 @@ public final class Prefetch {
 
   private byte @Nullable [] add(Call call, boolean isTried) {
     Call earlier = plan.predict(call);
-    if (!call.keys.isEmpty() && (isTried || call.spec.isWrite()) && predictions.add(call)) {
-      call.expected = isTried ? Conditions.RETURNED : Conditions.ANY_REPLY;
+    call.reply = earlier == null ? null : earlier.reply;
+    if (call.keys.isEmpty() || !(isTried || call.spec.isWrite())) {
+      return call.reply;
+    }
+    Call added = predictions.add(call);
+    if (added.equals(call)) {
+      boolean isQuestion = isTried && call.reply == null;
+      hasQuestions |= isQuestion;
+      call.expected = isQuestion ? Conditions.RETURNED : Conditions.ANY_REPLY;
       byGroup.computeIfAbsent(call.group, none -> new ArrayList<>()).add(call);
       calls++;
-      bytes += CommandCodec.sizeBound(call.args);
+      bytes += CommandCodec.sizeBound(call.args) + (call.reply == null ? 0 : call.reply.length);
     }
-    return earlier == null ? null : earlier.reply;
+    return added.reply;
+  }
+
+  /** Whether some call needs a reply that the previous prefetch has not brought. */
+  boolean hasQuestions() {
+    return hasQuestions;
   }
 
   public boolean isFull() {
@@ -125,14 +142,25 @@ public final class Prefetch {
               plan.expect(predictions, calls, bytes);
               then.run();
             });
-    byGroup.forEach((group, its) -> send(group, its, replied));
+    byGroup.forEach((group, its) -> send(group, needed(its), replied));
     planner.later(replied);
   }
 
-  private void send(int group, List<Call> its, Runnable replied) {
-    while (!its.isEmpty() && its.getLast().expected != Conditions.RETURNED) {
-      its.removeLast();
+  /** The calls whose replies are unknown, and the writes on which those depend. */
+  private static List<Call> needed(List<Call> calls) {
+    Set<ByteBuffer> keys = new HashSet<>();
+    List<Call> needed = new ArrayList<>();
+    for (Call call : calls.reversed()) {
+      if (call.expected == Conditions.RETURNED
+          || (call.spec.isWrite() && !Collections.disjoint(keys, call.keys))) {
+        keys.addAll(call.keys);
+        needed.add(call);
+      }
     }
+    return needed.reversed();
+  }
+
+  private void send(int group, List<Call> its, Runnable replied) {
     if (its.isEmpty()) {
       replied.run();
       return;

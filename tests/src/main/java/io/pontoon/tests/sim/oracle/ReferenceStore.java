@@ -2,13 +2,14 @@ package io.pontoon.tests.sim.oracle;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.pontoon.common.command.Calls;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.RedisVersion;
+import io.pontoon.common.link.LinkedCommands;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.common.ring.Database;
-import io.pontoon.common.series.LinkedCall;
 import io.pontoon.node.blocked.BlockedCommands;
 import io.pontoon.node.command.Execution;
 import io.pontoon.node.command.Limits;
@@ -116,7 +117,7 @@ final class ReferenceStore implements AutoCloseable {
   }
 
   private void run(Call call, @Nullable String wokenBy) {
-    if (LinkedCall.mayFollowLinks(call.row(), call.args())) {
+    if (LinkedCommands.mayReach(call.row(), call.args())) {
       runLinked(call);
       return;
     }
@@ -129,7 +130,7 @@ final class ReferenceStore implements AutoCloseable {
   }
 
   private void runLinked(Call call) {
-    LinkedCall.Calls calls =
+    Calls calls =
         (row, args, _, then) -> {
           begin(row, args, call.database());
           execution.script.markPlanned();
@@ -141,7 +142,7 @@ final class ReferenceStore implements AutoCloseable {
           reply.truncate(0);
           reply.raw(whole);
         };
-    new LinkedCall(calls, call.row(), call.args(), done).run(true);
+    LinkedCommands.run(calls, call.row(), call.args(), true, done);
   }
 
   private void begin(CommandSpec row, Args given, int database) {

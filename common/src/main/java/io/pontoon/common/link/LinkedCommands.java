@@ -1,0 +1,36 @@
+package io.pontoon.common.link;
+
+import io.pontoon.common.command.Calls;
+import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.command.Trait;
+import io.pontoon.common.resp.Args;
+import io.pontoon.common.series.LinkedCall;
+import java.util.function.Consumer;
+import org.jspecify.annotations.NullMarked;
+
+/** All that routers and leaders know about linked keys. Only this class names the types. */
+@NullMarked
+public final class LinkedCommands {
+  private LinkedCommands() {}
+
+  /** Whether a group may refuse the command because it needs keys that are linked to its own. */
+  public static boolean mayReach(CommandSpec spec, Args args) {
+    return spec.across().renames()
+        || (spec.has(Trait.FOLLOWS_LINKS) && LinkedCall.needsLinks(spec, args));
+  }
+
+  /** Whether the command creates or deletes a link, so that every group would refuse it. */
+  public static boolean alwaysReaches(CommandSpec spec) {
+    return spec.has(Trait.FOLLOWS_LINKS) && LinkedCall.changesRules(spec);
+  }
+
+  /** Executes a command as calls; {@code done} takes its reply. Most commands are one call. */
+  public static void run(
+      Calls calls, CommandSpec spec, Args args, boolean isReplyUsed, Consumer<byte[]> done) {
+    if (mayReach(spec, args)) {
+      new LinkedCall(calls, spec, args, done).run(isReplyUsed);
+    } else {
+      calls.call(spec, args, isReplyUsed, done);
+    }
+  }
+}

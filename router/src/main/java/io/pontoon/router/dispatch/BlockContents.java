@@ -1,0 +1,73 @@
+package io.pontoon.router.dispatch;
+
+import io.pontoon.common.command.Across;
+import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.command.CompoundCommand;
+import io.pontoon.common.command.SortSyntax;
+import io.pontoon.common.command.Trait;
+import io.pontoon.common.link.LinkedCommands;
+import io.pontoon.common.resp.Args;
+import io.pontoon.router.script.ScriptCatalog;
+import io.pontoon.router.transaction.transfer.ElementPlan;
+import org.jspecify.annotations.NullMarked;
+
+/** The properties of a MULTI block's commands that decide its {@link CommandPath}. */
+@NullMarked
+final class BlockContents {
+  final int commands;
+
+  /** A script, a search, or a PUBLISH that travels with the block. */
+  boolean hasScripts;
+
+  /** A command on all keys, such as DBSIZE. */
+  boolean isOfAllKeys;
+
+  /** A SORT whose patterns may name keys of other slots. */
+  boolean leavesSlots;
+
+  /** A command that may reach linked keys, other than RENAME. */
+  boolean followsLinks;
+
+  boolean renames;
+
+  /** A command such as LMOVE, which needs only elements of its source. */
+  boolean takesElements;
+
+  /** Whether each group can execute its part of every command without the others. */
+  boolean isOnlySplit = true;
+
+  /** Whether a SCAN follows a write. */
+  boolean scansAfterWrite;
+
+  /** A command that may be executed on values fetched from several groups. */
+  boolean mayFetch;
+
+  BlockContents(CompoundCommand compound, Args block) {
+    int first = compound.firstCommand(block);
+    commands = block.count() - first;
+    boolean writes = false;
+    for (int i = first; i < block.count(); i++) {
+      CommandSpec row = compound.command(block, i);
+      Across across = row.across();
+      hasScripts |= ScriptCatalog.isPlanned(row) || row.route() == CommandSpec.Route.ROUTER;
+      isOfAllKeys |= row.isOfAllKeys();
+      leavesSlots |=
+          across == Across.PATTERNS && SortSyntax.leavesSlot(CompoundCommand.held(block, i));
+      followsLinks |=
+          row.has(Trait.FOLLOWS_LINKS)
+              && LinkedCommands.mayReach(row, CompoundCommand.held(block, i));
+      renames |= across.renames();
+      takesElements |= ElementPlan.takesElements(row);
+      isOnlySplit &= row.hasKeys() && (across == Across.NONE || across == Across.SPLIT);
+      scansAfterWrite |= writes && across == Across.SCAN;
+      writes |= row.isWrite();
+      mayFetch |=
+          row.hasKeys() && (across != Across.NONE || row.combine() == CommandSpec.Combine.GATHER);
+    }
+  }
+
+  /** Whether a node's own port serves it as Redis Cluster does, if all its keys are in one slot. */
+  boolean isPlain() {
+    return !hasScripts && !isOfAllKeys && !followsLinks;
+  }
+}

@@ -1,0 +1,135 @@
+package io.pontoon.tests.sim;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.IntFunction;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.StreamSupport;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The cost and the order of pipelines whose commands may reach linked keys. */
+@Tag("integration")
+final class LinkedPipelinesTest extends Scenario {
+  private static final int SERIES = 100;
+
+  /** What a pipeline has cost in log entries and in simulated time, and its last reply. */
+  private record Cost(long entries, long nanos, String last) {}
+
+  private long entries() {
+    return StreamSupport.stream(world.watch().groups().spliterator(), false)
+        .mapToLong(GroupTruth::lastCommitted)
+        .sum();
+  }
+
+  /** Sends the commands for all series as one pipeline; # stands for the series' number. */
+  private Cost pipeline(String commands) {
+    IntFunction<String> ofSeries = i -> commands.replace("#", Integer.toString(i));
+    String line = IntStream.range(0, SERIES).mapToObj(ofSeries).collect(Collectors.joining("; "));
+    SimClient client = client();
+    client.depth(Integer.MAX_VALUE);
+    long before = entries();
+    List<Supplier<String>> replies = send(client, router(2), line);
+    long nanos = 0;
+    for (; replies.getLast().get() == null; nanos += MILLI / 10) {
+      pass(MILLI / 10);
+    }
+    replies.forEach(reply -> assertFalse(reply.get().startsWith("-"), reply.get()));
+    pass(50 * MILLI); // Commits follow the reply.
+    return new Cost(entries() - before, nanos, replies.getLast().get());
+  }
+
+  /** A round trip for each series would take far longer. */
+  private static void assertFewRounds(Cost plain, Cost linked, String last) {
+    assertTrue(linked.last().contains(last), linked.last());
+    assertTrue(linked.entries() <= 6 * plain.entries(), linked + " against " + plain);
+    assertTrue(linked.nanos() <= 12 * plain.nanos(), linked + " against " + plain);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 6})
+  void pipelinesOnSeriesWithRulesTakeFewRounds(int groups) {
+    start(1, groups, config -> config);
+    pipeline("TS.CREATE plain#");
+    Cost plain = pipeline("TS.ADD plain# 1 1; EXPIRE plain# 3600");
+    assertFewRounds(
+        plain,
+        pipeline(
+            "TS.CREATE raw#; TS.CREATE hour#; TS.CREATE day#;"
+                + " TS.CREATERULE raw# hour# AGGREGATION sum 10;"
+                + " TS.CREATERULE raw# day# AGGREGATION sum 100"),
+        "OK");
+    assertFewRounds(plain, pipeline("TS.ADD raw# 1 1; EXPIRE raw# 3600"), ":1");
+    for (String inOpenBuckets :
+        List.of(
+            "TS.ADD raw# 2 1; EXPIRE raw# 3600",
+            "EXPIRE raw# 3600; TS.INCRBY raw# 1 TIMESTAMP 3",
+            "MULTI; TS.ADD raw# 4 1; EXPIRE raw# 3600; EXEC")) {
+      Cost open = pipeline(inOpenBuckets);
+      assertTrue(open.entries() <= 2 * plain.entries(), open + " against " + plain);
+    }
+    assertFewRounds(plain, pipeline("EXPIRE raw# 3600; TS.ADD raw# 11 7"), ":11");
+    assertFewRounds(plain, pipeline("TS.MADD raw# 21 2 plain# 21 1"), ":21");
+    assertFewRounds(plain, pipeline("TS.GET hour# LATEST; TS.GET day# LATEST"), "+14");
+    assertFewRounds(plain, pipeline("TS.RANGE hour# - + LATEST"), "[:10, +7], [:20, +2]");
+    assertFewRounds(plain, pipeline("TS.INFO raw#"), "day99");
+    assertFewRounds(plain, pipeline("TS.INFO plain#"), "totalSamples");
+    pipeline("DEL hour#");
+    assertFewRounds(plain, pipeline("TS.ADD raw# 31 1"), ":31");
+    assertFewRounds(plain, pipeline("TS.DELETERULE raw# day#"), "OK");
+  }
+
+  /** Buckets of three seconds end while the pipelines are sent, at a time that the log chooses. */
+  @Test
+  void noLaterWriteOvertakesASampleThatEndsABucket() {
+    start(Long.getLong("test.seed", 1));
+    String raw = key(1);
+    String sums = key(2);
+    String sent = key(2);
+    check("TS.CREATE " + raw + " DUPLICATE_POLICY SUM; TS.CREATE " + sums, "+OK");
+    check("TS.CREATERULE " + raw + " " + sums + " AGGREGATION sum 3000", "+OK");
+    SimClient writer = client();
+    writer.depth(Integer.MAX_VALUE);
+    String read = "MULTI; GET " + sent + "; TS.RANGE " + raw + " - + ALIGN 0 AGGREGATION sum ";
+    List<Supplier<String>> reads = new ArrayList<>();
+    for (int i = 0; i < 100; i++) {
+      send(writer, router(1), "TS.ADD " + raw + " * 1; INCR " + sent);
+      pass(chance.between(0, 3 * MILLI));
+      reads.add(ask(router(2), read + Long.MAX_VALUE / 2 + "; EXEC", null));
+      pass(chance.between(50 * MILLI, 150 * MILLI));
+    }
+    for (Supplier<String> each : reads) {
+      await("a read", () -> each.get() != null);
+      String[] numbers = each.get().split("\\D+", -1);
+      boolean sawCounter = each.get().startsWith("[$");
+      assertTrue(
+          !sawCounter || Long.parseLong(numbers[1]) <= Long.parseLong(numbers[3]), each.get());
+    }
+    String total = " - + LATEST ALIGN 0 AGGREGATION sum " + Long.MAX_VALUE / 2;
+    assertEquals("[[:0, +100]]", call("TS.RANGE " + sums + total));
+  }
+
+  @Test
+  void eachCommandOfAPlannedRunHasItsOwnError() {
+    start(1);
+    check("TS.CREATE raw; TS.CREATE sums; TS.CREATERULE raw sums AGGREGATION sum 10", "+OK");
+    SimClient client = client();
+    client.depth(Integer.MAX_VALUE);
+    List<Supplier<String>> replies =
+        send(
+            client, router(1), "TS.ADD raw 1 1; INCR raw; TS.ADD raw 1 1; TS.ADD raw 11 1; INCR n");
+    await("the last reply", () -> replies.getLast().get() != null);
+    assertEquals(
+        List.of(":1", "-W", "-E", ":1", ":1"),
+        replies.stream().map(reply -> reply.get().substring(0, 2)).toList());
+    assertEquals("[:0, +1]", call("TS.GET sums"));
+  }
+}

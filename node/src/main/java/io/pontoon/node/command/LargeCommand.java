@@ -203,8 +203,9 @@ public final class LargeCommand {
   }
 
   /**
-   * Collections copy an element on the heap when they store it, and when they split its page. A
-   * stream's entry, and the arguments of a script, are copied as a whole.
+   * The longest piece of the command that is copied on the heap. Collections copy an element when
+   * they store it, and when they split its page. A stream entry and a script's arguments are each
+   * copied in one piece.
    */
   private long longestElement(CommandSpec spec, Args args) {
     long longest = 0;

@@ -99,7 +99,7 @@ public final class ReplyBuilder {
     longStrings = null;
   }
 
-  /** Writes the whole reply of a command that returns one long string. */
+  /** Writes the entire reply of a command that returns one long string. */
   public interface LongStrings {
     /** Returns false when the reply is an error. */
     boolean write(long entry, int from, int count);

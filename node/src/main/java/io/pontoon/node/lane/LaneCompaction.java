@@ -21,7 +21,7 @@ final class LaneCompaction {
   /**
    * How a lane shares its time with compaction.
    *
-   * @param share the length of a turn relative to the time that it has waited for long cycles
+   * @param share the length of a turn relative to the time that long cycles have made it wait
    * @param gain the part of an arena's bytes that a pass over it must be able to free
    */
   private record Pace(long turnNanos, long gapNanos, double share, double gain) {}

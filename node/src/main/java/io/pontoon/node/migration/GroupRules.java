@@ -124,8 +124,8 @@ public final class GroupRules {
   }
 
   /**
-   * Applies a step of the log. Returns the group's time afterwards, which is no earlier than {@code
-   * now} and than that of any group whose keys have arrived.
+   * Applies a step of the log. Returns the group's time afterwards, which is at least {@code now},
+   * and at least the time of each group whose keys have arrived.
    *
    * @param hasLocks whether any transaction holds or awaits a key
    */

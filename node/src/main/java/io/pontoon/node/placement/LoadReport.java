@@ -46,8 +46,8 @@ public record LoadReport(
   public record SlotSize(int slot, long bytes) {}
 
   /**
-   * The node's replica of a group. Quantiles are slots in ascending order, each of which ends an
-   * equal part of the whole; only the node's busiest and largest groups have them.
+   * The node's replica of a group. Quantiles are the slots that divide the group's work or size
+   * into equal parts, in ascending order; only the node's busiest and largest groups have them.
    *
    * @param bytes the memory that it uses
    * @param work what it has served as the leader in the last seconds, in plain commands per second

@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 public final class RunOrder {
   private static final long OPEN_MILLIS = Reservations.OPEN_NANOS / 1_000_000;
 
-  /** A batch waits at most this long for room in a small entry. */
+  /** The longest that a batch waits for room while entries are kept small. */
   private static final long DEFERRED_NANOS = 1_000_000_000;
 
   private final Replica replica;
@@ -157,7 +157,10 @@ public final class RunOrder {
     ByteBuffer.wrap(refused.array()).putInt(at, access);
   }
 
-  /** A new leader first applies the entries of earlier terms, which may freeze a slot. */
+  /**
+   * Whether keys may be reserved now. A new leader must first apply the entries of earlier terms,
+   * which may freeze a slot.
+   */
   private boolean mayReserve(ReserveRequest request) {
     return transfers == 0
         && !replica.hold().refusesReservations()

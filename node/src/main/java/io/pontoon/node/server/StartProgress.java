@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 public final class StartProgress {
   private static final long SCALE = 1_000_000;
 
-  /** The share of a start that checking the WAL counts for. */
+  /** The fraction of the startup progress that is assigned to checking the WAL. */
   private static final double CHECK_SHARE = 0.1;
 
   private final int node;

@@ -7,7 +7,7 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * Moves the entries and tables of a keyspace for its {@link Compactor}. A cell is copied with its
- * marks and access time, and no listener is told, so only handles change.
+ * marks and access time, and no listener is notified, so only handles change.
  */
 @NullMarked
 final class CellRelocation implements Compactor.Walk {

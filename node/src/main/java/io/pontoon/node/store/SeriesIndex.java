@@ -33,10 +33,13 @@ public final class SeriesIndex implements TypeIndex {
   public static final int LABELS_LENGTH = LABEL_COUNT + Integer.BYTES;
   public static final int LABELS = LABELS_LENGTH + Integer.BYTES;
 
-  /** What a key, or a label that no other series has, takes in the tables besides its text. */
+  /** The table overhead of a key, or of a label that no other series has, without its text. */
   private static final int ROW_BYTES = 64;
 
-  /** Indexing a short label takes about as long as adding a few elements to a collection. */
+  /**
+   * The steps per label byte. Indexing a short label takes about as long as adding a few elements
+   * to a collection.
+   */
   private static final int STEPS_OF_LABEL_BYTE = 16;
 
   private final Effort effort;
@@ -45,7 +48,7 @@ public final class SeriesIndex implements TypeIndex {
   private final Dictionary terms = new Dictionary(memory, Postings.ROW_BYTES);
   private final Postings postings = new Postings(memory);
 
-  /** By key: the bytes from {@link #LINKS_LENGTH} on, as they were indexed. */
+  /** For each key, the bytes from {@link #LINKS_LENGTH} on, as they were indexed. */
   private final Column indexed = memory.cellColumn();
 
   private int linked;
@@ -81,7 +84,10 @@ public final class SeriesIndex implements TypeIndex {
     return term == Dictionary.ABSENT ? 0 : postings.size(term);
   }
 
-  /** A value that arrives in pieces counts once it has its labels. */
+  /**
+   * Indexes a written series. A value that arrives in pieces is indexed once its labels are
+   * complete.
+   */
   @Override
   public void written(long cell, int from, int count) {
     if (from + count < LABELS) {
@@ -175,7 +181,9 @@ public final class SeriesIndex implements TypeIndex {
     return (label.name() + '=' + label.value()).getBytes(ISO_8859_1);
   }
 
-  /** No filter can ask for this term, because the name in it is empty. */
+  /**
+   * The term that marks a linked series. No filter can match it, because its label name is empty.
+   */
   private static byte[] termOfLinked(int access) {
     return term(new Label("", Integer.toHexString(access | KeyHashes.WRITE)));
   }
@@ -186,7 +194,10 @@ public final class SeriesIndex implements TypeIndex {
     return key;
   }
 
-  /** The labels are kept twice: as terms, and to find those when the series changes. */
+  /**
+   * Estimates a series' index memory. Its labels are stored twice: as terms, and as a copy that
+   * finds those terms when the series changes.
+   */
   @Override
   public long estimatedBytes(long cell) {
     long value = Cell.valueAt(cell);

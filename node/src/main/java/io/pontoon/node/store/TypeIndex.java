@@ -35,7 +35,7 @@ public interface TypeIndex {
 
   long bytes();
 
-  /** Null if the index has no arena of its own. */
+  /** The compactor of the index's own arena; null if it has none. */
   default @Nullable Compactor compactor() {
     return null;
   }

@@ -47,7 +47,7 @@ public final class TypeIndexes {
     this.effort = effort;
   }
 
-  /** Null if the type has no index, or has had no value yet. */
+  /** The index of a type; null if the type has no index, or has had no value yet. */
   public @Nullable TypeIndex of(ValueType type) {
     return byType.get(type);
   }

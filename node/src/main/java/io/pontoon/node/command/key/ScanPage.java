@@ -9,7 +9,7 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * The keys that one call of SCAN examines. All databases share one keyspace, but only keys of the
- * selected one count towards COUNT, so that a small database beside a large one takes few calls.
+ * selected one count towards COUNT, so that a small database next to a large one takes few calls.
  */
 @NullMarked
 final class ScanPage implements EntryVisitor {

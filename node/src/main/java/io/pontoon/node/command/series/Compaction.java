@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Updates a series' rules after one change of its samples, and collects what must change in their
- * destinations. Only the end of a bucket, or a change in a bucket that has ended, reaches those.
+ * destinations. A destination changes only when a bucket closes, or when a closed bucket changes.
  */
 @NullMarked
 final class Compaction {
@@ -81,7 +81,7 @@ final class Compaction {
     return series.count() == 0 ? Rule.NONE : rule.buckets.start(series.lastTime());
   }
 
-  /** Counts the work of computing the buckets of this time anew. */
+  /** Counts the work of recomputing the buckets that contain this time. */
   void afford(Execution x, long time) {
     links.rules.forEach(rule -> afford(x, rule, time));
   }
@@ -120,7 +120,7 @@ final class Compaction {
     }
   }
 
-  /** A sample was replaced, or was added before the newest. */
+  /** Called when a sample was replaced, or was added before the newest one. */
   void changed(long time) {
     links.rules.forEach(rule -> changed(rule, time, null));
   }
@@ -150,7 +150,10 @@ final class Compaction {
         neighbor(rule, rule.buckets.end(time), false));
   }
 
-  /** A bucket that has lost samples to the retention cannot be computed again. */
+  /**
+   * Rejects a deletion in a bucket that has lost samples to the retention, because it cannot be
+   * recomputed.
+   */
   void checkDeletion(long from) {
     if (links.rules.stream().anyMatch(rule -> rule.buckets.start(from) < series.retainedFrom())) {
       throw SeriesException.of(
@@ -159,7 +162,10 @@ final class Compaction {
     }
   }
 
-  /** If the newest bucket is gone, the one before it is open again and leaves the destination. */
+  /**
+   * Called after a deletion. If the newest bucket is gone, the previous one reopens and is removed
+   * from the destination.
+   */
   void deleted(long from, long to, long lastTimeBefore) {
     for (Rule rule : links.rules) {
       long wasOpen = rule.buckets.start(lastTimeBefore);
@@ -187,7 +193,10 @@ final class Compaction {
     compute(rule, series.lastTime(), rule.aggregate, then);
   }
 
-  /** A count becomes 0 if the last sample that it counted was replaced. */
+  /**
+   * Recomputes the bucket that contains this time. A count becomes 0 if its last sample was
+   * replaced.
+   */
   private void correct(Rule rule, long time, boolean keepsEmpty, @Nullable Surroundings then) {
     Aggregate aggregate = new Aggregate(rule.aggregate.type());
     compute(rule, time, aggregate, then);
@@ -289,7 +298,7 @@ final class Compaction {
     return changes;
   }
 
-  /** Applying the changes takes as long as reading so many samples. */
+  /** The cost of applying the changes, in samples read. */
   private static long cost(Series destination, List<Change> changes) {
     long cost = 0;
     long newest = destination.lastTime();

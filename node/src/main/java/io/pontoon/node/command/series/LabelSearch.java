@@ -38,22 +38,25 @@ import org.jspecify.annotations.Nullable;
 final class LabelSearch {
   private static final int ELEMENTS_OF_SERIES = 8;
 
-  /** Finding a series and writing its entry takes as long as reading so many samples. */
+  /** The cost of finding a series and writing its entry, in samples read. */
   private static final int SAMPLES_OF_SERIES = ELEMENTS_OF_SERIES * SeriesCall.SAMPLES_OF_ELEMENT;
 
   /** The work of one slice: about a million samples, or ten milliseconds. */
   private static final int SLICE_ELEMENTS = 32_768;
 
-  /** Labels are decoded once, and searched again for each of SELECTED_LABELS. */
+  /**
+   * This many label bytes cost as much as one sample. Labels are decoded once, and searched again
+   * for each of SELECTED_LABELS.
+   */
   private static final int LABEL_BYTES_OF_SAMPLE = 4;
 
   private final Execution x;
   private final LabelQuery query;
 
-  /** What the keys of the client's private keyspace begin with. */
+  /** The key prefix of the client's private keyspace. */
   private final String prefix;
 
-  /** The payloads of the phase before, by key. */
+  /** The payloads of the previous phase, by key. */
   private final Map<String, byte[]> input = new TreeMap<>();
 
   private int written;
@@ -218,7 +221,7 @@ final class LabelSearch {
         .ifPresent(label -> write(name, label.value(), () -> scan.run(latest)));
   }
 
-  /** Writes the series as the client's reply has it. */
+  /** Writes the series in the format of the client's reply. */
   private void entry(String name, Series series, List<Label> labels, @Nullable Sample latest) {
     if (query.listsKeys) {
       x.reply.bulk(name);

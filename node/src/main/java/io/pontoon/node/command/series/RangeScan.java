@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /** One {@link RangeQuery} on one series: filters its samples, and aggregates them by bucket. */
 @NullMarked
 final class RangeScan {
-  /** Writing one value to a reply takes as long as reading so many samples. */
+  /** The cost of writing one value to a reply, in samples read. */
   private static final int SAMPLES_OF_VALUE = SeriesCall.SAMPLES_OF_ELEMENT;
 
   /** Receives the result. The array is reused. */
@@ -41,8 +41,8 @@ final class RangeScan {
   private long previousTime;
   private int count;
 
-  // The last two numbers that the scan has passed, by time. A gap mostly lies between them, and
-  // searching for its neighbors would decode two blocks.
+  // The last two numeric samples that the scan has passed, in time order. A gap is usually between
+  // them, and searching for its neighbors would decode two blocks.
   private @Nullable Sample earlier;
   private @Nullable Sample later;
 
@@ -161,8 +161,8 @@ final class RangeScan {
   }
 
   /**
-   * Reports the empty buckets behind the current one, up to that of a time. With TWA, that is done
-   * only between two samples of the series, but these may lie outside the range.
+   * Reports the empty buckets after the current one, up to the bucket of {@code until}. With TWA,
+   * it reports only buckets between two samples of the series, which may be outside the range.
    */
   private void fill(long until) {
     if (!query.reportsEmpty) {
@@ -188,7 +188,7 @@ final class RangeScan {
     }
   }
 
-  /** A time in the bucket behind that of this time; negative if there is none. */
+  /** A time in the bucket after the one that contains this time; negative if there is none. */
   private long following(long time) {
     return isReverse ? buckets.start(time) - 1 : buckets.last(time) + 1;
   }
@@ -235,7 +235,7 @@ final class RangeScan {
     return beyond(x.settings().followsVersion10() ? limit : time, isBefore);
   }
 
-  /** For TWA: the nearest number before or after a time, whatever the filters are. */
+  /** For TWA, the nearest numeric sample before or after a time, ignoring the filters. */
   private @Nullable Sample beyond(long time, boolean isBefore) {
     if (earlier != null && later != null && earlier.time() <= time && time <= later.time()) {
       Sample known = isBefore ? earlier : later;

@@ -25,23 +25,25 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The samples of one series, for the duration of a command. The oldest lie in {@link Blocks}, and
- * the others in the <i>tail</i> within the key's cell. The newest is not encoded, so reading or
- * replacing it is cheap. Changes are complete after {@link #save}.
+ * The samples of one series, for the duration of a command. The oldest are stored in {@link
+ * Blocks}, and the others in the <i>tail</i> within the key's cell. The newest is not encoded, so
+ * reading or replacing it is cheap. Changes are complete after {@link #save}.
  */
 @NullMarked
 final class Series {
   /**
-   * A sample out of order rewrites its block, which therefore stays small whatever CHUNK_SIZE is.
+   * The most samples in a block. An out-of-order sample rewrites its block, so blocks stay small
+   * regardless of CHUNK_SIZE.
    */
   static final int BLOCK_SAMPLES = 512;
 
   /**
-   * Later blocks ignore a small CHUNK_SIZE, because each new block copies the root of their map.
+   * Beyond this many blocks, a small CHUNK_SIZE is ignored, because each new block copies the root
+   * of the block map.
    */
   private static final int SMALL_BLOCKS_MAX = 4096;
 
-  /** After the retention has been shortened, each new block drops at most so many old ones. */
+  /** The most old blocks that each new block drops after the retention has been shortened. */
   private static final int TRIMMED_MAX = 1024;
 
   /** So many decoded blocks take 32 MiB, and hold more than a million samples. */
@@ -51,15 +53,15 @@ final class Series {
   private static final int STEPS_OF_ENCODING = 6;
   private static final String MALFORMED = "a block is malformed";
 
-  /** In place of a block's key. */
+  /** The block key that refers to the tail. */
   static final long TAIL = Blocks.NONE;
 
   final SeriesCell cell;
   SeriesOptions options;
 
   /**
-   * An import restores the start of a long series, and appends the samples up to this time. The
-   * rules have seen them already, and they have passed IGNORE.
+   * The time up to which an import appends samples after restoring the start of a long series.
+   * Those samples have already passed the rules and IGNORE at the source.
    */
   long importedUntil;
 
@@ -132,17 +134,19 @@ final class Series {
     cell.fields(fields);
   }
 
-  /** Sets who is told of decoded samples. It may throw to end a read. */
+  /** Sets the listener that counts decoded samples. It may throw to end a read. */
   void meter(LongConsumer next) {
     meter = next;
   }
 
-  /** Includes the samples behind the retention that have not been dropped yet. */
+  /**
+   * The number of samples, including those outside the retention that have not been dropped yet.
+   */
   long count() {
     return count;
   }
 
-  /** The number of blocks, with the tail. */
+  /** The number of blocks, including the tail. */
   int blockCount() {
     return blocks.count + 1;
   }
@@ -317,7 +321,7 @@ final class Series {
     }
   }
 
-  /** An emptied tail is replaced by the last block. */
+  /** Rewrites the tail. If it becomes empty, the last block replaces it. */
   private void rewriteTail(Samples samples) {
     if (samples.size() == 0 && blocks.count > 0) {
       long key = previous(TAIL);
@@ -441,17 +445,17 @@ final class Series {
     return left - decode(key, new Samples(BLOCK_SAMPLES)).from(retainedFrom());
   }
 
-  /** A sample out of order takes as long as reading so many. It may copy the cell and the root. */
+  /** The cost of an out-of-order sample, in samples read. It may copy the cell and the root. */
   long rewriteCost() {
     return 3L * BLOCK_SAMPLES + (cell.length() + blocks.rootBytes()) / SeriesCall.BYTES_OF_SAMPLE;
   }
 
-  /** The same for a deletion, which drops all blocks but the outer two without decoding them. */
+  /** The cost of a deletion, in samples read. Only the first and last block are decoded. */
   long deletionCost(long from, long to) {
     return 2 * rewriteCost() + scanBound(from, to) / 2;
   }
 
-  /** At most so many samples are decoded for a scan of this range. */
+  /** An upper bound on the samples that a scan of this range decodes. */
   long scanBound(long from, long to) {
     long bound = BLOCK_SAMPLES;
     for (long key = blocks.ceiling(from); key != TAIL && key < to; key = blocks.ceiling(key + 1)) {

@@ -20,13 +20,16 @@ import io.pontoon.node.store.index.ValueType;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 
-/** What the handlers of TS commands share. They refuse a command with a {@link SeriesException}. */
+/**
+ * Helpers for the handlers of TS commands, which reject a command by throwing {@link
+ * SeriesException}.
+ */
 @NullMarked
 final class SeriesCall {
-  /** Reading so many samples takes about as long as looking up one element of a collection. */
+  /** Reading this many samples takes about as long as looking up one element of a collection. */
   static final int SAMPLES_OF_ELEMENT = 32;
 
-  /** Copying so many bytes a few times takes about as long as reading one sample. */
+  /** The number of bytes that cost as much to copy as one sample does to read. */
   static final int BYTES_OF_SAMPLE = 16;
 
   private SeriesCall() {}
@@ -44,8 +47,8 @@ final class SeriesCall {
   }
 
   /**
-   * As {@link #guarded}, for an internal command that decodes all its arguments first. Only the
-   * work of clients' commands is added to the log entry's budget by their caller.
+   * Like {@link #guarded}, for an internal command that decodes all its arguments first. It counts
+   * its own work, because the caller adds only client commands to the log entry's budget.
    */
   static CommandFunction internal(CommandFunction handler) {
     CommandFunction guarded = guarded(handler);
@@ -64,7 +67,10 @@ final class SeriesCall {
     };
   }
 
-  /** The client's command in an internal one, which has its arguments, its name and more words. */
+  /**
+   * Extracts the client's command from an internal one, which lists the arguments, then the name,
+   * then {@code moreWords} further words.
+   */
   static SeriesArguments held(Execution x, int moreWords, int keys) {
     int count = x.args.count() - 1 - moreWords;
     CommandSpec spec = CommandTable.standard().find(x.args.text(count));
@@ -113,12 +119,12 @@ final class SeriesCall {
     return new SeriesException(Signal.NeedsOtherKeys.ERROR);
   }
 
-  /** Counts samples that the command reads, and refuses it once they are too many. */
+  /** Counts samples that the command reads, and rejects the command once it exceeds the limit. */
   static void afford(Execution x, long samples) {
     long elements = Math.ceilDiv(samples, SAMPLES_OF_ELEMENT);
     long left = x.limits.elementsMax() - x.lookedAt();
     if (elements > left) {
-      // Using up the rest makes the later samples of a TS.MADD fail without any work.
+      // Exhaust the budget, so that the later samples of a TS.MADD fail without doing any work.
       x.lookedAt(Math.max(x.lookedAt(), x.limits.elementsMax()));
       throw SeriesException.of(
           "the command has to read too many samples; use a shorter range, fewer series or a smaller"
@@ -132,10 +138,10 @@ final class SeriesCall {
     SeriesReplies.row(x.reply, x.settings().followsVersion10(), time, values);
   }
 
-  /** Refuses the command unless its reply may grow by so many bytes. */
+  /** Refuses the command unless its reply may grow by {@code bytes}. */
   static void reserve(Execution x, long bytes) {
     if (!x.result.fits(bytes)) {
-      throw new SeriesException(""); // The error is the reply already.
+      throw new SeriesException(""); // The error reply has already been written.
     }
   }
 }

@@ -35,7 +35,7 @@ final class SeriesReads {
           "ts.info",
           SeriesReads::info);
 
-  /** TS.INFO estimates the memory from so many pages. */
+  /** The number of pages from which TS.INFO estimates the memory. */
   private static final int MEASURED_PAGES = 256;
 
   private final Execution x;
@@ -43,7 +43,10 @@ final class SeriesReads {
   private final SeriesArguments words;
   private final Series series;
 
-  /** What the router has found out: the source's links for LATEST, the valid ones for TS.INFO. */
+  /**
+   * The links that the router has resolved: the source's for LATEST, and the valid ones for
+   * TS.INFO.
+   */
   private final @Nullable Links resolved;
 
   SeriesReads(Execution x, SeriesArguments words, @Nullable Links resolved) {

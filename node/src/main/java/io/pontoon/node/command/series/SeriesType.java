@@ -34,15 +34,15 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
-/** Time series, for the commands that accept any type. */
+/** The data type of time series. */
 @NullMarked
 public final class SeriesType implements ModuleDataType {
-  /** A restored sample is unpacked, checked, kept and appended. */
+  /** The steps for restoring one sample, which is unpacked, checked, buffered and appended. */
   private static final int STEPS_OF_RESTORING = 30;
 
   private static final int STEPS_OF_DUMPING = 6;
 
-  /** The most that the numbers in front of a dumped chunk take. */
+  /** The maximum size of the numbers that precede a dumped chunk. */
   private static final int CHUNK_HEAD_BYTES = 128;
 
   @Override
@@ -59,7 +59,7 @@ public final class SeriesType implements ModuleDataType {
     binder.bind("ts.incrby", guarded(x -> SeriesWrites.increment(x, 1)));
     binder.bind("ts.decrby", guarded(x -> SeriesWrites.increment(x, -1)));
     binder.bind("ts.del", guarded(SeriesWrites::delete));
-    // Links appear only under a transaction's locks, so no reserved key gains one.
+    // Links are created only under a transaction's locks, so a reserved key never gains one.
     binder.bind("ts.createrule", x -> x.reply.error(Signal.NeedsOtherKeys.ERROR));
     binder.bind("ts.deleterule", x -> x.reply.error(Signal.NeedsOtherKeys.ERROR));
     SeriesReads.COMMANDS.forEach(
@@ -103,7 +103,7 @@ public final class SeriesType implements ModuleDataType {
     new SeriesCell(x.keyspace, entry).links(new Links());
   }
 
-  /** As in Redis, only a backup has the rules. */
+  /** As in Redis, only a backup includes the rules. */
   @Override
   public boolean dump(long entry, DumpOutput to) {
     Series series = new Series(to.keyspace(), entry, 0);
@@ -162,7 +162,7 @@ public final class SeriesType implements ModuleDataType {
     };
   }
 
-  /** Keeps a payload's samples in little heap until all of it has been checked. */
+  /** Buffers a payload's samples in compressed form until the entire payload has been checked. */
   private static final class PackedSamples {
     private final List<ByteWriter> blocks = new ArrayList<>();
     private SampleCodec codec = new SampleCodec();

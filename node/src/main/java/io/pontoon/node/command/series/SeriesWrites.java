@@ -64,7 +64,7 @@ final class SeriesWrites {
         entry == ABSENT ? own : DuplicatePolicy.parse(words, "ON_DUPLICATE", own));
   }
 
-  /** Each sample has its own reply, and a wrong one does not stop the others. */
+  /** Each sample has its own reply, and an invalid one does not stop the others. */
   static void addMany(Execution x) {
     SeriesArguments words = SeriesCall.words(x);
     if (words.count() % 3 != 0) {
@@ -89,12 +89,12 @@ final class SeriesWrites {
         put(x, key, series, time, value, series.options.policy());
       } catch (SeriesException refused) {
         x.reply.error(refused.reply());
-        x.changes.event("ts.add", key); // Redis announces a refused sample too.
+        x.changes.event("ts.add", key); // Redis also sends an event for a rejected sample.
       }
     }
   }
 
-  /** What refuses the whole command must do so before its first sample. */
+  /** Runs the checks that can reject the entire TS.MADD, before its first sample is added. */
   private static void checkMany(Execution x, SeriesArguments words) {
     long replyBytes = 0;
     for (int key = 0; key < words.count(); key += 3) {
@@ -203,7 +203,8 @@ final class SeriesWrites {
   }
 
   /**
-   * The rules that a sample concerns, if any. Only a planned write may reach their destinations.
+   * The rules that a sample affects, or null. Only a write that a router has planned may change
+   * their destinations.
    */
   private static @Nullable Compaction rules(Execution x, Series series, long time) {
     Compaction rules = Compaction.ifAny(series);

@@ -40,7 +40,7 @@ final class CountMin {
     depth = (int) value.field(DEPTH);
   }
 
-  /** A sketch must fit one RESTORE, because no command loads it in pieces. */
+  /** Creates a sketch. It must fit one RESTORE, because no command loads it in pieces. */
   static SketchValue create(Execution x, long width, long depth, long total) {
     Checks.size(
         bytes(width, depth), x.limits.unpackedMax(), "CMS: Insufficient memory to create the key");

@@ -55,7 +55,7 @@ enum ValueCondition {
     return true;
   }
 
-  /** A missing key differs from every value. */
+  /** Whether the condition holds for an entry. A missing key differs from every value. */
   boolean holds(Execution x, long entry, int operand) {
     boolean isEqual =
         entry != ABSENT

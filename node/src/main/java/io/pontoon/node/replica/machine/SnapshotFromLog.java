@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The snapshot of a state that cannot be encoded, because a long script is running on it. It is the
  * blocks of an earlier snapshot followed by {@link SnapshotEntries}, which are applied when it is
- * loaded. The host copies both from its disk, so the lane makes no block.
+ * loaded. The host copies both from its disk, so the lane encodes nothing.
  *
  * @param base the earlier snapshot; index 0 stands for the empty state
  */

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The keys that a leader's unapplied commands write. A reserved run follows these commands, so a
  * client that has seen the run in another group must see them too. The keys are collected only when
- * a read meets a reservation, or is part of one. Owned by the group's lane.
+ * a read conflicts with a reservation, or is part of one. Owned by the group's lane.
  */
 @NullMarked
 public final class UnappliedWrites {

@@ -6,9 +6,9 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * Recognizes two processes that run as one node, on a data directory and on its copy. That happens
- * when the copy could not reach the original at its start. The run that was heard first keeps its
- * place. A restart after a power failure looks the same until the old connections time out, so the
- * later run is a duplicate only if the first one keeps announcing itself. Owned by one thread.
+ * when the copy could not reach the original at its start. The run that announced itself first
+ * continues. A restart after a power failure looks the same until the old connections time out, so
+ * the later run is a duplicate only if the first one keeps announcing itself. Owned by one thread.
  */
 @NullMarked
 public final class DuplicateRuns {

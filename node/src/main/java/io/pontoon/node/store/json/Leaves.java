@@ -27,7 +27,7 @@ enum Leaves {
    */
   record Run(Slice text, int count) {}
 
-  /** The position of the item behind the one at {@code at}. */
+  /** The position of the item after the one at {@code at}. */
   int next(byte[] text, int at) {
     return switch (this) {
       case ELEMENTS -> JsonText.valueEnd(text, at) + 1;

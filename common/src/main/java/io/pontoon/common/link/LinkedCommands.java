@@ -5,8 +5,11 @@ import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.Trait;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.series.LinkedCall;
+import io.pontoon.common.series.SampleRun;
+import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** All that routers and leaders know about linked keys. Only this class names the types. */
 @NullMarked
@@ -22,6 +25,18 @@ public final class LinkedCommands {
   /** Whether the command creates or deletes a link, so that every group would refuse it. */
   public static boolean alwaysReaches(CommandSpec spec) {
     return spec.has(Trait.FOLLOWS_LINKS) && LinkedCall.changesRules(spec);
+  }
+
+  /**
+   * One command that stands for several. Its reply is an array of theirs, or an error if they must
+   * be executed one by one; its transaction must then be given up.
+   */
+  public record Combined(CommandSpec spec, Args args) {}
+
+  /** Null unless consecutive commands cost much less as one. */
+  public static @Nullable Combined combine(List<CommandSpec> specs, List<Args> commands) {
+    Args samples = SampleRun.combine(specs, commands);
+    return samples == null ? null : new Combined(SampleRun.ROW, samples);
   }
 
   /** Executes a command as calls; {@code done} takes its reply. Most commands are one call. */

@@ -5,6 +5,7 @@ import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandSpec.Route;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.CompoundCommand;
+import io.pontoon.common.command.LongMerge;
 import io.pontoon.common.command.SortSyntax;
 import io.pontoon.common.command.Trait;
 import io.pontoon.common.command.wire.Refusal;
@@ -106,6 +107,10 @@ final class PathChooser {
 
   private CommandPath byKeys(
       CommandSpec spec, Args args, Origin origin, RouteTable routes, @Nullable Planned fallback) {
+    if (spec.has(Trait.MERGES)
+        && LongMerge.of(spec, args, routes.map().effectiveVersion()) != null) {
+      return new Transaction(false, null); // Its keys must be held between its slices.
+    }
     int group = keyGroups.of(spec, args, routes);
     if (group == KeyGroups.SEVERAL) {
       return ofSeveralGroups(spec, origin, routes, fallback);

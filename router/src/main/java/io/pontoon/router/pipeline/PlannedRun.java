@@ -6,6 +6,7 @@ import io.pontoon.common.resp.ReplyScan;
 import io.pontoon.router.cluster.reply.Failure;
 import io.pontoon.router.cluster.reply.ReplySink;
 import io.pontoon.router.transaction.TransactionCoordinator.Command;
+import io.pontoon.router.transaction.plan.CombinedCommands;
 import io.pontoon.router.transaction.plan.KnownCommands;
 import io.pontoon.router.transaction.plan.PlannedTransaction;
 import io.pontoon.router.transaction.plan.Procedure;
@@ -31,7 +32,7 @@ record PlannedRun(List<Command> commands) implements ReplySink {
             first.session(),
             first.spec(),
             first.args(),
-            new KnownCommands(calls, all),
+            CombinedCommands.of(new KnownCommands(calls, all)),
             new PlannedRun(commands));
     transaction.standFor(commands.stream().map(Command::sink).toList());
     return transaction;

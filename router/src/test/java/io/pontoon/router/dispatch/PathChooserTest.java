@@ -113,6 +113,15 @@ class PathChooserTest {
     return String.join(" ", paths);
   }
 
+  @ParameterizedTest
+  @CsvSource({"31, ONE_GROUP", "32, OWN_TRANSACTION"})
+  void aLongMergeHoldsItsKeysEvenInOneGroup(int sources, String path) {
+    for (String row : List.of("tdigest.merge", "cms.merge")) {
+      String command = row + " A " + sources + " A".repeat(sources);
+      assertEquals(path, name(chooser.of(rowOf(command), argsOf(command), Origin.STRONG, ROUTES)));
+    }
+  }
+
   /** A and B stand for keys of different groups. */
   @ParameterizedTest
   @CsvSource({

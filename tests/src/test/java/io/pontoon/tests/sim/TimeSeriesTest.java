@@ -12,6 +12,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Compaction rules and label queries whose series are in different groups. */
 class TimeSeriesTest extends Scenario {
@@ -62,6 +64,23 @@ class TimeSeriesTest extends Scenario {
     expect("COPY RAW copy; TS.ADD copy 61 1; TS.GET SUMS", "[:40, +7]");
     expect("DEL SUMS; TS.CREATE SUMS; TS.ADD RAW 61 1; TS.GET SUMS", "[]");
     expect("TS.DELETERULE RAW SUMS", "-ERR TSDB: compaction rule does not exist");
+  }
+
+  /** A pipeline of samples is one call, unless it creates a series or writes a destination. */
+  @ParameterizedTest
+  @ValueSource(strings = {"TS.ADD RAW 5 x", "TS.ADD new 5 1", "TS.ADD SUMS 0 7 ON_DUPLICATE SUM"})
+  void pipelinedLateSamplesHaveTheRepliesOfSingleOnes(String other) {
+    expect("TS.ADD RAW 100 1", ":100");
+    String late = "TS.ADD RAW 1 1; TS.ADD RAW 2 9 ON_DUPLICATE MIN; TS.ADD RAW 12 1; ".repeat(8);
+    String last = "; TS.ADD RAW 1 1 ON_DUPLICATE BLOCK; TS.ADD RAW 13 1";
+    List<Supplier<String>> replies = send(client(), router(1), named(late + other + last));
+    await("the replies", () -> replies.getLast().get() != null);
+    assertEquals(
+        ":1:2:12".repeat(8),
+        replies.stream().limit(24).map(Supplier::get).collect(Collectors.joining()));
+    assertEquals(other.endsWith("x"), replies.get(24).get().equals("-ERR TSDB: invalid value"));
+    assertTrue(replies.get(25).get().startsWith("-ERR TSDB: Error at upsert"));
+    expect("TS.RANGE SUMS - +", "[[:0, +" + (other.contains("SUMS") ? 24 : 17) + "], [:10, +9]]");
   }
 
   @Test

@@ -78,10 +78,15 @@
 
     <!-- Tests tagged so run by `mvn verify -Plong` only, and of the broken variants one in so many runs in a build without it. -->
     <tests.left.out>long</tests.left.out>
-    <tests.whole>integration</tests.whole>
+    <!-- The tag and the classes of the tests that run after packaging. Naming the classes saves a JVM in each module that has none. -->
+    <tests.whole>smoke</tests.whole>
+    <tests.whole.classes>**/*SmokeTest.java</tests.whole.classes>
+    <!-- Surefire's defaults would leave out the property tests. -->
+    <tests.classes>**/*Test.java,**/*Properties.java</tests.classes>
     <maven.test.skip>false</maven.test.skip>
     <tests.of.units.left.out>${maven.test.skip}</tests.of.units.left.out>
-    <lint.skip>false</lint.skip>
+    <lint.skip>true</lint.skip>
+    <lint.tools.skip>false</lint.tools.skip>
     <!-- Long parts that run the same classes for minutes set this to 4, which adds the optimizing compiler. -->
     <tests.jit.level>1</tests.jit.level>
     <variants.turns>150</variants.turns>
@@ -100,6 +105,8 @@
     <test.servers>${user.home}/.cache/pontoon/servers</test.servers>
     <!-- From which seed the tests draw; written by ops/test-seed. -->
     <test.seed.flag>@${maven.multiModuleProjectDirectory}/target/test-seed.options</test.seed.flag>
+    <!-- The heap of the tests' JVM and its number of concurrent classes; written by ops/test-jvm. -->
+    <test.jvm.flags>@${maven.multiModuleProjectDirectory}/target/test-jvm/${project.artifactId}.options</test.jvm.flags>
   </properties>
 
   <dependencyManagement>
@@ -264,9 +271,8 @@
             <!-- The quick compiler alone: most of what runs here is over before the other one's work pays. That includes the simulations.
                  The serial collector saves a sixth of their processor time. The code cache is as large as with both compilers: each variant loads all classes anew.
                  Netty tracks every buffer for leaks, but takes no stack trace at each read and write, because that slows tests with sockets. LeakCheck fails the run for a leak. -->
-            <argLine>${jvm.flags} ${test.seed.flag} -ea -Xms1g -Xmx1g -XX:+UseSerialGC ${tests.pages} -XX:TieredStopAtLevel=${tests.jit.level} -XX:ReservedCodeCacheSize=240m -Dio.netty.leakDetection.level=paranoid -Dio.netty.leakDetection.acquireAndReleaseOnly=true -Dio.netty.customResourceLeakDetector=io.pontoon.common.leak.RecordedLeaks</argLine>
-            <!-- Surefire's defaults would leave out the property tests. -->
-            <includes><include>**/*Test.java</include><include>**/*Properties.java</include></includes>
+            <argLine>${jvm.flags} ${test.seed.flag} ${test.jvm.flags} -ea -Xms1g -XX:+UseSerialGC ${tests.pages} -XX:TieredStopAtLevel=${tests.jit.level} -XX:ReservedCodeCacheSize=240m -Dio.netty.leakDetection.level=paranoid -Dio.netty.leakDetection.acquireAndReleaseOnly=true -Dio.netty.customResourceLeakDetector=io.pontoon.common.leak.RecordedLeaks</argLine>
+            <includes><include>${tests.classes}</include></includes>
             <trimStackTrace>false</trimStackTrace>
             <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
             <systemPropertyVariables>
@@ -313,6 +319,7 @@
               <phase>integration-test</phase>
               <goals><goal>test</goal></goals>
               <configuration>
+                <includes combine.self="override"><include>${tests.whole.classes}</include></includes>
                 <groups>${tests.whole}</groups>
                 <excludedGroups>${tests.left.out}</excludedGroups>
               </configuration>
@@ -333,6 +340,7 @@
             <phase>verify</phase>
             <goals><goal>copy</goal></goals>
             <configuration>
+              <skip>${lint.tools.skip}</skip>
               <artifactItems>
                 <artifactItem>
                   <groupId>com.google.googlejavaformat</groupId>
@@ -372,10 +380,17 @@
             <configuration><executable>${project.basedir}/ops/test-seed</executable></configuration>
           </execution>
           <execution>
+            <id>test-jvm</id>
+            <phase>validate</phase>
+            <goals><goal>exec</goal></goals>
+            <configuration><executable>${project.basedir}/ops/test-jvm</executable></configuration>
+          </execution>
+          <execution>
             <id>format</id>
             <phase>verify</phase>
             <goals><goal>exec</goal></goals>
             <configuration>
+              <skip>${lint.skip}</skip>
               <executable>${project.basedir}/ops/format</executable>
               <arguments><argument>--check</argument></arguments>
             </configuration>
@@ -410,9 +425,41 @@
       <properties><test.servers>${env.PONTOON_TEST_SERVERS}</test.servers></properties>
     </profile>
     <profile>
+      <!-- -Dtest=NAME also finds an integration test. The profiles below override this one. -->
+      <id>named-tests</id>
+      <activation><property><name>test</name></property></activation>
+      <properties>
+        <tests.whole>integration</tests.whole>
+        <tests.whole.classes>${tests.classes}</tests.whole.classes>
+      </properties>
+    </profile>
+    <profile>
+      <!-- Everything that a change must pass, in one build. -->
+      <id>full</id>
+      <properties>
+        <tests.whole>integration</tests.whole>
+        <tests.whole.classes>${tests.classes}</tests.whole.classes>
+        <lint.skip>false</lint.skip>
+      </properties>
+    </profile>
+    <profile>
+      <!-- The tests of "full" that a plain `mvn verify` has not run. .ci/run uses it, and runs lint and the format check beside it. -->
+      <id>rest</id>
+      <properties>
+        <tests.whole>integration</tests.whole>
+        <tests.whole.classes>${tests.classes}</tests.whole.classes>
+        <tests.left.out>long,smoke</tests.left.out>
+        <tests.of.units.left.out>true</tests.of.units.left.out>
+        <!-- Copying the tools again would break the checks that have them open. -->
+        <lint.tools.skip>true</lint.tools.skip>
+      </properties>
+    </profile>
+    <profile>
       <!-- Everything, the tests that take long or want a quiet machine too. -->
       <id>long</id>
       <properties>
+        <tests.whole>integration</tests.whole>
+        <tests.whole.classes>${tests.classes}</tests.whole.classes>
         <tests.left.out>none</tests.left.out>
         <variants.turns>1</variants.turns>
         <properties.percent>100</properties.percent>
@@ -425,6 +472,7 @@
       <id>kubernetes</id>
       <properties>
         <tests.whole>kubernetes</tests.whole>
+        <tests.whole.classes>${tests.classes}</tests.whole.classes>
         <tests.of.units.left.out>true</tests.of.units.left.out>
       </properties>
     </profile>

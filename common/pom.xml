@@ -56,7 +56,7 @@
   <build>
     <plugins>
       <plugin>
-        <!-- Every other module waits for this one, so it runs two test classes at a time. Not in a junit-platform.properties: all modules have this one's test classes. -->
+        <!-- Every other module waits for this one, so it runs several test classes at a time. Not in a junit-platform.properties: all modules have this one's test classes. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
@@ -64,7 +64,6 @@
             <junit.jupiter.execution.parallel.enabled>true</junit.jupiter.execution.parallel.enabled>
             <junit.jupiter.execution.parallel.mode.classes.default>concurrent</junit.jupiter.execution.parallel.mode.classes.default>
             <junit.jupiter.execution.parallel.config.strategy>fixed</junit.jupiter.execution.parallel.config.strategy>
-            <junit.jupiter.execution.parallel.config.fixed.parallelism>2</junit.jupiter.execution.parallel.config.fixed.parallelism>
           </systemPropertyVariables>
         </configuration>
       </plugin>

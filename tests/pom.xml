@@ -74,7 +74,7 @@
             <phase>pre-integration-test</phase>
             <goals><goal>copy</goal></goals>
             <configuration>
-              <skip>${lint.skip}</skip>
+              <skip>${lint.tools.skip}</skip>
               <artifactItems>
                 <artifactItem><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${error-prone.version}</version><classifier>with-dependencies</classifier></artifactItem>
                 <artifactItem><groupId>io.github.eisop</groupId><artifactId>dataflow-errorprone</artifactId><version>${dataflow-errorprone.version}</version></artifactItem>
@@ -84,6 +84,17 @@
               <stripVersion>true</stripVersion>
               <overWriteReleases>true</overWriteReleases>
               <outputDirectory>${maven.multiModuleProjectDirectory}/target/lint</outputDirectory>
+            </configuration>
+          </execution>
+          <execution>
+            <!-- With the tools above, this lets ops/lint run after any build. The test class path of this module has the libraries of all modules. -->
+            <id>lint-classpath</id>
+            <phase>pre-integration-test</phase>
+            <goals><goal>build-classpath</goal></goals>
+            <configuration>
+              <skip>${lint.tools.skip}</skip>
+              <excludeGroupIds>io.pontoon</excludeGroupIds>
+              <outputFile>${maven.multiModuleProjectDirectory}/target/lint/classpath</outputFile>
             </configuration>
           </execution>
         </executions>
@@ -103,15 +114,12 @@
             </configuration>
           </execution>
           <execution>
-            <!-- Runs here because the test class path of this module has the libraries of all modules. -->
             <id>lint</id>
             <phase>pre-integration-test</phase>
             <goals><goal>exec</goal></goals>
             <configuration>
               <skip>${lint.skip}</skip>
               <executable>${maven.multiModuleProjectDirectory}/ops/lint</executable>
-              <classpathScope>test</classpathScope>
-              <arguments><classpath/></arguments>
             </configuration>
           </execution>
           <execution>
@@ -119,6 +127,15 @@
             <phase>verify</phase>
             <goals><goal>exec</goal></goals>
             <configuration><executable>${maven.multiModuleProjectDirectory}/ops/slowest-tests</executable></configuration>
+          </execution>
+          <execution>
+            <id>skipped-tests</id>
+            <phase>verify</phase>
+            <goals><goal>exec</goal></goals>
+            <configuration>
+              <executable>${maven.multiModuleProjectDirectory}/ops/skipped-tests</executable>
+              <arguments><argument>--last-build</argument><argument>${tests.whole}</argument></arguments>
+            </configuration>
           </execution>
           <execution>
             <id>class-archive</id>

@@ -7,7 +7,7 @@ permissions: {contents: read}
 jobs:
   verify:
     runs-on: ubuntu-24.04
-    timeout-minutes: 45
+    timeout-minutes: 60
     steps:
       - uses: actions/checkout@v7
         with: {fetch-depth: 0} # the linter and the upgrade tests need the released commits

@@ -67,4 +67,4 @@ jobs:
       - run: ops/docker/build
       - run: kind load docker-image "pontoon:$(sed -n 's/^appVersion. //p' charts/pontoon/Chart.yaml)"
       # The cluster shares the runner's few processors with the tests, so it may take longer to return.
-      - run: KUBECONFIG=$HOME/.kube/config mvn -B -ntp -Pkubernetes -Dlint.skip=true -Dkubernetes.return=30 -pl tests -am integration-test
+      - run: KUBECONFIG=$HOME/.kube/config mvn -B -ntp -Pkubernetes -Dkubernetes.return=30 -pl tests -am integration-test

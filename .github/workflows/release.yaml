@@ -5,7 +5,7 @@ permissions: {contents: read}
 jobs:
   verify:
     uses: ./.github/workflows/ci.yaml
-  # `mvn verify` runs only a sample of these parts.
+  # CI runs only a sample of these parts.
   long:
     uses: ./.github/workflows/nightly.yaml
     with: {parts: '["variants", "variants-2", "worlds", "placement"]'}
@@ -23,7 +23,7 @@ jobs:
       - run: echo "RELEASE_IMAGE=ghcr.io/${GITHUB_REPOSITORY,,}:${GITHUB_REF_NAME#v}" >>"$GITHUB_ENV"
       - run: ops/release "$RUNNER_TEMP/release" "$RELEASE_IMAGE"
       - name: Test the image that is published
-        run: PONTOON_IMAGE=$RELEASE_IMAGE mvn -B -ntp -Plong -Dlint.skip=true -Dtests.of.units.left.out=true -Dtest=ImageTest integration-test
+        run: PONTOON_IMAGE=$RELEASE_IMAGE mvn -B -ntp -Plong -Dtests.of.units.left.out=true -Dtest=ImageTest integration-test
       - run: ops/skipped-tests --fail
       - name: Publish the image that the chart names
         run: |

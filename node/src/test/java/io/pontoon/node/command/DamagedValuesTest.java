@@ -30,6 +30,7 @@ import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -40,6 +41,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * may throw or hang, the replicas must agree, and healthy keys must stay as they are.
  */
 @Timeout(value = 600, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("integration")
 class DamagedValuesTest {
   private static final int COMMANDS = Integer.getInteger("damage.commands", 240);
   private static final int COMMANDS_OF_ROUND = 40;

@@ -16,12 +16,14 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The structural check finds damage in a value of every type, and changes nothing. */
+@Tag("integration")
 class KeyspaceCheckTest {
   private static final byte[] FOREIGN = "the bytes of some other value's page".getBytes(ISO_8859_1);
 

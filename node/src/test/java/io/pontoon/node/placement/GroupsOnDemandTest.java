@@ -23,6 +23,7 @@ import java.util.TreeMap;
 import java.util.function.LongUnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -31,6 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Runs the real controller with default settings on a model of three nodes with eight lanes. In the
  * model, a lane serves {@link #LANE} commands per second, which its leaders share.
  */
+@Tag("integration")
 final class GroupsOnDemandTest {
   private static final long LANE = 100_000;
   private static final int LANES = 8;

@@ -29,6 +29,7 @@ import java.util.TreeSet;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -37,6 +38,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Two replicas differ in every node setting, in their hash seeds, in the reads that they serve and
  * in the snapshots that they load. {@link TwoReplicas} compares their digests after every entry.
  */
+@Tag("integration")
 class ApplyDependsOnTheLogTest {
   private static final long SEED = Long.getLong("test.seed", 1);
   private static final int STEPS = Integer.getInteger("replicas.steps", 4_000);

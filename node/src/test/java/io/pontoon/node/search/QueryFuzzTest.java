@@ -9,9 +9,11 @@ import io.pontoon.common.search.query.Explanation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Damaged queries, options and definitions get a reply or a short error, and nothing else. */
+@Tag("integration")
 class QueryFuzzTest {
   private static final int INPUTS = Integer.getInteger("hostile.inputs", 4000);
   private static final List<String> PIECES =

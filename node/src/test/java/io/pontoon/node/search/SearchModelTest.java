@@ -15,12 +15,14 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Compares random queries with a scan of all documents, between random writes. The same documents
  * are in one group and in five on two lanes, whose replies must be equal, scores included.
  */
+@Tag("integration")
 class SearchModelTest {
   private static final int ROUNDS = Integer.getInteger("search.rounds", 12);
   private static final long SEED = Long.getLong("search.seed", 1);

@@ -23,6 +23,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import javax.tools.JavaCompiler;
 import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.Test;
  * what is too long today is named there with its length, may shrink, and must then be written
  * smaller or struck out; nothing may be added but by hand and with a reason in the commit.
  */
+@Tag("integration")
 class TidyTest {
   private static final int METHOD_LINES = 60;
 

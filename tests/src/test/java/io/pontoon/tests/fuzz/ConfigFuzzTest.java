@@ -15,12 +15,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Whatever stands in a file of settings, in a flag or in CONFIG SET is taken or refused in words.
  */
+@Tag("integration")
 class ConfigFuzzTest {
   /** The first byte of a file says whose it is; it is not written. */
   private static final List<byte[]> FILES =

@@ -17,6 +17,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  * The newest release must have stored every type that it has, so that no format goes unchecked. If
  * this fails after {@code ops/record-release}, add the type to {@link FixtureWorkload}.
  */
+@Tag("integration")
 final class FixtureTypesTest {
   /** A string always lies in its cell, and these other types have pages at any size. */
   private static final Set<String> IMPOSSIBLE =

@@ -21,9 +21,11 @@ import java.util.BitSet;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A cluster that is too large for a mesh, with a few groups that leave most nodes empty. */
+@Tag("integration")
 final class OnDemandLinksTest extends Scenario {
   private static final int NODES = Neighbors.MESH_NODES_MAX + 2;
   private static final int GROUP = 7;

@@ -13,11 +13,13 @@ import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** LOCALITY ADD and REMOVE in a running cluster. */
+@Tag("integration")
 class RuleChangeTest extends Scenario {
   private static final int KEYS = 12;
   private static final String COUNT = "CLUSTER COUNTKEYSINSLOT " + slotOf("key");

@@ -16,6 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Compaction rules and label queries whose series are in different groups. */
+@Tag("integration")
 class TimeSeriesTest extends Scenario {
   private String raw;
   private String sums;

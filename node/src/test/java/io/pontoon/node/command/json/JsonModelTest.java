@@ -14,10 +14,12 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Random paths and edits on random documents, small and paged, compared with {@link Model}. */
+@Tag("integration")
 class JsonModelTest {
   private static final int COMMANDS = 120;
   private static final Object REMOVED = new Object();

@@ -9,9 +9,11 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What documents cost, in bytes of pages and of memory rather than in time. */
+@Tag("integration")
 class LargeDocumentsTest {
   private final Documents documents = new Documents();
 

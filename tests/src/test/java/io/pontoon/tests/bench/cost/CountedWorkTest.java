@@ -18,6 +18,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.Test;
  * {@code expensive-inputs.txt}, and its counted work follows that input. The workload {@code
  * lane-work} compares the counts with processor time.
  */
+@Tag("integration")
 final class CountedWorkTest {
   private static final CommandTable TABLE = CommandTable.standard();
   private static final CompoundCommand COMPOUND = new CompoundCommand(TABLE);

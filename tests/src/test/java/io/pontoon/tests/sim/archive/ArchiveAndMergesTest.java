@@ -22,9 +22,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Points and flushes stay restorable when groups are merged and the archiver restarts. */
+@Tag("integration")
 final class ArchiveAndMergesTest extends ArchivedScenario {
   private boolean voidsCuts;
 

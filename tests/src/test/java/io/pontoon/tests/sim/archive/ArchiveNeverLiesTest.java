@@ -38,6 +38,7 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -48,6 +49,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * the verification agrees with it, and a running archiver notices. The cases are whatever the real
  * archiver and restore store, list and read, so a new kind of object is included by itself.
  */
+@Tag("integration")
 final class ArchiveNeverLiesTest extends ArchivedScenario {
   private static final long CHECK_MILLIS = 30_000;
   private static final long WEEK_MILLIS = 7 * 86_400_000L;

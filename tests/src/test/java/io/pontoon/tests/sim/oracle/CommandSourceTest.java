@@ -14,9 +14,11 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The generator, on the reference store alone. */
+@Tag("integration")
 final class CommandSourceTest {
   private static final int ROUNDS_MAX = 40_000;
   private static final int COMMANDS_OF_ROUND = 20;

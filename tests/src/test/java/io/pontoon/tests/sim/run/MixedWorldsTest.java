@@ -30,19 +30,13 @@ final class MixedWorldsTest {
     assertFalse(outcome.failed(), "-Dsim.seed=" + seed + ": " + outcome.failure());
   }
 
-  /** Each change of the sources is tried in a world with options that nobody has chosen. */
-  @Test
-  void promisesHoldInAMixedWorld() {
-    simulate(Long.getLong("sim.seed", TestSeed.FIRST_WORLD));
-  }
-
   /** A read at ALL meets a node that has got a vote before it closed its joining connections. */
   @Test
   void aNodeThatHasJustJoinedStaysReachable() {
     simulate(4_261_077_284_000L);
   }
 
-  private static void simulate(long seed) {
+  static void simulate(long seed) {
     Simulation.Outcome outcome = Simulation.run(seed, MixedSettings.draw(seed, 6 * SECONDS));
     assertFalse(outcome.failed(), "-Dsim.seed=" + seed + ": " + outcome.failure());
   }

@@ -32,6 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * unseen, and all memory that it keeps counts against the quota. The cases are in {@code
  * tenants/cases.txt}.
  */
+@Tag("integration")
 class TenantIsolationTest extends TenantScenario {
   private static final String LONG = "x".repeat(2000);
 

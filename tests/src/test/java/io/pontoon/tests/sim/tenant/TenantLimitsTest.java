@@ -10,9 +10,11 @@ import java.util.List;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A tenant cannot exhaust memory, or the pools that it shares with others, however it tries. */
+@Tag("integration")
 class TenantLimitsTest extends TenantScenario {
   private static final String LARGE = "x".repeat(50_000);
 

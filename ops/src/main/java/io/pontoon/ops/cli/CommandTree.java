@@ -48,6 +48,7 @@ public final class CommandTree implements Runnable {
   private static final Map<String, String> PROOFS =
       new TreeMap<>(
           Map.of(
+              "demo", "Watch a cluster survive failures and grow, in about a minute.",
               "simulate", "Run simulated clusters with faults, and check every reply.",
               "verify", "Inject faults into a cluster of real processes, and check every reply."));
 
@@ -169,6 +170,9 @@ public final class CommandTree implements Runnable {
           throw new StartupException(name + " is not in the image; use the archive or a checkout");
         };
     CommandSpec spec = CommandSpec.wrapWithoutInspection(refusal).name(name);
+    if (name.equals("verify")) {
+      spec.aliases("validate", "quick");
+    }
     spec.usageMessage().description(description);
     spec.parser().unmatchedArgumentsAllowed(true);
     return spec;

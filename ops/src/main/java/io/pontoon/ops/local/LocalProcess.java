@@ -282,7 +282,7 @@ public final class LocalProcess implements Comparable<LocalProcess> {
       process.handle().ifPresent(handle -> command.add(Long.toString(handle.pid())));
     }
     if (command.size() > 2) {
-      system(command.toArray(String[]::new));
+      system("sh", "-c", String.join(" ", command)); // Small systems have no program named kill.
     }
   }
 

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Writes down what happens, in the order in which it happens: whoever returns from a call here has
@@ -22,6 +23,8 @@ final class HistoryWriter implements AutoCloseable {
 
   private final BlockingQueue<Event> waiting = new ArrayBlockingQueue<>(WAITING_MAX);
   private final AtomicInteger processes = new AtomicInteger();
+  private final AtomicLong acknowledgedWrites = new AtomicLong();
+  private final AtomicLong errors = new AtomicLong();
   private final long start = Clock.system().monotonicNanos();
   private final BufferedWriter out;
   private final Thread thread;
@@ -50,20 +53,34 @@ final class HistoryWriter implements AutoCloseable {
   /** To be called after the answer was read. */
   void ok(int process, String f, String key, String value) {
     put(new Event(process, Event.Type.OK, f, key, value, null, now()));
+    if (!f.equals("get")) {
+      acknowledgedWrites.incrementAndGet();
+    }
   }
 
   /** An error promised that nothing was done. */
   void fail(int process, String f, String key, String value, String error) {
     put(new Event(process, Event.Type.FAIL, f, key, value, error, now()));
+    errors.incrementAndGet();
   }
 
   /** Nobody knows what became of it; the process must not call again. */
   void info(int process, String f, String key, String value, String error) {
     put(new Event(process, Event.Type.INFO, f, key, value, error, now()));
+    errors.incrementAndGet();
   }
 
   void nemesis(String f, String value) {
     put(Event.nemesis(f, value, now()));
+  }
+
+  long acknowledgedWrites() {
+    return acknowledgedWrites.get();
+  }
+
+  /** Commands that were refused, or whose outcome is unknown. */
+  long errors() {
+    return errors.get();
   }
 
   private void put(Event event) {

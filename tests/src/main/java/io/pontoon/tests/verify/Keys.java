@@ -2,6 +2,7 @@ package io.pontoon.tests.verify;
 
 import io.pontoon.tests.check.Operation.Action;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicLong;
@@ -60,6 +61,7 @@ final class Keys {
     int left;
   }
 
+  private final Use[] uses;
   private final Group[] groups;
   private final ToIntFunction<String> groupOf;
   private final AtomicLong values = new AtomicLong();
@@ -69,6 +71,18 @@ final class Keys {
    * @param groupOf tells in which a key lies; null when nobody knows
    */
   Keys(int groups, ToIntFunction<String> groupOf) {
+    this(groups, groupOf, SET);
+  }
+
+  /** Every write appends a unique element, so the final values show how often each took effect. */
+  static Keys ofAppends(int groups, ToIntFunction<String> groupOf) {
+    Use[] lists = new Use[SET.length];
+    Arrays.fill(lists, Use.LIST);
+    return new Keys(groups, groupOf, lists);
+  }
+
+  private Keys(int groups, ToIntFunction<String> groupOf, Use[] uses) {
+    this.uses = uses;
     this.groupOf = groupOf;
     this.groups = new Group[groups];
     for (int i = 0; i < groups; i++) {
@@ -82,9 +96,9 @@ final class Keys {
 
   /** A command for a key of the group, from 1. */
   Ask next(int group, SplittableRandom random) {
-    int use = random.nextInt(SET.length);
+    int use = random.nextInt(uses.length);
     String key = key(group, use);
-    Action[] actions = SET[use].actions;
+    Action[] actions = uses[use].actions;
     Action action = actions[random.nextInt(actions.length)];
     String value =
         switch (action) {
@@ -100,13 +114,13 @@ final class Keys {
     synchronized (group) {
       if (group.left-- == 0) {
         group.left = COMMANDS_OF_A_SET;
-        int set = group.keys.size() / SET.length;
-        for (int i = 0; i < SET.length; i++) {
-          String name = GROUP + number + ":" + set + ":" + SET[i].name().charAt(0) + i;
+        int set = group.keys.size() / uses.length;
+        for (int i = 0; i < uses.length; i++) {
+          String name = GROUP + number + ":" + set + ":" + uses[i].name().charAt(0) + i;
           group.keys.add(in(number, name.toLowerCase(java.util.Locale.ROOT)));
         }
       }
-      return group.keys.get(group.keys.size() - SET.length + use);
+      return group.keys.get(group.keys.size() - uses.length + use);
     }
   }
 

@@ -94,7 +94,7 @@ final class Proof {
       severalKeys.start(random.split());
       new Nemesis(world, writer, now -> say("%5d s", now / 1_000_000_000))
           .run(steps, plan.seconds());
-      long took = world.awaitAnswers(oneKeyOfEach(groupOf), ANSWERS_WITHIN_SECONDS);
+      long took = world.awaitAnswers(oneKeyOfEach(plan), ANSWERS_WITHIN_SECONDS);
       clients.stop();
       severalKeys.stop();
       judgeReturn(took);
@@ -168,7 +168,8 @@ final class Proof {
     return key -> owners.of(Slots.plain(key.getBytes(StandardCharsets.ISO_8859_1)));
   }
 
-  private List<String> oneKeyOfEach(ToIntFunction<String> groupOf) {
+  static List<String> oneKeyOfEach(Plan plan) {
+    ToIntFunction<String> groupOf = groupOf(plan);
     List<String> found = new ArrayList<>();
     for (int group = 1; group <= plan.groups(); group++) {
       int salt = 0;

@@ -25,11 +25,16 @@ import picocli.CommandLine.Spec;
 /** {@code pontoon verify}. Exit code 0 when nothing was found, 1 when something was. */
 @Command(
     name = "verify",
+    aliases = {"validate", VerifyCommand.QUICK},
     description =
         "Start a cluster of real processes, inject faults under load, and check every reply.",
     mixinStandardHelpOptions = true,
     sortOptions = false)
 public final class VerifyCommand implements Callable<Integer>, Verb {
+  /** Under this name, the run is short unless {@code --time} is given. */
+  static final String QUICK = "quick";
+
+  private static final int QUICK_SECONDS = 15;
   private static final long SEED_MAX = 1_000_000_000;
 
   @Spec private CommandSpec spec;
@@ -38,7 +43,10 @@ public final class VerifyCommand implements Callable<Integer>, Verb {
       names = "--time",
       paramLabel = "SECONDS",
       defaultValue = "60",
-      description = "Duration of the load and the faults (default: ${DEFAULT-VALUE}).")
+      description =
+          "Duration of the load and the faults (default: ${DEFAULT-VALUE}; as 'quick': "
+              + QUICK_SECONDS
+              + ").")
   private int seconds;
 
   @Option(
@@ -166,7 +174,7 @@ public final class VerifyCommand implements Callable<Integer>, Verb {
   private Report run(PrintWriter out) throws StartupException {
     Plan plan =
         new Plan(
-            atLeast("--time", seconds, 1),
+            atLeast("--time", seconds(), 1),
             kinds(),
             atLeast("--nodes", nodes, 1),
             atLeast("--routers", routers, 1),
@@ -186,6 +194,13 @@ public final class VerifyCommand implements Callable<Integer>, Verb {
     } catch (IOException e) {
       throw new StartupException("cannot make a directory: " + e.getMessage(), e);
     }
+  }
+
+  int seconds() {
+    boolean isQuick = spec.root().commandLine().getParseResult().originalArgs().indexOf(QUICK) == 0;
+    return isQuick && !spec.commandLine().getParseResult().hasMatchedOption("--time")
+        ? QUICK_SECONDS
+        : seconds;
   }
 
   private Path empty() throws IOException {

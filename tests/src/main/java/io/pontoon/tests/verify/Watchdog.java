@@ -23,7 +23,8 @@ final class Watchdog implements AutoCloseable {
       for round in 1 2; do
         for file in "$dir"/*/pid; do
           pid=$(cat "$file" 2>/dev/null) || continue
-          if tr '\\000' ' ' <"/proc/$pid/cmdline" 2>/dev/null | grep -qF "$dir/"; then
+          if { tr '\\000' ' ' <"/proc/$pid/cmdline" || ps -ww -o args= -p "$pid"; } 2>/dev/null |
+            grep -qF "$dir/"; then
             kill -9 "$pid" 2>/dev/null
           fi
         done
@@ -39,6 +40,7 @@ final class Watchdog implements AutoCloseable {
       """;
 
   private final Process shell;
+  private volatile boolean isCancelled;
 
   /**
    * @param dir where the processes have their directories
@@ -58,6 +60,15 @@ final class Watchdog implements AutoCloseable {
             .redirectOutput(ProcessBuilder.Redirect.DISCARD)
             .redirectError(ProcessBuilder.Redirect.DISCARD)
             .start();
+  }
+
+  /** Tells the run to end and to start no more processes. Any thread. */
+  void cancel() {
+    isCancelled = true;
+  }
+
+  boolean isCancelled() {
+    return isCancelled;
   }
 
   /** The directory stays after all: somebody will want to look at it. */

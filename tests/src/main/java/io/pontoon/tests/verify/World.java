@@ -32,6 +32,7 @@ final class World implements AutoCloseable {
   private static final int CONNECT_MILLIS = 1_000;
   private static final int COPIES = 3;
 
+  private final LocalCluster cluster;
   private final Net net;
   private final FaultFiles files;
   private final Watchdog watchdog;
@@ -43,6 +44,7 @@ final class World implements AutoCloseable {
 
   private World(LocalCluster cluster, Net net, FaultFiles files, Watchdog watchdog, Plan plan)
       throws StartupException {
+    this.cluster = cluster;
     this.net = net;
     this.files = files;
     this.watchdog = watchdog;
@@ -75,23 +77,33 @@ final class World implements AutoCloseable {
       if (namespaces != null) {
         namespaces.make();
       }
-      FaultFiles files = new FaultFiles(dir);
-      Net net = namespaces == null ? new SwitchedNet(files) : namespaces;
-      LocalCluster cluster =
-          LocalCluster.create(dir, wanted(plan), new NodeProcessors(net.place(), plan.lanes()));
-      for (LocalProcess node : cluster.nodes()) {
-        breakable(node);
-      }
-      cluster.start();
-      World world = new World(cluster, net, files, watchdog, plan);
-      if (plan.changesMembers()) {
-        world.join(cluster.addNode(null));
-      }
-      return world;
+      return start(plan, dir, watchdog, namespaces);
     } catch (IOException | StartupException e) {
       closeQuietly(watchdog);
       throw e instanceof StartupException s ? s : new StartupException(e.getMessage(), e);
     }
+  }
+
+  /**
+   * Starts the cluster under the caller's watchdog.
+   *
+   * @param namespaces null for loopback
+   */
+  static World start(Plan plan, Path dir, Watchdog watchdog, Namespaces namespaces)
+      throws IOException, StartupException {
+    FaultFiles files = new FaultFiles(dir);
+    Net net = namespaces == null ? new SwitchedNet(files) : namespaces;
+    LocalCluster cluster =
+        LocalCluster.create(dir, wanted(plan), new NodeProcessors(net.place(), plan.lanes()));
+    for (LocalProcess node : cluster.nodes()) {
+      breakable(node);
+    }
+    cluster.start();
+    World world = new World(cluster, net, files, watchdog, plan);
+    if (plan.changesMembers()) {
+      world.addNode();
+    }
+    return world;
   }
 
   private static void breakable(LocalProcess node) throws IOException {
@@ -101,11 +113,14 @@ final class World implements AutoCloseable {
         StandardOpenOption.APPEND);
   }
 
-  private void join(LocalProcess node) throws IOException, StartupException {
+  /** Starts one more node, which joins the cluster, and returns its name. */
+  String addNode() throws IOException, StartupException {
+    LocalProcess node = cluster.addNode(null);
     breakable(node);
     members.put(node.name(), new Member(node));
     node.start();
     node.awaitListening();
+    return node.name();
   }
 
   private static LocalCluster.Wanted wanted(Plan plan) {
@@ -245,6 +260,9 @@ final class World implements AutoCloseable {
 
   /** Starts what should run and does not. */
   void tend() throws StartupException {
+    if (watchdog.isCancelled()) {
+      throw new StartupException("interrupted");
+    }
     for (Member member : members.values()) {
       member.tend(remarks::add);
     }

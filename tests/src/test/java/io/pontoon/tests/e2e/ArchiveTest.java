@@ -58,6 +58,9 @@ class ArchiveTest {
       pontoon.run("cluster", "kill", "router1", "--dir", dir.toString());
       assertEquals("stopped", pontoon.run("cluster", "stop", "--dir", dir.toString()));
       assertTrue(pontoon.run("simulate", "--help").contains("--seeds"));
+      assertTrue(pontoon.run("validate", "--help").contains("--nemesis"));
+      assertTrue(pontoon.run("quick", "--help").contains("--nemesis"));
+      assertTrue(pontoon.run("demo").contains("took effect exactly once"));
       Installed java =
           new Installed(launcher, Path.of(System.getProperty("java.home"), "bin/java"));
       String jar = home.resolve("pontoon.jar").toString();

@@ -143,6 +143,21 @@ class VerifyCommandTest {
   }
 
   @Test
+  void validateIsAnotherNameAndQuickIsShorter() {
+    assertEquals(60, seconds("validate"));
+    assertEquals(15, seconds("quick"));
+    assertEquals(60, seconds("quick", "--time", "60"));
+  }
+
+  private static int seconds(String... arguments) {
+    VerifyCommand verify = new VerifyCommand();
+    new CommandLine(CommandLine.Model.CommandSpec.create())
+        .addSubcommand(verify)
+        .parseArgs(arguments);
+    return verify.seconds();
+  }
+
+  @Test
   void aHistoryWithALossIsWrong() throws IOException {
     Path history = directory.resolve("lost.jsonl");
     Files.writeString(

@@ -271,6 +271,7 @@ public final class Router implements AutoCloseable {
         tls.clients(),
         all,
         core.access(),
+        core::settings,
         () -> new ConsoleState(all, core::members, core.activity()));
   }
 

@@ -10,6 +10,7 @@ import io.pontoon.common.tls.Tls;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -23,7 +24,7 @@ class ClientPortTest {
   private static final int SHARDS = 6;
   private static final int KEYS = 120;
 
-  private final FakeCluster cluster = new FakeCluster(3, SHARDS);
+  private FakeCluster cluster = new FakeCluster(3, SHARDS);
   private final List<Router> doors = new ArrayList<>();
   private final List<NettyLoops> loops = new ArrayList<>();
   private final List<TestClient> clients = new ArrayList<>();
@@ -134,6 +135,20 @@ class ClientPortTest {
     client(next).await("v"::equals, "GET", "k");
     client(node)
         .await(("-MOVED 7629 127.0.0.1:" + (FakeCluster.CLIENT_PORTS + next))::equals, "GET", "k");
+  }
+
+  @Test
+  void withSeedCompatOnlyTheLeaderReplicates() throws Exception {
+    int leader = set("k");
+    String[] replicate = {"RAFT", "RAFT_REPLICATE", "SET", "k", "v"};
+    assertTrue(client(leader % 3 + 1).call(replicate).startsWith("-MOVED "));
+
+    stop();
+    List.of(doors, loops, clients).forEach(List::clear);
+    cluster = new FakeCluster(3, SHARDS, 3, Map.of("seed-compat", "yes"));
+    start();
+    assertEquals("-ERROR: Not leader", client(leader % 3 + 1).call(replicate));
+    assertEquals("+OK replicated command SET", client(leader).call(replicate));
   }
 
   private int group(String key) throws IOException {

@@ -113,6 +113,11 @@ public final class FakeCluster implements AutoCloseable {
 
   /** Only the first {@code withPorts} nodes have client ports. */
   public FakeCluster(int nodeCount, int shards, int withPorts) {
+    this(nodeCount, shards, withPorts, Map.of());
+  }
+
+  /** A cluster in which these options of CONFIG are set. */
+  public FakeCluster(int nodeCount, int shards, int withPorts, Map<String, String> options) {
     for (int id = 1; id <= nodeCount; id++) {
       int node = id;
       PeerNetwork.Listener server =
@@ -133,7 +138,11 @@ public final class FakeCluster implements AutoCloseable {
               NodeInfo.State.ACTIVE));
     }
     ClusterMap clusterMap = Bootstrap.map("test", nodes, shards, nodeCount, 150);
-    map = MessageCodec.encode(clusterMap);
+    map =
+        MessageCodec.encode(
+            options.isEmpty()
+                ? clusterMap
+                : clusterMap.founded(clusterMap.settings().with(options)));
     clusterMap
         .groups()
         .forEach(

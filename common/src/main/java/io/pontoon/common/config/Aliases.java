@@ -3,8 +3,11 @@ package io.pontoon.common.config;
 import static io.pontoon.common.config.Alias.converted;
 import static io.pontoon.common.config.Alias.renamed;
 
+import io.pontoon.common.command.option.ConfigOption;
 import java.net.URI;
 import java.net.URISyntaxException;
+import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -15,8 +18,28 @@ import org.jspecify.annotations.NullMarked;
 /** The other names of settings: those of Redis and of other key-value stores. */
 @NullMarked
 final class Aliases {
-  /** Variables that are read without the prefix; everything else overrides them. */
-  static final Map<String, String> BARE_VARIABLES = Map.of("RAFT_DIR", "data-dir");
+  /** Variables that do not follow from a setting's name; everything else overrides them. */
+  static final Map<String, String> BARE_VARIABLES =
+      Map.of("RAFT_DIR", "data-dir", "PONTOON_SEED_COMPAT", ConfigOption.SEED_COMPAT);
+
+  /**
+   * These replace {@link #BARE_VARIABLES} only with the start value {@code seed-compat}, because
+   * other programs use the same names.
+   */
+  static final Map<String, String> SEED_VARIABLES =
+      withBareVariables(
+          "node-id",
+          "cluster-id",
+          "data-dir",
+          "storage-mode",
+          "listen-client-urls",
+          "advertise-client-urls",
+          "listen-peer-urls",
+          "initial-advertise-peer-urls",
+          "initial-cluster",
+          "log-level",
+          "raft-log-level",
+          "grpc-port");
 
   private static final List<Alias> BOTH =
       List.of(
@@ -93,6 +116,14 @@ final class Aliases {
           renamed("max-clients", "router.max-clients"));
 
   private Aliases() {}
+
+  private static Map<String, String> withBareVariables(String... settings) {
+    Map<String, String> variables = new LinkedHashMap<>(BARE_VARIABLES);
+    for (String name : settings) {
+      variables.put(name.toUpperCase(Locale.ROOT).replace('-', '_'), name);
+    }
+    return Collections.unmodifiableMap(variables);
+  }
 
   private static List<Alias> withBoth(Alias... own) {
     return Stream.concat(Stream.of(own), BOTH.stream()).toList();

@@ -1,5 +1,7 @@
 package io.pontoon.common.config;
 
+import io.pontoon.common.command.option.ConfigOption;
+import io.pontoon.common.config.choice.Preset;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,8 +35,21 @@ final class ConfigReader {
   static Values read(
       Schema schema, Path file, Map<String, String> environment, Map<String, String> flags)
       throws StartupException {
+    Values values = read(schema, Aliases.BARE_VARIABLES, file, environment, flags);
+    return "yes".equals(values.options().get(ConfigOption.SEED_COMPAT))
+        ? read(schema, Aliases.SEED_VARIABLES, file, environment, flags)
+        : values;
+  }
+
+  private static Values read(
+      Schema schema,
+      Map<String, String> bareVariables,
+      Path file,
+      Map<String, String> environment,
+      Map<String, String> flags)
+      throws StartupException {
     ConfigReader reader = new ConfigReader(schema);
-    for (Map.Entry<String, String> bare : Aliases.BARE_VARIABLES.entrySet()) {
+    for (Map.Entry<String, String> bare : bareVariables.entrySet()) {
       reader.readVariable(environment, bare.getKey(), bare.getValue());
     }
     if (file != null) {
@@ -44,7 +59,21 @@ final class ConfigReader {
     for (Map.Entry<String, String> flag : flags.entrySet()) {
       reader.set(flag.getKey(), flag.getValue(), "--" + flag.getKey());
     }
+    reader.applyPreset();
     return reader.values;
+  }
+
+  /** A preset fills in only the settings that no source has given. */
+  private void applyPreset() throws StartupException {
+    Setting<?> named = schema.find(NodeConfig.PRESET.name());
+    if (named != null && values.get(named) instanceof Preset preset) {
+      for (Map.Entry<String, String> value : preset.settings().entrySet()) {
+        Setting<?> setting = schema.find(value.getKey());
+        if (setting != null && !values.isGiven(setting)) {
+          values = values.with(value.getKey(), value.getValue(), named.name());
+        }
+      }
+    }
   }
 
   /** From a variable or flag, where an empty password usually comes from an unset variable. */

@@ -13,6 +13,7 @@ import static io.pontoon.common.config.ValueKind.word;
 
 import io.pontoon.common.config.choice.EvictionPolicy;
 import io.pontoon.common.config.choice.FsyncPolicy;
+import io.pontoon.common.config.choice.Preset;
 import io.pontoon.common.config.choice.ReadLevel;
 import io.pontoon.common.config.choice.Switch;
 import io.pontoon.common.ring.PrefixRules;
@@ -145,6 +146,13 @@ public final class NodeConfig {
           integer("frames", 16, 1_000_000),
           "4096",
           "maximum queued frames per lane, above which requests get BUSY");
+
+  public static final Setting<Preset> PRESET =
+      Setting.of(
+          "preset",
+          choice(Preset.class, Preset.SYNONYMS),
+          "none",
+          "named defaults for wal.fsync, snapshot.after-bytes and snapshot.after-age");
 
   public static final Setting<FsyncPolicy> WAL_FSYNC =
       Setting.of(
@@ -295,6 +303,14 @@ public final class NodeConfig {
           "5",
           "keys sampled per eviction; more samples are more accurate and slower");
 
+  public static final Setting<Integer> SWEEP_INTERVAL =
+      Setting.of(
+          "expiry.sweep-interval",
+          duration("0", "1h"),
+          "0",
+          "how often a leader deletes expired keys, which no command sees meanwhile; 0: at every"
+              + " raft.tick");
+
   public static final Setting<Integer> STOP_WAIT =
       Setting.of(
           "node.stop-wait",
@@ -386,6 +402,7 @@ public final class NodeConfig {
                   DATA_DIR,
                   LANES,
                   LANE_INBOX_MAX,
+                  PRESET,
                   WAL_FSYNC,
                   WAL_SEGMENT_BYTES,
                   WAL_MAX_RECORD_BYTES,
@@ -409,6 +426,7 @@ public final class NodeConfig {
                   MEMORY_BUFFERS_MAX,
                   MEMORY_POLICY,
                   MEMORY_SAMPLES,
+                  SWEEP_INTERVAL,
                   SESSION_MAX,
                   SESSION_EXPIRY,
                   BACKUP_DIR,

@@ -13,6 +13,7 @@ import static io.pontoon.common.config.ValueKind.word;
 import io.pontoon.common.config.choice.CommandOrder;
 import io.pontoon.common.config.choice.EvictionPolicy;
 import io.pontoon.common.config.choice.FsyncPolicy;
+import io.pontoon.common.config.choice.Preset;
 import io.pontoon.common.config.choice.ReadLevel;
 import io.pontoon.common.config.choice.Switch;
 import java.nio.file.Path;
@@ -186,6 +187,10 @@ public final class RouterConfig {
           "noeviction",
           "the nodes' setting of this name, for CONFIG GET and INFO");
 
+  public static final Setting<Preset> PRESET =
+      Setting.of(
+          "preset", NodeConfig.PRESET.kind(), "none", "the nodes' preset, for its wal.fsync");
+
   public static final Setting<FsyncPolicy> WAL_FSYNC =
       Setting.of(
           "wal.fsync",
@@ -287,6 +292,7 @@ public final class RouterConfig {
                   CLIENT_OUTPUT_PAUSE,
                   MAXMEMORY_CLIENTS,
                   MEMORY_POLICY,
+                  PRESET,
                   WAL_FSYNC,
                   BACKUP_DIR,
                   METRICS_BIND,

@@ -73,6 +73,7 @@ public final class MetricsServer implements AutoCloseable {
   private final List<Metrics> sources;
   private final Supplier<String> unready;
   private final Readers readers;
+  private volatile BooleanSupplier isJsonDefault = () -> false;
   private final ExecutorService worker =
       new ThreadPoolExecutor(
           1,
@@ -176,6 +177,12 @@ public final class MetricsServer implements AutoCloseable {
     }
   }
 
+  /** While {@code condition} holds, {@code /health} answers JSON unless a client prefers text. */
+  public MetricsServer withJsonHealthIf(BooleanSupplier condition) {
+    isJsonDefault = condition;
+    return this;
+  }
+
   public int port() {
     return endpoint.port();
   }
@@ -212,8 +219,10 @@ public final class MetricsServer implements AutoCloseable {
                 "not ready" + (admitted.getAsBoolean() ? ": " + missing : "")));
   }
 
-  private static boolean wantsJson(HttpRequest request) {
-    return AcceptHeader.prefers(request.headers(), "application/json", "text/plain");
+  private boolean wantsJson(HttpRequest request) {
+    return isJsonDefault.getAsBoolean()
+        ? !AcceptHeader.prefers(request.headers(), "text/plain", "application/json")
+        : AcceptHeader.prefers(request.headers(), "application/json", "text/plain");
   }
 
   private CompletionStage<FullHttpResponse> onWorker(Supplier<FullHttpResponse> slow) {

@@ -2,6 +2,7 @@ package io.pontoon.common.config;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -103,5 +104,50 @@ class AliasesTest {
   void aBadValueNamesItsFlagAndTheRemedy(String flag, String value, String remedy) {
     String message = assertThrows(StartupException.class, () -> node(flag, value)).getMessage();
     assertTrue(message.contains("--" + flag) && message.contains(remedy), message);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "high-value, ALWAYS, 16, 15",
+    "HighDurability, ALWAYS, 32, 30",
+    "Balanced, EVERYSEC, 64, 60",
+    "HighPerformance, OS, 128, 120",
+    "Development, EVERYSEC, 65536, 0"
+  })
+  void aPresetSetsDurabilityAndSnapshots(String name, FsyncPolicy fsync, long mb, int minutes)
+      throws StartupException {
+    NodeConfig config = node("preset", name);
+    assertEquals(fsync, config.get(NodeConfig.WAL_FSYNC));
+    assertEquals(mb << 20, config.get(NodeConfig.SNAPSHOT_AFTER_BYTES));
+    assertEquals(minutes * 60_000, config.get(NodeConfig.SNAPSHOT_AFTER_AGE));
+    RouterConfig router = RouterConfig.readUnchecked(Map.of(), Map.of("preset", name));
+    assertEquals(fsync, router.get(RouterConfig.WAL_FSYNC));
+  }
+
+  @Test
+  void aGivenSettingWinsOverAPresetFromAnySource() throws StartupException {
+    NodeConfig config =
+        NodeConfig.read(
+            null, Map.of("PONTOON_WAL_FSYNC", "always"), Map.of("preset", "high-performance"));
+    assertEquals(FsyncPolicy.ALWAYS, config.get(NodeConfig.WAL_FSYNC));
+    assertEquals(128L << 20, config.get(NodeConfig.SNAPSHOT_AFTER_BYTES));
+  }
+
+  @Test
+  void variablesWithoutThePrefixNeedSeedCompat() throws StartupException {
+    Map<String, String> bare = Map.of("DATA_DIR", "elsewhere", "NODE_ID", "node2");
+    NodeConfig usual = NodeConfig.read(null, bare, Map.of());
+    assertEquals(NodeConfig.defaults().get(NodeConfig.DATA_DIR), usual.get(NodeConfig.DATA_DIR));
+
+    NodeConfig seed = NodeConfig.read(null, bare, Map.of("seed-compat", "yes", "node.id", "3"));
+    assertEquals(Path.of("elsewhere"), seed.get(NodeConfig.DATA_DIR));
+    assertEquals(3, seed.get(NodeConfig.NODE_ID));
+    assertEquals(Map.of("seed-compat", "yes"), seed.ofClientPort().options());
+
+    Map<String, String> variables = Map.of("PONTOON_SEED_COMPAT", "yes", "NODE_ID", "node2");
+    assertEquals(2, NodeConfig.read(null, variables, Map.of()).get(NodeConfig.NODE_ID));
+    Aliases.SEED_VARIABLES
+        .values()
+        .forEach(name -> assertNotNull(NodeConfig.SCHEMA.find(name), name));
   }
 }

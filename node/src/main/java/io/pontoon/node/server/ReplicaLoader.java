@@ -80,7 +80,9 @@ final class ReplicaLoader implements ReplicaOpener {
   private StateMachine machine(GroupInfo info) {
     return info.id() == GroupInfo.META
         ? new MetaStateMachine(first, agreed)
-        : machines.create(info, clusterId == 0 ? randomness.nextLong() : clusterId);
+        : machines
+            .create(info, clusterId == 0 ? randomness.nextLong() : clusterId)
+            .sweepingEvery(config.get(NodeConfig.SWEEP_INTERVAL));
   }
 
   /**

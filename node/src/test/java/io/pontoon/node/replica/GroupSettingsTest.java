@@ -131,6 +131,8 @@ class GroupSettingsTest {
     set("seed-compat", "yes");
     assertEquals("+OK", group.write("set k v 60"));
     assertEquals("-ERR value is not an integer or out of range", group.write("set k v soon"));
+    group.clusterVersion(10);
+    assertEquals("-ERR TTL must be an integer", group.write("set k v soon"));
     assertEquals("-ERR syntax error", group.write("set k v 60 nx"));
     assertEquals(":60", group.read("ttl k"));
   }

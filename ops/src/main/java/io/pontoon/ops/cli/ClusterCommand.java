@@ -85,6 +85,10 @@ final class ClusterCommand implements Runnable {
               description = "Use TLS with a test CA in DIR/tls, at the first start.")
           boolean tls,
       @Option(
+              names = "--configure-only",
+              description = "Write the settings files of a new cluster, and start nothing.")
+          boolean configureOnly,
+      @Option(
               names = "--set",
               paramLabel = "NAME=VALUE",
               description =
@@ -96,10 +100,16 @@ final class ClusterCommand implements Runnable {
     CountRange.check("--client-port", clientPort, 0, 65_535);
     Map<String, String> given = settings == null ? new LinkedHashMap<>() : settings;
     new Settings(given).check();
-    return start(new LocalCluster.Wanted(nodes, shards, routers, port, clientPort, given), tls);
+    LocalCluster cluster =
+        configure(new LocalCluster.Wanted(nodes, shards, routers, port, clientPort, given), tls);
+    if (configureOnly) {
+      out().println("the settings files are in " + home());
+      return 0;
+    }
+    return launch(cluster);
   }
 
-  private int start(LocalCluster.Wanted wanted, boolean tls) throws StartupException {
+  private LocalCluster configure(LocalCluster.Wanted wanted, boolean tls) throws StartupException {
     if (tls) {
       TestAuthority.turnOn(home(), wanted.settings());
     }
@@ -108,6 +118,10 @@ final class ClusterCommand implements Runnable {
       throw new StartupException(
           home() + " holds a cluster without TLS; ops/docs/security.md says how to turn it on");
     }
+    return cluster;
+  }
+
+  private int launch(LocalCluster cluster) throws StartupException {
     cluster.start();
     if (!cluster.doors().isEmpty()) {
       out().println(cluster.doors());

@@ -432,11 +432,12 @@ public final class Components {
     sources.add(own);
     return new RunningMetrics(
         MetricsServer.start(
-            bind,
-            port,
-            sources,
-            () -> unready(readyAnyway.getAsBoolean() ? List.of() : parts, stops),
-            parts.getLast().readers(),
-            parts.getLast().http()));
+                bind,
+                port,
+                sources,
+                () -> unready(readyAnyway.getAsBoolean() ? List.of() : parts, stops),
+                parts.getLast().readers(),
+                parts.getLast().http())
+            .withJsonHealthIf(() -> parts.getLast().settings().isSeedCompatible()));
   }
 }

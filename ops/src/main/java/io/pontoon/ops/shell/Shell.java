@@ -10,12 +10,30 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** Executes lines of commands and prints their replies. */
 @NullMarked
 public final class Shell {
+  static final String FAREWELL = "Goodbye!";
+
   private static final Set<String> STREAMS =
       Set.of("subscribe", "psubscribe", "ssubscribe", "monitor");
+
+  /** With {@code seed-compat}, these reports are printed as JSON. */
+  private static final Set<String> JSON_REPORTS =
+      Set.of(
+          "cluster",
+          "stats",
+          "ring",
+          "shards",
+          "route",
+          "replicas",
+          "rebalance",
+          "migrate",
+          "fault",
+          "fault|list",
+          "ratelimit");
 
   /** What became of a line. */
   enum Outcome {
@@ -29,6 +47,7 @@ public final class Shell {
   private final boolean json;
   private final Clock clock;
   private boolean timed;
+  private boolean seedStyle;
 
   public Shell(ShellSession session, PrintStream out, boolean json, Clock clock) {
     this.session = session;
@@ -42,8 +61,9 @@ public final class Shell {
    * ends the script, so that a transaction never commits without it.
    */
   public int run(BufferedReader script) throws IOException, StartupException {
+    chooseStyle();
     int code = 0;
-    for (String line = script.readLine(); line != null; line = script.readLine()) {
+    for (String line = next(script); line != null; line = next(script)) {
       Outcome outcome = execute(line.startsWith("\ufeff") ? line.substring(1) : line);
       if (outcome == Outcome.QUIT) {
         break;
@@ -51,7 +71,27 @@ public final class Shell {
       code = outcome == Outcome.FAILED ? 1 : code;
     }
     requireNoTransaction();
+    if (seedStyle) {
+      out.println(FAREWELL);
+    }
     return code;
+  }
+
+  private @Nullable String next(BufferedReader script) throws IOException {
+    if (seedStyle) {
+      out.print(prompt());
+      out.flush();
+    }
+    return script.readLine();
+  }
+
+  /** A cluster with {@code seed-compat} gets another prompt, which scripts show too. */
+  void chooseStyle() {
+    seedStyle = !json && session.asksForSeedStyle();
+  }
+
+  String prompt() {
+    return seedStyle ? "minidb:" + session.port() + "> " : session.prompt();
   }
 
   void requireNoTransaction() throws StartupException {
@@ -87,7 +127,8 @@ public final class Shell {
       return Outcome.DONE;
     }
     long start = clock.monotonicNanos();
-    Reply reply = session.call(withExpiryOption(words));
+    Reply reply =
+        isJsonReport(words) ? session.callInResp3(words) : session.call(withExpiryOption(words));
     long nanos = clock.monotonicNanos() - start;
     print(words, reply);
     if (timed) {
@@ -116,6 +157,12 @@ public final class Shell {
   }
 
   private void print(List<String> command, Reply reply) {
-    out.println(json ? ReplyJson.print(ReplyJson.of(reply)) : ReplyText.of(command, reply));
+    boolean asJson = json || (isJsonReport(command) && reply.parts() != null);
+    out.println(asJson ? ReplyJson.print(ReplyJson.of(reply)) : ReplyText.of(command, reply));
+  }
+
+  private boolean isJsonReport(List<String> words) {
+    return seedStyle
+        && CommandHelp.find(words).filter(row -> JSON_REPORTS.contains(row.name())).isPresent();
   }
 }

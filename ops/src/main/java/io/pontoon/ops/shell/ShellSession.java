@@ -1,6 +1,7 @@
 package io.pontoon.ops.shell;
 
 import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.command.option.ConfigOption;
 import io.pontoon.common.config.HostPort;
 import io.pontoon.common.config.StartupException;
 import io.pontoon.common.env.Clock;
@@ -60,6 +61,36 @@ public final class ShellSession implements CommandTarget, AutoCloseable {
 
   boolean isInMulti() {
     return inMulti;
+  }
+
+  /**
+   * Whether the server has {@code seed-compat}. One that cannot be asked has not; the next command
+   * reports why.
+   */
+  boolean asksForSeedStyle() {
+    try {
+      List<Reply> fields = call(List.of("HELLO")).parts();
+      return fields != null
+          && fields.stream()
+              .anyMatch(
+                  field -> field.type() == '$' && field.text().equals(ConfigOption.SEED_COMPAT));
+    } catch (StartupException unreachable) {
+      return false;
+    }
+  }
+
+  /** Executes one command in RESP3, whose maps keep the structure of a report. */
+  Reply callInResp3(List<String> command) throws StartupException {
+    if (inMulti || state.containsKey("hello") || exchange(List.of("HELLO", "3")).isError()) {
+      return call(command);
+    }
+    Reply reply = exchange(command);
+    exchange(List.of("HELLO", "2"));
+    return reply;
+  }
+
+  int port() {
+    return server.place().port();
   }
 
   String prompt() {

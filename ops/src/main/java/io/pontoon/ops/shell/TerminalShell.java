@@ -32,15 +32,16 @@ public final class TerminalShell {
   public static void run(Shell shell, ShellSession session, Path history, PrintStream out)
       throws IOException, StartupException {
     session.connect();
+    shell.chooseStyle();
     try (Terminal terminal = TerminalBuilder.builder().system(true).dumb(true).build()) {
       terminal.handle(Terminal.Signal.INT, signal -> session.interrupt());
       LineReader reader = reader(terminal, history);
       out.println("Type HELP for help, QUIT to leave.");
       boolean goesOn = true;
       while (goesOn) {
-        goesOn = step(shell, reader, session.prompt(), out);
+        goesOn = step(shell, reader, shell.prompt(), out);
       }
-      out.println("Goodbye!");
+      out.println(Shell.FAREWELL);
     }
   }
 

@@ -154,7 +154,8 @@ public final class Dispatcher implements CommandDispatcher {
       CommandSpec sub = spec.refine(args);
       if (sub == null) {
         client.transaction().abort();
-        client.fail(client.pendingReply(spec.id()), CommandErrors.unknownSubcommand(spec, args));
+        client.fail(
+            client.pendingReply(spec.id()), SeedErrors.unknownSubcommand(client, spec, args));
         return;
       }
       spec = sub;

@@ -1,6 +1,5 @@
 package io.pontoon.router.dispatch;
 
-import io.pontoon.common.command.CommandErrors;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.Trait;
@@ -102,7 +101,7 @@ final class Gate {
     int count = request.args().count();
     return spec.accepts(count) && (spec.hasWholeKeys(count) || isQueued(request))
         ? null
-        : CommandErrors.wrongArity(spec);
+        : SeedErrors.wrongArity(request.client(), spec);
   }
 
   private static @Nullable String subscriber(Request request) {

@@ -36,10 +36,13 @@ final class ApiRequest {
   private final FullHttpRequest http;
   private final Route route;
   private final String path;
+  private final boolean isSeedCompatible;
   private final Map<String, byte[]> parameters = new HashMap<>();
 
   /** {@code path} and {@code query} are still percent-encoded. */
-  ApiRequest(FullHttpRequest http, Route route, String path, String query) {
+  ApiRequest(
+      FullHttpRequest http, Route route, String path, String query, boolean isSeedCompatible) {
+    this.isSeedCompatible = isSeedCompatible;
     this.http = http;
     this.route = route;
     this.path = path;
@@ -89,6 +92,11 @@ final class ApiRequest {
   byte[] key() {
     return requireKey(
         route.hasKeyInPath() ? decode(path.substring(route.prefix().length())) : bytes("name"));
+  }
+
+  /** The error as the client sees it: {@code seed-compat} has no field for the detail. */
+  ApiException shown(ApiException error) {
+    return isSeedCompatible ? new ApiException(error.status().code(), error.error()) : error;
   }
 
   Precondition precondition() {
@@ -163,7 +171,8 @@ final class ApiRequest {
   /** The body as an object with no other fields than these. */
   JsonObject json(String... fields) {
     // A web page can send this type to another origin only after a preflight, which fails.
-    if (!hasType(JSON)) {
+    // With seed-compat only the check of the origin stops such a page.
+    if (!hasType(JSON) && !isSeedCompatible) {
       throw new ApiException(415, "the body must be JSON; send Content-Type: " + JSON);
     }
     String text = Encoding.utf8(body());

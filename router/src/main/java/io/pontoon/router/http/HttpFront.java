@@ -12,6 +12,7 @@ import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.util.AttributeKey;
+import io.pontoon.common.command.option.ClusterSettings;
 import io.pontoon.common.config.RouterConfig;
 import io.pontoon.common.http.HttpEndpoint;
 import io.pontoon.common.tls.TlsLayer;
@@ -41,6 +42,7 @@ public final class HttpFront implements HttpEndpoint.Handler {
 
   private final @Nullable TlsLayer tls;
   private final AccessControl access;
+  private final Supplier<ClusterSettings> settings;
   private final AccessGuard guard;
   private final List<GateClients> fronts;
   private final List<Route> routes;
@@ -53,9 +55,11 @@ public final class HttpFront implements HttpEndpoint.Handler {
       @Nullable TlsLayer tls,
       List<RouterLoop> loops,
       AccessControl access,
+      Supplier<ClusterSettings> settings,
       Supplier<ConsoleState> console) {
     this.tls = tls;
     this.access = access;
+    this.settings = settings;
     this.idleTimeout = Duration.ofMillis(config.get(RouterConfig.HTTP_IDLE_TIMEOUT));
     this.guard = new AccessGuard(config, tls != null && !tls.allowsPlain());
     this.fronts = loops.stream().map(GateClients::new).toList();
@@ -82,7 +86,12 @@ public final class HttpFront implements HttpEndpoint.Handler {
               opened == null ? null : opened.certificateName(),
               isLocal);
       ApiRequest request =
-          new ApiRequest(http, route, target[0], target.length == 1 ? "" : target[1]);
+          new ApiRequest(
+              http,
+              route,
+              target[0],
+              target.length == 1 ? "" : target[1],
+              settings.get().isSeedCompatible());
       return run(route, request, identity, clientOf(channel));
     } catch (ApiException refused) {
       return completedFuture(Responses.error(refused, route.form()));
@@ -112,7 +121,7 @@ public final class HttpFront implements HttpEndpoint.Handler {
                 completedFuture(identity)
                     .thenCompose(client::begin)
                     .thenCompose(_ -> runIfConditionHolds(route, request, client))
-                    .handle((response, thrown) -> finish(route, client, response, thrown)),
+                    .handle((response, thrown) -> finish(route, request, client, response, thrown)),
             client.loop().scheduler());
   }
 
@@ -130,10 +139,16 @@ public final class HttpFront implements HttpEndpoint.Handler {
   }
 
   private static FullHttpResponse finish(
-      Route route, GateClient client, FullHttpResponse success, @Nullable Throwable thrown) {
+      Route route,
+      ApiRequest request,
+      GateClient client,
+      FullHttpResponse success,
+      @Nullable Throwable thrown) {
     boolean staysOpen = client.end();
     FullHttpResponse response =
-        thrown == null ? success : Responses.error(ApiException.causeOf(thrown), route.form());
+        thrown == null
+            ? success
+            : Responses.error(request.shown(ApiException.causeOf(thrown)), route.form());
     if (!staysOpen) {
       HttpUtil.setKeepAlive(response, false);
     }

@@ -24,7 +24,9 @@ final class SeparateSettings {
           "cluster.",
           "ring.",
           // A fault sets them, or a checker's bound is derived from them.
+          "expiry.",
           "lanes",
+          "preset",
           "memory.max",
           "placement.",
           "rebalance.",

@@ -119,6 +119,11 @@ public record ClusterSettings(long revision, List<Value> values) {
     return micros < 0 ? Long.MAX_VALUE : TimeUnit.MICROSECONDS.toNanos(micros);
   }
 
+  /** See {@link ConfigOption#SEED_COMPAT}. */
+  public boolean isSeedCompatible() {
+    return text(ConfigOption.SEED_COMPAT).equals("yes");
+  }
+
   /** Whether the controller keeps the leaders of all groups on one node. */
   public boolean hasPackedLeaders() {
     return find(LEADERS_PACKED).orElse("").equals("yes");

@@ -23,6 +23,9 @@ public record ConfigOption(
   /** The zone that a process announces to its clients, as Valkey does. */
   public static final String AVAILABILITY_ZONE = "availability-zone";
 
+  /** Selects the forms of older key-value stores where they differ from the usual ones. */
+  public static final String SEED_COMPAT = "seed-compat";
+
   /** The longest value, in bytes of UTF-8. */
   private static final int VALUE_MAX = 256;
 
@@ -115,7 +118,7 @@ public record ConfigOption(
           "ts-retention-policy" ->
           ClusterVersion.REDIS_8;
       case "expiry-paused-until" -> ClusterVersion.EXPIRY_PAUSE;
-      case "seed-compat" -> ClusterVersion.POSITIONAL_EXPIRY;
+      case SEED_COMPAT -> ClusterVersion.POSITIONAL_EXPIRY;
       case "auto-shards", "leader-zone" -> ClusterVersion.LOAD_REPORTS;
       case "min-shards" -> ClusterVersion.GROUPS_ON_DEMAND;
       default -> ClusterVersion.FLOOR;

@@ -11,6 +11,7 @@ import io.pontoon.common.resp.Args;
 import io.pontoon.node.command.Deadlines;
 import io.pontoon.node.command.Errors;
 import io.pontoon.node.command.Execution;
+import io.pontoon.node.store.encoding.Numbers;
 
 /** SET, MSETEX and GETEX, which share options: https://redis.io/docs/latest/commands/set/. */
 final class SetCommand {
@@ -39,6 +40,11 @@ final class SetCommand {
     int conditions = NX | XX | (x.acceptsNewOptions() ? IF_VALUE : 0);
     long parsed = options(x.args, 2, conditions | GET | KEEPTTL | TIMES);
     if (parsed == SYNTAX_ERROR && takesPositionalExpiry(x)) {
+      if (x.settings().followsVersion10()
+          && !Numbers.isNumber(x.args.array(), x.args.offset(2), x.args.length(2))) {
+        x.reply.error("ERR TTL must be an integer");
+        return;
+      }
       parsed = 2L << 32 | EX;
     }
     int options = (int) parsed;
@@ -140,7 +146,7 @@ final class SetCommand {
 
   /** {@code SET key value seconds}. */
   private static boolean takesPositionalExpiry(Execution x) {
-    return x.args.count() == 3 && x.settings().current().text("seed-compat").equals("yes");
+    return x.args.count() == 3 && x.settings().current().isSeedCompatible();
   }
 
   /** Routers store the function libraries with SET, and those must never expire. */

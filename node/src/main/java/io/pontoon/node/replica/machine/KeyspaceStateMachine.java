@@ -55,6 +55,7 @@ public final class KeyspaceStateMachine implements StateMachine {
   private final LogPayload.Reader reader = new LogPayload.Reader();
   private final ExpirySweep sweep;
   private final Evictor evictor;
+  private long sweepMillis;
   private Consumer<SlotChange> slotChanged = change -> {};
 
   /** Null unless the entries of a {@link SnapshotFromLog} are being loaded. */
@@ -92,6 +93,15 @@ public final class KeyspaceStateMachine implements StateMachine {
   /** Whether its key counts need not wait for a lock, and fit a map with this slots epoch. */
   public boolean isCountable(long slotsEpoch) {
     return transactions.locks().isIdle() && !slots.table().mustCheck(slotsEpoch);
+  }
+
+  /**
+   * Makes a leader sweep only the keys that expired before the last multiple of {@code millis}; 0:
+   * all expired keys. It changes what is proposed, and not how an entry is applied.
+   */
+  public KeyspaceStateMachine sweepingEvery(long millis) {
+    sweepMillis = millis;
+    return this;
   }
 
   public Keyspace keyspace() {
@@ -459,7 +469,9 @@ public final class KeyspaceStateMachine implements StateMachine {
   @Override
   public void housekeeping(long now, LogPayload.Builder next) {
     boolean frees = slots.hasPagesToFree();
-    sweep.propose(now, frees, next);
+    // Expired keys must not wait for their sweep while live ones are evicted.
+    boolean waits = sweepMillis > 0 && !evictor.isDue();
+    sweep.propose(waits ? now - now % sweepMillis : now, frees, next);
     if (!frees) { // what has gone already may be enough
       evictor.propose(now, next);
     }
@@ -522,13 +534,14 @@ public final class KeyspaceStateMachine implements StateMachine {
   @Override
   public StateMachine fresh() {
     return new KeyspaceStateMachine(
-        table,
-        commands,
-        keyspace.fresh(),
-        limits,
-        sessionMax,
-        sessionExpiryMillis,
-        slots.slotsAtFirst());
+            table,
+            commands,
+            keyspace.fresh(),
+            limits,
+            sessionMax,
+            sessionExpiryMillis,
+            slots.slotsAtFirst())
+        .sweepingEvery(sweepMillis);
   }
 
   @Override

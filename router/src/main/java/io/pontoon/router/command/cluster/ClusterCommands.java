@@ -161,6 +161,9 @@ public final class ClusterCommands {
     if (request.words().getFirst().equals("UPGRADE")) {
       UpgradeRequests.send(
           request.words(), clusterClient, client.loop().clients().health().members(), reply);
+    } else if (spec.name().equals("rebalance")
+        && client.loop().clients().settings().isSeedCompatible()) {
+      ControllerCommands.rebalanceAndReport(clusterClient, reply);
     } else {
       clusterClient
           .admin()

@@ -6,11 +6,14 @@ import io.pontoon.common.resp.RespWriter;
 import io.pontoon.common.topology.ClusterMap;
 import io.pontoon.common.topology.GroupInfo;
 import io.pontoon.router.cluster.AdminResult;
+import io.pontoon.router.cluster.ClusterClient;
 import io.pontoon.router.status.ReplyValue;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /**
  * Commands that the leader of the meta group executes. Their arguments are checked here as far as
@@ -131,6 +134,33 @@ final class ControllerCommands {
     return map.group(group).replicaOn(node) == null
         ? Request.refused("node " + node + " holds no replica of group " + group)
         : Request.of("FAILOVER", group, "TO", node);
+  }
+
+  /** {@code REBALANCE} with {@code seed-compat}, which replies with two fields of its status. */
+  static void rebalanceAndReport(ClusterClient cluster, Consumer<AdminResult> then) {
+    Consumer<AdminResult> report =
+        status -> {
+          String fields =
+              status
+                  .text()
+                  .lines()
+                  .filter(line -> line.matches("(migrations_started|status):.*"))
+                  .collect(Collectors.joining("\n"));
+          // The start has succeeded, so a status that is unavailable must not become an error.
+          then.accept(new AdminResult(true, fields.isEmpty() ? "status:started" : fields));
+        };
+    cluster
+        .admin()
+        .askForChange(
+            List.of("REBALANCE", "START"),
+            false,
+            started -> {
+              if (started.done()) {
+                cluster.admin().askForChange(List.of("REBALANCE", "STATUS"), true, report);
+              } else {
+                then.accept(started);
+              }
+            });
   }
 
   static void reply(AdminResult answer, RespWriter to) {

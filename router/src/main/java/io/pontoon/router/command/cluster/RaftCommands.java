@@ -101,7 +101,10 @@ public final class RaftCommands {
   private void replicate(Request request) {
     Args args = request.args();
     if (args.count() < 2) {
-      request.fail("ERR No command specified; use RAFT RAFT_REPLICATE command [argument ...]");
+      request.fail(
+          facts.settings().get().isSeedCompatible()
+              ? "ERROR: No command specified"
+              : "ERR No command specified; use RAFT RAFT_REPLICATE command [argument ...]");
       return;
     }
     CommandSpec write = facts.table().find(args.array(), args.offset(1), args.length(1));
@@ -135,9 +138,18 @@ public final class RaftCommands {
     byte[] done = ("+OK replicated command " + name + "\r\n").getBytes(StandardCharsets.US_ASCII);
     UnaryOperator<byte[]> ofFront =
         request.reply().rendering == null ? UnaryOperator.identity() : request.reply().rendering;
-    request.reply().rendering = reply -> ofFront.apply(ReplyScan.isError(reply, 0) ? reply : done);
+    request.reply().rendering =
+        reply -> ofFront.apply(ReplyScan.isError(reply, 0) ? failure(reply) : done);
     PrivateKeyspace keyspace = client.state().keyspace();
     Args stored = keyspace == null ? own : keyspace.stored(write, own);
     routing.runInstead(request.with(write, keyNames.of(client.state().database, write, stored)));
+  }
+
+  /** With {@code seed-compat}, a node that does not lead the key's group names no other node. */
+  private byte[] failure(byte[] error) {
+    boolean isRedirect = new String(error, StandardCharsets.ISO_8859_1).startsWith("-MOVED ");
+    return isRedirect && facts.settings().get().isSeedCompatible()
+        ? "-ERROR: Not leader\r\n".getBytes(StandardCharsets.US_ASCII)
+        : error;
   }
 }

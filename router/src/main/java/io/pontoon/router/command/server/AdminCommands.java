@@ -2,6 +2,7 @@ package io.pontoon.router.command.server;
 
 import io.pontoon.common.acl.User;
 import io.pontoon.common.command.ArgumentNumbers;
+import io.pontoon.common.command.option.ConfigOption;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.router.auth.Account;
@@ -190,7 +191,9 @@ final class AdminCommands {
       }
       to.protocol(state.resp3);
       boolean hasZone = facts.announcesZone();
-      to.map(hasZone ? 8 : 7);
+      // Any user may send HELLO, so this is where the shell learns which style to use.
+      boolean isSeed = facts.settings().get().isSeedCompatible();
+      to.map(7 + (hasZone ? 1 : 0) + (isSeed ? 1 : 0));
       pair(to, "server", "redis");
       pair(to, "version", facts.redisVersion().text());
       to.bulk("proto");
@@ -203,6 +206,9 @@ final class AdminCommands {
       Modules.list(facts.redisVersion(), to);
       if (hasZone) {
         pair(to, "availability_zone", facts.zone());
+      }
+      if (isSeed) {
+        pair(to, ConfigOption.SEED_COMPAT, "yes");
       }
     };
   }

@@ -32,7 +32,7 @@
  *   <li>{@code SlotMigrations.onPiece}, {@code SlotStateMachine.apply}: at the destination each
  *       piece is an entry; its keys are stored but not yet visible.
  *   <li>{@code SlotChange.Freeze}: an entry in the source's log: from here on {@code
- *       KeyspaceStateMachine} answers commands for the slot with {@code Moved}.
+ *       KeyspaceStateMachine} answers commands for the slot with {@code Signal.Moved}.
  *   <li>{@code SlotOwnership.take}: the last piece, an entry in the destination's log: from here on
  *       the slot is the destination's.
  *   <li>{@code SlotMessages.arrived}, {@code MapChange.Arrived}: the map records the new owner;

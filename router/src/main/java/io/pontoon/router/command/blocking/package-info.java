@@ -11,7 +11,7 @@
  *   <li>{@code BlockedCommand.beginDirect}, {@code BlockingCommands.send} (router loop): the
  *       command gets an ID and is wrapped in an internal command; the client's later commands wait.
  *   <li>{@code KeyspaceStateMachine.apply}, {@code BlockedCommands} (lane): the list is empty, so
- *       the command is stored in the group's state; the reply is {@code Blocked}.
+ *       the command is stored in the group's state; the reply is {@code Signal.Blocked}.
  *   <li>{@code KeyChanges.changed}, {@code Commands.wake} (lane): another client pushes: commands
  *       blocked on the key are executed in the same entry.
  *   <li>{@code LateReplies} (lane): the reply is sent on the router's most recent connection; the

@@ -74,10 +74,11 @@ public final class ReplyScan {
 
   /** Copies the content of the string, number or error at {@code at}; empty for nil. */
   public static byte[] content(byte[] from, int at) {
-    int next = afterLine(from, at);
-    return isString(from, at)
-        ? Arrays.copyOfRange(from, next, next + (int) Math.max(0, number(from, at)))
-        : Arrays.copyOfRange(from, at + 1, next - 2);
+    if (isNil(from, at)) {
+      return new byte[0];
+    }
+    int begin = isString(from, at) ? afterLine(from, at) : at + 1;
+    return Arrays.copyOfRange(from, begin, after(from, at) - 2);
   }
 
   /** The {@link #content}, with one character for each byte. */

@@ -118,14 +118,9 @@ public final class PrivateKeyspace {
 
   /** Where the elements of an array or map begin; none for another reply. */
   private static List<Integer> elements(byte[] reply, int at) {
-    int each = reply[at] == '*' ? 1 : reply[at] == '%' ? 2 : 0;
-    long count = each == 0 ? 0 : each * ReplyScan.number(reply, at);
-    List<Integer> elements = new ArrayList<>();
-    for (int next = ReplyScan.afterLine(reply, at); elements.size() < count; ) {
-      elements.add(next);
-      next = ReplyScan.after(reply, next);
-    }
-    return elements;
+    return reply[at] == '*' || reply[at] == '%'
+        ? Arrays.stream(ReplyScan.elements(reply, at)).boxed().toList()
+        : List.of();
   }
 
   private byte[] withoutPrefix(byte[] reply, List<Integer> keys) {

@@ -3,7 +3,6 @@ package io.pontoon.router.http;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.pontoon.common.resp.ReplyScan;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
@@ -37,10 +36,7 @@ final class CommandReply {
 
   /** The content of a string, a number or an error; empty for nil. */
   byte[] bytes() {
-    int next = ReplyScan.afterLine(resp, at);
-    return resp[at] == '$'
-        ? Arrays.copyOfRange(resp, next, next + (int) Math.max(0, number()))
-        : Arrays.copyOfRange(resp, at + 1, next - 2);
+    return ReplyScan.content(resp, at);
   }
 
   String text() {
@@ -49,13 +45,9 @@ final class CommandReply {
 
   /** The elements of an array; of a map, its names and values in turn. */
   List<CommandReply> elements() {
-    List<CommandReply> elements = new ArrayList<>();
-    int next = ReplyScan.afterLine(resp, at);
-    for (long left = number() * (resp[at] == '%' ? 2 : 1); left > 0; left--) {
-      elements.add(new CommandReply(resp, next));
-      next = ReplyScan.after(resp, next);
-    }
-    return elements;
+    return Arrays.stream(ReplyScan.elements(resp, at))
+        .mapToObj(each -> new CommandReply(resp, each))
+        .toList();
   }
 
   CommandReply field(String name) {

@@ -272,7 +272,11 @@ public final class ScriptCatalog {
               home(),
               table.internal("script_source"),
               List.of(bytes(sha1)),
-              reply -> then.accept(ReplyScan.isNil(reply, 0) ? null : compileStored(bulk(reply))),
+              reply ->
+                  then.accept(
+                      ReplyScan.isNil(reply, 0)
+                          ? null
+                          : compileStored(ReplyScan.content(reply, 0))),
               error -> then.accept(null));
         });
   }
@@ -389,13 +393,13 @@ public final class ScriptCatalog {
                 reply -> {
                   byte[] next;
                   try {
-                    next = change.apply(libraries.decode(bulk(reply))).encode();
+                    next = change.apply(libraries.decode(ReplyScan.content(reply, 0))).encode();
                   } catch (ScriptException refused) {
                     planner.cancel(refused.getMessage());
                     return;
                   }
                   int flags =
-                      next.length > Math.max(CatalogKey.HEADER, bulk(reply).length)
+                      next.length > Math.max(CatalogKey.HEADER, ReplyScan.content(reply, 0).length)
                           ? 0
                           : CommandCodec.ALLOW_OOM;
                   planner.call(
@@ -448,14 +452,14 @@ public final class ScriptCatalog {
         table.find("getrange"),
         List.of(KEY, bytes("0"), bytes(Integer.toString(CatalogKey.HEADER - 1))),
         header -> {
-          if (libraries.hasHeader(bulk(header))) {
+          if (libraries.hasHeader(ReplyScan.content(header, 0))) {
             renewed(libraries, end);
           } else {
             ask(
                 groupOfKey(),
                 table.find("get"),
                 List.of(KEY),
-                value -> renewed(libraries.decode(bulk(value)), end),
+                value -> renewed(libraries.decode(ReplyScan.content(value, 0)), end),
                 this::notRenewed);
           }
         },
@@ -507,7 +511,7 @@ public final class ScriptCatalog {
         loop.clusterClient().table().groupOf(words.getFirst()),
         table.find(command),
         words,
-        reply -> then.accept(reply[0] == '$' ? bulk(reply) : reply),
+        reply -> then.accept(reply[0] == '$' ? ReplyScan.content(reply, 0) : reply),
         failed);
   }
 
@@ -538,13 +542,6 @@ public final class ScriptCatalog {
 
   private static byte[] bytes(String text) {
     return text.getBytes(StandardCharsets.ISO_8859_1);
-  }
-
-  /** The content of a bulk string of RESP2; empty for nil. */
-  private static byte[] bulk(byte[] reply) {
-    return ReplyScan.isNil(reply, 0)
-        ? new byte[0]
-        : Arrays.copyOfRange(reply, ReplyScan.afterLine(reply, 0), reply.length - 2);
   }
 
   private record Answer(Consumer<byte[]> then, Consumer<String> failed, Runnable moved)

@@ -82,8 +82,7 @@ public record Failure(Kind kind, String text) {
 
   /** Classifies the RESP error reply that begins at {@code at}. */
   public static Failure ofReply(byte[] reply, int at) {
-    int end = ReplyScan.afterLine(reply, at) - 2;
-    return of(new String(reply, at + 1, end - at - 1, StandardCharsets.ISO_8859_1));
+    return of(ReplyScan.text(reply, at));
   }
 
   /** The router's queue for the group is full. */

@@ -4,7 +4,6 @@ import io.pontoon.common.command.Across;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.KeyCursor;
 import io.pontoon.common.resp.Args;
-import io.pontoon.common.resp.ReplyScan;
 import io.pontoon.router.cluster.group.RouteTable;
 import io.pontoon.router.scatter.KeySplit;
 import java.nio.charset.StandardCharsets;
@@ -37,11 +36,6 @@ final class Await {
       questions.add(Args.of(words));
     }
     return questions;
-  }
-
-  /** The key in a group's reply. */
-  static byte[] key(byte[] from, int offset, int length) {
-    return Arrays.copyOfRange(from, ReplyScan.afterLine(from, offset), offset + length - 2);
   }
 
   /** Of the keys that groups have named, the one that comes first in the command. */

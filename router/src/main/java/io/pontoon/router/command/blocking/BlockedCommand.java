@@ -274,7 +274,7 @@ final class BlockedCommand implements BlockedClient.Waiting, StartQueue.Starter 
       if (reply.length == 0 || ReplyScan.isError(reply, 0)) {
         failed = true;
       } else if (reply[0] == '$') {
-        found.add(Await.key(reply, 0, reply.length));
+        found.add(ReplyScan.content(reply, 0));
       }
     }
     if (failed && isInBurst()) {

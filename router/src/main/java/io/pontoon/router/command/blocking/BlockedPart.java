@@ -102,7 +102,7 @@ final class BlockedPart implements GroupWait.Owner {
 
   @Override
   public void turn(byte[] from, int offset, int length) {
-    owner.onTurn(this, Await.key(from, offset, length));
+    owner.onTurn(this, ReplyScan.content(from, offset));
   }
 
   @Override

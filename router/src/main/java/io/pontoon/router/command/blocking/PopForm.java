@@ -9,7 +9,6 @@ import io.pontoon.common.resp.ReplyScan;
 import io.pontoon.common.ring.Database;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -59,7 +58,7 @@ record PopForm(String push, boolean counted, int database) {
    */
   List<Args> undo(byte[] reply, int offset) {
     int at = ReplyScan.afterLine(reply, offset);
-    byte[] key = Database.named(database, text(reply, at));
+    byte[] key = Database.named(database, ReplyScan.content(reply, at));
     at = ReplyScan.after(reply, at);
     long count = counted ? ReplyScan.number(reply, at) : 1;
     at = counted ? ReplyScan.afterLine(reply, at) : at;
@@ -68,7 +67,7 @@ record PopForm(String push, boolean counted, int database) {
     for (long i = 0; i < count; i++) {
       at = counted && scored ? ReplyScan.afterLine(reply, at) : at;
       for (int part = scored ? 2 : 1; part > 0; part--) {
-        words.add(text(reply, at));
+        words.add(ReplyScan.content(reply, at));
         at = ReplyScan.after(reply, at);
       }
     }
@@ -91,11 +90,5 @@ record PopForm(String push, boolean counted, int database) {
       commands.add(Args.of(command));
     }
     return commands;
-  }
-
-  /** The content of a bulk string or of a RESP3 double. */
-  private static byte[] text(byte[] reply, int at) {
-    int from = reply[at] == '$' ? ReplyScan.afterLine(reply, at) : at + 1;
-    return Arrays.copyOfRange(reply, from, ReplyScan.after(reply, at) - 2);
   }
 }

@@ -1,5 +1,0 @@
-#!/usr/bin/env bash
-# Runs the workload users; --help prints its method and options.
-# A leading number is --rounds.
-case "${1:-}" in [0-9]*) set -- --rounds "$@" ;; esac
-exec "$(dirname "$0")/run" users "$@"

@@ -68,20 +68,20 @@
         </configuration>
       </plugin>
       <plugin>
-        <!-- The simulated disk and the command sampler are a second artifact: no server needs them, and the tests of node cannot depend on the module of tests. -->
+        <!-- The simulated disk, the command sampler and the launcher of Redis are a second artifact: no server needs them, and the tests of node cannot depend on the module of tests. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
         <executions>
           <execution>
             <id>default-jar</id>
-            <configuration><excludes><exclude>io/pontoon/common/env/sim/**</exclude><exclude>io/pontoon/common/command/sample/**</exclude></excludes></configuration>
+            <configuration><excludes><exclude>io/pontoon/common/env/sim/**</exclude><exclude>io/pontoon/common/command/sample/**</exclude><exclude>io/pontoon/common/testing/**</exclude></excludes></configuration>
           </execution>
           <execution>
             <id>sim</id>
             <goals><goal>jar</goal></goals>
             <configuration>
               <classifier>sim</classifier>
-              <includes><include>io/pontoon/common/env/sim/**</include><include>io/pontoon/common/command/sample/**</include></includes>
+              <includes><include>io/pontoon/common/env/sim/**</include><include>io/pontoon/common/command/sample/**</include><include>io/pontoon/common/testing/**</include></includes>
             </configuration>
           </execution>
         </executions>

@@ -1,62 +1,31 @@
 package io.pontoon.common.script;
 
 import io.pontoon.common.resp.RespWriter;
+import io.pontoon.common.testing.RedisProcess;
 import java.io.BufferedInputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.net.UnixDomainSocketAddress;
-import java.nio.ByteBuffer;
-import java.nio.channels.Channels;
-import java.nio.channels.SocketChannel;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Locale;
 
-/** The {@code redis-server} on the path, and a connection to it by a Unix socket. */
+/** The {@code redis-server} on the path, and a connection to it. */
 final class RedisOracle implements AutoCloseable {
-  private final Process process;
-  private final SocketChannel channel;
+  private final RedisProcess server;
+  private final Socket socket;
   private final InputStream in;
   private final RespWriter request = new RespWriter(4096);
   private int queued;
   private boolean resp3;
 
-  RedisOracle(Path directory) throws IOException {
-    Path socket = directory.resolve("redis");
-    ProcessBuilder builder =
-        new ProcessBuilder(
-                "redis-server",
-                "--port",
-                "0",
-                "--unixsocket",
-                socket.toString(),
-                "--save",
-                "",
-                "--enable-debug-command",
-                "yes")
-            .directory(directory.toFile())
-            .redirectErrorStream(true);
-    builder.environment().put("LC_ALL", "C"); // Lua compares strings by the locale.
-    process = builder.start();
-    if (process
-        .inputReader()
-        .lines()
-        .noneMatch(line -> line.toLowerCase(Locale.ROOT).contains("ready to accept connections"))) {
-      throw new IOException("redis-server did not start");
-    }
-    process.inputReader().close();
-    channel = SocketChannel.open(UnixDomainSocketAddress.of(socket));
-    in = new BufferedInputStream(Channels.newInputStream(channel));
-  }
-
-  static boolean isInstalled() {
-    return Arrays.stream(System.getenv().getOrDefault("PATH", "").split(":"))
-        .anyMatch(directory -> Files.isExecutable(Path.of(directory, "redis-server")));
+  RedisOracle() throws IOException {
+    server = new RedisProcess();
+    socket = new Socket(InetAddress.getLoopbackAddress(), server.port());
+    in = new BufferedInputStream(socket.getInputStream());
   }
 
   /** Has a command sent with the next call, and its reply skipped. */
@@ -78,7 +47,7 @@ final class RedisOracle implements AutoCloseable {
   String call(String... words) {
     queue(words);
     try {
-      channel.write(ByteBuffer.wrap(request.toBytes()));
+      socket.getOutputStream().write(request.toBytes());
       request.truncate(0);
       while (--queued > 0) {
         receive();
@@ -122,7 +91,7 @@ final class RedisOracle implements AutoCloseable {
 
   @Override
   public void close() throws IOException {
-    process.destroyForcibly().onExit().join();
-    channel.close();
+    server.close();
+    socket.close();
   }
 }

@@ -2,20 +2,19 @@ package io.pontoon.common.script;
 
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.pontoon.common.testing.RedisProcess;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /**
  * The same scripts here and in {@code redis-server}, and the replies compared byte for byte. The
@@ -34,9 +33,9 @@ class ScriptsAsInRedisTest {
   private final List<String> differences = new ArrayList<>();
 
   @BeforeAll
-  static void startRedis(@TempDir Path directory) throws IOException {
-    assumeTrue(RedisOracle.isInstalled(), "redis-server is not installed");
-    redis = new RedisOracle(directory);
+  static void startRedis() throws IOException {
+    RedisProcess.reasonToSkip(RedisProcess.INSTALLED, "7.0", "7.2").ifPresent(Assumptions::abort);
+    redis = new RedisOracle();
     isHardened =
         redis.call("eval", "getmetatable('').a=1 getmetatable('').a=nil", "0").startsWith("-");
   }

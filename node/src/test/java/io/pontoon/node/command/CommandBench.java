@@ -3,8 +3,8 @@ package io.pontoon.node.command;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
+import io.pontoon.common.testing.RedisProcess;
 import io.pontoon.node.blocked.BlockedCommands;
-import io.pontoon.node.command.RedisServer.Client;
 import io.pontoon.node.replica.machine.Commands;
 import io.pontoon.node.store.Keyspace;
 import io.pontoon.node.transaction.Transactions;
@@ -74,12 +74,12 @@ final class CommandBench {
   private final RespWriter reply = new RespWriter(4096);
   private final Execution execution;
   private final SplittableRandom random = new SplittableRandom(1);
-  private final Client redis;
+  private final RedisClient redis;
   private final int keys;
   private final int elements;
   private int unique = 1_000_000;
 
-  private CommandBench(Keyspace keyspace, Client redis, int keys, int elements) {
+  private CommandBench(Keyspace keyspace, RedisClient redis, int keys, int elements) {
     this.execution =
         new Execution(
             keyspace,
@@ -102,8 +102,8 @@ final class CommandBench {
       if (cases.isEmpty()) {
         continue;
       }
-      try (RedisServer server = RedisServer.start(RedisServer.installed().orElseThrow());
-          Client redis = server.connect(false);
+      try (RedisProcess server = new RedisProcess();
+          RedisClient redis = new RedisClient(server, false);
           Keyspace keyspace = new Keyspace()) {
         var bench =
             new CommandBench(keyspace, redis, Integer.parseInt(args[0]), Integer.parseInt(args[1]));

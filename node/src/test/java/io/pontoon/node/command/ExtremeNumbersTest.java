@@ -3,7 +3,7 @@ package io.pontoon.node.command;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.pontoon.node.command.RedisServer.Client;
+import io.pontoon.common.testing.RedisProcess;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -149,9 +149,9 @@ class ExtremeNumbersTest {
 
   @Test
   void eachIsAnsweredAsRedisDoes() throws IOException {
-    Assumptions.assumeTrue(RedisServer.installed().isPresent(), "no redis-server on the PATH");
-    try (RedisServer redis = RedisServer.start(RedisServer.installed().orElseThrow());
-        Client client = redis.connect(false)) {
+    RedisProcess.reasonToSkip().ifPresent(Assumptions::abort);
+    try (RedisProcess redis = new RedisProcess();
+        RedisClient client = new RedisClient(redis, false)) {
       for (String[] command : commands(SHAPES)) {
         if (command[0].equals("cluster")) {
           continue;

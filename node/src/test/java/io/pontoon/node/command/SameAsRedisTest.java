@@ -5,11 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.rdb.ModuleType;
-import io.pontoon.node.command.RedisServer.Client;
-import io.pontoon.node.command.RedisServer.Timed;
+import io.pontoon.common.testing.RedisProcess;
+import io.pontoon.node.command.RedisClient.Timed;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -52,21 +51,17 @@ class SameAsRedisTest {
 
   private static final String NEWER = "(0|7[.]4|8|9)[.].*";
 
-  private static RedisServer redis;
+  private static RedisProcess redis;
 
   @BeforeAll
   static void startRedis() throws IOException {
-    Path program = RedisServer.installed().orElse(null);
-    redis = program == null ? null : RedisServer.start(program);
+    redis = RedisProcess.reasonToSkip().isEmpty() ? new RedisProcess() : null;
   }
 
   /** For each test by itself, so that each is counted as skipped. */
   @BeforeEach
   void needRedis() {
-    Assumptions.assumeTrue(
-        redis != null,
-        "no redis-server on the PATH (Debian package redis-server), so nothing is compared with"
-            + " it");
+    RedisProcess.reasonToSkip().ifPresent(Assumptions::abort);
   }
 
   @AfterAll
@@ -79,7 +74,7 @@ class SameAsRedisTest {
   @ParameterizedTest
   @CsvSource({"1, false", "2, true"})
   void randomCommandsAreAnsweredAlike(long seed, boolean resp3) throws IOException {
-    try (Client client = redis.connect(resp3)) {
+    try (RedisClient client = new RedisClient(redis, resp3)) {
       client.call("FLUSHALL");
       Store ours = new Store(Limits.STANDARD);
       ours.resp3 = resp3;
@@ -98,7 +93,7 @@ class SameAsRedisTest {
     }
   }
 
-  private static void compare(Client client, Store ours, String where, byte[]... command)
+  private static void compare(RedisClient client, Store ours, String where, byte[]... command)
       throws IOException {
     Timed theirs = client.callTimed(command);
     ours.now = theirs.from() == 0 ? ours.now : theirs.from();
@@ -124,7 +119,7 @@ class SameAsRedisTest {
     }
   }
 
-  private static void copyExpiry(Client client, Store ours) throws IOException {
+  private static void copyExpiry(RedisClient client, Store ours) throws IOException {
     for (String key : RandomCommands.KEYS) {
       String when = Replies.text(client.call("PEXPIRETIME", key));
       if (when.equals("-1")) {
@@ -184,7 +179,7 @@ class SameAsRedisTest {
   @Test
   void everyRowOfTheTableIsAsRedisDescribesIt() throws IOException {
     for (boolean resp3 : new boolean[] {false, true}) {
-      try (Client client = redis.connect(resp3)) {
+      try (RedisClient client = new RedisClient(redis, resp3)) {
         Store ours = new Store();
         ours.resp3 = resp3;
         for (CommandSpec row : Store.TABLE.rows()) {
@@ -273,7 +268,7 @@ class SameAsRedisTest {
   })
   void whatIsSaidAboutCommandsIsAlike(String command) throws IOException {
     for (boolean resp3 : new boolean[] {false, true}) {
-      try (Client client = redis.connect(resp3)) {
+      try (RedisClient client = new RedisClient(redis, resp3)) {
         Store ours = new Store();
         ours.resp3 = resp3;
         byte[][] words =
@@ -289,7 +284,7 @@ class SameAsRedisTest {
 
   @Test
   void theDocsHaveRedisFieldsForEveryCommand() throws IOException {
-    try (Client client = redis.connect(true)) {
+    try (RedisClient client = new RedisClient(redis, true)) {
       Store ours = new Store();
       ours.resp3 = true;
       // The last release of 7.0 on conda-forge lacks the arguments NO ONE of these two commands.

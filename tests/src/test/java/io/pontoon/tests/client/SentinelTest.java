@@ -19,8 +19,6 @@ import io.pontoon.tests.harness.Places;
 import io.pontoon.tests.harness.Processes;
 import io.pontoon.tests.harness.RedisServer;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -198,36 +196,20 @@ final class SentinelTest {
   void repliesHaveTheFormOfARealSentinelAndImportFindsItsMaster()
       throws StartupException, IOException {
     Router router = startRouter(Map.of());
-    int port = Places.freePort();
-    try (RedisServer redis = new RedisServer("--repl-diskless-sync-delay", "0")) {
-      Process real = startRealSentinel(port, redis, "");
-      try {
-        Await.until("the Sentinel answers", Await.PATIENCE, () -> RedisServer.answersPing(port));
-        compare(port, router.sentinelPort());
-        ask(redis.port(), "SET imported 1");
-        Processes.Ended ended =
-            launcher.run(
-                "import",
-                "--from=127.0.0.1:" + port,
-                "--server=127.0.0.1:" + router.port(),
-                "--until-caught-up");
-        assertEquals(0, ended.exit(), ended::text);
-        assertEquals("1", ask(router.port(), "GET imported").text());
-      } finally {
-        real.destroyForcibly();
-      }
+    try (RedisServer redis = new RedisServer("--repl-diskless-sync-delay", "0");
+        RedisServer real = RedisServer.sentinel(NAME, redis)) {
+      int port = real.port();
+      compare(port, router.sentinelPort());
+      ask(redis.port(), "SET imported 1");
+      Processes.Ended ended =
+          launcher.run(
+              "import",
+              "--from=127.0.0.1:" + port,
+              "--server=127.0.0.1:" + router.port(),
+              "--until-caught-up");
+      assertEquals(0, ended.exit(), ended::text);
+      assertEquals("1", ask(router.port(), "GET imported").text());
     }
-  }
-
-  private Process startRealSentinel(int port, RedisServer master, String more) throws IOException {
-    Path config =
-        Files.writeString(
-            launcher.dir().resolve("sentinel.conf"),
-            "port %d\nbind 127.0.0.1\nsentinel monitor %s 127.0.0.1 %d 1\n%s"
-                .formatted(port, NAME, master.port(), more));
-    return new ProcessBuilder(Places.tool("redis-server"), config.toString(), "--sentinel")
-        .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-        .start();
   }
 
   @Tag("long")
@@ -236,30 +218,23 @@ final class SentinelTest {
     Router first = startRouter(Map.of());
     Router second = startRouter(Map.of());
     awaitAgreement(List.of(first.sentinelPort(), second.sentinelPort()), first.port());
-    int port = Places.freePort();
     try (RedisServer master = new RedisServer("--repl-diskless-sync-delay", "0");
-        RedisServer replica = new RedisServer("--replicaof", "127.0.0.1", "" + master.port())) {
-      Process real =
-          startRealSentinel(port, master, "sentinel down-after-milliseconds mymaster 5000\n");
-      try {
-        String replicas = "SENTINEL REPLICAS " + NAME;
-        Await.until(
-            "the Sentinel knows the replica",
-            Await.PATIENCE,
-            () ->
-                RedisServer.answersPing(port)
-                    && ask(port, replicas).parts().stream()
-                        .anyMatch(one -> one.texts().contains("ok")));
-        assertEquals(shape(ask(port, replicas)), shape(ask(second.sentinelPort(), replicas)));
-        assertEquals(shape(ask(replica.port(), "ROLE")), shape(ask(second.port(), "ROLE")));
-        Set<String> expected = eventsOfFailover(port, master::kill);
-        Set<String> own =
-            eventsOfFailover(second.sentinelPort(), () -> routers.removeFirst().close());
-        assertTrue(expected.containsAll(own), () -> own + " are not among " + expected);
-        assertTrue(own.contains("+sdown master mymaster N.N.N.N N"), own::toString);
-      } finally {
-        real.destroyForcibly();
-      }
+        RedisServer replica = new RedisServer("--replicaof", "127.0.0.1", "" + master.port());
+        RedisServer real =
+            RedisServer.sentinel(NAME, master, "sentinel down-after-milliseconds mymaster 5000")) {
+      int port = real.port();
+      String replicas = "SENTINEL REPLICAS " + NAME;
+      Await.until(
+          "the Sentinel knows the replica",
+          Await.PATIENCE,
+          () -> ask(port, replicas).parts().stream().anyMatch(one -> one.texts().contains("ok")));
+      assertEquals(shape(ask(port, replicas)), shape(ask(second.sentinelPort(), replicas)));
+      assertEquals(shape(ask(replica.port(), "ROLE")), shape(ask(second.port(), "ROLE")));
+      Set<String> expected = eventsOfFailover(port, master::kill);
+      Set<String> own =
+          eventsOfFailover(second.sentinelPort(), () -> routers.removeFirst().close());
+      assertTrue(expected.containsAll(own), () -> own + " are not among " + expected);
+      assertTrue(own.contains("+sdown master mymaster N.N.N.N N"), own::toString);
     }
   }
 

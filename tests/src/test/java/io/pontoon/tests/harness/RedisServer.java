@@ -1,5 +1,6 @@
 package io.pontoon.tests.harness;
 
+import io.pontoon.common.testing.RedisProcess;
 import io.pontoon.ops.client.Reply;
 import io.pontoon.ops.client.RespConnection;
 import io.pontoon.ops.client.ServerException;
@@ -7,23 +8,24 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Assumptions;
 
 /**
  * A real redis-server: what ours is compared with, and the control that shows that the suites can
  * fail.
  */
-public final class RedisServer implements Target {
-  private final Path dir = Places.newDirectory("redis-server");
-  private final Leash leash = new Leash(dir);
-  private final int port = Places.freePort();
-  private final List<String> command = new ArrayList<>();
-  private Process process;
+public final class RedisServer extends RedisProcess implements Target {
+  private final Leash leash;
 
-  /** Started and answering. Skips the test where redis-server is not installed. */
+  /** Redis 7.0, whose replies Pontoon's match. Skips the test where the PATH has none. */
   public RedisServer(String... settings) {
-    this(Path.of(Places.tool("redis-server")), settings);
+    this(List.of(reference()), settings);
+  }
+
+  /** The version on the PATH, whichever it is. Skips the test where there is none. */
+  public static RedisServer installed(String... settings) {
+    return new RedisServer(List.of(Places.tool("redis-server")), settings);
   }
 
   /**
@@ -32,79 +34,42 @@ public final class RedisServer implements Target {
    * test where it is missing.
    */
   public static RedisServer ofRelease(String release, String... settings) {
-    Path program = Places.provided(release, "redis-server");
-    return new RedisServer(program, settings);
+    return new RedisServer(List.of(Places.provided(release, "redis-server").toString()), settings);
   }
 
-  /** A Sentinel that watches this master alone. */
-  public static RedisServer sentinel(String name, Target master) {
-    return new RedisServer(name, master);
-  }
-
-  private RedisServer(String name, Target master) {
+  /** A Sentinel that watches this master alone; {@code more} are lines of its configuration. */
+  public static RedisServer sentinel(String name, Target master, String... more) {
+    String program = reference();
+    Path dir = Places.newDirectory("redis-sentinel");
     Path config = dir.resolve("sentinel.conf");
+    String monitor = "sentinel monitor " + name + " 127.0.0.1 " + master.port() + " 1\n";
     try {
-      Files.writeString(config, "sentinel monitor " + name + " 127.0.0.1 " + master.port() + " 1");
+      Files.writeString(config, monitor + String.join("\n", more));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    command.addAll(List.of(Places.tool("redis-server"), config.toString(), "--sentinel"));
-    command.addAll(List.of("--port", Integer.toString(port), "--bind", "127.0.0.1"));
-    start();
+    return new RedisServer(List.of(program, config.toString(), "--sentinel"), dir, new Leash(dir));
   }
 
-  private RedisServer(Path program, String... settings) {
-    command.addAll(
-        List.of(program.toString(), "--port", Integer.toString(port), "--bind", "127.0.0.1"));
-    command.addAll(List.of("--dir", dir.toString(), "--save", "", "--loglevel", "notice"));
-    command.addAll(List.of(settings));
-    start();
+  private RedisServer(List<String> program, String[] settings) {
+    Path dir = Places.newDirectory("redis-server");
+    this(program, dir, new Leash(dir), settings);
   }
 
-  /** Starts it again on the same port and files. */
-  public void start() {
-    ProcessBuilder builder = new ProcessBuilder(command);
-    builder.environment().putAll(leash.environment());
-    builder.redirectErrorStream(true);
-    builder.redirectOutput(ProcessBuilder.Redirect.appendTo(dir.resolve("log").toFile()));
-    try {
-      process = builder.start();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-    Await.until(() -> "redis-server answers\n" + logs(), Await.PATIENCE, () -> answersPing(port));
+  private RedisServer(List<String> program, Path dir, Leash leash, String... settings) {
+    super(program, dir, Places.freePort(), leash.environment(), settings);
+    this.leash = leash;
   }
 
-  /** SIGKILL. */
-  public void kill() {
-    process.destroyForcibly();
-    try {
-      process.waitFor();
-    } catch (InterruptedException e) {
-      throw new IllegalStateException(e);
-    }
-  }
-
-  @Override
-  public int port() {
-    return port;
-  }
-
-  @Override
-  public long pid() {
-    return process.pid();
-  }
-
-  @Override
-  public String logs() {
-    return Processes.read(dir.resolve("log"));
+  private static String reference() {
+    reasonToSkip().ifPresent(Assumptions::abort);
+    return INSTALLED.toString();
   }
 
   @Override
   public void close() {
-    process.destroyForcibly();
     leash.close();
-    Places.delete(dir);
+    super.close();
   }
 
   /** Whether a Redis-protocol server answers {@code PING} on this local port. */

@@ -63,7 +63,7 @@ public final class TargetExtension
    */
   private static Target start(int groups) {
     return CONTROL
-        ? new RedisServer()
+        ? RedisServer.installed()
         : TestCluster.start(
                 Places.launcher(),
                 TestLanes.ofSharedCluster(groups),

@@ -16,6 +16,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -66,7 +67,8 @@ class AclConformanceTest {
   @MethodSource(GroupCounts.SOURCE)
   void theSameIsDeniedByEveryWayIn(int groups) {
     random = new SplittableRandom(TestSeed.VALUE + groups);
-    try (RedisServer server = new RedisServer();
+    RedisServer.reasonToSkip(RedisServer.INSTALLED, "7.0", "7.2").ifPresent(Assumptions::abort);
+    try (RedisServer server = RedisServer.installed();
         DevServer ours = new DevServer(groups, "signup=off");
         RespConnection redis = server.connect();
         RespConnection admin = ours.connect()) {

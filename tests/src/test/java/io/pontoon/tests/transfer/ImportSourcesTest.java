@@ -56,7 +56,7 @@ class ImportSourcesTest {
 
   static RedisServer start(String release, String... settings) {
     return release.equals("installed")
-        ? new RedisServer(settings)
+        ? RedisServer.installed(settings)
         : RedisServer.ofRelease(release, settings);
   }
 

@@ -1,6 +1,5 @@
 package io.pontoon.common.command.wire;
 
-import java.nio.ByteBuffer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -139,8 +138,13 @@ public sealed interface Signal
       if (rewritten == null) {
         return Marker.BLOCKED.begin(nil.length).putLong(timeoutMillis).put(nil).array();
       }
-      ByteBuffer to = Marker.BLOCKED_REWRITTEN.begin(rewritten.length + nil.length);
-      return to.putLong(timeoutMillis).putInt(rewritten.length).put(rewritten).put(nil).array();
+      return Marker.BLOCKED_REWRITTEN
+          .begin(rewritten.length + nil.length)
+          .putLong(timeoutMillis)
+          .putInt(rewritten.length)
+          .put(rewritten)
+          .put(nil)
+          .array();
     }
   }
 
@@ -183,9 +187,13 @@ public sealed interface Signal
   record InPieces(long id, int length, boolean ofWrite, boolean isString) implements Signal {
     @Override
     public byte[] reply() {
-      ByteBuffer to = Marker.IN_PIECES.begin(0);
-      to.putLong(id).putInt(length);
-      return to.put((byte) (ofWrite ? 1 : 0)).put((byte) (isString ? 1 : 0)).array();
+      return Marker.IN_PIECES
+          .begin(0)
+          .putLong(id)
+          .putInt(length)
+          .put((byte) (ofWrite ? 1 : 0))
+          .put((byte) (isString ? 1 : 0))
+          .array();
     }
   }
 

@@ -7,6 +7,9 @@
  * it plans that script: the type's procedure makes calls that each touch only the keys they name,
  * and all of them commit as one transaction.
  *
+ * <p>A read is first tried without a plan and without locks: its calls are plain reads, which count
+ * if none of their keys has changed meanwhile.
+ *
  * <p>A type takes part with the trait {@code follows_links} on its rows, a procedure in {@link
  * io.pontoon.common.link.LinkedCommands}, and the methods for links of its {@code DataType}.
  */

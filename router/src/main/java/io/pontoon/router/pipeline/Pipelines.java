@@ -148,10 +148,12 @@ public final class Pipelines {
     }
   }
 
-  /** A command that may be slow stays a step, so that its group can defer it. */
+  /** A command stays a step if its group may defer it, or if it may read linked keys. */
   private void alone(Pipeline pipeline) {
     Step step = pipeline.steps.getFirst();
-    if (step.group > 0
+    if (step.group > 0 && step.mayReach() && step.isRead() && runLimit(pipeline) > 1) {
+      new ReadRun(pipeline, 1, held).send(fanOut);
+    } else if (step.group > 0
         && step.isPlain()
         && !step.goesAlone
         && headFlags(pipeline) != 0

@@ -29,6 +29,12 @@ final class ReadRun {
   private int awaited;
   private boolean isHolding = true;
 
+  /** Null unless some read may need linked keys, and can get them without a plan. */
+  private @Nullable LinkedReads linked;
+
+  /** Whether the run has ended early for a reason that its repetition will not meet. */
+  private boolean keepsLimit;
+
   /** How many reads have been answered to the client, and how many may be. */
   private int delivered;
 
@@ -54,7 +60,9 @@ final class ReadRun {
     /** An error shows nothing, so it says nothing about the reads behind it. */
     FAILED,
     /** Sent again by itself, after a lock, a reservation or a slot move. */
-    LATE
+    LATE,
+    /** It needs linked keys, and they could not be read at one moment. */
+    UNRESOLVED
   }
 
   ReadRun(Pipeline pipeline, int count, HeldReads held) {
@@ -72,6 +80,10 @@ final class ReadRun {
   void send(FanOut fanOut) {
     for (Read read : reads) {
       Request request = read.step.request;
+      // A client that tracks keys would be told of changes to those that it has not named.
+      if (linked == null && read.step.mayReach() && pipeline.client.tracking() == null) {
+        linked = new LinkedReads(pipeline.client.clusterClient());
+      }
       if (read.step.group == Step.SEVERAL) {
         read.parts = new MarkedParts(request.session(), request.session()::read);
         fanOut.split(request.spec(), request.args(), read.parts, read);
@@ -86,6 +98,19 @@ final class ReadRun {
   }
 
   private void arrived(Read read, State state, byte[] from, int offset, int length) {
+    if (!read.step.mayReach()
+        || !(Signal.of(from, offset, length) instanceof Signal.NeedsOtherKeys)) {
+      completed(read, state, from, offset, length);
+    } else if (linked == null || read.place >= valid) {
+      completed(read, State.UNRESOLVED, NONE, 0, 0);
+    } else {
+      read.isLinked = true;
+      read.moment = 0;
+      linked.run(read.step.request, new Resolved(read));
+    }
+  }
+
+  private void completed(Read read, State state, byte[] from, int offset, int length) {
     if (isHolding && (awaited == 1 || length > HELD_BYTES_MAX)) {
       release();
     } else if (isHolding && awaited == reads.length) {
@@ -101,7 +126,8 @@ final class ReadRun {
     }
     if (--awaited == 0) {
       int limit = valid < reads.length ? 2 * valid : 2 * pipeline.readLimit;
-      pipeline.readLimit = Math.clamp(limit, 2, RunPlan.STEPS_MAX);
+      pipeline.readLimit =
+          keepsLimit ? pipeline.readLimit : Math.clamp(limit, 2, RunPlan.STEPS_MAX);
       run.landed();
     }
   }
@@ -129,8 +155,13 @@ final class ReadRun {
       valid = delivered;
       return;
     }
-    if (step.mayReach() && Signal.of(from, offset, length) instanceof Signal.NeedsOtherKeys) {
-      step.fallBack();
+    if (read.state == State.UNRESOLVED) {
+      // The router's indexes may have been old, so the first failure is no sign of a busy key.
+      if (step.hasMissedLinks || linked == null) {
+        step.fallBack();
+      }
+      step.hasMissedLinks = true;
+      keepsLimit = !step.needsPlan();
       valid = delivered;
       return;
     }
@@ -149,7 +180,7 @@ final class ReadRun {
 
   /** Whether the read is as new as those before it. If so, later reads are compared with it. */
   private boolean isInOrder(Read read) {
-    int group = Math.max(0, read.step.group);
+    int group = read.isLinked ? 0 : Math.max(0, read.step.group);
     if (read.state == State.FAILED || (!isBehindChange && read.state != State.CHANGED)) {
       return true;
     }
@@ -173,12 +204,41 @@ final class ReadRun {
 
   private static final byte[] NONE = {};
 
+  /** Takes the result of a read that has followed links. */
+  private final class Resolved implements ReplySink {
+    private final Read read;
+
+    Resolved(Read read) {
+      this.read = read;
+    }
+
+    @Override
+    public Timing timing() {
+      return read.timing();
+    }
+
+    @Override
+    public void onReply(byte[] from, int offset, int length) {
+      completed(read, State.UNCHANGED, from, offset, length);
+    }
+
+    @Override
+    public void onError(Failure failure) {
+      byte[] error = failure.reply();
+      State state = failure.is(Failure.Kind.SLOTS_MOVED) ? State.UNRESOLVED : State.FAILED;
+      completed(read, state, error, 0, error.length);
+    }
+  }
+
   private final class Read implements ReplySink {
     final Step step;
     final int place;
     State state = State.AWAITED;
     byte[] reply = NONE;
     long moment;
+
+    /** Whether it has read linked keys, which may be in any group. */
+    boolean isLinked;
 
     /** Null unless its keys are in several groups. */
     @Nullable MarkedParts parts;

@@ -172,7 +172,8 @@ final class RunPlan {
       last = step.mayReach() ? count : last;
       count++;
     }
-    return last < 0 ? 0 : count;
+    // A single command can share its transaction with those of other clients.
+    return last <= 0 ? last + 1 : count;
   }
 
   /** Returns 0 unless a step for several groups is among them. */

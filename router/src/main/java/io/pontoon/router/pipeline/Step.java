@@ -51,6 +51,9 @@ public abstract class Step implements ReplySink {
   /** Set when a run could not execute it, and the next attempt must be by {@link #runAlone}. */
   boolean goesAlone;
 
+  /** Set when a {@link ReadRun} could not read its linked keys at one moment. */
+  boolean hasMissedLinks;
+
   private boolean needsPlan;
   private boolean isWrite;
 

@@ -190,9 +190,14 @@ public final class ClientSession implements Submitter {
       clusterClient().reads().markChanges(group, link.knownIndex());
       return refused;
     }
+    return readSince(link, spec, args, sink, link == null ? 0 : link.knownIndex());
+  }
+
+  /** As {@link #read}, at the leader, and for changes after an index that was known earlier. */
+  public String readSince(GroupLink link, CommandSpec spec, Args args, ReplySink sink, long index) {
     String refused = toLeader(link, spec, args, sink, flags(spec, 0), false);
     if (refused == null) {
-      link.markChanges();
+      link.markChanges(index);
     }
     return refused;
   }

@@ -5,7 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -78,10 +80,19 @@ final class LinkedPipelinesTest extends Scenario {
     }
     assertFewRounds(plain, pipeline("EXPIRE raw# 3600; TS.ADD raw# 11 7"), ":11");
     assertFewRounds(plain, pipeline("TS.MADD raw# 21 2 plain# 21 1"), ":21");
-    assertFewRounds(plain, pipeline("TS.GET hour# LATEST; TS.GET day# LATEST"), "+14");
-    assertFewRounds(plain, pipeline("TS.RANGE hour# - + LATEST"), "[:10, +7], [:20, +2]");
-    assertFewRounds(plain, pipeline("TS.INFO raw#"), "day99");
-    assertFewRounds(plain, pipeline("TS.INFO plain#"), "totalSamples");
+    Map.of(
+            "TS.GET hour# LATEST; TS.GET day# LATEST", "+14",
+            "TS.RANGE hour# - + LATEST", "[:10, +7], [:20, +2]",
+            "TS.INFO raw#", "day99",
+            "TS.INFO plain#", "totalSamples")
+        .forEach(
+            (reads, last) -> {
+              Cost cost = pipeline(reads);
+              assertFewRounds(plain, cost, last);
+              assertTrue(cost.entries() <= groups, reads + " needs no locks: " + cost);
+            });
+    assertFewRounds(
+        plain, pipeline("TS.GET day# LATEST; TS.ADD raw# 22 0 ON_DUPLICATE LAST"), ":22");
     pipeline("DEL hour#");
     assertFewRounds(plain, pipeline("TS.ADD raw# 31 1"), ":31");
     assertFewRounds(plain, pipeline("TS.DELETERULE raw# day#"), "OK");
@@ -115,6 +126,38 @@ final class LinkedPipelinesTest extends Scenario {
     }
     String total = " - + LATEST ALIGN 0 AGGREGATION sum " + Long.MAX_VALUE / 2;
     assertEquals("[[:0, +100]]", call("TS.RANGE " + sums + total));
+  }
+
+  /** Each sample adds 1 to the sum, wherever it is, and then to the counter. */
+  @Test
+  void aLinkedReadShowsOneMomentAndKeepsItsOrder() {
+    start(Long.getLong("test.seed", 1));
+    String raw = key(1);
+    String sums = key(2);
+    String sent = key(2);
+    check("TS.CREATE " + raw + "; TS.CREATE " + sums + "; SET " + sent + " 0", "+OK");
+    check("TS.CREATERULE " + raw + " " + sums + " AGGREGATION sum 2; TS.ADD " + raw + " 0 0", ":0");
+    SimClient writer = client();
+    writer.depth(Integer.MAX_VALUE);
+    String sum = "TS.RANGE " + sums + " - + LATEST ALIGN 0 AGGREGATION sum 1000";
+    List<List<Supplier<String>>> reads = new ArrayList<>();
+    for (int i = 1; i <= 60; i++) {
+      send(writer, router(1), "TS.ADD " + raw + " " + i + " 1; INCR " + sent);
+      for (int j = 0; j < 3; j++) {
+        pass(chance.between(0, 10 * MILLI));
+        SimClient reader = client();
+        reader.depth(Integer.MAX_VALUE);
+        reads.add(send(reader, router(2), "GET " + sent + "; " + sum + "; GET " + sent));
+      }
+    }
+    for (List<Supplier<String>> each : reads) {
+      await("a read", () -> each.getLast().get() != null);
+      long[] seen =
+          each.stream()
+              .mapToLong(reply -> Long.parseLong(reply.get().replaceAll(".*[+$]|]", "")))
+              .toArray();
+      assertTrue(seen[0] <= seen[1] && seen[1] <= seen[2] + 1, Arrays.toString(seen));
+    }
   }
 
   @Test

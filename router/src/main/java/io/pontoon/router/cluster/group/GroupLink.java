@@ -201,12 +201,12 @@ public final class GroupLink {
   }
 
   /**
-   * Asks the leader whether the keys of the plain read just added have changed since before it is
-   * sent. If not, its sink gets {@link ReplySink#onUnchanged}.
+   * Asks the leader whether the keys of the plain read just added have changed after an index,
+   * which is at most the {@link #knownIndex}. If not, its sink gets {@link ReplySink#onUnchanged}.
    */
-  public void markChanges() {
-    if (reads.open != null && reads.open.since < 0) {
-      reads.open.since = groupSession.known();
+  public void markChanges(long since) {
+    if (reads.open != null && (reads.open.since < 0 || since < reads.open.since)) {
+      reads.open.since = since;
     }
   }
 

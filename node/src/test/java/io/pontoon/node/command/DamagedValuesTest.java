@@ -127,7 +127,7 @@ class DamagedValuesTest {
     assertTrue(refusals > 0, "no command met the damage");
   }
 
-  /** 0 if the key is gone or has no pages. */
+  /** The value's page ID; 0 if the key is gone or has no pages. */
   private long pageId() {
     Keyspace keyspace = store.keyspace;
     long entry = Damage.entry(keyspace, "k");

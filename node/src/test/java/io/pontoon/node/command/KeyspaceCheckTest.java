@@ -31,7 +31,10 @@ class KeyspaceCheckTest {
   private static final Set<String> SPARSE =
       Set.of("MBbloom--", "MBbloomCF", "CMSk-TYPE", "TopK-TYPE");
 
-  /** Bounds the time for samples with a page for each element. */
+  /**
+   * The most pages damaged in one sample, which limits the time for samples with a page per
+   * element.
+   */
   private static final int PAGES_TRIED = 150;
 
   @AutoClose private final Store store = new Store();

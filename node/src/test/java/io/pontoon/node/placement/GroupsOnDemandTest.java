@@ -158,13 +158,19 @@ final class GroupsOnDemandTest {
     }
   }
 
-  /** Every node holds every group, and executes all writes on the group's lane. */
+  /**
+   * The time that a lane spends on followers. Every node has every group, and executes all its
+   * writes.
+   */
   private int followerMillis(long[] wanted, int lane) {
     long work = IntStream.rangeClosed(1, 3).mapToLong(node -> wanted[node * LANES + lane]).sum();
     return writes ? (int) Math.min(1000, 1000 * work / LANE) : 0;
   }
 
-  /** A slot takes 50 ms to move. While nothing changes, ticks are up to five minutes apart. */
+  /**
+   * Runs the model. A slot takes 50 ms to move. While nothing changes, ticks are up to five minutes
+   * apart.
+   */
   private void run(long seconds, LongUnaryOperator demandAt) {
     int calm = 0;
     for (long end = millis + 1000 * seconds; millis < end; ) {

@@ -43,7 +43,10 @@ class ApplyDependsOnTheLogTest {
   private static final long SEED = Long.getLong("test.seed", 1);
   private static final int STEPS = Integer.getInteger("replicas.steps", 4_000);
 
-  /** The state grows with each step, and so does the time for each digest. */
+  /**
+   * The length of one history. It is limited, because the state and the time for each digest grow
+   * with every step.
+   */
   private static final int STEPS_OF_HISTORY = 4_000;
 
   private static final int TRIES_OF_ROW = 300;
@@ -58,7 +61,10 @@ class ApplyDependsOnTheLogTest {
           .filter(row -> row.route() != CommandSpec.Route.ROUTER && !row.hasSubcommands())
           .toList();
 
-  /** These rows hold other commands, or return their replies. */
+  /**
+   * The rows that are chosen more often, because they contain other commands or return their
+   * replies.
+   */
   private static final List<String> FREQUENT =
       List.of("exec", "exec", "exec_scripts", "prepare", "block", "once", "outcome", "unblock");
 
@@ -253,7 +259,7 @@ class ApplyDependsOnTheLogTest {
         settings = settings.with(OPTIONS.get(random.nextInt(OPTIONS.size())));
         group.configure(settings);
       }
-      // A leader with another heap has taken over.
+      // Simulate a new leader with a different heap size.
       case 7, 8 -> group.limit(new SizeLimits(1 << 20, random.nextInt(300, 5_000), 8_000, 1 << 20));
       case 9, 10, 11, 12 -> group.limit(SizeLimits.of(1 << 30, 0));
       case 13, 14 -> group.entry(entry -> entry.addAllowance(new Allowance(1_000, 1_000)));

@@ -12,7 +12,9 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Damaged queries, options and definitions get a reply or a short error, and nothing else. */
+/**
+ * Malformed queries, options and definitions get a reply or a short error, and never an exception.
+ */
 @Tag("integration")
 class QueryFuzzTest {
   private static final int INPUTS = Integer.getInteger("hostile.inputs", 4000);

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What documents cost, in bytes of pages and of memory rather than in time. */
+/** Tests the cost of large documents, in bytes of pages and memory rather than in time. */
 @Tag("integration")
 class LargeDocumentsTest {
   private final Documents documents = new Documents();

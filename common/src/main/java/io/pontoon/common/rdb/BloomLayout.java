@@ -160,6 +160,18 @@ public final class BloomLayout {
     return header;
   }
 
+  /**
+   * A copy of the header for comparisons. It omits the bits per item, which nothing reads, and
+   * whose last bit depends on the platform's logarithm.
+   */
+  public byte[] comparableHeader() {
+    BloomLayout copy = new BloomLayout(header.clone());
+    for (int layer = 0; layer < layers(); layer++) {
+      copy.fields.putDouble(at(layer, BITS_PER_ITEM), 0);
+    }
+    return copy.header;
+  }
+
   public int layers() {
     return fields.getInt(LAYERS);
   }

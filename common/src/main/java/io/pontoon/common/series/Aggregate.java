@@ -100,6 +100,13 @@ public final class Aggregate {
     }
   }
 
+  /** Sets the result of an aggregation that has no other state. */
+  void assume(double result) {
+    count = 1;
+    primary = result;
+    secondary = result;
+  }
+
   private void addToAverage(double value) {
     double sum = primary + value;
     if ((!isMean && Double.isFinite(sum)) || !Double.isFinite(primary) || !Double.isFinite(value)) {

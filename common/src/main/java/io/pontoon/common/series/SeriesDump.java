@@ -95,6 +95,11 @@ public final class SeriesDump {
     }
   }
 
+  /** The names of the series that its rules fill, and of the one that fills it. */
+  public List<String> linkedNames() {
+    return links.names();
+  }
+
   static long natural(ModuleInput in) {
     long number = in.readUnsigned();
     require(number >= 0);

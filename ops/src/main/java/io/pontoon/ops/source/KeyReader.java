@@ -55,6 +55,13 @@ public final class KeyReader implements AutoCloseable {
     void accept(int index, List<Reply> replies);
   }
 
+  /** A command whose first argument is a key. */
+  private record Read(String name, List<String> rest, boolean returnsErrors) {
+    static List<Read> of(String... names) {
+      return Stream.of(names).map(name -> new Read(name, List.of(), false)).toList();
+    }
+  }
+
   private record Open(RespConnection connection, int database) {}
 
   private final Source source;
@@ -150,17 +157,10 @@ public final class KeyReader implements AutoCloseable {
     forEachMaster(place -> scan(place, database, pages));
   }
 
-  /** As {@link #scan(int, Consumer)}, for the keys of one type. */
-  public void scanType(int database, String type, Consumer<List<byte[]>> pages) {
-    forEachMaster(place -> scan(place, database, pages, "TYPE", type));
-  }
-
-  private void scan(HostPort place, int database, Consumer<List<byte[]>> pages, String... options) {
+  private void scan(HostPort place, int database, Consumer<List<byte[]>> pages) {
     String cursor = "0";
     do {
-      Stream<String> words =
-          Stream.concat(Stream.of("SCAN", cursor, "COUNT", "1000"), Stream.of(options));
-      Reply page = call(place, database, words.toArray(String[]::new));
+      Reply page = call(place, database, "SCAN", cursor, "COUNT", "1000");
       if (page == null) {
         return;
       } else if (page.isError()) {
@@ -218,14 +218,15 @@ public final class KeyReader implements AutoCloseable {
   /** The reply to TYPE for each key; "none" for one that does not exist. */
   public List<String> types(int database, List<byte[]> keys) {
     String[] types = new String[keys.size()];
-    ask(database, keys, List.of("TYPE"), (i, replies) -> types[i] = replies.getFirst().utf8());
+    ask(database, keys, Read.of("TYPE"), (i, replies) -> types[i] = replies.getFirst().utf8());
     return List.of(types);
   }
 
-  /** The reply to a read that takes only a key, for each key; an error for a missing one. */
-  public List<Reply> each(int database, List<byte[]> keys, String command) {
+  /** The reply to one read for each key, also an error. {@code rest} follows the key. */
+  public List<Reply> each(int database, List<byte[]> keys, String command, String... rest) {
     Reply[] all = new Reply[keys.size()];
-    ask(database, keys, List.of(command), (i, replies) -> all[i] = replies.getFirst());
+    Read read = new Read(command, List.of(rest), true);
+    ask(database, keys, List.of(read), (i, replies) -> all[i] = replies.getFirst());
     return List.of(all);
   }
 
@@ -236,7 +237,7 @@ public final class KeyReader implements AutoCloseable {
     ask(
         database,
         keys,
-        List.of(isAbsolute ? "PEXPIRETIME" : "PTTL", "DUMP"),
+        Read.of(isAbsolute ? "PEXPIRETIME" : "PTTL", "DUMP"),
         (i, replies) -> {
           Reply time = replies.getFirst();
           if (time.isError()) {
@@ -261,7 +262,7 @@ public final class KeyReader implements AutoCloseable {
     ask(
         database,
         keys,
-        List.of("PTTL"),
+        Read.of("PTTL"),
         (i, replies) -> {
           long left = replies.getFirst().number();
           deadlines[i] = left < 0 ? -1 : Clock.system().wallMillis() + left;
@@ -270,8 +271,8 @@ public final class KeyReader implements AutoCloseable {
   }
 
   /** Sends the commands for each key to the node that holds it. */
-  private void ask(int database, List<byte[]> keys, List<String> commands, Replies to) {
-    boolean dumps = commands.contains("DUMP");
+  private void ask(int database, List<byte[]> keys, List<Read> commands, Replies to) {
+    boolean dumps = commands.getLast().name.equals("DUMP");
     for (int from = 0, count; from < keys.size(); from += count) {
       count = Math.min(keys.size() - from, dumps ? dumpBatch : BATCH);
       Batch batch = new Batch(database, keys, commands, to);
@@ -298,10 +299,10 @@ public final class KeyReader implements AutoCloseable {
     private final Set<Integer> asking = new HashSet<>();
     private final int database;
     private final List<byte[]> keys;
-    private final List<String> commands;
+    private final List<Read> commands;
     private final Replies to;
 
-    Batch(int database, List<byte[]> keys, List<String> commands, Replies to) {
+    Batch(int database, List<byte[]> keys, List<Read> commands, Replies to) {
       this.database = database;
       this.keys = keys;
       this.commands = commands;
@@ -332,11 +333,12 @@ public final class KeyReader implements AutoCloseable {
     private void send(HostPort place, List<Integer> indexes) {
       CommandBytes bytes = new CommandBytes();
       for (int index : indexes) {
-        for (String command : commands) {
+        for (Read command : commands) {
           if (asking.contains(index)) {
             bytes.begin(1).add("ASKING");
           }
-          bytes.begin(2).add(command).add(keys.get(index));
+          bytes.begin(2 + command.rest.size()).add(command.name).add(keys.get(index));
+          command.rest.forEach(bytes::add);
         }
       }
       try {
@@ -367,7 +369,7 @@ public final class KeyReader implements AutoCloseable {
           redirect(place, index, reply.utf8());
           return;
         } else if (reply.isError() && !isTolerated(commands.get(i), reply.utf8())) {
-          throw refused(place, commands.get(i), reply);
+          throw refused(place, commands.get(i).name, reply);
         }
       }
       byte[] last = replies.getLast().bytes();
@@ -394,10 +396,11 @@ public final class KeyReader implements AutoCloseable {
    * Whether the caller can go on: without PEXPIRETIME, with a value too large for DUMP, or without
    * a key that has just changed.
    */
-  private static boolean isTolerated(String command, String error) {
-    return command.equals("PEXPIRETIME")
+  private static boolean isTolerated(Read command, String error) {
+    return command.returnsErrors
+        || command.name.equals("PEXPIRETIME")
         || error.matches("(?s).*(WRONGTYPE|key does not exist).*")
-        || (command.equals("DUMP") && !error.matches("(?s)(NOPERM|ERR unknown command).*"));
+        || (command.name.equals("DUMP") && !error.matches("(?s)(NOPERM|ERR unknown command).*"));
   }
 
   private static boolean isTemporary(Reply reply) {

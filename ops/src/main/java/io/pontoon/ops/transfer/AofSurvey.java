@@ -14,6 +14,7 @@ final class AofSurvey implements Consumer<SourceCommand> {
   private long database;
   private boolean hasCommands;
   private boolean hasDeadlines;
+  private boolean deletesDocuments;
   private String ofAllKeys = "";
 
   /** {@code named} receives the keys of each command. */
@@ -41,6 +42,7 @@ final class AofSurvey implements Consumer<SourceCommand> {
       report.notTaken(command.name() + " commands, which Pontoon does not have", "");
     } else {
       hasDeadlines = hasDeadlines || command.setsDeadline();
+      deletesDocuments |= Replay.of(command) == Replay.DELETES_DOCUMENTS;
       ofAllKeys = command.affectsAllKeys() ? command.name() : ofAllKeys;
       command.keys(database).forEach(named);
     }
@@ -48,6 +50,11 @@ final class AofSurvey implements Consumer<SourceCommand> {
 
   boolean hasCommands() {
     return hasCommands;
+  }
+
+  /** Whether a command may delete keys that it does not name. */
+  boolean deletesDocuments() {
+    return deletesDocuments;
   }
 
   boolean hasDeadlines() {

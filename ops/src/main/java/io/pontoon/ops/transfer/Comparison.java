@@ -10,7 +10,6 @@ import io.pontoon.ops.source.SourceLayout;
 import io.pontoon.ops.source.Timer;
 import io.pontoon.ops.transfer.key.Functions;
 import io.pontoon.ops.transfer.key.Key;
-import io.pontoon.ops.transfer.key.KeySet;
 import io.pontoon.ops.transfer.key.Messages;
 import io.pontoon.ops.transfer.key.Snapshots;
 import io.pontoon.ops.transfer.key.TransferException;
@@ -22,6 +21,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
@@ -61,7 +61,7 @@ public final class Comparison {
       return value.isAlike(other.value) && hasSameTtl(other);
     }
 
-    /** Whether copying a stream's unreplicated bookkeeping is all that is missing. */
+    /** Whether only links, or state that Redis does not replicate, are different. */
     boolean differsOnlyInBookkeeping(Seen other) {
       return value.hasSameContent(other.value) && !value.isAlike(other.value) && hasSameTtl(other);
     }
@@ -83,6 +83,9 @@ public final class Comparison {
       if (!value.hasSameContent(ours.value)) {
         return "keys with another value";
       }
+      if (!value.hasSameLinks(ours.value)) {
+        return "keys with other links, such as compaction rules and their open buckets";
+      }
       return hasSameTtl(ours) ? BOOKKEEPING : "keys with another TTL";
     }
   }
@@ -97,8 +100,8 @@ public final class Comparison {
   /** Keys that changed during every round. */
   private final Set<Key> changing = new LinkedHashSet<>();
 
-  /** Streams that the running import must copy again; null if there is no such import. */
-  private @Nullable KeySet staleStreams;
+  /** Receives the keys that the running import must copy again; null without such an import. */
+  private @Nullable StaleKeys stale;
 
   private BooleanSupplier catchUp = () -> true;
   private Runnable tick = () -> {};
@@ -116,10 +119,10 @@ public final class Comparison {
    *
    * @param wait returns true when the writes that the source has executed are in Pontoon
    * @param everySecond keeps the import going
-   * @param stale receives the streams that differ only in their bookkeeping
+   * @param stale receives the keys that differ because the replay cannot reproduce them
    */
-  Comparison beside(BooleanSupplier wait, Runnable everySecond, KeySet stale) {
-    staleStreams = stale;
+  Comparison beside(BooleanSupplier wait, Runnable everySecond, StaleKeys stale) {
+    this.stale = stale;
     tick = everySecond;
     catchUp = wait;
     return this;
@@ -189,6 +192,21 @@ public final class Comparison {
     settle(source, target);
   }
 
+  /** Goes through the source's keys of some types; {@link #finish} must follow. */
+  void compareTypes(KeyReader source, KeyReader target, Set<String> types) {
+    messages.say("comparing the keys of the types " + String.join(", ", new TreeSet<>(types)));
+    for (int database : source.databases().headSet(Database.COUNT)) {
+      source.scan(
+          database,
+          page -> {
+            List<String> found = source.types(database, page);
+            IntStream wanted =
+                IntStream.range(0, page.size()).filter(i -> types.contains(found.get(i)));
+            compare(source, target, database, wanted.mapToObj(page::get).toList());
+          });
+    }
+  }
+
   private void compare(KeyReader source, KeyReader target, int database, List<byte[]> page) {
     if (database < Database.COUNT) {
       different(source, target, database, page)
@@ -252,8 +270,8 @@ public final class Comparison {
   /** The keys that differ at one look. */
   List<byte[]> different(KeyReader source, KeyReader target, int database, List<byte[]> names) {
     long cutoff = cutoff();
-    Seen[] theirs = look(source, database, names, cutoff);
-    Seen[] ours = look(target, database, names, cutoff);
+    Seen[] theirs = lookWithLinks(source, database, names, cutoff);
+    Seen[] ours = lookWithLinks(target, database, names, cutoff);
     long due = Math.max(cutoff, cutoff() - TOLERANCE_MILLIS);
     return IntStream.range(0, names.size())
         .filter(i -> !isAlike(new Key(database, names.get(i)), theirs[i], ours[i], due))
@@ -262,17 +280,33 @@ public final class Comparison {
   }
 
   private boolean isAlike(Key key, Seen theirs, Seen ours, long cutoff) {
-    if (staleStreams != null && theirs.differsOnlyInBookkeeping(ours)) {
-      staleStreams.add(key.database(), key.name());
+    if (theirs.value.isUnsupported()) {
+      return options.has(ImportOptions.Flag.SKIP_UNSUPPORTED);
+    } else if (stale != null && stale.isUnverifiable(theirs)) {
+      stale.addPartial(key);
+      return true;
+    } else if (theirs.isAlike(ours, cutoff)) {
+      if (theirs.value.hasUnknownLinks() || ours.value.hasUnknownLinks()) {
+        report.note("compaction rules were not compared; allow +ts.info +ts.get on both sides");
+      }
+      return true;
+    } else if (stale != null && stale.explains(theirs, ours)) {
+      stale.add(key);
       return true;
     }
-    return theirs.value.isUnsupported()
-        ? options.has(ImportOptions.Flag.SKIP_UNSUPPORTED)
-        : theirs.isAlike(ours, cutoff);
+    return false;
   }
 
   static long cutoff() {
     return Clock.system().wallMillis() + TOLERANCE_MILLIS;
+  }
+
+  /** Also reads the keys' links, which a server shows only with further commands. */
+  static Seen[] lookWithLinks(KeyReader at, int database, List<byte[]> names, long cutoff) {
+    Seen[] seen = look(at, database, names, cutoff);
+    List<String> types = Arrays.stream(seen).map(each -> each.value.kind()).toList();
+    KeyCopy.links(at, database, names, types).forEach((i, links) -> seen[i].value.setLinks(links));
+    return seen;
   }
 
   static Seen[] look(KeyReader at, int database, List<byte[]> names, long cutoff) {
@@ -313,7 +347,7 @@ public final class Comparison {
     long cutoff = cutoff();
     Seen[] before = lookIfExists(source, database, names, cutoff);
     boolean isLevel = catchUp.getAsBoolean();
-    Seen[] ours = look(target, database, names, cutoff);
+    Seen[] ours = lookWithLinks(target, database, names, cutoff);
     Seen[] after = lookIfExists(source, database, names, cutoff);
     for (int i = 0; i < names.size(); i++) {
       Key key = new Key(database, names.get(i));
@@ -331,7 +365,7 @@ public final class Comparison {
   private static Seen[] lookIfExists(
       KeyReader source, int database, List<byte[]> names, long cutoff) {
     if (source.databases().contains(database)) {
-      return look(source, database, names, cutoff);
+      return lookWithLinks(source, database, names, cutoff);
     }
     Seen[] absent = new Seen[names.size()];
     Arrays.fill(absent, new Seen(new ValueSummary(cutoff), -1));

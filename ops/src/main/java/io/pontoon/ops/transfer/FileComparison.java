@@ -4,7 +4,6 @@ import io.pontoon.common.env.Clock;
 import io.pontoon.common.rdb.RdbInput;
 import io.pontoon.common.rdb.ValueVisitor;
 import io.pontoon.common.ring.Database;
-import io.pontoon.ops.source.ClusterNodes;
 import io.pontoon.ops.source.KeyReader;
 import io.pontoon.ops.source.Source;
 import io.pontoon.ops.source.SpoolFile;
@@ -35,10 +34,29 @@ final class FileComparison implements Snapshots.Keys {
   /** Fields that expire within this time of a batch's beginning are not compared. */
   private static final int MARGIN_MILLIS = 30_000;
 
+  private static final String CHANGED = "keys that the AOF's commands have changed";
+
+  /** Collects the keys of one snapshot that are copied again. */
+  private record Repairs(StaleKeys stale, KeySet keys) {
+    /** Links are not compared with a snapshot, so every key that has any is taken. */
+    boolean takes(Key key, Comparison.Seen theirs, Comparison.Seen ours, boolean isAlike) {
+      boolean isStale =
+          !theirs.value().linked().isEmpty() || (!isAlike && stale.explains(theirs, ours));
+      if (isStale) {
+        keys.add(key.database(), key.name());
+      }
+      return isStale;
+    }
+  }
+
   private final TransferReport report;
   private final ImportOptions options;
   private final Messages messages;
   private final KeySet changed = new KeySet();
+
+  /** The keys that the AOF's commands may have changed without naming them. */
+  private final KeySet reached = new KeySet();
+
   private final KeySet inDump = new KeySet();
   private final List<Key> keys = new ArrayList<>();
   private final List<Comparison.Seen> expected = new ArrayList<>();
@@ -46,12 +64,13 @@ final class FileComparison implements Snapshots.Keys {
   private boolean isAlone;
   private Predicate<Key> isWanted = _ -> true;
 
-  /** Receives the streams that differ only in their bookkeeping; null if those are differences. */
-  private @Nullable KeySet staleStreams;
+  /** Null while every difference is a failure. */
+  private @Nullable Repairs repairs;
 
   /** An AOF's commands may have changed the function libraries of its dump. */
   private boolean hasCommands;
 
+  private boolean deletesDocuments;
   private long cutoff;
   private Comparison.Seen current = new Comparison.Seen(new ValueSummary(0), -1);
 
@@ -74,6 +93,7 @@ final class FileComparison implements Snapshots.Keys {
             options, new TransferReport(), key -> changed.add(key.database(), key.name()));
     content.read(new Snapshots.Keys() {}, aof, () -> {});
     hasCommands = aof.hasCommands();
+    deletesDocuments = aof.deletesDocuments();
     if (hasCommands && isAlone) {
       report.incomplete("an AOF's commands cannot be compared; compare with the server instead");
     }
@@ -86,29 +106,20 @@ final class FileComparison implements Snapshots.Keys {
   }
 
   /**
-   * Compares a new snapshot of each of the source's masters. Streams that differ only in their
-   * bookkeeping are copied from it if {@code isQuiet}.
+   * Compares a new snapshot of each of the source's masters. Keys that the replay has not
+   * reproduced are copied from it if {@code isQuiet}.
    */
   void compare(ImportRun run, BooleanSupplier isQuiet) {
     messages.say("comparing all keys with a second snapshot");
-    compare(
-        run.target(),
-        () -> {
-          for (ClusterNodes.Node master : run.source().refresh().masters()) {
-            try (SpoolFile snapshot = new SpoolFile(options.tempDirectory())) {
-              run.source().snapshot(master, snapshot);
-              compare(snapshot, run, isQuiet);
-            }
-          }
-        });
+    compare(run.target(), () -> run.forEachSnapshot(snapshot -> compare(snapshot, run, isQuiet)));
   }
 
   private void compare(SpoolFile snapshot, ImportRun run, BooleanSupplier isQuiet) {
     KeySet stale = new KeySet();
-    staleStreams = stale;
+    repairs = new Repairs(run.stale(), stale);
     read(snapshot, this);
     compareBatch();
-    staleStreams = null;
+    repairs = null;
     if (stale.size() == 0) {
       return;
     }
@@ -153,9 +164,14 @@ final class FileComparison implements Snapshots.Keys {
     messages.progressIfDue(() -> TransferReport.shown(inDump.size()) + " keys compared");
   }
 
+  private boolean isChanged(Key key) {
+    return changed.contains(key.database(), key.name())
+        || reached.contains(key.database(), key.name());
+  }
+
   private void account(Key key) {
-    if (changed.contains(key.database(), key.name())) {
-      report.notCompared("keys that the AOF's commands have changed", key);
+    if (isChanged(key)) {
+      report.notCompared(CHANGED, key);
     } else if (inDump.add(key.database(), key.name()) && !options.has(ImportOptions.Flag.MERGE)) {
       report.different(Comparison.ONLY_HERE, key);
     }
@@ -174,7 +190,11 @@ final class FileComparison implements Snapshots.Keys {
   @Override
   public void end(Key key) {
     inDump.add(key.database(), key.name());
-    if (isWanted.test(key) && !changed.contains(key.database(), key.name())) {
+    if (current.value().linked().stream()
+        .anyMatch(name -> changed.contains(key.database(), name))) {
+      reached.add(key.database(), key.name());
+    }
+    if (isWanted.test(key) && !isChanged(key)) {
       keys.add(key);
       expected.add(current);
     }
@@ -206,11 +226,13 @@ final class FileComparison implements Snapshots.Keys {
         Comparison.look(Objects.requireNonNull(target), keys.getFirst().database(), names, cutoff);
     long soon = Comparison.cutoff();
     for (int i = 0; i < ours.length; i++) {
-      if (staleStreams != null && expected.get(i).differsOnlyInBookkeeping(ours[i])) {
-        staleStreams.add(keys.get(i).database(), keys.get(i).name());
+      boolean isAlike = expected.get(i).isAlike(ours[i], soon);
+      if (repairs != null && repairs.takes(keys.get(i), expected.get(i), ours[i], isAlike)) {
         continue;
-      }
-      if (!expected.get(i).isAlike(ours[i], soon)) {
+      } else if (!isAlike && deletesDocuments && ours[i].value().isAbsent()) {
+        report.notCompared(CHANGED, keys.get(i));
+        continue;
+      } else if (!isAlike) {
         report.different(expected.get(i).difference(ours[i]), keys.get(i));
       }
       report.compared(1);

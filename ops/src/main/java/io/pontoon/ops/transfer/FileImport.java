@@ -54,16 +54,21 @@ public final class FileImport {
       long before = options.has(ImportOptions.Flag.FLUSH) ? 0 : state.keys();
       Survey survey = new Survey(options, report, before > 0 ? target.place() : null, this::exists);
       AofSurvey aof = new AofSurvey(options, report, survey::end);
+      AofGaps gaps = new AofGaps(options, report);
       try (survey) {
         content.read(
-            survey, aof, () -> show(() -> "checking the file, " + content.percent() + "%"));
+            survey,
+            aof.andThen(gaps),
+            () -> show(() -> "checking the file, " + content.percent() + "%"));
         survey.finish();
+        gaps.finish();
       }
       if (!report.isWhole()) {
         report.incomplete(Survey.REFUSED);
         return;
       } else if (aof.hasCommands()) {
         requireReplayable(aof, before, options, state);
+        gaps.describe(Defaults.Values.of(target.place()), messages::say);
         String refusal = survey.hasDeadlines() || aof.hasDeadlines() ? pause.acquire() : null;
         if (refusal != null) {
           throw new TransferException(
@@ -167,7 +172,7 @@ public final class FileImport {
       ExpiryLease pause) {
     try (KeyWriter writer =
             new KeyWriter(target, options.overwrites(), options.tempDirectory(), report);
-        WriteStream writes = new WriteStream(target.place(), state, options, report)) {
+        WriteStream writes = new WriteStream(target.place(), state, options, report, null)) {
       writer.whileExpiryIsPaused(pause.isHeld());
       boolean[] isLoaded = {false};
       content.read(

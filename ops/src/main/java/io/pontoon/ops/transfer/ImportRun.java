@@ -1,7 +1,9 @@
 package io.pontoon.ops.transfer;
 
+import io.pontoon.ops.source.ClusterNodes;
 import io.pontoon.ops.source.KeyReader;
 import io.pontoon.ops.source.Source;
+import io.pontoon.ops.source.SpoolFile;
 import io.pontoon.ops.source.Timer;
 import io.pontoon.ops.transfer.index.IndexWriter;
 import io.pontoon.ops.transfer.key.Key;
@@ -12,6 +14,7 @@ import io.pontoon.ops.transfer.key.TransferException;
 import io.pontoon.ops.transfer.key.TransferReport;
 import io.pontoon.ops.transfer.key.Words;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 
 /** What the threads of one live import share. */
@@ -22,7 +25,8 @@ record ImportRun(
     TargetState state,
     ImportOptions options,
     TransferReport report,
-    Messages messages) {
+    Messages messages,
+    StaleKeys stale) {
   private static final int RETRY_MILLIS = 1_000;
 
   static final String SAFE =
@@ -56,6 +60,16 @@ record ImportRun(
       boolean replaces = options.overwrites() || has(ImportOptions.Flag.FLUSH);
       new IndexWriter(to, report, replaces, has(ImportOptions.Flag.SKIP_UNSUPPORTED))
           .copy(command -> from.call(0, command), failed);
+    }
+  }
+
+  /** Downloads a new snapshot from each of the source's masters in turn. */
+  void forEachSnapshot(Consumer<SpoolFile> to) {
+    for (ClusterNodes.Node master : source.refresh().masters()) {
+      try (SpoolFile snapshot = new SpoolFile(options.tempDirectory())) {
+        source.snapshot(master, snapshot);
+        to.accept(snapshot);
+      }
     }
   }
 

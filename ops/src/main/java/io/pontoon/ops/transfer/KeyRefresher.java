@@ -76,7 +76,8 @@ final class KeyRefresher {
       try {
         KeyWriter to = writer == null ? run.writer(failures) : writer;
         writer = to;
-        to.copy(source, database, names, run::unsupported);
+        new KeyCopy(source, run::unsupported, (_, _, _) -> run.stale().linksMayDiffer())
+            .copy(to, database, names);
         to.finish();
         run.report().copiedAgain(names.size());
         return;

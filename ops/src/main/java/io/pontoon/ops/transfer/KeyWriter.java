@@ -4,13 +4,11 @@ import io.pontoon.common.env.Clock;
 import io.pontoon.common.rdb.ValueVisitor;
 import io.pontoon.ops.client.CommandBytes;
 import io.pontoon.ops.client.Reply;
-import io.pontoon.ops.source.KeyReader;
 import io.pontoon.ops.transfer.index.IndexWriter;
 import io.pontoon.ops.transfer.key.Functions;
 import io.pontoon.ops.transfer.key.Key;
 import io.pontoon.ops.transfer.key.MovedSlots;
 import io.pontoon.ops.transfer.key.Pipeline;
-import io.pontoon.ops.transfer.key.Snapshots;
 import io.pontoon.ops.transfer.key.TargetFailure;
 import io.pontoon.ops.transfer.key.TransferReport;
 import io.pontoon.ops.transfer.key.ValuePieces;
@@ -20,7 +18,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
@@ -88,38 +85,8 @@ final class KeyWriter implements AutoCloseable {
         });
   }
 
-  /**
-   * Makes the keys what they are at the source now, and deletes those that it does not have.
-   *
-   * @param unsupported receives the keys that Pontoon cannot hold, and why
-   */
-  void copy(
-      KeyReader source, int database, List<byte[]> names, BiConsumer<Key, String> unsupported) {
-    source.dump(
-        database,
-        names,
-        (i, dump, expireAt) -> {
-          Key key = new Key(database, names.get(i));
-          String skipped = null;
-          if (dump.isError()) {
-            report.notTaken("keys, since the source answers DUMP with: " + dump.utf8(), key);
-          } else if (dump.isNil()) {
-            delete(key);
-          } else {
-            Write write = begin(key, expireAt);
-            skipped = ValueSummary.read(dump, write.value());
-            write.end();
-          }
-          if (skipped != null) {
-            unsupported.accept(key, Snapshots.keysHolding(skipped));
-            delete(key);
-          }
-        });
-  }
-
-  /** Sends an idempotent command for a key, and waits for its reply. */
-  Reply call(Key key, List<byte[]> command) {
-    return pipeline(key).insist(command, true);
+  TransferReport report() {
+    return report;
   }
 
   /** Loads a library of functions, unless Pontoon has the same one. */

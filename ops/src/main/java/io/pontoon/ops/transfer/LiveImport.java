@@ -42,7 +42,10 @@ public final class LiveImport {
       describe(source);
       TargetState state = new TargetState(target.place());
       state.requireOtherThan(from);
-      ImportRun run = new ImportRun(source, target, state, options, report, messages);
+      Defaults defaults = Defaults.read(source, target.place());
+      defaults.describe(messages::say);
+      StaleKeys stale = new StaleKeys(defaults, messages);
+      ImportRun run = new ImportRun(source, target, state, options, report, messages, stale);
       if (!options.has(ImportOptions.Flag.SCAN)) {
         state.requireRedisSemantics();
         if (!source.isCluster()) {

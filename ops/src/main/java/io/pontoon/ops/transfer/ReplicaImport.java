@@ -3,7 +3,6 @@ package io.pontoon.ops.transfer;
 import io.pontoon.ops.source.KeyReader;
 import io.pontoon.ops.source.SourceLayout;
 import io.pontoon.ops.source.Timer;
-import io.pontoon.ops.transfer.key.KeySet;
 import io.pontoon.ops.transfer.key.TransferReport;
 import java.util.HashSet;
 import java.util.Set;
@@ -21,9 +20,9 @@ final class ReplicaImport {
   private static final int DRAIN_MILLIS = 10_000;
 
   /** After the signal, a write within this time shows that writers are still running. */
-  private static final int WATCH_MILLIS = 300;
+  static final int WATCH_MILLIS = 300;
 
-  private static final String STILL_WRITTEN =
+  static final String STILL_WRITTEN =
       "the source is still being written to, and later writes are missing in Pontoon; import"
           + " again with --flush, and stop the writers before Ctrl-C";
 
@@ -95,10 +94,9 @@ final class ReplicaImport {
         KeyReader target = run.targetReader()) {
       Set<String> failedIndexes = new HashSet<>();
       run.copyIndexes(source, failedIndexes);
-      KeySet staleStreams = new KeySet();
       Comparison comparison =
           new Comparison(report, run.options(), run.messages())
-              .beside(() -> drain(shards), () -> shards.measure(0), staleStreams);
+              .beside(() -> drain(shards), () -> shards.measure(0), run.stale());
       boolean untilCaughtUp = run.has(ImportOptions.Flag.UNTIL_CAUGHT_UP);
       SourceLayout before = SourceLayout.of(run.source());
       boolean isCompared =
@@ -114,14 +112,7 @@ final class ReplicaImport {
         return;
       }
       long writes = shards.dataWrites();
-      boolean isFinal = isCompared && untilCaughtUp;
-      if (unreadable != null) {
-        compareSnapshots(shards);
-      } else if (mustCompare(shards)
-          || (!isFinal && run.has(ImportOptions.Flag.VERIFY) && report.isWhole())
-          || (!isCompared && run.has(ImportOptions.Flag.COMPARE))) {
-        comparison.compare(source, target);
-      }
+      compareAtSwitch(shards, comparison, source, target, isCompared);
       boolean isDecided = comparison.finish(source, target);
       if (!drain(shards)) {
         reportMissingWrites();
@@ -131,10 +122,34 @@ final class ReplicaImport {
       shards.close();
       run.copyIndexes(source, failedIndexes); // a new snapshot has flushed them
       if (report.isWhole()) {
-        new StreamRepair(run, source, target).repair(staleStreams);
+        new KeyRepair(run, source, target).run();
       }
       before.requireSameMasters(SourceLayout.of(run.source()), report::incomplete);
       lease.requireUnbroken();
+    }
+  }
+
+  /** Even {@code --skip-compare} compares the types in which differences are expected. */
+  private void compareAtSwitch(
+      Shards shards,
+      Comparison comparison,
+      KeyReader source,
+      KeyReader target,
+      boolean isCompared) {
+    Set<String> types =
+        run.stale().suspectedTypes(Defaults.read(run.source(), run.target().place()));
+    if (!types.isEmpty() && !run.has(ImportOptions.Flag.VERIFY)) {
+      unreadable = Comparison.missingRight(source, run.options());
+    }
+    boolean isFinal = isCompared && run.has(ImportOptions.Flag.UNTIL_CAUGHT_UP);
+    if (unreadable != null) {
+      compareSnapshots(shards);
+    } else if (mustCompare(shards)
+        || (!isFinal && run.has(ImportOptions.Flag.VERIFY) && report.isWhole())
+        || (!isCompared && run.has(ImportOptions.Flag.COMPARE))) {
+      comparison.compare(source, target);
+    } else if (!isFinal && !types.isEmpty() && report.isWhole()) {
+      comparison.compareTypes(source, target, types);
     }
   }
 
@@ -143,7 +158,7 @@ final class ReplicaImport {
       return;
     }
     long writes = shards.dataWrites();
-    // A stream may be copied again only while no write of it can be replayed.
+    // A key may be copied again only while no write of it can be replayed.
     new FileComparison(report, run.options(), run.messages())
         .compare(run, () -> drain(shards) && shards.dataWrites() == writes);
     if (!report.isWhole() && shards.dataWrites() != writes) {

@@ -13,7 +13,9 @@ import io.pontoon.ops.transfer.key.TransferException;
 import io.pontoon.ops.transfer.key.TransferReport;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.NullMarked;
 
@@ -51,6 +53,11 @@ final class ScanImport {
   /** The function libraries that the last pass copied. */
   private Set<String> libraries = Set.of();
 
+  /** What the last pass could not copy, each with one of the keys. */
+  private final Map<String, Key> missing = new TreeMap<>();
+
+  private final Set<String> warned = new HashSet<>();
+  private final KeyCopy copy;
   private int passes;
   private long seen;
   private long differences;
@@ -61,6 +68,7 @@ final class ScanImport {
     this.isStopped = isStopped;
     this.source = run.sourceReader();
     this.target = run.targetReader();
+    this.copy = new KeyCopy(source, this::lateUnsupported, this::partial);
   }
 
   void run() {
@@ -140,18 +148,24 @@ final class ScanImport {
                 throw new TransferException(
                     "stopped before all keys were there; import again with --flush");
               }
-              writer.copy(source, database, page, this::lateUnsupported);
+              copy.copy(writer, database, page);
               run.messages().progressIfDue(() -> TransferReport.shown(report.keys()) + " keys");
             });
       }
       writer.finish();
-      copyLinks(writer);
     }
   }
 
-  /** Copies what dumps omit, once all keys are there. Returns the number of keys that differed. */
-  private long copyLinks(KeyWriter writer) {
-    return new LinkCopy(source, target, writer, foreign, report).run();
+  /** What a comparison sees keeps the passes going until it can be copied. */
+  private void partial(Key key, String what, boolean isRefused) {
+    if (isRefused) {
+      lateUnsupported(key, what);
+      return;
+    }
+    missing.putIfAbsent(what, key);
+    if (warned.add(what)) {
+      run.messages().say("warning: the source has %s (for example %s)".formatted(what, key));
+    }
   }
 
   /** The survey misses new keys, and values that TYPE does not tell apart from supported ones. */
@@ -204,6 +218,7 @@ final class ScanImport {
         return;
       }
     }
+    missing.forEach(report::notTaken);
     report.incomplete(
         "the last pass found %s differences, and SCAN cannot follow writes, failovers or resharding; stop the writers and import again with --scan --flush"
             .formatted(TransferReport.shown(differences)));
@@ -214,6 +229,7 @@ final class ScanImport {
     passes++;
     seen = 0;
     differences = 0;
+    missing.clear();
     SourceLayout before = SourceLayout.of(run.source());
     TransferReport failures = report.partWithoutKeys();
     try (KeyWriter writer = run.writer(failures).replacingFunctions(true)) {
@@ -234,7 +250,6 @@ final class ScanImport {
             }
           });
       writer.finish();
-      differences += copyLinks(writer);
     }
     if (failures.isWhole()) {
       report.discard(failures);
@@ -252,7 +267,7 @@ final class ScanImport {
     List<byte[]> different =
         new Comparison(report, run.options(), run.messages())
             .different(source, target, database, page);
-    writer.copy(source, database, different, this::lateUnsupported);
+    copy.copy(writer, database, different);
     report.copiedAgain(different.size());
     seen += page.size();
     differences += different.size();

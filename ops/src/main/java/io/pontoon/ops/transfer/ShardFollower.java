@@ -125,6 +125,7 @@ final class ShardFollower {
       read(sync, survey);
       survey.finish();
       hasDeadlines |= survey.hasDeadlines();
+      survey.moduleTypes().forEach(run.stale()::loaded);
       keys = survey.keys();
     }
     isSurveyed = true;

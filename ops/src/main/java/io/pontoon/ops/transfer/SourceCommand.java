@@ -59,6 +59,7 @@ final class SourceCommand {
   /** An idempotent XADD that added nothing: Redis replicates it too, with the id left open. */
   private boolean isDuplicate;
 
+  private boolean isIdempotentAdd;
   private boolean setsNoEvictMark;
 
   /** What a RESTORE's payload holds, if Pontoon has no such type. */
@@ -128,15 +129,14 @@ final class SourceCommand {
    * ignore. XADD's options end at the entry's id.
    */
   private void adaptStreamOptions() {
-    boolean isIdempotent = false;
     boolean isExact = true;
     int limit = -1;
     for (int i = 2; i < words.size(); i++) {
       if (is(i, "*")) {
-        isDuplicate = isIdempotent;
+        isDuplicate = isIdempotentAdd;
         break;
       } else if (is(i, "IDMP") || is(i, "IDMPAUTO")) {
-        isIdempotent = true;
+        isIdempotentAdd = true;
         i += is(i, "IDMP") ? 2 : 1;
       } else if (is(i, "MINID") || is(i, "MAXLEN")) {
         isExact = !is(i + 1, "~");
@@ -150,7 +150,7 @@ final class SourceCommand {
     if (isExact && limit >= 0) {
       words.subList(limit, limit + 2).clear();
     }
-    if (isIdempotent) {
+    if (isIdempotentAdd) {
       words.add(2, CommandBytes.utf8("REPLAY"));
     }
   }
@@ -168,6 +168,11 @@ final class SourceCommand {
     return i < words.size()
         && words.get(i).length == keyword.length()
         && Words.keyword(words.get(i)).equals(keyword);
+  }
+
+  /** The first place of a keyword from word {@code from} on; -1 if there is none. */
+  int find(String keyword, int from) {
+    return IntStream.range(from, words.size()).filter(i -> is(i, keyword)).findFirst().orElse(-1);
   }
 
   /** Word {@code i} as a number; -1 if it is none. */
@@ -195,6 +200,10 @@ final class SourceCommand {
 
   boolean isIgnored() {
     return isDuplicate || IGNORED.contains(name) || (name.equals("CLUSTER") && !is(1, "FLUSHSLOT"));
+  }
+
+  boolean isIdempotentAdd() {
+    return isIdempotentAdd;
   }
 
   boolean setsNoEvictMark() {

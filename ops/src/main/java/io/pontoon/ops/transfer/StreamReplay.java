@@ -50,7 +50,8 @@ final class StreamReplay implements AutoCloseable {
     this.shard = shard;
     this.moved = moved;
     this.sync = sync;
-    this.writes = new WriteStream(run.target().place(), run.state(), run.options(), report);
+    this.writes =
+        new WriteStream(run.target().place(), run.state(), run.options(), report, run.stale());
     this.lateTtls = new LateTtls(run);
     sentTo = sync.start();
     answeredTo = sync.start();
@@ -117,6 +118,7 @@ final class StreamReplay implements AutoCloseable {
     if (!hasDeadlines && command.setsDeadline()) {
       hasDeadlines = true;
     }
+    run.stale().received(command);
     boolean isCluster = run.source().isCluster();
     if (isCluster && (command.affectsAllKeys() || command.affectsSlots())) {
       replayForShard(command);
@@ -128,6 +130,7 @@ final class StreamReplay implements AutoCloseable {
       Timer.pause(POLL_MILLIS);
     }
     if (!moved.replays(shard, keys)) {
+      run.stale().notReplayed(command);
       run.report().executed();
       return;
     }

@@ -1,5 +1,7 @@
 package io.pontoon.ops.transfer;
 
+import io.pontoon.common.rdb.ModuleInput;
+import io.pontoon.common.rdb.ModuleType;
 import io.pontoon.common.rdb.StreamVisitor;
 import io.pontoon.common.rdb.ValueVisitor;
 import io.pontoon.ops.client.Endpoint;
@@ -13,9 +15,11 @@ import io.pontoon.ops.transfer.key.StreamPieces;
 import io.pontoon.ops.transfer.key.TransferReport;
 import io.pontoon.ops.transfer.key.ValuePieces;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -40,11 +44,17 @@ final class Survey implements Snapshots.Keys, AutoCloseable {
   private long keys;
   private boolean hasDeadlines;
   private boolean hasLargeStream;
-  private final ValueVisitor fieldDeadlines =
+  private final Set<ModuleType> moduleTypes = EnumSet.noneOf(ModuleType.class);
+  private final ValueVisitor values =
       new IgnoredValue() {
         @Override
         public void field(byte[] name, byte[] value, long expireAt) {
           hasDeadlines = true;
+        }
+
+        @Override
+        public void module(ModuleType type, ModuleInput fields) {
+          moduleTypes.add(type);
         }
 
         @Override
@@ -77,6 +87,10 @@ final class Survey implements Snapshots.Keys, AutoCloseable {
     this.existing = existing;
   }
 
+  Set<ModuleType> moduleTypes() {
+    return moduleTypes;
+  }
+
   long keys() {
     return keys;
   }
@@ -95,7 +109,7 @@ final class Survey implements Snapshots.Keys, AutoCloseable {
   public ValueVisitor begin(Key key, long expireAt) {
     keys++;
     hasDeadlines |= expireAt >= 0;
-    return fieldDeadlines;
+    return values;
   }
 
   @Override

@@ -11,6 +11,7 @@ import io.pontoon.ops.transfer.key.Pipeline;
 import io.pontoon.ops.transfer.key.TargetFailure;
 import io.pontoon.ops.transfer.key.TransferReport;
 import io.pontoon.ops.transfer.key.Words;
+import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
@@ -29,9 +30,19 @@ final class WriteStream implements AutoCloseable {
   private final boolean skipsUnsupported;
   private final boolean mayFlush;
   private final @Nullable SpreadCommand spread;
+
+  /** Null for an AOF, whose keys cannot be copied again. */
+  private final @Nullable StaleKeys stale;
+
   private long database;
 
-  WriteStream(Endpoint target, TargetState state, ImportOptions options, TransferReport report) {
+  WriteStream(
+      Endpoint target,
+      TargetState state,
+      ImportOptions options,
+      TransferReport report,
+      @Nullable StaleKeys stale) {
+    this.stale = stale;
     this.to = new Pipeline(target);
     this.report = report;
     this.skipsUnsupported = options.has(ImportOptions.Flag.SKIP_UNSUPPORTED);
@@ -96,10 +107,11 @@ final class WriteStream implements AutoCloseable {
       to.select(database);
     }
     String name = command.name();
+    Replay replay = Replay.of(command);
     CommandSpec spec = command.spec();
     Consumer<Reply> then =
         reply -> {
-          judge(name, reply, counts);
+          judge(name, replay, reply, counts);
           done.run();
         };
     if (skipsUnsupported && command.copiesKey() && !exists(command.words().get(1))) {
@@ -121,7 +133,7 @@ final class WriteStream implements AutoCloseable {
     return command.keys(0).stream().map(key -> Slots.plain(key.name())).distinct().count() > 1;
   }
 
-  private void judge(String name, Reply reply, BooleanSupplier counts) {
+  private void judge(String name, Replay replay, Reply reply, BooleanSupplier counts) {
     if (Pipeline.isTemporary(reply)) {
       // Later commands are on their way, so this one cannot be repeated in its place.
       throw new TargetFailure("Pontoon answers " + name + " with: " + reply.utf8());
@@ -132,12 +144,30 @@ final class WriteStream implements AutoCloseable {
         reply.isError()
             && (reply.utf8().equals(NO_LIBRARY)
                 || (name.startsWith("FT.") && IndexWriter.isAlreadyDone(reply)));
-    if (counts.getAsBoolean() && reply.isError() && !isRepeated) {
-      String error = reply.utf8().replaceFirst("(?s), with args beginning with.*", "");
-      report.notTaken(name + " commands, since Pontoon answers: " + error, "");
-    } else {
+    String error = counts.getAsBoolean() && !isRepeated ? error(replay, reply) : null;
+    if (error == null || (stale != null && stale.refused(name, replay, error))) {
       report.executed();
+    } else {
+      report.notTaken(
+          name + " commands, since Pontoon answers: " + error + cause(replay, error), "");
     }
+  }
+
+  /** The first error that the source has not had too. Some commands answer item by item. */
+  private static @Nullable String error(Replay replay, Reply reply) {
+    for (Reply part : replay.isExact() || reply.parts() == null ? List.of(reply) : reply.parts()) {
+      if (part.isError() && !Replay.isReplicatedError(part.utf8())) {
+        return part.utf8().replaceFirst("(?s), with args beginning with.*", "");
+      }
+    }
+    return null;
+  }
+
+  private String cause(Replay replay, String error) {
+    return stale != null || StaleKeys.isLasting(error) || replay.defaults().isEmpty()
+        ? ""
+        : "; the AOF's server may have had other defaults (%s), so set those and import again with --flush"
+            .formatted(String.join(", ", replay.defaults()));
   }
 
   @Override

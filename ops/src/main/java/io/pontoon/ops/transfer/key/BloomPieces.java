@@ -37,6 +37,13 @@ public final class BloomPieces {
     }
 
     @Override
+    void summarize(ModuleInput fields, Digest content) {
+      List<byte[]> bits = new ArrayList<>();
+      content.add(BloomLayout.read(fields, bits).comparableHeader());
+      bits.forEach(layer -> content.add(content.count(), layer));
+    }
+
+    @Override
     void summarizeLarge(KeyCalls key, Digest content) {
       summarizePayload(scan(at -> key.ask("BF.SCANDUMP", at)).payload(), content);
     }

@@ -6,8 +6,10 @@ import io.pontoon.common.rdb.ModuleOutput;
 import io.pontoon.common.rdb.ModuleType;
 import io.pontoon.common.rdb.ValueWriter;
 import io.pontoon.ops.client.Reply;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Optional;
+import java.util.Map;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -82,14 +84,33 @@ public class ModuleTransfer {
             + " that DUMP refuses; give the nodes more heap, or use --skip-compare");
   }
 
-  /** The command that shows a key's links to other keys, if the type has links that DUMP omits. */
-  public Optional<String> linksCommand() {
-    return Optional.empty();
+  /** As {@link #summarize}. Returns the keys that the dump links to, as those in a snapshot do. */
+  List<byte[]> summarizeLinked(ModuleInput fields, Digest content) {
+    summarize(fields, content);
+    return List.of();
   }
 
-  /** The commands that give a key its source's links, by both replies to {@link #linksCommand}. */
-  public List<List<byte[]>> relink(byte[] key, Reply atSource, Reply atTarget) {
+  /** Reads the links of keys of this type, in their order. Empty if the type has no links. */
+  List<KeyLinks> readLinks(List<byte[]> keys, KeyLinks.Reads server) {
     return List.of();
+  }
+
+  /** The links of those keys whose {@code types} have any, by the keys' indexes. */
+  public static Map<Integer, KeyLinks> readLinks(
+      List<byte[]> keys, List<String> types, KeyLinks.Reads server) {
+    Map<Integer, KeyLinks> byIndex = new HashMap<>();
+    for (ModuleType type : ModuleType.values()) {
+      int[] indexes =
+          IntStream.range(0, keys.size())
+              .filter(i -> types.get(i).equals(type.typeName()))
+              .toArray();
+      List<KeyLinks> links =
+          of(type).readLinks(IntStream.of(indexes).mapToObj(keys::get).toList(), server);
+      for (int i = 0; i < links.size(); i++) {
+        byIndex.put(indexes[i], links.get(i));
+      }
+    }
+    return byIndex;
   }
 
   /** As {@link #summarize}, for a payload that {@link #summarizeLarge} has put together. */

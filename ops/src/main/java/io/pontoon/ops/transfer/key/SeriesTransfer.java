@@ -9,17 +9,19 @@ import io.pontoon.common.rdb.ValueWriter;
 import io.pontoon.common.series.DumpedChunk;
 import io.pontoon.common.series.DuplicatePolicy;
 import io.pontoon.common.series.Label;
+import io.pontoon.common.series.Sample;
 import io.pontoon.common.series.SampleSink;
 import io.pontoon.common.series.Samples;
 import io.pontoon.common.series.SeriesDump;
 import io.pontoon.common.series.SeriesException;
+import io.pontoon.common.series.SeriesOptions;
+import io.pontoon.node.command.Doubles;
 import io.pontoon.ops.client.Reply;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
@@ -44,7 +46,7 @@ final class SeriesTransfer extends ModuleTransfer {
     return pieces::finish;
   }
 
-  private static SeriesDump read(ModuleInput fields) {
+  static SeriesDump read(ModuleInput fields) {
     try {
       return SeriesDump.read(fields);
     } catch (SeriesException tooLarge) {
@@ -113,14 +115,19 @@ final class SeriesTransfer extends ModuleTransfer {
     }
   }
 
+  @Override
+  void summarize(ModuleInput fields, Digest content) {
+    summarizeLinked(fields, content);
+  }
+
   /**
    * Leaves out the rules, which DUMP omits, and the expired samples, which go with their chunks.
    */
   @Override
-  void summarize(ModuleInput fields, Digest content) {
+  List<byte[]> summarizeLinked(ModuleInput fields, Digest content) {
     SeriesDump dump = read(fields);
     long retention = dump.options.retention();
-    content.add(retention, dump.options.policy().name());
+    content.add(dump.options);
     Label.decode(dump.labels).forEach(label -> content.add(label.name(), label.value()));
     DumpedChunk.readAll(
         dump,
@@ -131,57 +138,16 @@ final class SeriesTransfer extends ModuleTransfer {
           }
           return true;
         });
+    return dump.linkedNames().stream().map(name -> name.getBytes(ISO_8859_1)).toList();
   }
 
   @Override
-  public Optional<String> linksCommand() {
-    return Optional.of("TS.INFO");
-  }
-
-  @Override
-  public List<List<byte[]>> relink(byte[] key, Reply atSource, Reply atTarget) {
-    Function<String, Reply> ours = fields(atTarget);
-    List<ShownRule> wanted =
-        fields(atSource).apply("rules").parts().stream().map(ShownRule::of).toList();
-    List<ShownRule> present = ours.apply("rules").parts().stream().map(ShownRule::of).toList();
-    List<List<byte[]>> commands = new ArrayList<>();
-    present.stream()
-        .filter(rule -> !wanted.contains(rule))
-        .forEach(rule -> commands.add(rule.deletion(key)));
-    wanted.stream()
-        .filter(rule -> !present.contains(rule))
-        .forEach(rule -> commands.add(rule.creation(key)));
-    if (!present.containsAll(wanted) && ours.apply("totalSamples").number() > 0) {
-      // This duplicate changes no sample, but makes new rules compute their open buckets.
-      long newest = ours.apply("lastTimestamp").number();
-      commands.add(Words.of("TS.ADD", key, newest, "nan", "ON_DUPLICATE", "FIRST"));
-    }
-    return commands;
-  }
-
-  /** A rule in the reply to TS.INFO. Old servers show no alignment. */
-  private record ShownRule(String destination, long duration, String aggregation, long alignment) {
-    static ShownRule of(Reply reply) {
-      List<Reply> parts = reply.parts();
-      return new ShownRule(
-          new String(parts.getFirst().bytes(), ISO_8859_1),
-          parts.get(1).number(),
-          Words.keyword(parts.get(2).bytes()),
-          parts.size() > 3 ? parts.get(3).number() : 0);
-    }
-
-    List<byte[]> deletion(byte[] key) {
-      return Words.of("TS.DELETERULE", key, destination.getBytes(ISO_8859_1));
-    }
-
-    List<byte[]> creation(byte[] key) {
-      byte[] to = destination.getBytes(ISO_8859_1);
-      return Words.of("TS.CREATERULE", key, to, "AGGREGATION", aggregation, duration, alignment);
-    }
+  List<KeyLinks> readLinks(List<byte[]> keys, KeyLinks.Reads server) {
+    return SeriesLinks.read(keys, server);
   }
 
   /** The fields of a reply to TS.INFO, by name. */
-  private static Function<String, Reply> fields(Reply reply) {
+  static Function<String, Reply> fields(Reply reply) {
     List<Reply> info = reply.parts();
     Map<String, Reply> fields = new TreeMap<>();
     for (int i = 0; i < info.size(); i += 2) {
@@ -190,22 +156,38 @@ final class SeriesTransfer extends ModuleTransfer {
     return name -> Objects.requireNonNull(fields.get(name));
   }
 
+  /** Reads a pair of a timestamp and a value. */
+  static Sample sample(Reply pair) {
+    return new Sample(pair.parts().getFirst().number(), decimal(pair.parts().getLast()));
+  }
+
+  private static double decimal(Reply text) {
+    return Doubles.parse(text.bytes(), 0, text.bytes().length);
+  }
+
   @Override
   void summarizeLarge(KeyCalls key, Digest content) {
     Function<String, Reply> field = fields(key.ask("TS.INFO"));
     Reply policy = field.apply("duplicatePolicy");
     content.add(
-        field.apply("retentionTime").number(),
-        policy.isNil() ? DuplicatePolicy.NONE.name() : Words.keyword(policy.bytes()));
+        new SeriesOptions(
+            field.apply("retentionTime").number(),
+            (int) field.apply("chunkSize").number(),
+            field.apply("chunkType").utf8().equals("compressed"),
+            policy.isNil()
+                ? DuplicatePolicy.NONE
+                : DuplicatePolicy.valueOf(Words.keyword(policy.bytes())),
+            field.apply("ignoreMaxTimeDiff").number(),
+            decimal(field.apply("ignoreMaxValDiff"))));
     for (Reply label : field.apply("labels").parts()) {
       content.add(
           label.parts().stream().map(part -> new String(part.bytes(), ISO_8859_1)).toArray());
     }
     for (long from = 0; from >= 0; ) {
       List<Reply> page = key.ask("TS.RANGE", from, "+", "COUNT", PAGE_SAMPLES).parts();
-      for (Reply sample : page) {
-        double value = Double.parseDouble(sample.parts().getLast().utf8());
-        content.add(sample.parts().getFirst().number(), Double.doubleToLongBits(value));
+      for (Reply pair : page) {
+        Sample sample = sample(pair);
+        content.add(sample.time(), Double.doubleToLongBits(sample.value()));
       }
       from = page.size() < PAGE_SAMPLES ? -1 : page.getLast().parts().getFirst().number() + 1;
     }

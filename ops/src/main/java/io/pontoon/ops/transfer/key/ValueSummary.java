@@ -9,12 +9,16 @@ import io.pontoon.ops.client.Reply;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
+import java.util.List;
 
 /**
  * What a value holds, in a few numbers: two that are alike have the same ones, in whatever form and
  * order they were dumped.
  */
 public final class ValueSummary implements ValueVisitor {
+  /** The {@link #kind} of a string that is a HyperLogLog. */
+  public static final String HYPERLOGLOG = "hyperloglog";
+
   private static final String TOO_LONG = "too long";
   private static final String UNSUPPORTED = "unsupported";
 
@@ -34,6 +38,12 @@ public final class ValueSummary implements ValueVisitor {
 
   /** The count that a HyperLogLog's header caches; negative if there is none. */
   private long cachedCount = -1;
+
+  /** The keys that the dump links to. */
+  private List<byte[]> linked = List.of();
+
+  /** Null if the type has no links, or they were not read. */
+  private KeyLinks links;
 
   private boolean isPaged;
   private final long cutoff;
@@ -79,8 +89,30 @@ public final class ValueSummary implements ValueVisitor {
     return type.equals("none");
   }
 
+  /** The reply to TYPE, or {@link #HYPERLOGLOG}. */
+  public String kind() {
+    return type;
+  }
+
+  public List<byte[]> linked() {
+    return linked;
+  }
+
+  public void setLinks(KeyLinks shown) {
+    links = shown;
+  }
+
+  public boolean hasUnknownLinks() {
+    return links != null && !links.isKnown();
+  }
+
+  public boolean hasSameLinks(ValueSummary other) {
+    return links == null || other.links == null || links.isAlike(other.links);
+  }
+
   public boolean isAlike(ValueSummary other) {
     return hasSameContent(other)
+        && hasSameLinks(other)
         && unreplicated.isSameAs(other.unreplicated)
         && (stream == null || stream.hasSameBookkeeping(other.stream, !isPaged && !other.isPaged));
   }
@@ -100,6 +132,7 @@ public final class ValueSummary implements ValueVisitor {
   public void string(byte[] value) {
     type = "string";
     if (isHyperLogLog(value)) {
+      type = HYPERLOGLOG;
       // Reading a HyperLogLog fills its cache, so one side may have a count and the other none.
       cachedCount = ByteBuffer.wrap(value).order(ByteOrder.LITTLE_ENDIAN).getLong(HYLL_COUNT_AT);
       byte[] registers = value.clone();
@@ -170,7 +203,7 @@ public final class ValueSummary implements ValueVisitor {
   public void module(ModuleType module, ModuleInput fields) {
     type = module.typeName();
     ModuleTransfer transfer = ModuleTransfer.of(module);
-    transfer.summarize(fields, content);
+    linked = transfer.summarizeLinked(fields, content);
     transfer.summarizeUnreplicated(fields, unreplicated);
   }
 

@@ -49,6 +49,19 @@ class SketchTransferTest {
     assertFalse(topK(0.9, 0, 5).hasSameContent(topK(0.8, 0, 5)));
   }
 
+  private static ValueSummary bloom(double bitsPerItem, int hashes, int firstByte) {
+    byte[] bits = ByteBuffer.allocate(8).put((byte) firstByte).array();
+    return summary(ModuleType.BLOOM, 4, 1, 1, 5, 2, 4, 0.0015, hashes, bitsPerItem, 64, 0, bits, 1);
+  }
+
+  @Test
+  void theRoundingOfALogarithmIsNoDifferenceBetweenBloomFilters() {
+    ValueSummary inRedis = bloom(13.53366506715475, 10, 1);
+    assertTrue(inRedis.isAlike(bloom(13.533665067154752, 10, 1)));
+    assertFalse(inRedis.isAlike(bloom(13.53366506715475, 11, 1)));
+    assertFalse(inRedis.isAlike(bloom(13.53366506715475, 10, 2)));
+  }
+
   @Test
   void centroidsAreComparedApartFromTotals() {
     ValueSummary three = digest(1.0, 1.0, 9.0, 16, 1, 0, 1, 3.0, 0.0, 5.0, 3.0);

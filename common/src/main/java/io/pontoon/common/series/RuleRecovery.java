@@ -1,0 +1,116 @@
+package io.pontoon.common.series;
+
+import io.pontoon.common.rdb.ModuleInput;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Rebuilds the state of a series' rules, which no command of Redis returns, from their results and
+ * the series' samples. The samples alone are not enough: an open bucket has counted samples that
+ * have expired since, and has not counted those that are older than its rule.
+ */
+@NullMarked
+public final class RuleRecovery implements SampleSink {
+  /** Bounds the memory of the search for a rule's first sample. */
+  private static final int RECENT_MAX = 1 << 22;
+
+  private final List<ShownRule> shown;
+
+  /** The rules as they are if they have counted all samples. */
+  private final List<Rule> replayed;
+
+  /** The samples of the longest open bucket. */
+  private final Samples recent = new Samples(16);
+
+  private final long recentFrom;
+
+  RuleRecovery(List<ShownRule> shown, long lastTime) {
+    this.shown = shown;
+    replayed = shown.stream().map(RuleRecovery::unopened).toList();
+    recentFrom = shown.stream().mapToLong(rule -> rule.buckets().start(lastTime)).min().orElse(0);
+  }
+
+  /**
+   * Gives a dump its links, and reads its chunks for that. Returns whether all open buckets have
+   * the results that are shown.
+   */
+  public static boolean addLinks(
+      SeriesDump dump, ModuleInput chunks, @Nullable String source, List<ShownRule> shown) {
+    RuleRecovery recovery = new RuleRecovery(shown, dump.last.time());
+    DumpedChunk.readAll(dump, chunks, recovery);
+    List<Rule> rules = recovery.rules();
+    dump.links.source = source;
+    dump.links.rules.addAll(rules);
+    return IntStream.range(0, rules.size())
+        .allMatch(i -> shown.get(i).shows(rules.get(i).latest()));
+  }
+
+  private static Rule unopened(ShownRule rule) {
+    return new Rule(rule.destination(), rule.buckets(), Rule.NONE, new Aggregate(rule.type()));
+  }
+
+  /** Takes all samples, in ascending order. */
+  @Override
+  public boolean accept(long time, double value) {
+    for (Rule rule : replayed) {
+      long start = rule.buckets.start(time);
+      if (start > rule.open) {
+        rule.aggregate.beginNext(start);
+        rule.open = start;
+      }
+      rule.aggregate.add(time, value);
+    }
+    if (time >= recentFrom && recent.size() < RECENT_MAX) {
+      recent.add(time, value);
+    }
+    return true;
+  }
+
+  /** The rules, in their order. One that cannot be rebuilt has another result than it shows. */
+  List<Rule> rules() {
+    List<Rule> rules = new ArrayList<>();
+    for (int i = 0; i < shown.size(); i++) {
+      rules.add(recover(shown.get(i), replayed.get(i)));
+    }
+    return rules;
+  }
+
+  private Rule recover(ShownRule wanted, Rule ofAllSamples) {
+    Sample latest = wanted.latest();
+    Rule rule = unopened(wanted);
+    if (latest == null) {
+      return rule;
+    } else if (wanted.shows(ofAllSamples.latest()) || latest.time() != ofAllSamples.open) {
+      return ofAllSamples;
+    }
+    rule.open = latest.time();
+    if (wanted.isStateShown()) {
+      rule.aggregate.assume(latest.value());
+      return rule;
+    }
+    rule.aggregate.begin(rule.open, null);
+    for (int i = firstCounted(wanted.type(), latest); i < recent.size(); i++) {
+      rule.aggregate.add(recent.time(i), recent.value(i));
+    }
+    return wanted.shows(rule.latest()) && recent.size() < RECENT_MAX ? rule : ofAllSamples;
+  }
+
+  /** The earliest sample from which the bucket's result is closest to the given one. */
+  private int firstCounted(Aggregation type, Sample latest) {
+    Aggregate backwards = new Aggregate(type);
+    int first = recent.size() - 1;
+    double least = Double.POSITIVE_INFINITY;
+    for (int i = recent.size() - 1; i >= 0 && recent.time(i) >= latest.time(); i--) {
+      backwards.add(recent.time(i), recent.value(i));
+      double distance = Math.abs(backwards.result() - latest.value());
+      if (distance <= least) {
+        least = distance;
+        first = i;
+      }
+    }
+    return first;
+  }
+}

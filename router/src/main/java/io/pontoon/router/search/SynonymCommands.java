@@ -36,21 +36,26 @@ final class SynonymCommands {
     int first = words.get(2).equalsIgnoreCase("SKIPINITIALSCAN") ? 3 : 2;
     call.change(
         catalog -> {
-          WordList list = list(call, catalog);
+          KnownIndex index = index(call, catalog);
+          WordList list = catalog.synonyms(index.entry());
           Synonyms changed =
-              new Synonyms(list.words()).with(words.get(1), words.subList(first, words.size()));
+              new Synonyms(list.words())
+                  .with(
+                      words.get(1),
+                      words.subList(first, words.size()),
+                      index.definition().language());
           return catalog.with(list.withWords(changed.words()));
         });
   }
 
-  private static WordList list(SearchCall call, SearchCatalog catalog) {
+  private static KnownIndex index(SearchCall call, SearchCatalog catalog) {
     String name = call.words().getFirst();
-    return catalog.synonyms(call.index(catalog, name, name + SearchCall.NO_SUCH_INDEX).entry());
+    return call.index(catalog, name, name + SearchCall.NO_SUCH_INDEX);
   }
 
   static void dump(SearchCall call) {
-    Iterator<Synonyms.Member> members =
-        new Synonyms(list(call, call.catalog()).words()).members().iterator();
+    WordList list = call.catalog().synonyms(index(call, call.catalog()).entry());
+    Iterator<Synonyms.Member> members = new Synonyms(list.words()).members().iterator();
     Map<String, List<String>> groups = new LinkedHashMap<>();
     call.inSlices(
         () -> {
@@ -85,8 +90,10 @@ final class SynonymCommands {
     if (stored.isEmpty()) {
       return words;
     }
+    Query query = parsed.apply(words);
+    Synonyms synonyms = new Synonyms(stored);
     List<String> pairs =
-        parsed.apply(words).root().subtree().stream()
+        query.root().subtree().stream()
             .map(
                 clause ->
                     clause.operator() instanceof Operator.Term term
@@ -95,7 +102,9 @@ final class SynonymCommands {
                         : "")
             .filter(word -> !word.isEmpty())
             .distinct()
-            .flatMap(word -> new Synonyms(stored).of(word).flatMap(other -> Stream.of(word, other)))
+            .flatMap(
+                word ->
+                    synonyms.of(word, query.language()).flatMap(other -> Stream.of(word, other)))
             .limit(2L * EXPANSIONS_MAX + 2)
             .toList();
     if (pairs.size() > 2 * EXPANSIONS_MAX) {

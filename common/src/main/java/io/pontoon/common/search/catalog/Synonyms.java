@@ -1,7 +1,9 @@
 package io.pontoon.common.search.catalog;
 
 import io.pontoon.common.search.ByteStrings;
+import io.pontoon.common.search.Language;
 import io.pontoon.common.search.SearchException;
+import io.pontoon.common.search.text.Tokenizer;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -10,12 +12,13 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * The synonym groups of an index. Each membership is stored twice, to be found by its term and by
- * its group.
+ * its group, and a third time if its term is indexed in another form.
  */
 @NullMarked
 public record Synonyms(SortedWords words) {
   private static final String BY_TERM = "t";
   private static final String BY_GROUP = "g";
+  private static final String BY_NORMALIZED = "n";
 
   /** UTF-8 never has this byte. */
   private static final char SEPARATOR = 0xff;
@@ -25,8 +28,8 @@ public record Synonyms(SortedWords words) {
 
   public record Member(String term, String group) {}
 
-  /** Adds terms to a group. */
-  public Synonyms with(String givenGroup, List<String> terms) {
+  /** Adds terms to a group of an index with this language. */
+  public Synonyms with(String givenGroup, List<String> terms, Language language) {
     String group = checked(givenGroup);
     if ((long) terms.size() * group.length() > SearchCatalog.BYTES_MAX) {
       throw new SearchException("Maximum synonym terms limit reached");
@@ -41,14 +44,20 @@ public record Synonyms(SortedWords words) {
               && words.count(groups) >= GROUPS_OF_TERM_MAX,
           "Maximum group IDs per term limit reached");
       added.add(BY_GROUP + group + SEPARATOR + term);
+      String normalized = Tokenizer.normalized(term, language);
+      if (!normalized.equals(term)) {
+        added.add(BY_NORMALIZED + normalized + SEPARATOR + group);
+      }
     }
     return new Synonyms(words.with(added, true));
   }
 
   /** The terms of all groups of a lower-case word, itself included; a term may repeat. */
-  public Stream<String> of(String word) {
-    return words
-        .after(BY_TERM + word + SEPARATOR)
+  public Stream<String> of(String word, Language language) {
+    String normalized = Tokenizer.normalized(word, language);
+    return Stream.of(BY_TERM + word, BY_TERM + normalized, BY_NORMALIZED + normalized)
+        .flatMap(prefix -> words.after(prefix + SEPARATOR))
+        .distinct()
         .flatMap(group -> words.after(BY_GROUP + group + SEPARATOR));
   }
 

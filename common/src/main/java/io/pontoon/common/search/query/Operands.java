@@ -181,8 +181,13 @@ final class Operands {
           exceeded(TermPattern.LENGTH_MAX, "bytes in one pattern"));
     }
     words += tagField == null ? 1 : 0;
+    return leaf(register(tagField, tagField == null ? terms.inLanguage(language) : terms));
+  }
+
+  /** Gives a pattern its number. */
+  Operator.Pattern register(@Nullable Field tagField, TermPattern terms) {
     patterns.add(new Operator.Pattern(patterns.size(), tagField, terms));
-    return leaf(patterns.getLast());
+    return patterns.getLast();
   }
 
   Clause leaf(Operator operator) {

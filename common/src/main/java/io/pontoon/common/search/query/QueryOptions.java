@@ -144,12 +144,7 @@ public final class QueryOptions {
       root.children.addAll(filters);
     }
 
-    if (settings.isStrict() && text.contains("\\+")) {
-      root.subtree().forEach(WordExpansion::addWrittenStem);
-    }
-    if (!verbatim && operands.hasText()) {
-      new WordExpansion(definition, stemming, synonyms, expander).expand(root, null);
-    }
+    addForms(root, text, definition, operands);
     VectorClause knn = parser.knn();
     return new Query(
         definition,
@@ -167,6 +162,22 @@ public final class QueryOptions {
         settings,
         payload,
         format());
+  }
+
+  /** Adds the other forms in which the query's words and patterns may be indexed. */
+  private void addForms(Clause root, String text, IndexDefinition definition, Operands operands) {
+    if (settings.isStrict() && text.contains("\\+")) {
+      root.subtree().forEach(WordExpansion::addWrittenStem);
+    }
+    if (!verbatim && operands.hasText()) {
+      new WordExpansion(definition, operands.language, synonyms, expander).expand(root, null);
+    }
+    if (operands.language == Language.CHINESE) {
+      if (verbatim || !WordExpansion.uses(expander, "SBSTEM")) {
+        root.subtree().forEach(clause -> WordExpansion.addNormalized(clause, Language.CHINESE));
+      }
+      root.subtree().forEach(clause -> SpanningAffixes.add(clause, operands));
+    }
   }
 
   /** Whether an option or an attribute may limit the distance or the order of words. */

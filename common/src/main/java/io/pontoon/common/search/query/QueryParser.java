@@ -283,7 +283,8 @@ final class QueryParser {
       lexer.expect("%");
     }
     return operands.pattern(
-        null, new TermPattern(TermPattern.Kind.FUZZY, word, distance, operands.isStrict));
+        null,
+        new TermPattern(TermPattern.Kind.FUZZY, word, distance).forgivingEnd(operands.isStrict));
   }
 
   private @Nullable Clause field() {

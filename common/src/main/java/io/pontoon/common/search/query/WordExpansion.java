@@ -114,12 +114,25 @@ final class WordExpansion {
     if (clause.operator instanceof Term term
         && term.tagField() == null
         && term.text().matches("\\+\\D+")) {
-      Clause word = new Clause(term);
-      word.fields = clause.fields;
-      clause.operator = Logic.OR;
-      clause.children =
-          List.of(word, variant(WordForms.STEM_MARK + term.text().substring(1), clause.fields));
+      addAlternative(clause, WordForms.STEM_MARK + term.text().substring(1));
     }
+  }
+
+  /** Lets a word that is not split into its parts also match in the form that is indexed. */
+  static void addNormalized(Clause clause, Language language) {
+    if (clause.operator instanceof Term term && term.origin() == Origin.WORD) {
+      String normalized = Tokenizer.normalized(term.text(), language);
+      if (!normalized.equals(term.text())) {
+        addAlternative(clause, normalized);
+      }
+    }
+  }
+
+  private static void addAlternative(Clause clause, String text) {
+    Clause word = new Clause(clause.operator);
+    word.fields = clause.fields;
+    clause.operator = Logic.OR;
+    clause.children = List.of(word, variant(text, clause.fields));
   }
 
   /** Chinese has no spaces, so a word of a query also matches if all words in it do. */
@@ -137,6 +150,10 @@ final class WordExpansion {
   }
 
   private boolean uses(String kind) {
+    return uses(expander, kind);
+  }
+
+  static boolean uses(String expander, String kind) {
     return expander.equals(ALL) || expander.equals(kind);
   }
 

@@ -4,7 +4,9 @@ import io.pontoon.common.codec.ByteReader;
 import io.pontoon.common.resp.DoubleText;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.common.search.ByteStrings;
+import io.pontoon.common.search.Language;
 import io.pontoon.common.search.catalog.SortedWords;
+import io.pontoon.common.search.text.Tokenizer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -30,6 +32,7 @@ public final class Corrections {
   private record Dictionary(Iterator<String> words, boolean excludes) {}
 
   private final List<SpellCheck.Term> terms;
+  private final Language language;
   private final long maxBytes;
   private final boolean givesCounts;
   private final Deque<ByteReader> answers = new ArrayDeque<>();
@@ -42,6 +45,7 @@ public final class Corrections {
 
   public Corrections(SpellCheck check, long maxBytes) {
     this.terms = check.terms();
+    this.language = check.language();
     this.maxBytes = maxBytes;
     this.givesCounts = check.givesCounts();
     terms.forEach(_ -> candidates.add(new TreeMap<>()));
@@ -62,7 +66,7 @@ public final class Corrections {
       if (!answers.isEmpty()) {
         if (answers.getFirst().hasMore()) {
           Candidate next = Candidate.read(answers.getFirst());
-          if (next.word().equals(terms.get(next.term()).text())) {
+          if (terms.get(next.term()).is(next.word())) {
             correct.set(next.term());
             indexed.set(next.term());
           }
@@ -83,10 +87,10 @@ public final class Corrections {
   }
 
   private void compare(String word, boolean excludes) {
-    String lower = ByteStrings.lowerCase(word);
+    String lower = Tokenizer.normalized(ByteStrings.lowerCase(word), language);
     for (int i = correct.nextClearBit(0); i < terms.size(); i = correct.nextClearBit(i + 1)) {
       if (excludes) {
-        correct.set(i, lower.equals(terms.get(i).text()));
+        correct.set(i, terms.get(i).is(lower));
       } else if (!candidates.get(i).containsKey(word) && terms.get(i).isNear(lower)) {
         add(new Candidate(i, word, 0, true));
       }

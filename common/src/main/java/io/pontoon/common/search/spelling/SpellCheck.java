@@ -2,12 +2,15 @@ package io.pontoon.common.search.spelling;
 
 import io.pontoon.common.search.ByteStrings;
 import io.pontoon.common.search.IndexDefinition;
+import io.pontoon.common.search.Language;
 import io.pontoon.common.search.SearchException;
 import io.pontoon.common.search.Words;
 import io.pontoon.common.search.query.Clause;
 import io.pontoon.common.search.query.Operator;
+import io.pontoon.common.search.query.Query;
 import io.pontoon.common.search.query.QueryOptions;
 import io.pontoon.common.search.text.TermPattern;
+import io.pontoon.common.search.text.WordForms;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -24,7 +27,11 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 public record SpellCheck(
-    List<Term> terms, List<String> included, List<String> excluded, boolean givesCounts) {
+    List<Term> terms,
+    Language language,
+    List<String> included,
+    List<String> excluded,
+    boolean givesCounts) {
   private static final int DISTANCE_MAX = 4;
   private static final int TERMS_MAX = 256;
   private static final int DICTIONARIES_MAX = 64;
@@ -40,6 +47,11 @@ public record SpellCheck(
   public record Term(TermPattern pattern, @Nullable BitSet fields) {
     public String text() {
       return pattern.text();
+    }
+
+    /** Whether a lower-case word is this one, as it was written or as it is indexed. */
+    public boolean is(String word) {
+      return word.equals(text()) || word.equals(pattern.normalized());
     }
 
     /** Whether a lower-case word is close enough to be suggested. */
@@ -83,19 +95,28 @@ public record SpellCheck(
         words.next(); // Redis ignores unknown arguments here.
       }
     }
-    List<Term> terms = new ArrayList<>();
-    for (Clause clause : options.parse(text, definition, false).root().subtree()) {
-      if (clause.operator() instanceof Operator.Term term && term.tagField() == null) {
-        TermPattern pattern = new TermPattern(TermPattern.Kind.FUZZY, term.text(), distance);
-        terms.add(new Term(pattern, clause.fields()));
-      }
-    }
+    Query query = options.parse(text, definition, false);
+    List<Term> terms = terms(query, distance);
     if (terms.size() > TERMS_MAX || included.size() + excluded.size() > DICTIONARIES_MAX) {
       throw new SearchException(
           "FT.SPELLCHECK takes at most %d words and %d dictionaries"
               .formatted(TERMS_MAX, DICTIONARIES_MAX));
     }
-    return new SpellCheck(terms, included, excluded, givesCounts);
+    return new SpellCheck(terms, query.language(), included, excluded, givesCounts);
+  }
+
+  /** The normalized form of a word belongs to that word's pattern, and is no term of its own. */
+  private static List<Term> terms(Query query, int distance) {
+    List<Term> terms = new ArrayList<>();
+    for (Clause clause : query.root().subtree()) {
+      if (clause.operator() instanceof Operator.Term term
+          && term.tagField() == null
+          && (term.origin() != Operator.Origin.EXPANSION || WordForms.isDerived(term.text()))) {
+        TermPattern pattern = new TermPattern(TermPattern.Kind.FUZZY, term.text(), distance);
+        terms.add(new Term(pattern.inLanguage(query.language()), clause.fields()));
+      }
+    }
+    return terms;
   }
 
   private static int distance(Words words) {

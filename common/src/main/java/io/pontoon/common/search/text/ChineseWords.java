@@ -33,11 +33,7 @@ final class ChineseWords {
     while (to - from < WINDOW_BYTES && Tokenizer.wideLength(text, to) > 0) {
       to += Tokenizer.wideLength(text, to);
     }
-    char[] characters = ByteStrings.decode(text.substring(from, to)).toCharArray();
-    for (int i = 0; i < characters.length; i++) {
-      characters[i] = simplified(characters[i]);
-    }
-    String run = new String(characters);
+    String run = simplified(text.substring(from, to));
     breaks.setText(run);
     int at = from;
     int first = 0;
@@ -50,12 +46,44 @@ final class ChineseWords {
         at += Tokenizer.wideLength(text, at);
       }
       if (breaks.getRuleStatus() >= BreakIterator.WORD_NONE_LIMIT) {
-        String word = Normalizer.normalize(run.substring(first, end), Normalizer.Form.NFKC);
-        words.add(new Word(ByteStrings.lowerCase(ByteStrings.encode(word)), start, at));
+        words.add(new Word(folded(run.substring(first, end)), start, at));
       }
       first = end;
     }
     return at;
+  }
+
+  /** Gives each run of wide characters the form that {@link #split} gives words. */
+  static String normalized(String text) {
+    StringBuilder result = new StringBuilder(text.length());
+    int at = 0;
+    while (at < text.length()) {
+      int from = at;
+      while (Tokenizer.wideLength(text, at) > 0) {
+        at += Tokenizer.wideLength(text, at);
+      }
+      if (at > from) {
+        result.append(folded(simplified(text.substring(from, at))));
+      } else {
+        result.append(text.charAt(at++));
+      }
+    }
+    return result.toString();
+  }
+
+  /** Replaces compatibility characters such as full-width letters, and encodes in lower case. */
+  private static String folded(String unicode) {
+    String plain = Normalizer.normalize(unicode, Normalizer.Form.NFKC);
+    return ByteStrings.lowerCase(ByteStrings.encode(plain));
+  }
+
+  /** Decodes a run, and simplifies each of its characters. */
+  private static String simplified(String run) {
+    char[] characters = ByteStrings.decode(run).toCharArray();
+    for (int i = 0; i < characters.length; i++) {
+      characters[i] = simplified(characters[i]);
+    }
+    return new String(characters);
   }
 
   private static char simplified(char c) {

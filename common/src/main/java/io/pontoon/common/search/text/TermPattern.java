@@ -1,7 +1,10 @@
 package io.pontoon.common.search.text;
 
 import io.pontoon.common.search.ByteStrings;
+import io.pontoon.common.search.Language;
+import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -9,16 +12,21 @@ import org.jspecify.annotations.NullMarked;
  *
  * @param text for a wildcard it has {@code *}, {@code ?} and backslash escapes; otherwise it is
  *     literal
+ * @param normalized the text as it would be indexed. Both match, because the documents of an index
+ *     may have different languages
  * @param distance the most edits of a fuzzy term
  * @param forgivesEnd whether a fuzzy term may have one more edit in its last character, as in Redis
  */
 @NullMarked
-public record TermPattern(Kind kind, String text, int distance, boolean forgivesEnd) {
+public record TermPattern(
+    Kind kind, String text, String normalized, int distance, boolean forgivesEnd) {
   /** The longest text of a pattern, which bounds the time of one comparison. */
   public static final int LENGTH_MAX = 1024;
 
   /** Wildcards and infixes skip longer terms, because matching them takes quadratic time. */
   private static final int SCANNED_TERM_MAX = 4096;
+
+  private static final String OPERATORS = "*?\\";
 
   /** The syntax of a pattern. */
   public enum Kind {
@@ -30,7 +38,25 @@ public record TermPattern(Kind kind, String text, int distance, boolean forgives
   }
 
   public TermPattern(Kind kind, String text, int distance) {
-    this(kind, text, distance, false);
+    this(kind, text, text, distance, false);
+  }
+
+  public TermPattern forgivingEnd(boolean forgives) {
+    return new TermPattern(kind, text, normalized, distance, forgives);
+  }
+
+  /** This pattern for the words of texts in a language. */
+  public TermPattern inLanguage(Language language) {
+    String form = Tokenizer.normalized(text, language);
+    // A full-width asterisk must not become an operator.
+    boolean isUsable =
+        form.length() <= 2 * LENGTH_MAX
+            && (kind != Kind.WILDCARD || operators(form) == operators(text));
+    return new TermPattern(kind, text, isUsable ? form : text, distance, forgivesEnd);
+  }
+
+  private static long operators(String glob) {
+    return glob.chars().filter(c -> OPERATORS.indexOf(c) >= 0).count();
   }
 
   /** Redis ignores shorter prefixes and suffixes, because they match too much. */
@@ -38,33 +64,43 @@ public record TermPattern(Kind kind, String text, int distance, boolean forgives
     return kind != Kind.WILDCARD && kind != Kind.FUZZY && text.length() < affixMin;
   }
 
-  /** The bytes with which every matching term begins. */
-  public String prefix() {
+  /** Every matching term begins with one of these. They are sorted, and share no term. */
+  public List<String> prefixes() {
+    List<String> both = Stream.of(prefix(text), prefix(normalized)).sorted().toList();
+    return both.getLast().startsWith(both.getFirst()) ? both.subList(0, 1) : both;
+  }
+
+  private String prefix(String form) {
     if (kind != Kind.WILDCARD) {
-      return kind == Kind.PREFIX ? text : "";
+      return kind == Kind.PREFIX ? form : "";
     }
     int end = 0;
-    while (end < text.length() && "*?\\".indexOf(text.charAt(end)) < 0) {
+    while (end < form.length() && OPERATORS.indexOf(form.charAt(end)) < 0) {
       end++;
     }
-    return text.substring(0, end);
+    return form.substring(0, end);
   }
 
   /** About the number of byte comparisons that {@link #matches} needs at most. */
   public int cost(String term) {
-    int passes = kind == Kind.PREFIX || kind == Kind.SUFFIX ? 1 : Math.max(1, text.length());
+    int length = text.length() + (normalized.equals(text) ? 0 : normalized.length());
+    int passes = kind == Kind.PREFIX || kind == Kind.SUFFIX ? 1 : Math.max(1, length);
     return Math.min(term.length(), SCANNED_TERM_MAX) * passes;
   }
 
   public boolean matches(String term) {
+    return matches(text, term) || (!normalized.equals(text) && matches(normalized, term));
+  }
+
+  private boolean matches(String form, String term) {
     return switch (kind) {
-      case PREFIX -> term.startsWith(text);
-      case SUFFIX -> term.endsWith(text);
-      case INFIX -> term.length() <= SCANNED_TERM_MAX && term.contains(text);
+      case PREFIX -> term.startsWith(form);
+      case SUFFIX -> term.endsWith(form);
+      case INFIX -> term.length() <= SCANNED_TERM_MAX && term.contains(form);
       case WILDCARD ->
           term.length() <= SCANNED_TERM_MAX
-              && matchesGlob(ByteStrings.decode(text), ByteStrings.decode(term));
-      case FUZZY -> matchesFuzzy(ByteStrings.decode(text), ByteStrings.decode(term));
+              && matchesGlob(ByteStrings.decode(form), ByteStrings.decode(term));
+      case FUZZY -> matchesFuzzy(ByteStrings.decode(form), ByteStrings.decode(term));
     };
   }
 

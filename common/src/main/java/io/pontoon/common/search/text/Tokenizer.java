@@ -43,6 +43,11 @@ public final class Tokenizer {
     return ByteStrings.encode(ByteStrings.decode(bytes)).equals(bytes) ? bytes.length() : 0;
   }
 
+  /** A lower-case word, or a part of one, as an index stores it for a text in this language. */
+  public static String normalized(String word, Language language) {
+    return language == Language.CHINESE ? ChineseWords.normalized(word) : word;
+  }
+
   public static boolean isWordByte(char c) {
     return c >= 0x80
         || (c >= 'a' && c <= 'z')

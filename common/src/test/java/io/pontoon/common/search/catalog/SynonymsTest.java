@@ -1,5 +1,6 @@
 package io.pontoon.common.search.catalog;
 
+import static io.pontoon.common.search.Language.ENGLISH;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
@@ -12,11 +13,12 @@ final class SynonymsTest {
   void aTermJoinsAtMost4096Groups() {
     Synonyms synonyms = new Synonyms(SortedWords.EMPTY);
     for (int group = 0; group < 4096; group++) {
-      synonyms = synonyms.with("" + group, List.of("oar"));
+      synonyms = synonyms.with("" + group, List.of("oar"), ENGLISH);
     }
     Synonyms full = synonyms;
-    assertEquals(full, full.with("7", List.of("oar")));
-    assertEquals(List.of("oa"), full.with("new", List.of("oa")).of("oa").toList());
-    assertThrows(SearchException.class, () -> full.with("new", List.of("oar")));
+    assertEquals(full, full.with("7", List.of("oar"), ENGLISH));
+    assertEquals(
+        List.of("oa"), full.with("new", List.of("oa"), ENGLISH).of("oa", ENGLISH).toList());
+    assertThrows(SearchException.class, () -> full.with("new", List.of("oar"), ENGLISH));
   }
 }

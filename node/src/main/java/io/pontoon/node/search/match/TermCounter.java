@@ -97,17 +97,19 @@ public final class TermCounter {
     if (terms == null || wanted.matchesNothing(query.settings().number(SearchSetting.MINPREFIX))) {
       return true;
     }
-    String prefix = wanted.prefix();
+    List<String> prefixes = wanted.prefixes();
     Set<String> found = statistics.expansions(operator.number());
-    position = position == NOT_STARTED ? terms.seek(prefix) : position;
+    position = position == NOT_STARTED ? terms.seek(prefixes.getFirst()) : position;
     while (position != OrderedIds.END && found.size() < query.expansionsListed()) {
       if (budget.isSpent()) {
         return false;
       }
       int id = terms.ordered().id(position);
       String term = terms.text(id);
-      if (!term.startsWith(prefix)) {
-        break;
+      if (!term.startsWith(prefixes.getFirst()) && !term.startsWith(prefixes.getLast())) {
+        boolean isBetween = term.compareTo(prefixes.getLast()) < 0;
+        position = isBetween ? terms.seek(prefixes.getLast()) : OrderedIds.END;
+        continue;
       }
       budget.spend(UNITS_OF_TERM + term.length() / 32 + wanted.cost(term) / 8);
       // Redis 8 has no empty words in dialect 1, and release 0.5.0 none for fuzzy terms.

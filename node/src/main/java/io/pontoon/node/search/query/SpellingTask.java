@@ -64,6 +64,9 @@ public final class SpellingTask implements QueryTask {
     }
     for (; lookedUp < checked.size() && !budget.isSpent(); lookedUp++) {
       lookUp(checked.get(lookedUp).text(), budget);
+      if (!known.get(lookedUp)) {
+        lookUp(checked.get(lookedUp).pattern().normalized(), budget);
+      }
     }
     while (position != OrderedIds.END && known.cardinality() < checked.size()) {
       if (budget.isSpent() || !compare(terms.ordered().id(position), budget)) {

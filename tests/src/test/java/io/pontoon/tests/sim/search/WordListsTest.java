@@ -3,6 +3,7 @@ package io.pontoon.tests.sim.search;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.pontoon.common.config.NodeConfig;
+import io.pontoon.common.search.ByteStrings;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -57,6 +58,24 @@ final class WordListsTest extends SearchScenario {
     check("ACL SETUSER other on nopass ~d:* +@all", "+OK");
     checkStart("AUTH other x; FT.DICTDUMP keyspace:t:words", "-NOPERM");
     check("FLUSHALL; FT.DICTDUMP words", "[]");
+  }
+
+  @Test
+  void synonymsAndSpellingCompareChineseWordsAsTheyAreIndexed() {
+    start(4);
+    check("FT.CREATE idx LANGUAGE chinese SCHEMA body TEXT", "+OK");
+    checkText("HSET d:1 body pc; HSET d:2 body library; HSET d:3 body 音樂", ":1");
+    checkText("FT.SYNUPDATE idx a 電腦 pc; FT.SYNUPDATE idx b 书库 library", "+OK");
+    checkText("FT.SEARCH idx 电脑 NOCONTENT", "[:1, $d:1]");
+    checkText("FT.SEARCH idx 書庫 NOCONTENT", "[:1, $d:2]");
+    checkText("FT.SYNDUMP idx", "[$library, [$b], $pc, [$a], $书库, [$b], $電腦, [$a]]");
+    checkText("FT.SPELLCHECK idx 音樂", "[]");
+    checkText("FT.SPELLCHECK idx 聲樂 FULLSCOREINFO", "[:3, [+TERM, $聲樂, [[$1, $音乐]]]]");
+    checkText("FT.DICTADD words 電腦; FT.SPELLCHECK idx 电脑 TERMS EXCLUDE words", "[]");
+  }
+
+  private void checkText(String line, String reply) {
+    check(ByteStrings.encode(line), ByteStrings.encode(reply));
   }
 
   @Test

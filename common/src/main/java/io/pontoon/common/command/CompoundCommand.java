@@ -80,6 +80,7 @@ public final class CompoundCommand {
   private final CommandSpec searchDefine;
   private final CommandSpec searchPatch;
   private final CommandSpec searchPatchCopy;
+  private final CommandSpec searchAppendCopy;
 
   public CompoundCommand(CommandTable table) {
     this.table = table;
@@ -120,6 +121,7 @@ public final class CompoundCommand {
     this.searchDefine = table.internal("search_define");
     this.searchPatch = table.internal("search_patch");
     this.searchPatchCopy = table.internal("search_patch_copy");
+    this.searchAppendCopy = table.internal("search_append_copy");
   }
 
   /** The row for a group's part of a transaction over several. */
@@ -444,6 +446,7 @@ public final class CompoundCommand {
         || spec.has(Trait.PLANNED)
         || spec == searchDefine
         || spec == searchPatch
+        || spec == searchAppendCopy
         || spec == searchPatchCopy) { // checked where they are decoded
       requireSound(sound, spec);
       return;

@@ -11,12 +11,15 @@ import org.jspecify.annotations.NullMarked;
  * moved, locked and backed up as data is. No client can name it, and it is never evicted.
  *
  * <p>Its value is a revision (8 bytes), the length of the settings (4 bytes), the settings, and the
- * indexes. A missing key has revision 0.
+ * indexes. Records of later changes may follow. A missing key has revision 0.
  */
 @NullMarked
 public final class SearchKey {
   /** Bytes before the settings. */
   public static final int HEADER = Long.BYTES + Integer.BYTES;
+
+  /** Where a record has the revision that it makes. The one that it follows stands before that. */
+  public static final int RECORD_REVISION = 2 * Long.BYTES + 1;
 
   private static final byte[] NAME = name();
 
@@ -40,6 +43,21 @@ public final class SearchKey {
   public static int indexesAt(byte[] value) {
     int settings = value.length < HEADER ? -1 : ByteBuffer.wrap(value).getInt(Long.BYTES);
     return settings < 0 || settings > value.length - HEADER ? value.length : HEADER + settings;
+  }
+
+  /** Whether a record describes the next change of a value. */
+  public static boolean continues(byte[] record, byte[] value) {
+    return value.length >= HEADER
+        && record.length >= RECORD_REVISION + Long.BYTES
+        && ByteBuffer.wrap(record).getLong(RECORD_REVISION - Long.BYTES) == revision(value);
+  }
+
+  /** The value with a record that {@link #continues} it. */
+  public static byte[] appended(byte[] value, byte[] record) {
+    byte[] next = Arrays.copyOf(value, value.length + record.length);
+    System.arraycopy(record, 0, next, value.length, record.length);
+    System.arraycopy(record, RECORD_REVISION, next, 0, Long.BYTES);
+    return next;
   }
 
   /** The value after a flush of database 0, which drops the indexes and keeps the settings. */

@@ -235,6 +235,9 @@ public final class ClusterVersion {
   /** From here on the cluster's settings hold the last start value of each option. */
   public static final int START_OPTIONS = 10;
 
+  /** From here on changes are appended to the search catalog, and groups' copies lack its words. */
+  public static final int CATALOG_LOG = 10;
+
   /** From here on followers tell their leader which keys their reads have used. */
   public static final int REPORTED_READS = 10;
 

@@ -52,6 +52,7 @@ public final class IndexDefinitions {
     binder.bind(table.internal("search_step"), x -> x.reply.ok());
     binder.bind(table.internal("search_patch"), IndexDefinitions::patchKey);
     binder.bind(table.internal("search_patch_copy"), x -> x.settings().indexes().patchCopy(x));
+    binder.bind(table.internal("search_append_copy"), x -> x.settings().indexes().appendCopy(x));
   }
 
   private static void patchKey(Execution x) {
@@ -82,6 +83,16 @@ public final class IndexDefinitions {
     }
     x.reply.integer(
         next != null || SearchKey.revision(catalog) > SearchKey.revision(patch) ? 1 : 0);
+  }
+
+  private void appendCopy(Execution x) {
+    byte[] record = x.args.bytes(0);
+    boolean continues = SearchKey.continues(record, catalog);
+    if (continues) {
+      x.spend(Work.of(catalog.length, 0));
+      offer(SearchKey.appended(catalog, record), x.args.count() > 1);
+    }
+    x.reply.integer(continues ? 1 : 0);
   }
 
   public void onChange(Listener changed) {

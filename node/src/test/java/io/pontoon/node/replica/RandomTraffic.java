@@ -1,5 +1,6 @@
 package io.pontoon.node.replica;
 
+import io.pontoon.common.search.catalog.CatalogLog;
 import static io.pontoon.node.replica.PartCommand.bytes;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
@@ -146,6 +147,8 @@ final class RandomTraffic {
       case "drop_upload" -> of(row, longs(recent(uploads)));
       case "search_patch" -> of(row, anyKey(), emptyCatalog());
       case "search_patch_copy" -> of(row, (Object) emptyCatalog());
+      case "search_append_copy" ->
+          of(row, (Object) CatalogLog.record(SearchCatalog.EMPTY, SearchCatalog.EMPTY.next(0), 1));
       case "search_define" -> of(row, (Object) SearchCatalog.EMPTY.encode());
       case "trial" -> PartCommand.holding(row, NOTHING, List.of(), planned());
       default -> row.name().startsWith("series_") ? ofSeries(row) : ofValuesAndMessages(row);

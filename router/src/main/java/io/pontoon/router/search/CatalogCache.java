@@ -1,5 +1,8 @@
 package io.pontoon.router.search;
 
+import java.util.Objects;
+import io.pontoon.router.transaction.plan.Planner;
+import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.SearchKey;
@@ -42,8 +45,7 @@ final class CatalogCache {
 
   private final TransactionLoop loop;
   private final CommandSpec define;
-  private final CommandSpec patchCopy;
-  private final CommandSpec get;
+  private final CommandTable commands;
   private final Map<Long, IndexDefinition> parsed = new TreeMap<>();
 
   /** When each group was last sent this copy by {@link #refresh}. */
@@ -52,6 +54,9 @@ final class CatalogCache {
   /** The groups that may have missed a copy. */
   private final Set<Integer> missed = new TreeSet<>();
 
+  /** By open transaction, its changes as the groups will learn of them. */
+  private final Map<Long, CatalogWrite> drafts = new TreeMap<>();
+
   private SearchCatalog current = SearchCatalog.EMPTY;
 
   /** Groups with higher IDs have appeared since the last look; IDs are never reused. */
@@ -59,8 +64,7 @@ final class CatalogCache {
 
   CatalogCache(CommandTable table, TransactionLoop loop) {
     this.loop = loop;
-    this.get = table.find("get");
-    this.patchCopy = table.internal("search_patch_copy");
+    this.commands = table;
     this.define = table.internal("search_define");
   }
 
@@ -68,9 +72,36 @@ final class CatalogCache {
     return current;
   }
 
+  /** The catalog that a transaction will probably read. */
+  SearchCatalog expectedBy(long transaction) {
+    CatalogWrite draft = drafts.get(transaction);
+    return draft == null ? current : draft.catalog();
+  }
+
+  /** Whether changes are appended. Another router may have learned of that version first. */
+  boolean isLogged(SearchCatalog stored) {
+    return stored.log().hasRecords()
+        || loop.clusterClient().table().map().effectiveVersion() >= ClusterVersion.CATALOG_LOG;
+  }
+
+  /** Notes a change by a transaction or script. Groups get all its changes at its commit. */
+  void draft(Planner planner, CatalogWrite write) {
+    long transaction = planner.transaction();
+    if (!drafts.containsKey(transaction)) {
+      planner.afterAbort(() -> drafts.remove(transaction));
+      planner.afterCommit(
+          () -> publish(Objects.requireNonNull(drafts.remove(transaction)), false, () -> {}));
+    }
+    drafts.merge(transaction, write, (earlier, later) -> later.after(earlier));
+  }
+
   /** Takes a catalog that is known to be committed. */
   void adopt(SearchCatalog committed) {
+    boolean concernsGroups = !copyOf(committed).hasSameContent(copyOf(current));
     current = committed;
+    if (!concernsGroups) {
+      return;
+    }
     parsed
         .keySet()
         .retainAll(committed.indexes().stream().map(IndexEntry::id).collect(Collectors.toSet()));
@@ -85,41 +116,48 @@ final class CatalogCache {
   }
 
   /**
-   * Takes a catalog that this loop has committed; {@code then} runs when the groups have it.
+   * Takes a change that this loop has committed; {@code then} runs when the groups have it.
    *
-   * @param patch from the catalog before; null if the groups need it whole
    * @param creates whether it adds an index, and the client's reply waits for {@code then}
    */
-  void publish(SearchCatalog committed, byte @Nullable [] patch, boolean creates, Runnable then) {
-    if (committed.revision() > current.revision()) {
-      adopt(committed);
+  void publish(CatalogWrite write, boolean creates, Runnable then) {
+    if (write.catalog().revision() > current.revision()) {
+      adopt(write.catalog());
     }
-    int[] groups = loop.clusterClient().table().groups();
+    int[] groups = write.concernsGroups() ? loop.clusterClient().table().groups() : new int[0];
     Runnable sent = new Countdown(groups.length + 1, then);
     for (int group : groups) {
       if (loop.clusterClient().leader(group) == 0) {
-        update(group, committed, patch, false, () -> {});
+        update(group, write.catalog(), write.difference(), false, () -> {});
         sent.run();
       } else {
-        update(group, committed, patch, creates, sent);
+        update(group, write.catalog(), write.difference(), creates, sent);
       }
     }
     sent.run();
   }
 
+  private SearchCatalog copyOf(SearchCatalog catalog) {
+    return isLogged(catalog) ? catalog.forGroups() : catalog;
+  }
+
   private void update(
-      int group, SearchCatalog committed, byte @Nullable [] patch, boolean creates, Runnable then) {
-    byte[] content = patch == null ? committed.encode() : patch;
+      int group,
+      SearchCatalog committed,
+      CatalogWrite.@Nullable Difference difference,
+      boolean creates,
+      Runnable then) {
+    byte[] content = difference == null ? copyOf(committed).encode() : difference.content();
     Args args = Args.of(creates ? List.of(content, new byte[0]) : List.of(content));
     // A query that overtakes the change must not cause a second, whole copy.
     sentAt.put(group, loop.now());
-    if (patch == null) {
+    if (difference == null) {
       send(group, args, then);
       return;
     }
     send(
         group,
-        patchCopy,
+        difference.spec(),
         args,
         reply -> {
           if (ReplyScan.isError(reply, 0)) {
@@ -143,15 +181,25 @@ final class CatalogCache {
           }
         };
     loop.later(SOON_NANOS, () -> once.accept(Optional.empty()));
-    send(
-        loop.clusterClient().table().groupOf(SearchKey.name()),
-        get,
-        SearchCall.keyAnd(),
-        reply ->
-            once.accept(
-                ReplyScan.isError(reply, 0)
-                    ? Optional.empty()
-                    : Optional.of(SearchCatalog.decode(SearchCall.bulk(reply)))));
+    read(catalog -> once.accept(Optional.of(catalog)), () -> once.accept(Optional.empty()));
+  }
+
+  private void read(Consumer<SearchCatalog> then, Runnable failed) {
+    CatalogRead.run(
+        current,
+        (command, args, replied) ->
+            send(
+                loop.clusterClient().table().groupOf(SearchKey.name()),
+                commands.find(command),
+                args,
+                reply -> {
+                  if (ReplyScan.isError(reply, 0)) {
+                    failed.run();
+                  } else {
+                    replied.accept(reply);
+                  }
+                }),
+        then);
   }
 
   /** A group's copy may be older than this one. */
@@ -159,7 +207,7 @@ final class CatalogCache {
     Long last = sentAt.get(group);
     if (current.revision() > 0 && (last == null || loop.now() - last > RESEND_NANOS)) {
       sentAt.put(group, loop.now());
-      send(group, Args.of(List.of(current.encode())), () -> {});
+      send(group, Args.of(List.of(copyOf(current).encode())), () -> {});
     }
   }
 
@@ -175,14 +223,12 @@ final class CatalogCache {
     int known = newestGroup;
     newestGroup = groups[groups.length - 1];
     if (newestGroup > known && table.map().effectiveVersion() >= define.clusterVersion()) {
-      Consumer<byte[]> read =
-          reply -> {
-            if (!ReplyScan.isError(reply, 0)) {
-              adopt(SearchCatalog.decode(SearchCall.bulk(reply)));
-              Arrays.stream(groups).filter(group -> group > known).forEach(this::refresh);
-            }
-          };
-      send(table.groupOf(SearchKey.name()), get, SearchCall.keyAnd(), read);
+      read(
+          catalog -> {
+            adopt(catalog);
+            Arrays.stream(groups).filter(group -> group > known).forEach(this::refresh);
+          },
+          () -> {});
     }
   }
 

@@ -6,7 +6,7 @@ import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.resp.ReplyScan;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.common.search.SearchException;
-import io.pontoon.common.search.catalog.CatalogPatch;
+import io.pontoon.common.search.catalog.CatalogEdit;
 import io.pontoon.common.search.catalog.IndexEntry;
 import io.pontoon.common.search.catalog.QueryStep;
 import io.pontoon.common.search.catalog.SearchCatalog;
@@ -30,10 +30,7 @@ final class CatalogChange implements Procedure {
   private final boolean publishesAtCommit;
 
   /** What the latest run has written. */
-  private @Nullable SearchCatalog written;
-
-  /** How that differs from the catalog before; null below cluster version 9. */
-  private byte @Nullable [] patch;
+  private @Nullable CatalogWrite written;
 
   /** A repeated run does not trust the loop's copy, which may be why the first has failed. */
   private boolean hasRun;
@@ -62,7 +59,7 @@ final class CatalogChange implements Procedure {
             then.accept(reply);
           } else {
             context.catalog.publish(
-                procedure.written, procedure.patch, procedure.creates, () -> then.accept(reply));
+                procedure.written, procedure.creates, () -> then.accept(reply));
           }
         });
   }
@@ -93,7 +90,8 @@ final class CatalogChange implements Procedure {
   @Override
   public void run(Planner planner, Consumer<byte[]> result) {
     written = null;
-    if (hasRun || publishesAtCommit) {
+    SearchCatalog cached = context.catalog.current();
+    if (hasRun || publishesAtCommit || cached.log().hasRecords()) {
       read(planner, result);
       return;
     }
@@ -104,7 +102,6 @@ final class CatalogChange implements Procedure {
         SearchCall.revisionRange(),
         true,
         reply -> {
-          SearchCatalog cached = context.catalog.current();
           if (SearchKey.revision(SearchCall.bulk(reply)) == cached.revision()) {
             write(planner, cached, result);
           } else {
@@ -114,12 +111,10 @@ final class CatalogChange implements Procedure {
   }
 
   private void read(Planner planner, Consumer<byte[]> result) {
-    planner.call(
-        context.table.find("get"),
-        0,
-        SearchCall.keyAnd(),
-        true,
-        reply -> write(planner, SearchCatalog.decode(SearchCall.bulk(reply)), result));
+    CatalogRead.run(
+        context.catalog.expectedBy(planner.transaction()),
+        (command, args, then) -> planner.call(context.table.find(command), 0, args, true, then),
+        current -> write(planner, current, result));
   }
 
   private void write(Planner planner, SearchCatalog before, Consumer<byte[]> result) {
@@ -132,44 +127,70 @@ final class CatalogChange implements Procedure {
     } catch (SearchException refused) {
       out.error(context.reply(refused));
     }
-    if (changed.equals(before)) {
+    if (changed.hasSameContent(before)) {
       result.accept(out.toBytes());
       return;
     }
-    SearchCatalog next = changed.next(context.unixMillis());
-    SearchCatalog.Encoded old = before.encoded();
-    SearchCatalog.Encoded value = next.encoded();
-    if (value.bytes().length > SearchCatalog.BYTES_MAX) {
-      result.accept(Failure.of(tooLarge(next)).reply());
+    boolean grows = changed.bytes() > before.bytes();
+    String refusal = grows ? refusal(planner, changed) : null;
+    if (refusal != null) {
+      result.accept(Failure.of(refusal).reply());
       return;
     }
-    boolean grows = value.bytes().length > old.bytes().length;
-    if (grows && planner.isOverMemory()) {
-      result.accept(Failure.of(CommandErrors.OUT_OF_MEMORY).reply());
-      return;
-    }
-    written = next;
-    patch = context.hasFeatures() ? CatalogPatch.between(old, value) : null;
-    creates = next.indexes().size() > before.indexes().size();
+    written = CatalogWrite.of(context, before, changed.next(context.unixMillis()));
+    creates = changed.indexes().size() > before.indexes().size();
     if (publishesAtCommit) {
-      long transaction = planner.transaction();
-      Set<Long> defined = context.defining.computeIfAbsent(transaction, _ -> new TreeSet<>());
-      next.indexes().stream()
-          .map(IndexEntry::id)
-          .filter(id -> before.byId(id) == null)
-          .forEach(defined::add);
-      planner.afterAbort(() -> context.defining.remove(transaction));
-      planner.afterCommit(() -> context.defining.remove(transaction));
-      planner.afterCommit(() -> context.catalog.publish(next, patch, false, () -> {}));
+      noteDefined(planner, before, changed);
+      context.catalog.draft(planner, written);
     }
-    int flags = grows ? 0 : CommandCodec.ALLOW_OOM;
-    if (patch == null) {
-      planner.call(
-          context.table.find("set"), flags, SearchCall.keyAnd(value.bytes()), false, result);
-    } else {
-      planner.call(
-          context.table.internal("search_patch"), flags, SearchCall.keyAnd(patch), false, result);
+    execute(planner, written.calls(), grows ? 0 : CommandCodec.ALLOW_OOM, result, out.toBytes());
+  }
+
+  private void noteDefined(Planner planner, SearchCatalog before, SearchCatalog changed) {
+    long transaction = planner.transaction();
+    Set<Long> defined = context.defining.computeIfAbsent(transaction, _ -> new TreeSet<>());
+    for (CatalogEdit edit : changed.edits()) {
+      if (edit instanceof CatalogEdit.PutIndex(IndexEntry index) && before.byId(index.id()) == null) {
+        defined.add(index.id());
+      }
     }
+    planner.afterAbort(() -> context.defining.remove(transaction));
+    planner.afterCommit(() -> context.defining.remove(transaction));
+  }
+
+  /** {@code result} takes the first error, or else {@code ok}. */
+  private static void execute(
+      Planner planner, List<CatalogWrite.Call> calls, int flags, Consumer<byte[]> result, byte[] ok) {
+    if (calls.isEmpty()) {
+      result.accept(ok);
+      return;
+    }
+    planner.call(
+        calls.getFirst().spec(),
+        flags,
+        calls.getFirst().args(),
+        false,
+        reply -> {
+          if (ReplyScan.isError(reply, 0)) {
+            result.accept(reply);
+          } else {
+            // Only the first call adds bytes, so the others must not fail for lack of memory.
+            execute(planner, calls.subList(1, calls.size()), CommandCodec.ALLOW_OOM, result, ok);
+          }
+        });
+  }
+
+  /** Why the catalog may not grow to this, or null. */
+  private @Nullable String refusal(Planner planner, SearchCatalog changed) {
+    boolean isLogged = context.catalog.isLogged(changed);
+    SearchCatalog copied = isLogged ? changed.forGroups() : changed;
+    if (copied.bytes() > SearchCatalog.BYTES_MAX) {
+      return tooLarge(copied, SearchCatalog.BYTES_MAX);
+    }
+    if (changed.bytes() > SearchCatalog.TOTAL_BYTES_MAX) {
+      return tooLarge(changed, SearchCatalog.TOTAL_BYTES_MAX);
+    }
+    return planner.isOverMemory() ? CommandErrors.OUT_OF_MEMORY : null;
   }
 
   private static SearchCatalog checked(SearchCatalog catalog) {
@@ -188,8 +209,8 @@ final class CatalogChange implements Procedure {
     return catalog;
   }
 
-  private static String tooLarge(SearchCatalog catalog) {
-    return "ERR the definitions and aliases of all indexes would exceed 4 MiB"
+  private static String tooLarge(SearchCatalog catalog, int bytesMax) {
+    return "ERR the definitions and aliases of all indexes would exceed " + (bytesMax >> 20) + " MiB"
         + (catalog.lists().isEmpty() ? "" : ", with synonyms and dictionaries")
         + "; drop some first";
   }

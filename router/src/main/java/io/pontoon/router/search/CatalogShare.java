@@ -39,7 +39,7 @@ final class CatalogShare {
               + SearchCatalog.DICTIONARIES_MAX
               + " dictionaries; empty one first");
     }
-    if (exceeds(before, after, keyspace, CatalogShare::bytes, SearchCatalog.BYTES_MAX)) {
+    if (exceeds(before.forGroups(), after.forGroups(), keyspace, CatalogShare::bytes, SearchCatalog.BYTES_MAX)) {
       throw new SearchException(
           "ERR this keyspace would exceed its share of the 4 MiB for definitions and aliases of"
               + " indexes; drop some first");
@@ -73,7 +73,7 @@ final class CatalogShare {
   private static long bytes(SearchCatalog catalog, Predicate<String> keyspaces) {
     return catalog.indexes().stream()
             .filter(index -> keyspaces.test(index.keyspace()))
-            .mapToLong(index -> index.encode().length)
+            .mapToLong(IndexEntry::bytes)
             .sum()
         + catalog.lists().stream()
             .filter(list -> keyspaces.test(list.keyspace()))

@@ -57,7 +57,7 @@ final class DictionaryCommands {
         catalog -> {
           WordList list = find(call, catalog, words.getFirst());
           changed[0] = terms.stream().filter(term -> list.words().contains(term) != adds).count();
-          return catalog.with(list.withWords(list.words().with(terms, adds)));
+          return catalog.withWords(list, terms, adds);
         },
         () -> {},
         () -> {

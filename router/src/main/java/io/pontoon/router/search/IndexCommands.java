@@ -9,7 +9,6 @@ import io.pontoon.common.search.catalog.SearchCatalog;
 import io.pontoon.common.search.expression.Condition;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /** The commands that create, change, name and drop indexes. */
@@ -160,7 +159,7 @@ final class IndexCommands {
     call.change(
         catalog -> {
           SearchCatalog next = withoutAlias(call, catalog);
-          if (next.equals(catalog)) {
+          if (next.hasSameContent(catalog)) {
             throw new SearchException(NO_ALIAS);
           }
           return next;
@@ -181,8 +180,7 @@ final class IndexCommands {
     if (catalog.named(call.keyspace(), alias) != null) {
       throw new SearchException("Alias conflicts with an existing index name");
     }
-    return catalog.with(
-        index.withAliases(Stream.concat(index.aliases().stream(), Stream.of(alias)).toList()));
+    return catalog.withAlias(index, alias, true);
   }
 
   private static SearchCatalog withoutAlias(SearchCall call, SearchCatalog catalog) {
@@ -193,8 +191,7 @@ final class IndexCommands {
       return catalog;
     }
     call.checkAccess(call.context().catalog.definition(index), false);
-    return catalog.with(
-        index.withAliases(index.aliases().stream().filter(each -> !each.equals(alias)).toList()));
+    return catalog.withAlias(index, alias, false);
   }
 
   static void list(SearchCall call) {

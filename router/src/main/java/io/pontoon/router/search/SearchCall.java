@@ -409,11 +409,11 @@ public final class SearchCall {
   }
 
   private void readCatalog() {
-    execute(
-        "get",
-        keyAnd(),
-        reply -> {
-          catalog = SearchCatalog.decode(bulk(reply));
+    CatalogRead.run(
+        context.catalog.expectedBy(port.transaction()),
+        this::execute,
+        current -> {
+          catalog = current;
           isConfirmed = true;
           if (!isInTransaction()) {
             context.catalog.adopt(catalog);

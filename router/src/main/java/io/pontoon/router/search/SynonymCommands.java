@@ -1,5 +1,6 @@
 package io.pontoon.router.search;
 
+import java.util.SortedSet;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.common.search.SearchException;
 import io.pontoon.common.search.aggregate.AggregateRequest;
@@ -38,13 +39,10 @@ final class SynonymCommands {
         catalog -> {
           KnownIndex index = index(call, catalog);
           WordList list = catalog.synonyms(index.entry());
-          Synonyms changed =
-              new Synonyms(list.words())
-                  .with(
-                      words.get(1),
-                      words.subList(first, words.size()),
-                      index.definition().language());
-          return catalog.with(list.withWords(changed.words()));
+          List<String> terms = words.subList(first, words.size());
+          SortedSet<String> added =
+              new Synonyms(list.words()).additions(words.get(1), terms, index.definition().language());
+          return catalog.withWords(list, added, true);
         });
   }
 

@@ -33,8 +33,30 @@ public record IndexEntry(
     return keyspace.isEmpty() ? "" : PrefixRules.PRIVATE_KEYSPACE + keyspace + ":";
   }
 
-  public IndexEntry withAliases(List<String> changed) {
+  boolean isNamed(String inKeyspace, String name) {
+    return name().equals(name) && keyspace.equals(inKeyspace);
+  }
+
+  IndexEntry withAlias(String alias, boolean present) {
+    List<String> changed = new ArrayList<>(aliases);
+    changed.remove(alias);
+    if (present) {
+      changed.add(alias);
+    }
     return new IndexEntry(id, keyspace, words, List.copyOf(changed), partialUntil);
+  }
+
+  /** About its size in the catalog. */
+  public long bytes() {
+    return 24L + keyspace.length() + bytes(words) + bytes(aliases);
+  }
+
+  private static long bytes(List<String> texts) {
+    long bytes = texts.size();
+    for (String text : texts) {
+      bytes += text.length();
+    }
+    return bytes;
   }
 
   /** This index after its first backfill. */

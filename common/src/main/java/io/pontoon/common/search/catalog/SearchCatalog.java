@@ -1,5 +1,6 @@
 package io.pontoon.common.search.catalog;
 
+import java.util.SortedSet;
 import io.pontoon.common.codec.ByteReader;
 import io.pontoon.common.codec.ByteWriter;
 import io.pontoon.common.command.SearchKey;
@@ -20,25 +21,40 @@ import org.jspecify.annotations.Nullable;
  *
  * @param settings the options that FT.CONFIG has set
  * @param lists are encoded behind the indexes, so a flush drops them too
+ * @param log describes the stored value that it was read from
+ * @param edits the changes of indexes and lists since it was read
  */
 @NullMarked
 public record SearchCatalog(
     long revision,
     SortedMap<String, String> settings,
     List<IndexEntry> indexes,
-    List<WordList> lists) {
+    List<WordList> lists,
+    CatalogLog log,
+    List<CatalogEdit> edits) {
   public static final SearchCatalog EMPTY = new SearchCatalog(0, new TreeMap<>(), List.of());
 
   public static final int INDEXES_MAX = 1000;
 
   public static final int DICTIONARIES_MAX = 1000;
 
-  /** Every group and every router loop keeps a copy. */
+  /** The bound on the part that every group keeps a copy of. */
   public static final int BYTES_MAX = 4 << 20;
+
+  /** The bound on the whole from cluster version 10 on. It is written with one command. */
+  public static final int TOTAL_BYTES_MAX = 12 << 20;
 
   public SearchCatalog(
       long revision, SortedMap<String, String> settings, List<IndexEntry> indexes) {
     this(revision, settings, indexes, List.of());
+  }
+
+  SearchCatalog(
+      long revision,
+      SortedMap<String, String> settings,
+      List<IndexEntry> indexes,
+      List<WordList> lists) {
+    this(revision, settings, List.copyOf(indexes), List.copyOf(lists), CatalogLog.NONE, List.of());
   }
 
   /** Throws {@link IllegalArgumentException} if the value is damaged. */
@@ -53,15 +69,49 @@ public record SearchCatalog(
     }
     List<IndexEntry> indexes = new ArrayList<>();
     List<WordList> lists = new ArrayList<>();
-    for (ByteReader from = new ByteReader(value, indexesAt, value.length); from.hasMore(); ) {
+    ByteReader from = new ByteReader(value, indexesAt, value.length);
+    while (from.hasMore() && !CatalogLog.beginsAt(value, from.skip(0))) {
       if (WordList.beginsAt(value, from.skip(0))) {
         lists.add(WordList.read(from));
       } else {
         indexes.add(IndexEntry.read(from));
       }
     }
+    int start = from.skip(0);
+    SearchCatalog base = new SearchCatalog(SearchKey.revision(value), settings, indexes, lists);
+    return CatalogLog.replay(base.storedAs(new CatalogLog(start, start, 0)), value, start);
+  }
+
+  SearchCatalog storedAs(CatalogLog stored) {
+    return new SearchCatalog(revision, settings, indexes, lists, stored, List.of());
+  }
+
+  /** This catalog as it is stored below cluster version 10. */
+  public SearchCatalog withoutLog() {
+    return storedAs(CatalogLog.NONE);
+  }
+
+  /** The part that groups keep a copy of from cluster version 10 on. */
+  public SearchCatalog forGroups() {
     return new SearchCatalog(
-        SearchKey.revision(value), settings, List.copyOf(indexes), List.copyOf(lists));
+        revision, settings, indexes, lists.stream().filter(WordList::concernsGroups).toList());
+  }
+
+  public boolean hasSameContent(SearchCatalog other) {
+    return settings.equals(other.settings)
+        && indexes.equals(other.indexes)
+        && lists.equals(other.lists);
+  }
+
+  /** About the size of its encoding. */
+  public long bytes() {
+    long bytes = 0;
+    for (Map.Entry<String, String> each : settings.entrySet()) {
+      bytes += 2L + each.getKey().length() + each.getValue().length();
+    }
+    return bytes
+        + indexes.stream().mapToLong(IndexEntry::bytes).sum()
+        + lists.stream().mapToLong(WordList::bytes).sum();
   }
 
   /** Where an index or list is in the encoded value, and where the words of a list begin. */
@@ -76,7 +126,7 @@ public record SearchCatalog(
   }
 
   public Encoded encoded() {
-    ByteWriter to = new ByteWriter(1024);
+    ByteWriter to = new ByteWriter((int) bytes() + 1024);
     to.extend(SearchKey.HEADER);
     settings.forEach(
         (name, value) -> {
@@ -95,7 +145,7 @@ public record SearchCatalog(
       list.write(to);
       spans.put(
           list.withWords(SortedWords.EMPTY),
-          new Span(start, to.length() - list.words().packed().length(), to.length()));
+          new Span(start, to.length() - list.words().bytes(), to.length()));
     }
     return new Encoded(to.toBytes(), spans);
   }
@@ -107,7 +157,7 @@ public record SearchCatalog(
   }
 
   public @Nullable IndexEntry named(String keyspace, String name) {
-    return first(index -> index.name().equals(name) && index.keyspace().equals(keyspace));
+    return first(index -> index.isNamed(keyspace, name));
   }
 
   public @Nullable IndexEntry aliased(String keyspace, String alias) {
@@ -129,21 +179,34 @@ public record SearchCatalog(
 
   /** Adds an index, or replaces the one with its name. */
   public SearchCatalog with(IndexEntry index) {
-    List<IndexEntry> changed = new ArrayList<>(indexes);
-    IndexEntry old = named(index.keyspace(), index.name());
-    if (old == null) {
-      changed.add(index);
-    } else {
-      changed.set(changed.indexOf(old), index);
-    }
-    return new SearchCatalog(revision, settings, List.copyOf(changed), lists);
+    return edited(new CatalogEdit.PutIndex(index));
   }
 
   public SearchCatalog without(IndexEntry index) {
-    List<IndexEntry> others = indexes.stream().filter(each -> each.id() != index.id()).toList();
-    return new SearchCatalog(revision, settings, others, lists)
-        .with(synonyms(index).withWords(SortedWords.EMPTY))
-        .with(expiry(index, SortedWords.EMPTY));
+    return edited(new CatalogEdit.DropIndex(index.id()));
+  }
+
+  /** The same catalog, in which an index has or lacks an alias. */
+  public SearchCatalog withAlias(IndexEntry index, String alias, boolean present) {
+    return edited(new CatalogEdit.Alias(index.id(), alias, present));
+  }
+
+  /** The same catalog, in which a list has or lacks these words. */
+  public SearchCatalog withWords(WordList list, SortedSet<String> words, boolean present) {
+    return edited(new CatalogEdit.Words(list.withWords(SortedWords.of(words)), present));
+  }
+
+  private SearchCatalog edited(CatalogEdit edit) {
+    List<IndexEntry> newIndexes = new ArrayList<>(indexes);
+    List<WordList> newLists = new ArrayList<>(lists);
+    edit.apply(newIndexes, newLists);
+    return new SearchCatalog(
+        revision,
+        settings,
+        List.copyOf(newIndexes),
+        List.copyOf(newLists),
+        log,
+        Stream.concat(edits.stream(), Stream.of(edit)).toList());
   }
 
   /** When a TEMPORARY index expires, in Unix ms; {@link Long#MAX_VALUE} for another. */
@@ -157,7 +220,7 @@ public record SearchCatalog(
   }
 
   public SearchCatalog withExpiry(IndexEntry index, long unixMillis) {
-    return with(expiry(index, new SortedWords(unixMillis + "\0")));
+    return edited(new CatalogEdit.PutList(expiry(index, new SortedWords(unixMillis + "\0"))));
   }
 
   /** The TEMPORARY indexes that expire before this time. */
@@ -186,24 +249,13 @@ public record SearchCatalog(
   }
 
   private WordList stored(WordList empty) {
-    return lists.stream().filter(empty::isNamedLike).findFirst().orElse(empty);
-  }
-
-  /** Adds or replaces a list, or removes it if it has no words. */
-  public SearchCatalog with(WordList list) {
-    List<WordList> changed = new ArrayList<>(lists);
-    if (lists.stream().noneMatch(list::isNamedLike)) {
-      changed.add(list);
-    }
-    changed.replaceAll(each -> each.isNamedLike(list) ? list : each);
-    changed.removeIf(each -> each.words().isEmpty());
-    return new SearchCatalog(revision, settings, indexes, List.copyOf(changed));
+    return empty.storedIn(lists);
   }
 
   public SearchCatalog withSetting(String name, String value) {
     SortedMap<String, String> changed = new TreeMap<>(settings);
     changed.put(name, value);
-    return new SearchCatalog(revision, changed, indexes, lists);
+    return new SearchCatalog(revision, changed, indexes, lists, log, edits);
   }
 
   /**
@@ -211,6 +263,6 @@ public record SearchCatalog(
    * the copies of a catalog that was lost with its group.
    */
   public SearchCatalog next(long unixMillis) {
-    return new SearchCatalog(Math.max(revision + 1, unixMillis), settings, indexes, lists);
+    return new SearchCatalog(Math.max(revision + 1, unixMillis), settings, indexes, lists, log, edits);
   }
 }

@@ -1,79 +1,139 @@
 package io.pontoon.common.search.catalog;
 
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
 import java.util.SortedSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
- * An immutable, sorted set of byte strings without zero bytes. They are packed into one string, so
- * decoding a catalog copies a large set without parsing it.
- *
- * @param packed the words in order, each followed by a zero
+ * An immutable, sorted set of byte strings without zero bytes. They are packed into blocks, so
+ * decoding copies a large set without parsing it, and a change copies only the blocks it touches.
  */
 @NullMarked
-public record SortedWords(String packed) {
+public final class SortedWords {
+  private static final int BLOCK_BYTES = 1024;
+
   public static final SortedWords EMPTY = new SortedWords("");
 
-  private static final char END = 0;
+  private final List<WordBlock> blocks;
+  private final int bytes;
+
+  /** {@code packed}: the words in order, each followed by a zero. */
+  public SortedWords(String packed) {
+    this(new ArrayList<>(), packed.length());
+    split(packed, blocks);
+  }
+
+  private SortedWords(List<WordBlock> blocks, int bytes) {
+    this.blocks = blocks;
+    this.bytes = bytes;
+  }
+
+  public static SortedWords of(SortedSet<String> words) {
+    return new SortedWords(new WordBlock("").with(words, true));
+  }
+
+  private static void split(String packed, List<WordBlock> into) {
+    int from = 0;
+    while (from < packed.length()) {
+      boolean isLast = packed.length() - from <= 2 * BLOCK_BYTES;
+      int to = isLast ? packed.length() : packed.indexOf(WordBlock.END, from + BLOCK_BYTES) + 1;
+      into.add(new WordBlock(packed.substring(from, to)));
+      from = to;
+    }
+  }
 
   /** A client's word as it is stored: Redis ends it at its first zero byte. */
   public static String normalized(String word) {
-    int zero = word.indexOf(END);
+    int zero = word.indexOf(WordBlock.END);
     return zero < 0 ? word : word.substring(0, zero);
   }
 
   public boolean isEmpty() {
-    return packed.isEmpty();
+    return bytes == 0;
+  }
+
+  /** The length of {@link #packed}. */
+  public int bytes() {
+    return bytes;
+  }
+
+  String packed() {
+    StringBuilder packed = new StringBuilder(bytes);
+    blocks.forEach(block -> packed.append(block.packed()));
+    return packed.toString();
   }
 
   public boolean contains(String word) {
-    return packed.startsWith(word + END, seek(word));
+    return !isEmpty() && blocks.get(blockOf(word)).contains(word);
   }
 
   /** The words with a prefix, in order and without the prefix. */
   public Stream<String> after(String prefix) {
-    return Stream.iterate(
-            seek(prefix),
-            at -> at < packed.length() && packed.startsWith(prefix, at),
-            at -> packed.indexOf(END, at) + 1)
-        .map(at -> packed.substring(at + prefix.length(), packed.indexOf(END, at)));
+    return blocksWith(prefix).flatMap(block -> block.after(prefix));
   }
 
   /** The number of words with a prefix. */
   public int count(String prefix) {
-    int count = 0;
-    int end = seek(prefix + Character.MAX_VALUE);
-    for (int at = seek(prefix); at < end; at = packed.indexOf(END, at) + 1) {
-      count++;
-    }
-    return count;
+    return blocksWith(prefix).mapToInt(block -> block.count(prefix)).sum();
+  }
+
+  private Stream<WordBlock> blocksWith(String prefix) {
+    return isEmpty()
+        ? Stream.of()
+        : blocks.subList(blockOf(prefix), blockOf(prefix + Character.MAX_VALUE) + 1).stream();
   }
 
   /** The same set, in which these words are present or absent. */
   public SortedWords with(SortedSet<String> words, boolean present) {
-    StringBuilder changed = new StringBuilder(packed.length());
-    int copied = 0;
-    for (String word : words) {
-      int at = seek(word);
-      changed.append(packed, copied, at).append(present ? word + END : "");
-      copied = at + (packed.startsWith(word + END, at) ? word.length() + 1 : 0);
+    if (isEmpty()) {
+      return present ? of(words) : this;
     }
-    return new SortedWords(changed.append(packed, copied, packed.length()).toString());
+    List<WordBlock> changed = new ArrayList<>(blocks.size() + 8);
+    int length = bytes;
+    int copied = 0;
+    SortedSet<String> rest = words;
+    while (!rest.isEmpty()) {
+      int at = blockOf(rest.first());
+      changed.addAll(blocks.subList(copied, at));
+      copied = at + 1;
+      String next = copied < blocks.size() ? blocks.get(copied).first() : null;
+      String packed = blocks.get(at).with(next == null ? rest : rest.headSet(next), present);
+      split(packed, changed);
+      length += packed.length() - blocks.get(at).packed().length();
+      rest = next == null ? Collections.emptySortedSet() : rest.tailSet(next);
+    }
+    changed.addAll(blocks.subList(copied, blocks.size()));
+    return length == bytes ? this : new SortedWords(changed, length);
   }
 
-  /** Where the first word begins that is not less than this one. */
-  private int seek(String word) {
+  /** The last block that does not begin behind a word, or else the first. */
+  private int blockOf(String word) {
     int low = 0;
-    int high = packed.length();
+    int high = blocks.size() - 1;
     while (low < high) {
-      int start = packed.lastIndexOf(END, ((low + high) >>> 1) - 1) + 1;
-      int end = packed.indexOf(END, start);
-      if (packed.substring(start, end).compareTo(word) < 0) {
-        low = end + 1;
+      int middle = (low + high + 1) >>> 1;
+      if (blocks.get(middle).first().compareTo(word) <= 0) {
+        low = middle;
       } else {
-        high = start;
+        high = middle - 1;
       }
     }
     return low;
+  }
+
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof SortedWords that
+        && bytes == that.bytes
+        && (blocks.equals(that.blocks) || packed().equals(that.packed()));
+  }
+
+  @Override
+  public int hashCode() {
+    return bytes;
   }
 }

@@ -28,8 +28,8 @@ public record Synonyms(SortedWords words) {
 
   public record Member(String term, String group) {}
 
-  /** Adds terms to a group of an index with this language. */
-  public Synonyms with(String givenGroup, List<String> terms, Language language) {
+  /** The words that add terms to a group of an index with this language. */
+  public SortedSet<String> additions(String givenGroup, List<String> terms, Language language) {
     String group = checked(givenGroup);
     if ((long) terms.size() * group.length() > SearchCatalog.BYTES_MAX) {
       throw new SearchException("Maximum synonym terms limit reached");
@@ -49,7 +49,7 @@ public record Synonyms(SortedWords words) {
         added.add(BY_NORMALIZED + normalized + SEPARATOR + group);
       }
     }
-    return new Synonyms(words.with(added, true));
+    return added;
   }
 
   /** The terms of all groups of a lower-case word, itself included; a term may repeat. */

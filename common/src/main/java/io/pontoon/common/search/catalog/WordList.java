@@ -1,5 +1,6 @@
 package io.pontoon.common.search.catalog;
 
+import java.util.List;
 import io.pontoon.common.codec.ByteReader;
 import io.pontoon.common.codec.ByteWriter;
 import io.pontoon.common.ring.PrefixRules;
@@ -37,7 +38,17 @@ public record WordList(Kind kind, String keyspace, String name, SortedWords word
 
   /** About its size in the catalog. */
   public long bytes() {
-    return 32L + keyspace.length() + name.length() + words.packed().length();
+    return 32L + keyspace.length() + name.length() + words.bytes();
+  }
+
+  /** The list with this one's name; without words if there is none. */
+  WordList storedIn(List<WordList> lists) {
+    return lists.stream().filter(this::isNamedLike).findFirst().orElse(withWords(SortedWords.EMPTY));
+  }
+
+  /** Groups use no list, but count those of private keyspaces against their quotas. */
+  boolean concernsGroups() {
+    return kind == Kind.EXPIRY || !keyspace.isEmpty();
   }
 
   boolean isNamedLike(WordList other) {
@@ -67,7 +78,7 @@ public record WordList(Kind kind, String keyspace, String name, SortedWords word
     String keyspace = from.nextText();
     String name = from.nextText();
     String packed = from.nextText();
-    if (!packed.endsWith("\0")) {
+    if (!packed.isEmpty() && !packed.endsWith("\0")) {
       throw new IllegalArgumentException("a damaged list of words");
     }
     return new WordList(kind, keyspace, name, new SortedWords(packed));

@@ -11,14 +11,17 @@ import org.junit.jupiter.api.Test;
 final class SynonymsTest {
   @Test
   void aTermJoinsAtMost4096Groups() {
-    Synonyms synonyms = new Synonyms(SortedWords.EMPTY);
+    SortedWords words = SortedWords.EMPTY;
     for (int group = 0; group < 4096; group++) {
-      synonyms = synonyms.with("" + group, List.of("oar"), ENGLISH);
+      words = with(words, "" + group, "oar");
     }
-    Synonyms full = synonyms;
-    assertEquals(full, full.with("7", List.of("oar"), ENGLISH));
-    assertEquals(
-        List.of("oa"), full.with("new", List.of("oa"), ENGLISH).of("oa", ENGLISH).toList());
-    assertThrows(SearchException.class, () -> full.with("new", List.of("oar"), ENGLISH));
+    SortedWords full = words;
+    assertEquals(full, with(full, "7", "oar"));
+    assertEquals(List.of("oa"), new Synonyms(with(full, "new", "oa")).of("oa", ENGLISH).toList());
+    assertThrows(SearchException.class, () -> with(full, "new", "oar"));
+  }
+
+  private static SortedWords with(SortedWords words, String group, String term) {
+    return words.with(new Synonyms(words).additions(group, List.of(term), ENGLISH), true);
   }
 }

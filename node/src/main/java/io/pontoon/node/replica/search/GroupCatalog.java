@@ -1,5 +1,6 @@
 package io.pontoon.node.replica.search;
 
+import io.pontoon.common.search.catalog.CatalogLog;
 import io.pontoon.common.search.IndexDefinition;
 import io.pontoon.common.search.SearchException;
 import io.pontoon.common.search.catalog.IndexEntry;
@@ -73,7 +74,9 @@ final class GroupCatalog {
   void follow(boolean isLive, boolean isFresh) {
     SearchCatalog before = catalog;
     try {
-      catalog = SearchCatalog.decode(owner.state().definitions().write());
+      byte[] value = owner.state().definitions().write();
+      SearchCatalog continued = CatalogLog.continued(before, value, before.log().tagOffset());
+      catalog = continued == null ? SearchCatalog.decode(value) : continued;
     } catch (IllegalArgumentException damaged) {
       catalog = SearchCatalog.EMPTY; // queries carry their own definitions
     }

@@ -1,6 +1,5 @@
 package io.pontoon.node.replica;
 
-import io.pontoon.common.search.catalog.CatalogLog;
 import static io.pontoon.node.replica.PartCommand.bytes;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
@@ -19,6 +18,7 @@ import io.pontoon.common.command.wire.WriteNumber;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.ring.Database;
 import io.pontoon.common.script.Script;
+import io.pontoon.common.search.catalog.CatalogLog;
 import io.pontoon.common.search.catalog.CatalogPatch;
 import io.pontoon.common.search.catalog.SearchCatalog;
 import io.pontoon.common.series.Links;

@@ -57,6 +57,13 @@ class SearchBoundsTest {
             one.longestStep < 4 * Budget.SLICE, query + " " + options + ": " + one.longestStep);
       }
     }
+    one.settings.put("MAXPREFIXEXPANSIONS", "100000");
+    one.expectsOneGroup = false;
+    one.longestStep = 0;
+    one.routerPauses = 0;
+    assertEquals("[17000]", one.show("wo*", "LIMIT 0 0"));
+    assertTrue(one.longestStep < 2 * Budget.SLICE, "a wide prefix: " + one.longestStep);
+    assertTrue(one.routerPauses > 5, "the router must merge its terms in slices");
     one.routerPauses = 0;
     one.show("*", "NOCONTENT LIMIT 0 100000");
     assertTrue(one.routerPauses > 10, "the merge and the reply must yield too");

@@ -1,8 +1,5 @@
 package io.pontoon.router.search;
 
-import java.util.Objects;
-import io.pontoon.router.transaction.plan.Planner;
-import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.SearchKey;
@@ -11,6 +8,7 @@ import io.pontoon.common.resp.ReplyScan;
 import io.pontoon.common.search.IndexDefinition;
 import io.pontoon.common.search.catalog.IndexEntry;
 import io.pontoon.common.search.catalog.SearchCatalog;
+import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.router.cluster.group.ClientReads;
 import io.pontoon.router.cluster.group.GroupLink;
 import io.pontoon.router.cluster.group.RouteTable;
@@ -18,9 +16,11 @@ import io.pontoon.router.cluster.reply.Failure;
 import io.pontoon.router.cluster.reply.ReplySink;
 import io.pontoon.router.scatter.Countdown;
 import io.pontoon.router.transaction.TransactionLoop;
+import io.pontoon.router.transaction.plan.Planner;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;

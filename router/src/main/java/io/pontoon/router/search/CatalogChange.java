@@ -58,8 +58,7 @@ final class CatalogChange implements Procedure {
           if (isPart || procedure.written == null || ReplyScan.isError(reply, 0)) {
             then.accept(reply);
           } else {
-            context.catalog.publish(
-                procedure.written, procedure.creates, () -> then.accept(reply));
+            context.catalog.publish(procedure.written, procedure.creates, () -> then.accept(reply));
           }
         });
   }
@@ -150,7 +149,8 @@ final class CatalogChange implements Procedure {
     long transaction = planner.transaction();
     Set<Long> defined = context.defining.computeIfAbsent(transaction, _ -> new TreeSet<>());
     for (CatalogEdit edit : changed.edits()) {
-      if (edit instanceof CatalogEdit.PutIndex(IndexEntry index) && before.byId(index.id()) == null) {
+      if (edit instanceof CatalogEdit.PutIndex(IndexEntry index)
+          && before.byId(index.id()) == null) {
         defined.add(index.id());
       }
     }
@@ -160,7 +160,11 @@ final class CatalogChange implements Procedure {
 
   /** {@code result} takes the first error, or else {@code ok}. */
   private static void execute(
-      Planner planner, List<CatalogWrite.Call> calls, int flags, Consumer<byte[]> result, byte[] ok) {
+      Planner planner,
+      List<CatalogWrite.Call> calls,
+      int flags,
+      Consumer<byte[]> result,
+      byte[] ok) {
     if (calls.isEmpty()) {
       result.accept(ok);
       return;
@@ -210,7 +214,9 @@ final class CatalogChange implements Procedure {
   }
 
   private static String tooLarge(SearchCatalog catalog, int bytesMax) {
-    return "ERR the definitions and aliases of all indexes would exceed " + (bytesMax >> 20) + " MiB"
+    return "ERR the definitions and aliases of all indexes would exceed "
+        + (bytesMax >> 20)
+        + " MiB"
         + (catalog.lists().isEmpty() ? "" : ", with synonyms and dictionaries")
         + "; drop some first";
   }

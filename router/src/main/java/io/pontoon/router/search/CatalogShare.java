@@ -39,7 +39,12 @@ final class CatalogShare {
               + SearchCatalog.DICTIONARIES_MAX
               + " dictionaries; empty one first");
     }
-    if (exceeds(before.forGroups(), after.forGroups(), keyspace, CatalogShare::bytes, SearchCatalog.BYTES_MAX)) {
+    if (exceeds(
+        before.forGroups(),
+        after.forGroups(),
+        keyspace,
+        CatalogShare::bytes,
+        SearchCatalog.BYTES_MAX)) {
       throw new SearchException(
           "ERR this keyspace would exceed its share of the 4 MiB for definitions and aliases of"
               + " indexes; drop some first");

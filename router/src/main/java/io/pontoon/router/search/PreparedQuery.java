@@ -30,8 +30,8 @@ record PreparedQuery(
     TextStatistics sum = new TextStatistics(query);
     Consumer<List<byte[]>> add =
         parts -> {
-          parts.forEach(part -> sum.add(TextStatistics.decode(part)));
-          then.accept(sum);
+          parts.forEach(sum::add);
+          call.inSlices(() -> sum.merge(TextStatistics.SLICE), () -> then.accept(sum));
         };
     if (!query.needsStatistics()) {
       then.accept(sum);

@@ -1,6 +1,5 @@
 package io.pontoon.router.search;
 
-import java.util.SortedSet;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.common.search.SearchException;
 import io.pontoon.common.search.aggregate.AggregateRequest;
@@ -17,6 +16,7 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedSet;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -41,7 +41,8 @@ final class SynonymCommands {
           WordList list = catalog.synonyms(index.entry());
           List<String> terms = words.subList(first, words.size());
           SortedSet<String> added =
-              new Synonyms(list.words()).additions(words.get(1), terms, index.definition().language());
+              new Synonyms(list.words())
+                  .additions(words.get(1), terms, index.definition().language());
           return catalog.withWords(list, added, true);
         });
   }

@@ -53,6 +53,12 @@
  * synonym group to the documents, and so rebuilds the index after a change. Here the router adds
  * the synonyms of a query's words to its arguments, so groups need no list and no rebuild.
  *
+ * <p>A change of the hidden key is a record that is appended to it, and the key is written anew
+ * when the records exceed an eighth of it or 128 KiB. Routers and groups apply only the records
+ * that they lack. Patching the encoded value kept the logs small, but every replica copied the
+ * whole value, so bulk definitions took quadratic time. A key for each list would need its own
+ * rules for flushes, backups and the revision that queries check.
+ *
  * <p>A suggestion dictionary is stored as a sorted set of case-folded texts, in which a prefix is a
  * range. A trie that knows the best score below each node would read less for a short prefix, but
  * would need its own pages and tests.

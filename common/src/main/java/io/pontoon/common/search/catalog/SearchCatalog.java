@@ -1,6 +1,5 @@
 package io.pontoon.common.search.catalog;
 
-import java.util.SortedSet;
 import io.pontoon.common.codec.ByteReader;
 import io.pontoon.common.codec.ByteWriter;
 import io.pontoon.common.command.SearchKey;
@@ -10,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -263,6 +263,7 @@ public record SearchCatalog(
    * the copies of a catalog that was lost with its group.
    */
   public SearchCatalog next(long unixMillis) {
-    return new SearchCatalog(Math.max(revision + 1, unixMillis), settings, indexes, lists, log, edits);
+    return new SearchCatalog(
+        Math.max(revision + 1, unixMillis), settings, indexes, lists, log, edits);
   }
 }

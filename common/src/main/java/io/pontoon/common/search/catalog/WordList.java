@@ -1,10 +1,10 @@
 package io.pontoon.common.search.catalog;
 
-import java.util.List;
 import io.pontoon.common.codec.ByteReader;
 import io.pontoon.common.codec.ByteWriter;
 import io.pontoon.common.ring.PrefixRules;
 import java.nio.ByteBuffer;
+import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -43,7 +43,10 @@ public record WordList(Kind kind, String keyspace, String name, SortedWords word
 
   /** The list with this one's name; without words if there is none. */
   WordList storedIn(List<WordList> lists) {
-    return lists.stream().filter(this::isNamedLike).findFirst().orElse(withWords(SortedWords.EMPTY));
+    return lists.stream()
+        .filter(this::isNamedLike)
+        .findFirst()
+        .orElse(withWords(SortedWords.EMPTY));
   }
 
   /** Groups use no list, but count those of private keyspaces against their quotas. */

@@ -17,6 +17,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class Quantile implements Accumulator {
   private static final int BLOCK = 4096;
+  private static final int SORTED_AT_ONCE = 32;
 
   private final int column;
   private final double fraction;
@@ -26,6 +27,7 @@ final class Quantile implements Accumulator {
 
   private long[] open = new long[4];
   private int filled;
+  private boolean isOpenSorted;
 
   Quantile(int column, double fraction) {
     this.column = column;
@@ -58,6 +60,17 @@ final class Quantile implements Accumulator {
     }
   }
 
+  /** Sorting many numbers takes a fragment of its own, because a slice may end many groups. */
+  @Override
+  public boolean prepareResult() {
+    if (isOpenSorted) {
+      return true;
+    }
+    Arrays.sort(open, 0, filled);
+    isOpenSorted = true;
+    return filled <= SORTED_AT_ONCE && blocks.isEmpty();
+  }
+
   @Override
   public Value result() {
     long count = (long) blocks.size() * BLOCK + filled;
@@ -65,7 +78,7 @@ final class Quantile implements Accumulator {
       return Value.of(Double.NaN);
     }
     long rank = Math.max(1, (long) Math.ceil(fraction * (double) count));
-    Arrays.sort(open, 0, filled);
+    prepareResult();
     long found = blocks.isEmpty() ? open[(int) rank - 1] : select(rank);
     return Value.of(Double.longBitsToDouble(flipNegative(found)));
   }
@@ -113,6 +126,7 @@ final class Quantile implements Accumulator {
       open = Arrays.copyOf(open, 2 * filled);
     }
     open[filled++] = encoded;
+    isOpenSorted = false;
     if (filled == BLOCK) {
       Arrays.sort(open);
       blocks.add(open);

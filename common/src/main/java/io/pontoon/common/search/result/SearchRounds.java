@@ -142,7 +142,7 @@ public final class SearchRounds {
         left -= drop(rows.removeLast());
       } else {
         answer = null;
-        return true;
+        return statistics == null || statistics.merge(TextStatistics.SLICE);
       }
     }
     return false;
@@ -194,8 +194,8 @@ public final class SearchRounds {
   /** Begins to read an answer, and returns the work in bytes. */
   private long open(byte[] encoded) {
     if (kind == Kind.STATISTICS && statistics != null) {
-      statistics.add(TextStatistics.decode(encoded));
-      return 8L * encoded.length;
+      statistics.add(encoded);
+      return 1;
     }
     answer = new ByteReader(encoded, 0, encoded.length);
     long matches = answer.nextLong();

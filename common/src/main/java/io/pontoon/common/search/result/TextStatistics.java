@@ -5,7 +5,9 @@ import io.pontoon.common.codec.ByteWriter;
 import io.pontoon.common.search.ByteStrings;
 import io.pontoon.common.search.Field;
 import io.pontoon.common.search.query.Query;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,9 +19,18 @@ import org.jspecify.annotations.Nullable;
 /**
  * The counts that scores depend on, and the terms that patterns stand for. All counts are integers,
  * so their sum over the groups does not depend on the order.
+ *
+ * <p>A wide pattern has up to 100,000 terms, so encoded terms are read in slices by {@link #merge}.
+ * A method that needs them before that has ended reads the rest at once.
  */
 @NullMarked
 public final class TextStatistics {
+  /** About a millisecond of work for {@link #merge}. */
+  public static final long SLICE = 100_000;
+
+  /** The work of reading one term, in units of about 10 ns. */
+  private static final int UNITS_OF_TERM = 50;
+
   private final Map<String, Long> frequencies = new LinkedHashMap<>();
   private final List<NavigableSet<String>> expansions = new ArrayList<>();
   private long documents;
@@ -27,6 +38,14 @@ public final class TextStatistics {
 
   /** The most terms of one pattern that {@link #add} keeps. */
   private long listedMax = Long.MAX_VALUE;
+
+  /** The encodings whose terms have not all been read. */
+  private final Deque<ByteReader> unread = new ArrayDeque<>(0);
+
+  /** How many sections of the first one have begun: the frequencies, then each pattern's terms. */
+  private int sections;
+
+  private long leftInSection;
 
   public TextStatistics() {}
 
@@ -37,27 +56,20 @@ public final class TextStatistics {
 
   /** What a reply in RESP3 warns of. */
   public List<String> warnings(Query query) {
+    merge(Long.MAX_VALUE);
     return expansions.stream().anyMatch(terms -> terms.size() > query.expansionsMax())
         ? List.of("Max prefix expansions limit was reached")
         : List.of();
   }
 
   public static TextStatistics decode(byte[] bytes) {
-    ByteReader in = new ByteReader(bytes, 0, bytes.length);
     TextStatistics statistics = new TextStatistics();
-    statistics.addDocuments(in.nextVarint(), in.nextVarint());
-    for (long terms = in.nextVarint(); terms > 0; terms--) {
-      statistics.frequencies.put(ByteStrings.read(in), in.nextVarint());
-    }
-    for (int pattern = 0; in.hasMore(); pattern++) {
-      for (long terms = in.nextVarint(); terms > 0; terms--) {
-        statistics.expansions(pattern).add(ByteStrings.read(in));
-      }
-    }
+    statistics.add(bytes);
     return statistics;
   }
 
   public byte[] encode() {
+    merge(Long.MAX_VALUE);
     ByteWriter out = new ByteWriter(64);
     out.putVarint(documents);
     out.putVarint(length);
@@ -74,19 +86,44 @@ public final class TextStatistics {
     return out.toBytes();
   }
 
-  /**
-   * Adds the statistics of other slots. A term among the first of all groups is among the first of
-   * each group that has it, so the cut expansions and their counts are exact.
-   */
-  public void add(TextStatistics other) {
-    addDocuments(other.documents, other.length);
-    other.frequencies.forEach((term, count) -> frequencies.merge(term, count, Long::sum));
-    for (int pattern = 0; pattern < other.expansions.size(); pattern++) {
-      NavigableSet<String> terms = expansions(pattern);
-      terms.addAll(other.expansions.get(pattern));
-      while (terms.size() > listedMax) {
-        terms.pollLast();
+  /** Adds the encoded statistics of other slots. */
+  public void add(byte[] encoded) {
+    ByteReader in = new ByteReader(encoded, 0, encoded.length);
+    addDocuments(in.nextVarint(), in.nextVarint());
+    unread.add(in);
+  }
+
+  /** Reads added terms for so many units of about 10 ns, and returns whether all are read. */
+  public boolean merge(long units) {
+    for (long left = units; left > 0 && !unread.isEmpty(); left -= UNITS_OF_TERM) {
+      ByteReader in = unread.getFirst();
+      if (leftInSection > 0) {
+        leftInSection--;
+        readTerm(in);
+      } else if (in.hasMore()) {
+        sections++;
+        leftInSection = in.nextVarint();
+      } else {
+        unread.removeFirst();
+        sections = 0;
       }
+    }
+    return unread.isEmpty();
+  }
+
+  /**
+   * A term among the first of all groups is among the first of each group that has it, so the cut
+   * expansions and their counts are exact.
+   */
+  private void readTerm(ByteReader in) {
+    String term = ByteStrings.read(in);
+    if (sections == 1) {
+      frequencies.merge(term, in.nextVarint(), Long::sum);
+      return;
+    }
+    NavigableSet<String> terms = termsOf(sections - 2);
+    if (terms.add(term) && terms.size() > listedMax) {
+      terms.pollLast();
     }
   }
 
@@ -106,6 +143,7 @@ public final class TextStatistics {
 
   /** The number of documents with a word, or with a tag in {@code tagField}. */
   public long frequency(@Nullable Field tagField, String term) {
+    merge(Long.MAX_VALUE);
     return frequencies.getOrDefault(key(tagField, term), 0L);
   }
 
@@ -115,6 +153,11 @@ public final class TextStatistics {
 
   /** The terms of the pattern with this number, in byte order. The caller may add to them. */
   public NavigableSet<String> expansions(int pattern) {
+    merge(Long.MAX_VALUE);
+    return termsOf(pattern);
+  }
+
+  private NavigableSet<String> termsOf(int pattern) {
     while (expansions.size() <= pattern) {
       expansions.add(new TreeSet<>());
     }

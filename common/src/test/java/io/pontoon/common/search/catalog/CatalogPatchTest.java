@@ -1,11 +1,11 @@
 package io.pontoon.common.search.catalog;
 
-import io.pontoon.common.command.SearchKey;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.pontoon.common.command.SearchKey;
 import io.pontoon.common.command.wire.SearchPatch;
 import java.util.Arrays;
 import java.util.List;
@@ -31,7 +31,8 @@ final class CatalogPatchTest {
       case 1 -> index == null ? catalog : catalog.without(index);
       case 2 ->
           index == null ? catalog.withSetting("TIMEOUT", name) : catalog.with(index.backfilled());
-      case 3 -> index == null ? catalog : catalog.withAlias(index, "a" + name, random.nextBoolean());
+      case 3 ->
+          index == null ? catalog : catalog.withAlias(index, "a" + name, random.nextBoolean());
       case 4 -> index == null ? catalog : catalog.withExpiry(index, random.nextInt(1000));
       default -> catalog.withWords(list, words, random.nextInt(4) > 0);
     };
@@ -83,7 +84,8 @@ final class CatalogPatchTest {
       SortedSet<String> some = new TreeSet<>();
       random.ints(random.nextInt(200), 0, 5000).forEach(n -> some.add(Integer.toString(n, 5)));
       boolean adds = i < 200 ? random.nextInt(4) > 0 : random.nextInt(10) == 0;
-      assertEquals(some.stream().map(model::contains).toList(), some.stream().map(words::contains).toList());
+      assertEquals(
+          some.stream().map(model::contains).toList(), some.stream().map(words::contains).toList());
       words = words.with(some, adds);
       some.forEach(adds ? model::add : model::remove);
       String prefix = i % 10 == 0 ? "" : Integer.toString(random.nextInt(30), 5);

@@ -1,8 +1,8 @@
 package io.pontoon.node.replica.search;
 
-import io.pontoon.common.search.catalog.CatalogLog;
 import io.pontoon.common.search.IndexDefinition;
 import io.pontoon.common.search.SearchException;
+import io.pontoon.common.search.catalog.CatalogLog;
 import io.pontoon.common.search.catalog.IndexEntry;
 import io.pontoon.common.search.catalog.QueryStep;
 import io.pontoon.common.search.catalog.SearchCatalog;
@@ -81,16 +81,9 @@ final class GroupCatalog {
       catalog = SearchCatalog.EMPTY; // queries carry their own definitions
     }
     unlisted.values().removeIf(index -> index.revision <= catalog.revision());
-    Set<Long> listed = catalog.indexes().stream().map(IndexEntry::id).collect(Collectors.toSet());
-    List<Feed> former =
-        feeds().stream().filter(feed -> !listed.contains(feed.entry().id())).toList();
-    for (Feed feed : former) {
-      if (feed.isListed) {
-        droppedAt.put(feed.entry().id(), now);
-      }
-      feed.isListed = false;
-    }
-    for (IndexEntry entry : catalog.indexes()) {
+    List<IndexEntry> changed = withoutCommonEnds(catalog.indexes(), before.indexes());
+    List<Feed> former = unlist(withoutCommonEnds(before.indexes(), catalog.indexes()), changed);
+    for (IndexEntry entry : changed) {
       try {
         Feed feed = feeds.get(entry.id());
         if (feed == null) {
@@ -109,6 +102,36 @@ final class GroupCatalog {
       }
     }
     dropUnused();
+  }
+
+  /** A record leaves the other entries the same objects, so only its own are looked up. */
+  @SuppressWarnings("ReferenceEquality")
+  private static List<IndexEntry> withoutCommonEnds(List<IndexEntry> own, List<IndexEntry> other) {
+    int most = Math.min(own.size(), other.size());
+    int head = 0;
+    while (head < most && own.get(head) == other.get(head)) {
+      head++;
+    }
+    int tail = 0;
+    while (head + tail < most && own.get(own.size() - 1 - tail) == other.get(other.size() - 1 - tail)) {
+      tail++;
+    }
+    return own.subList(head, own.size() - tail);
+  }
+
+  /** Marks the feeds of entries that are gone, and returns all feeds that the catalog lacks. */
+  private List<Feed> unlist(List<IndexEntry> old, List<IndexEntry> changed) {
+    Set<Long> listed = changed.stream().map(IndexEntry::id).collect(Collectors.toSet());
+    for (IndexEntry entry : old) {
+      Feed feed = feeds.get(entry.id());
+      if (feed != null && feed.isListed && !listed.contains(entry.id())) {
+        droppedAt.put(entry.id(), now);
+        feed.isListed = false;
+      }
+    }
+    return feeds().stream()
+        .filter(feed -> !feed.isListed && !listed.contains(feed.entry().id()))
+        .toList();
   }
 
   private Feed add(IndexEntry entry, boolean isNew, boolean scans, Collection<Feed> earlier) {

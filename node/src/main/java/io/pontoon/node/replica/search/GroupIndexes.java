@@ -138,6 +138,9 @@ public final class GroupIndexes implements KeyObserver {
   @Override
   public void changed(byte[] name, int offset, int length) {
     int database = Database.of(name, offset, length);
+    if (database >= Database.COUNT) {
+      return; // The catalog's own key must not rebuild the table of prefixes with each new index.
+    }
     int prefix = Database.prefixLength(name, offset, length);
     PrefixTable.Row<Feed> row = byPrefix().longest(name, offset + prefix, length - prefix);
     for (; row != null; row = row.shorter()) {

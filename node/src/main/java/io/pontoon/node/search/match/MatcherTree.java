@@ -34,6 +34,8 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 final class MatcherTree {
+  private static final long UNITS_OF_MATCHER = 5;
+
   private final Evaluation evaluation;
   private final IndexContents contents;
   private final TextStatistics statistics;
@@ -63,7 +65,7 @@ final class MatcherTree {
     this.visibility = visibility;
     contents.textFields().forEach(field -> textFields.set(field.number()));
     root = build(clause, 0);
-    evaluation.budget.spend(5L * size);
+    evaluation.budget.spend(UNITS_OF_MATCHER * size);
   }
 
   /** Returns true when {@link #root} is ready. */
@@ -105,13 +107,7 @@ final class MatcherTree {
       case Operator.Tags _ -> new OrMatcher(evaluation, weight, children, depth, false);
       case Operator.Term term -> term(term.tagField(), term.text(), weight, limited(clause));
       case Operator.Pattern pattern -> {
-        BitSet fields = limited(clause);
-        int most = evaluation.scoring.query.expansionsMax();
-        for (String text : statistics.expansions(pattern.number()).stream().limit(most).toList()) {
-          TermCounter.checkExpanded(++expanded);
-          size++;
-          children.add(term(pattern.tagField(), text, 1, fields));
-        }
+        expand(pattern, limited(clause), children);
         yield new OrMatcher(evaluation, weight, children, depth, true);
       }
       case Operator.Range range -> {
@@ -133,6 +129,23 @@ final class MatcherTree {
       case Operator.Keys keys -> keys(keys.keys().iterator());
       case Operator.VectorRange range -> vectorRange(range.vector(), weight);
     };
+  }
+
+  /** Schedules the terms of a pattern as preparation steps, because there may be many. */
+  private void expand(Operator.Pattern pattern, @Nullable BitSet fields, List<Matcher> into) {
+    int most = evaluation.scoring.query.expansionsMax();
+    Iterator<String> texts = statistics.expansions(pattern.number()).iterator();
+    preparations.add(
+        () -> {
+          if (!texts.hasNext() || into.size() >= most) {
+            return true;
+          }
+          TermCounter.checkExpanded(++expanded);
+          size++;
+          into.add(term(pattern.tagField(), texts.next(), 1, fields));
+          evaluation.budget.spend(UNITS_OF_MATCHER);
+          return false;
+        });
   }
 
   private Matcher intersection(Clause clause, List<Matcher> children, int depth) {

@@ -131,6 +131,10 @@ public final class Matches {
       }
       statistics = counter.statistics();
     }
+    if (!statistics.merge(Math.max(1, budget.left()))) {
+      budget.spend(budget.left());
+      return false;
+    }
     if (evaluation == null) {
       evaluation = new Evaluation(contents, new Scoring(contents, query, statistics));
     }

@@ -58,7 +58,8 @@ final class CountedWorkTest {
           internal(
               "it copies a value or a piece that is bounded by the size of a frame",
               "gather fetch fetch_small read_piece stage stage_moved assign upload store_script"
-                  + " script_source remember search_define search_patch search_patch_copy search_append_copy"),
+                  + " script_source remember search_define search_patch search_patch_copy"
+                  + " search_append_copy"),
           internal(
               "it keeps bookkeeping, in time that is linear in its arguments or in a bounded table",
               "watch unwatch await await_group unblock late wait_on conditions open_session outcome"

@@ -1,11 +1,11 @@
 package io.pontoon.tests.sim.search;
 
-import io.pontoon.common.topology.ClusterVersion;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.management.ThreadMXBean;
 import io.pontoon.common.config.NodeConfig;
+import io.pontoon.common.topology.ClusterVersion;
 import java.lang.management.ManagementFactory;
 import java.util.List;
 import java.util.function.IntFunction;
@@ -47,7 +47,7 @@ final class BulkDefinitionsTest extends SearchScenario {
 
   @Test
   void noChangeCopiesTheWords() {
-    start(1);
+    start(1, config -> config.with(NodeConfig.WAL_MAX_RECORD_BYTES, 1L << 20));
     check(CREATE, "+OK");
     List<Long> small = CHANGES.stream().map(command -> allocatedBy(command, 0)).toList();
     check("FT.DICTADD words " + join(3_000, " ", i -> "x".repeat(245) + i), ":3000");

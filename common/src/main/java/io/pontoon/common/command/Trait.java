@@ -88,6 +88,8 @@ public enum Trait {
   GROWS,
   /** Stores data that it derives from existing values, so its arguments do not show its size. */
   COPIES,
+  /** A read that runs in slices if it is long, except in MULTI and scripts. */
+  SLICED,
   /**
    * Uses search indexes or that of labels. In MULTI or a script the router plans it in its place.
    */

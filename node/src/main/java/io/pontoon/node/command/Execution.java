@@ -27,6 +27,13 @@ public final class Execution {
   /** Visiting an element takes about as long as executing so many bytes of a command. */
   private static final int ELEMENT_BYTES = 8;
 
+  /** Whether a plain read may stop early, and have its router send it again. */
+  public enum Slicing {
+    NONE,
+    FIRST,
+    LATER
+  }
+
   public final Keyspace keyspace;
   public final RespWriter reply;
   public final Args args = new Args();
@@ -82,6 +89,7 @@ public final class Execution {
   private Work work = new Work();
   private Execution nested;
   private boolean isNested;
+  private Slicing slicing = Slicing.NONE;
 
   /** {@code reply}: the replica empties it between commands or batches, before it holds 1 GiB. */
   public Execution(
@@ -508,6 +516,15 @@ public final class Execution {
   /** Whether the command is no write, and outside any transaction or script. */
   public boolean isReadOnItsOwn() {
     return !spec.isWrite() && !isNested;
+  }
+
+  public Slicing slicing() {
+    return slicing;
+  }
+
+  /** Applies to the next command. The caller resets it before any log entry is applied. */
+  public void slicing(Slicing next) {
+    slicing = next;
   }
 
   /** What commands found, for metrics. */

@@ -377,6 +377,17 @@ final class LocalReads implements BatchOrigin.Position {
     if (replica.search().serve(commands, batchOrigin, kind != ReadKind.ALL)) {
       return;
     }
+    if (kind != ReadKind.ALL && ReplicaSearch.isLaterSlice(commands)) {
+      replica
+          .search()
+          .serveInTurn(commands, batchOrigin, copy -> read(kind, copy, locks, batchOrigin));
+    } else {
+      read(kind, commands, locks, batchOrigin);
+    }
+  }
+
+  private void read(
+      ReadKind kind, EncodedCommands commands, boolean locks, BatchOrigin batchOrigin) {
     StateMachine machine = replica.machine();
     long ahead = replica.unixAhead();
     if (machine.read(commands, replica.stampNow(), ahead, locks, batchOrigin)) {

@@ -1,6 +1,7 @@
 package io.pontoon.node.replica;
 
 import io.pontoon.common.command.CommandTable;
+import io.pontoon.common.command.Trait;
 import io.pontoon.common.command.wire.CommandCodec;
 import io.pontoon.common.protocol.ReadTerms;
 import io.pontoon.common.protocol.ReplyBatch;
@@ -23,6 +24,7 @@ import io.pontoon.node.store.KeyUse;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -49,6 +51,9 @@ public final class ReplicaSearch {
   private final WriterDelay writerDelay = new WriterDelay();
   private int provingBytes;
 
+  /** The end of the log when the replica took its present state. */
+  private long replayedUpTo;
+
   /** Null in the meta group, and after {@link #close}. */
   private @Nullable Attached attached;
 
@@ -65,6 +70,7 @@ public final class ReplicaSearch {
     if (machine instanceof KeyspaceStateMachine keys) {
       GroupIndexes indexes = new GroupIndexes(replica.group(), keys.searchState(), lane);
       keys.indexes(indexes);
+      replayedUpTo = replica.lastIndex();
       attached = new Attached(keys, indexes, new GroupQueries(lane));
     }
   }
@@ -112,6 +118,34 @@ public final class ReplicaSearch {
       step.proveOthers();
     }
     return true;
+  }
+
+  /** Whether a batch is one read that continues its work; see {@link CommandCodec#SLICED}. */
+  static boolean isLaterSlice(EncodedCommands commands) {
+    byte[] bytes = commands.bytes();
+    return commands.count() == 1
+        && (CommandCodec.flags(bytes, commands.from()) & CommandCodec.SLICED) != 0
+        && CommandCodec.runFlags(bytes, commands.from()) == 0
+        && CommandTable.standard().byId(CommandCodec.id(bytes, commands.from())).has(Trait.SLICED);
+  }
+
+  /**
+   * Lets such a read wait for a turn, so that many of them delay other commands as little as one.
+   */
+  void serveInTurn(EncodedCommands commands, BatchOrigin origin, Consumer<EncodedCommands> read) {
+    byte[] command = Arrays.copyOfRange(commands.bytes(), commands.from(), commands.to());
+    Consumer<Slice> step =
+        slice -> {
+          if (attached == null) {
+            origin.reply(ReplyBatch.Status.NOT_LEADER, 0);
+          } else {
+            read.accept(new EncodedCommands(command, 0, command.length, 1));
+            slice.countCommand();
+          }
+        };
+    if (!host.inSearchTurn(replica, command.length, step)) {
+      origin.reply(ReplyBatch.Status.BUSY, replica.leaderNode());
+    }
   }
 
   private boolean leavesQueriesToOthers() {
@@ -253,7 +287,9 @@ public final class ReplicaSearch {
       attached.queries.expire(replica.now());
     }
     attached.indexes.tick(replica.now(), millis);
-    return attached.indexes.tickVectorSets() || !attached.indexes.isEmpty();
+    replayedUpTo = Math.min(replayedUpTo, replica.lastIndex()); // A leader may truncate the log.
+    return attached.indexes.tickVectorSets(replica.appliedIndex() >= replayedUpTo)
+        || !attached.indexes.isEmpty();
   }
 
   /**
@@ -283,12 +319,12 @@ public final class ReplicaSearch {
 
   /** See {@link GroupIndexes#isRestoring}. */
   public boolean isRestoring() {
-    return attached != null && !attached.indexes.isEmpty() && attached.indexes.isRestoring();
+    return attached != null && attached.indexes.isRestoring();
   }
 
-  /** See {@link GroupIndexes#isIndexing}. */
+  /** See {@link GroupIndexes#delaysArrival}. */
   boolean isIndexing(int slot) {
-    return attached != null && attached.indexes.isIndexing(slot);
+    return attached != null && attached.indexes.delaysArrival(slot);
   }
 
   boolean hasIndexes() {
@@ -306,6 +342,6 @@ public final class ReplicaSearch {
 
   /** The keys of the saved graphs that this replica keeps. */
   public List<Long> graphKeys() {
-    return lane.graphKeys(replica.group());
+    return attached == null ? List.of() : attached.indexes.graphKeys();
   }
 }

@@ -13,6 +13,7 @@ public final class Journals {
   private final UndoJournal openJournal = new UndoJournal(true);
 
   private boolean isUndoable;
+  private boolean isUndoing;
 
   /** The journal that is in use while {@link #isUndoable}. */
   private UndoJournal current = journal;
@@ -39,8 +40,19 @@ public final class Journals {
   /** Undoes everything since {@link #begin}. */
   public void undo() {
     keyspace.writer().keepsIn(null);
-    journal.undo(keyspace);
+    undo(journal);
     keep();
+  }
+
+  private void undo(UndoJournal changes) {
+    isUndoing = true;
+    changes.undo(keyspace);
+    isUndoing = false;
+  }
+
+  /** Whether the current change of the keyspace reverts an earlier one. */
+  public boolean isUndoing() {
+    return isUndoing;
   }
 
   /** Makes the changes since {@link #begin} permanent. */
@@ -74,7 +86,7 @@ public final class Journals {
   /** Keeps or undoes all changes that were made after a {@link #resume}. */
   public void endSuspended(boolean keep) {
     if (!keep) {
-      openJournal.undo(keyspace);
+      undo(openJournal);
     }
     openJournal.clear();
     keyspace.writer().pages().ids().releaseRetained();

@@ -8,7 +8,6 @@ import io.pontoon.node.store.index.ValueType;
 import io.pontoon.node.store.memory.NativeMemory;
 import java.util.LinkedHashSet;
 import java.util.Set;
-import java.util.function.IntPredicate;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -27,21 +26,11 @@ public final class VectorGraphs implements TypeIndex {
 
   /** Keeps the graphs. Nothing that it does may affect replicated state. */
   public interface Keeper {
-    /** The vector with this number was added, replaced or removed. */
+    /** The element with this number was added, replaced or removed. */
     void changed(int slot, long id, int number);
 
-    /**
-     * The numbers of about the nearest elements that pass a filter; null while the graph lacks
-     * some. The search passes its work to {@code steps}, which may end it with an exception.
-     */
-    int @Nullable [] nearest(
-        int slot,
-        long id,
-        byte[] query,
-        int count,
-        int ef,
-        IntPredicate filter,
-        LongConsumer steps);
+    /** Any element of the set with this ID may have changed, or may change without notice. */
+    void replaced(long id);
   }
 
   private final Set<String> arrived = new LinkedHashSet<>();
@@ -81,6 +70,9 @@ public final class VectorGraphs implements TypeIndex {
   @Override
   public void written(long cell, int from, int count) {
     noteArrival(cell);
+    if (keeper != null && Cell.valueLength(cell) >= Pages.HEAD) {
+      keeper.replaced(NativeMemory.getLong(Cell.valueAt(cell) + Pages.ID));
+    }
   }
 
   private void noteArrival(long cell) {
@@ -113,24 +105,46 @@ public final class VectorGraphs implements TypeIndex {
     keeper = null;
   }
 
+  public boolean hasArrived() {
+    return !arrived.isEmpty();
+  }
+
   /** Visits each large set that has arrived once, as soon as its slot is complete. */
   public void takeArrived(Keyspace keyspace, LongConsumer entries) {
     if (!arrived.isEmpty()) {
-      arrived.removeIf(name -> take(keyspace, name.getBytes(ISO_8859_1), entries));
+      arrived.removeIf(name -> take(keyspace, name, entries));
     }
   }
 
-  private boolean take(Keyspace keyspace, byte[] name, LongConsumer entries) {
-    long entry = keyspace.findStored(ValueType.VECTOR_SET, name, 0, name.length);
-    if (entry != ABSENT
-        && keyspace.type(entry) == ValueType.VECTOR_SET
-        && keyspace.records().tag(entry) > 0) {
+  private boolean take(Keyspace keyspace, String name, LongConsumer entries) {
+    long entry = findLarge(keyspace, name);
+    if (entry != ABSENT) {
       if (keyspace.hidden().contains(keyspace.writer().slotOf(entry))) {
         return false;
       }
       entries.accept(entry);
     }
-    arrivedBytes -= NAME_OVERHEAD + name.length;
+    arrivedBytes -= NAME_OVERHEAD + name.length();
     return true;
+  }
+
+  /** Visits the large sets of a slot that is still arriving. */
+  public void visitArriving(Keyspace keyspace, int slot, LongConsumer entries) {
+    for (String name : arrived) {
+      long entry = findLarge(keyspace, name);
+      if (entry != ABSENT && keyspace.writer().slotOf(entry) == slot) {
+        entries.accept(entry);
+      }
+    }
+  }
+
+  private static long findLarge(Keyspace keyspace, String name) {
+    byte[] bytes = name.getBytes(ISO_8859_1);
+    long entry = keyspace.findStored(ValueType.VECTOR_SET, bytes, 0, bytes.length);
+    boolean isLarge =
+        entry != ABSENT
+            && keyspace.type(entry) == ValueType.VECTOR_SET
+            && keyspace.records().tag(entry) > 0;
+    return isLarge ? entry : ABSENT;
   }
 }

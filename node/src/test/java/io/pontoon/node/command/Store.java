@@ -5,6 +5,7 @@ import io.pontoon.common.command.CommandReplies;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.option.ClusterSettings;
+import io.pontoon.common.command.wire.Signal;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.RespWriter;
 import io.pontoon.node.blocked.BlockedCommands;
@@ -110,6 +111,14 @@ public final class Store implements AutoCloseable {
             .map(word -> word.getBytes(StandardCharsets.ISO_8859_1))
             .toArray(byte[][]::new);
     return new String(runRaw(bytes), StandardCharsets.ISO_8859_1).replace("\r\n", " ").strip();
+  }
+
+  /** As {@link #run}, for one slice of a plain read. Returns null if the read needs another. */
+  public String runSlice(Execution.Slicing slicing, String... words) {
+    execution.slicing(slicing);
+    String text = run(words);
+    execution.slicing(Execution.Slicing.NONE);
+    return Signal.of(reply.toBytes()) instanceof Signal.NotTried ? null : text;
   }
 
   /** Runs a command as a call of a transaction that a router has planned. */

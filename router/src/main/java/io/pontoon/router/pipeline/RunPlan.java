@@ -2,6 +2,7 @@ package io.pontoon.router.pipeline;
 
 import io.pontoon.common.command.CommandCost;
 import io.pontoon.common.command.CommandSpec;
+import io.pontoon.common.command.Trait;
 import io.pontoon.router.cluster.group.RouteTable;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
@@ -76,11 +77,12 @@ final class RunPlan {
     count = 0;
     consider(Kind.READS, reads);
     if (reads == 0 || (reads < routed && reads <= LEADING_READS_MAX && shortReplies)) {
-      consider(Kind.GROUP, trimReads(steps, ofOneGroup(steps, routed)));
+      int logged = beforeSliced(steps, routed);
+      consider(Kind.GROUP, trimReads(steps, ofOneGroup(steps, logged)));
       consider(
           Kind.RESERVED,
-          mayReserve && count < routed ? trimReads(steps, certain(steps, routed)) : 0);
-      consider(Kind.TRANSACTION, shortReplies && count < routed ? joined(steps, routed) : 0);
+          mayReserve && count < logged ? trimReads(steps, certain(steps, logged)) : 0);
+      consider(Kind.TRANSACTION, shortReplies && count < logged ? joined(steps, logged) : 0);
     }
     if (count == 0 || (count == 1 && (kind != Kind.GROUP || steps.getFirst().isPlain()))) {
       kind = Kind.ALONE;
@@ -120,6 +122,15 @@ final class RunPlan {
       }
     }
     return Math.min(limit, steps.size());
+  }
+
+  /** A read that may run in slices stays out of the log, where it would run in one piece. */
+  private static int beforeSliced(List<Step> steps, int routed) {
+    int count = 0;
+    while (count < routed && !steps.get(count).request.spec().has(Trait.SLICED)) {
+      count++;
+    }
+    return count;
   }
 
   /** Returns the length of a run without the reads beyond {@link #TRAILING_READS_MAX}. */

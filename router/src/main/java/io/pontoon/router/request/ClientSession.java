@@ -162,6 +162,12 @@ public final class ClientSession implements Submitter {
     return consistency.level() != Level.STRONG && isRead(spec);
   }
 
+  /** A command that is sent in pieces goes through the log, where nothing is sliced. */
+  private boolean isSliced(CommandSpec spec, Args args) {
+    return spec.has(Trait.SLICED)
+        && CommandCodec.sizeBound(args) <= clusterClient().large().largeFrom();
+  }
+
   private static boolean isRead(CommandSpec spec) {
     return spec.has(CommandSpec.Flag.READONLY);
   }
@@ -170,6 +176,10 @@ public final class ClientSession implements Submitter {
   public String submit(int group, CommandSpec spec, Args args, ReplySink sink, int more) {
     int flags = flags(spec, more);
     boolean behindWrites = !spec.isWrite() && mayFollowWrites(group);
+    if (isSliced(spec, args) && !behindWrites && (more & ~CommandCodec.DEFERRABLE) == 0) {
+      SlicedRead sliced = new SlicedRead(this, group, spec, args, flags(spec, 0), sink, -1);
+      return submit(group, spec, args, sliced, SlicedRead.FIRST_FLAGS);
+    }
     return takesReplica(spec) && (!behindWrites || consistency.level() == Level.ANY)
         ? toReplica(group, spec, args, sink, flags)
         : toLeader(clusterClient().link(group), spec, args, sink, flags, behindWrites);
@@ -185,17 +195,32 @@ public final class ClientSession implements Submitter {
    */
   public String read(int group, CommandSpec spec, Args args, ReplySink sink) {
     GroupLink link = clusterClient().link(group);
+    int flags = flags(spec, 0);
+    if (!isSliced(spec, args) || link == null) {
+      return read(link, group, spec, args, sink, flags);
+    }
+    SlicedRead sliced = new SlicedRead(this, group, spec, args, flags, sink, link.knownIndex());
+    return read(link, group, spec, args, sliced, flags | SlicedRead.FIRST_FLAGS);
+  }
+
+  private String read(
+      GroupLink link, int group, CommandSpec spec, Args args, ReplySink sink, int flags) {
     if (takesReplica(spec) && link != null) {
-      String refused = toReplica(group, spec, args, sink, flags(spec, 0));
+      String refused = toReplica(group, spec, args, sink, flags);
       clusterClient().reads().markChanges(group, link.knownIndex());
       return refused;
     }
-    return readSince(link, spec, args, sink, link == null ? 0 : link.knownIndex());
+    return markedAtLeader(link, spec, args, sink, flags, link == null ? 0 : link.knownIndex());
   }
 
   /** As {@link #read}, at the leader, and for changes after an index that was known earlier. */
   public String readSince(GroupLink link, CommandSpec spec, Args args, ReplySink sink, long index) {
-    String refused = toLeader(link, spec, args, sink, flags(spec, 0), false);
+    return markedAtLeader(link, spec, args, sink, flags(spec, 0), index);
+  }
+
+  private String markedAtLeader(
+      GroupLink link, CommandSpec spec, Args args, ReplySink sink, int flags, long index) {
+    String refused = toLeader(link, spec, args, sink, flags, false);
     if (refused == null) {
       link.markChanges(index);
     }
@@ -209,6 +234,19 @@ public final class ClientSession implements Submitter {
    * @return false if too much waits already
    */
   public boolean readAlone(int group, int preferred, CommandSpec spec, Args args, ReplySink sink) {
+    return readAlone(
+        group, preferred, spec, args, sink, flags(spec, 0) & CommandCodec.NO_TOUCH, -1);
+  }
+
+  /** {@code since}: the log index after which changes of its keys are marked; -1 for none. */
+  boolean readAlone(
+      int group,
+      int preferred,
+      CommandSpec spec,
+      Args args,
+      ReplySink sink,
+      int flags,
+      long since) {
     Level level = consistency.level();
     long atLeast = atLeast(group);
     int maxLag = consistency.maxLagMillis();
@@ -217,17 +255,15 @@ public final class ClientSession implements Submitter {
     return reads.alone(
         group,
         preferred,
-        () ->
-            reads.add(
-                group,
-                mode(level),
-                atLeast,
-                maxLag,
-                spec.id(),
-                flags(spec, 0) & CommandCodec.NO_TOUCH,
-                args,
-                to,
-                loop.now()));
+        () -> {
+          boolean added =
+              reads.add(
+                  group, mode(level), atLeast, maxLag, spec.id(), flags, args, to, loop.now());
+          if (added && since >= 0) {
+            reads.markChanges(group, since);
+          }
+          return added;
+        });
   }
 
   /** What a plain read at this level demands of a replica of the group. */

@@ -1,5 +1,6 @@
 package io.pontoon.tests.bench;
 
+import io.pontoon.ops.client.CommandBytes;
 import io.pontoon.tests.bench.harness.Cluster;
 import io.pontoon.tests.bench.harness.Embeddings;
 import io.pontoon.tests.bench.harness.Neighbors;
@@ -9,6 +10,7 @@ import io.pontoon.tests.bench.harness.VectorServer;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.NullMarked;
 
 /** The rows of {@link NewerTypes} for vector sets: VSIM beside Redis at equal recall. */
@@ -19,7 +21,7 @@ final class VectorSetRows {
   /**
    * Quantization limits the recall, so both sides must reach this share of a very wide search's.
    */
-  private static final double RECALL_SHARE = 0.98;
+  static final double RECALL_SHARE = 0.98;
 
   private static final int WIDE_EF = 1000;
 
@@ -31,25 +33,7 @@ final class VectorSetRows {
     Neighbors neighbors = new Neighbors(embeddings, count, embeddings::vector);
     try (RedisServer redis =
         new RedisServer(run, Path.of(run.text("redis"), "bin", "redis-server"))) {
-      for (int port : List.of(cluster.port, redis.port)) {
-        Search.fill(
-            port,
-            count,
-            10,
-            (request, i) ->
-                request
-                    .begin(6)
-                    .add("VADD")
-                    .add("set")
-                    .add("FP32")
-                    .add(Embeddings.blob(embeddings.vector(i)))
-                    .add("doc:" + i)
-                    .add(quantization));
-      }
-      Run.pause(1_500); // Nodes refresh their metrics about once a second.
-      if (!Run.await(3600, 500, () -> cluster.sum(3, "search_pending_vectors") == 0)) {
-        throw new IOException("the graph is not complete");
-      }
+      fill(cluster, redis, count, embeddings, _ -> List.of(quantization));
       VectorServer peer = server(redis.port, neighbors);
       double recall = RECALL_SHARE * neighbors.recall(1, peer.results(WIDE_EF));
       VectorRows.Tuned ours =
@@ -69,21 +53,41 @@ final class VectorSetRows {
     }
   }
 
-  static VectorServer server(int port, Neighbors neighbors) {
+  /** Gives both servers the same set, and waits for the graphs of the cluster's three nodes. */
+  static void fill(
+      Cluster cluster,
+      RedisServer redis,
+      int count,
+      Embeddings embeddings,
+      IntFunction<List<String>> options)
+      throws Exception {
+    for (int port : List.of(cluster.port, redis.port)) {
+      Search.fill(
+          port,
+          count,
+          10,
+          (request, i) -> {
+            List<String> more = options.apply(i);
+            CommandBytes command = request.begin(5 + more.size()).add("VADD").add("set");
+            command.add("FP32").add(Embeddings.blob(embeddings.vector(i))).add("doc:" + i);
+            more.forEach(command::add);
+          });
+    }
+    Run.pause(1_500); // Nodes refresh their metrics about once a second.
+    if (!Run.await(3600, 500, () -> cluster.sum(3, "search_pending_vectors") == 0)) {
+      throw new IOException("the graph is not complete");
+    }
+  }
+
+  static VectorServer server(int port, Neighbors neighbors, String... options) {
     return VectorServer.of(
         port,
         neighbors,
-        (ef, blob, begin) ->
-            begin
-                .apply(9)
-                .add("VSIM")
-                .add("set")
-                .add("FP32")
-                .add(blob)
-                .add("WITHSCORES")
-                .add("COUNT")
-                .add("" + Neighbors.K)
-                .add("EF")
-                .add("" + ef));
+        (ef, blob, begin) -> {
+          CommandBytes command = begin.apply(9 + options.length).add("VSIM").add("set");
+          command.add("FP32").add(blob).add("WITHSCORES");
+          command.add("COUNT").add("" + Neighbors.K).add("EF").add("" + ef);
+          List.of(options).forEach(command::add);
+        });
   }
 }

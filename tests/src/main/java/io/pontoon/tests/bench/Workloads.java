@@ -75,6 +75,7 @@ final class Workloads {
           Fragmentation.WORKLOAD,
           Documents.WORKLOAD,
           NewerTypes.WORKLOAD,
+          VectorFilters.WORKLOAD,
           Search.WORKLOAD,
           Everyday.WORKLOAD,
           Import.WORKLOAD,

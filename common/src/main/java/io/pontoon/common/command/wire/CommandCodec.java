@@ -71,6 +71,13 @@ public final class CommandCodec {
    */
   public static final int DEFERRABLE = FOLLOWS;
 
+  /**
+   * Of a plain read with the trait {@code SLICED}, in the bit of {@link #ROUGHLY}: it may stop
+   * after a slice of its work, and then gets {@link Signal.NotTried}. It is also {@link
+   * #DEFERRABLE} at first. Without that flag it continues where it has stopped.
+   */
+  public static final int SLICED = ROUGHLY;
+
   private static final int RUN_FLAGS = NO_WAIT | FOLLOWS;
   private static final int RUN_SHIFT = 2;
   private static final int ID_HIGH = 0x3f;

@@ -1,27 +1,41 @@
 package io.pontoon.node.command.vector;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import io.pontoon.node.command.Work;
 import io.pontoon.node.command.collection.Rejection;
 import io.pontoon.node.command.collection.StepBudget;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The FILTER of one VSIM. An element without attributes, or without one of the fields, never
- * matches.
+ * The compiled FILTER of one VSIM. An element without attributes, or without one of the fields,
+ * never matches. The steps that a match counts are replicated state in scripts, so they must not
+ * change.
  */
 @NullMarked
 final class AttributeFilter {
   private static final int BYTES_MAX = 256 << 10;
   private static final int STEPS_OF_OPERATION = 3;
 
-  private final StepBudget budget;
-  private final List<Object> steps;
-  private final Set<String> fields = new TreeSet<>();
+  /** The value of the field with this index in {@link #fields}. */
+  record FieldAt(int index) {}
+
+  /** Constants, fields and operators in postfix order. */
+  final Object[] steps;
+
+  /** The names of the fields, sorted. */
+  final List<String> fields;
+
+  private final byte[][] names;
+  private final @Nullable Object[] values;
   private final Object[] stack;
 
   AttributeFilter(byte[] filter, StepBudget budget) {
@@ -29,21 +43,28 @@ final class AttributeFilter {
         filter.length <= BYTES_MAX,
         "ERR FILTER expression exceeds " + BYTES_MAX + " bytes; shorten it");
     budget.accept((long) Work.STEPS_OF_VISIT * filter.length);
-    this.budget = budget;
-    steps = new FilterParser(filter).parse();
-    stack = new Object[steps.size()];
+    steps = new FilterParser(filter).parse().toArray();
+    Set<String> named = new TreeSet<>();
     for (Object step : steps) {
       if (step instanceof FilterParser.Field field) {
-        fields.add(field.name());
+        named.add(field.name());
       }
     }
+    fields = new ArrayList<>(named);
+    for (int i = 0; i < steps.length; i++) {
+      if (steps[i] instanceof FilterParser.Field field) {
+        steps[i] = new FieldAt(Collections.binarySearch(fields, field.name()));
+      }
+    }
+    names = fields.stream().map(name -> name.getBytes(ISO_8859_1)).toArray(byte[][]::new);
+    values = new Object[names.length];
+    stack = new Object[steps.length];
   }
 
-  boolean matches(byte[] attributes) {
-    budget.accept(attributes.length + (long) STEPS_OF_OPERATION * steps.size());
-    Map<String, Object> values =
-        attributes.length == 0 ? null : new Attributes(attributes, budget).read(fields);
-    if (values == null) {
+  /** Evaluates the filter on the attributes that were loaded last. */
+  boolean matches(Attributes attributes, LongConsumer budget) {
+    budget.accept((long) STEPS_OF_OPERATION * steps.length + attributes.stepsOfScan());
+    if (!attributes.read(names, values)) {
       return false;
     }
     int size = 0;
@@ -54,9 +75,7 @@ final class AttributeFilter {
         size = first + 1;
       } else {
         stack[size++] =
-            step instanceof FilterParser.Field field
-                ? Objects.requireNonNull(values.get(field.name()))
-                : step;
+            step instanceof FieldAt(int index) ? Objects.requireNonNull(values[index]) : step;
       }
     }
     return FilterOperator.isTrue(stack[0]);

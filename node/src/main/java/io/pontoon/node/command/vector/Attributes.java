@@ -1,12 +1,10 @@
 package io.pontoon.node.command.vector;
 
 import io.pontoon.node.command.Work;
-import io.pontoon.node.command.collection.StepBudget;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.TreeMap;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -19,43 +17,63 @@ import org.jspecify.annotations.Nullable;
 final class Attributes {
   private static final int DEPTH_MAX = 64;
 
-  private final TextCursor in;
-  private final StepBudget budget;
+  private final TextCursor in = new TextCursor(new byte[0]);
+  private final ElementPages elements;
+  private final LongConsumer budget;
+  private final int bytesOfStep;
 
-  Attributes(byte[] json, StepBudget budget) {
-    this.in = new TextCursor(json);
+  Attributes(ElementPages elements, LongConsumer budget, int bytesOfStep) {
+    this.elements = elements;
     this.budget = budget;
+    this.bytesOfStep = bytesOfStep;
+  }
+
+  /** Turns to the attributes of this element. */
+  Attributes load(int number) {
+    elements.loadAttributes(number, in);
+    return this;
+  }
+
+  /** The steps that the caller counts for one {@link #read}. */
+  int stepsOfScan() {
+    return in.length() / bytesOfStep;
   }
 
   /**
-   * The {@link FilterOperator} values of these fields; null if one is missing, damaged or an
-   * object.
+   * Gets the {@link FilterOperator} values of the fields with these sorted names. Returns false if
+   * there are no attributes, or if a field is missing, damaged or an object.
    */
-  @Nullable Map<String, Object> read(Set<String> names) {
-    Map<String, Object> found = new TreeMap<>();
-    for (String before = "{"; found.size() < names.size(); before = ",") {
-      String name = in.take(before) && in.peek(0) == '"' ? in.takeQuoted() : null;
-      if (name == null || !in.take(":")) {
-        return null;
-      } else if (names.contains(name) && !found.containsKey(name)) {
-        Object value = value(0);
-        if (value == null) {
-          return null;
-        }
-        found.put(name, value);
-      } else {
-        skipValue();
+  boolean read(byte[][] names, @Nullable Object[] values) {
+    in.rewind();
+    Arrays.fill(values, null);
+    int left = names.length;
+    for (char before = '{'; left > 0; before = ',') {
+      if (!in.take(before) || in.peek(0) != '"' || !in.skipQuoted() || !in.take(':')) {
+        return false;
       }
+      int field = in.findToken(names);
+      if (field < 0 || values[field] != null) {
+        skipValue();
+        continue;
+      }
+      values[field] = value(0);
+      if (values[field] == null) {
+        return false;
+      }
+      left--;
     }
-    return found;
+    return in.length() > 0;
   }
 
   private void skipValue() {
-    for (int depth = 0; in.hasMore() && (depth > 0 || ",}".indexOf(in.peek(0)) < 0); ) {
+    for (int depth = 0; in.hasMore(); ) {
       char next = in.peek(0);
+      if (depth <= 0 && (next == ',' || next == '}')) {
+        return;
+      }
       depth += next == '[' || next == '{' ? 1 : next == ']' || next == '}' ? -1 : 0;
       if (next == '"') {
-        in.takeQuoted();
+        in.skipQuoted();
       } else {
         in.skip();
       }
@@ -67,25 +85,23 @@ final class Attributes {
     if (in.peek(0) == '"') {
       String text = in.takeQuoted();
       return text == null ? null : unescaped(text);
-    } else if (in.take("[")) {
+    } else if (in.take('[')) {
       return depth < DEPTH_MAX ? array(depth + 1) : null;
     }
-    String word = in.takeWhile(c -> c > ' ' && ",]}".indexOf(c) < 0);
-    return switch (word) {
-      case "true" -> 1.0;
-      case "false" -> 0.0;
-      case "null" -> FilterOperator.NULL;
-      default -> {
-        double number = FilterOperator.parse(word);
-        yield word.isEmpty() || Double.isNaN(number) ? null : number;
-      }
-    };
+    in.skipWhile(c -> c > ' ' && c != ',' && c != ']' && c != '}');
+    if (in.tokenIs("true") || in.tokenIs("false")) {
+      return in.tokenIs("true") ? 1.0 : 0.0;
+    } else if (in.tokenIs("null")) {
+      return FilterOperator.NULL;
+    }
+    double number = in.tokenIs("") ? Double.NaN : in.tokenAsNumber();
+    return Double.isNaN(number) ? null : number;
   }
 
   private @Nullable List<Object> array(int depth) {
     List<Object> values = new ArrayList<>();
-    while (!in.take("]")) {
-      Object next = values.isEmpty() || in.take(",") ? value(depth) : null;
+    while (!in.take(']')) {
+      Object next = values.isEmpty() || in.take(',') ? value(depth) : null;
       if (next == null) {
         return null;
       }

@@ -12,8 +12,6 @@ import io.pontoon.node.store.memory.NativeMemory;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
-import java.util.function.IntPredicate;
-import java.util.function.LongConsumer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -108,6 +106,14 @@ public final class ElementPages {
     pages.put(slot, id, 0, header, header.length);
   }
 
+  public int slot() {
+    return slot;
+  }
+
+  public long id() {
+    return id;
+  }
+
   public SetFormat format() {
     return format;
   }
@@ -180,9 +186,18 @@ public final class ElementPages {
 
   byte[] attributes(int number) {
     long page = page(number);
-    long value = keyspace.valueAddress(page);
-    int from = format.storedBytes() + Integer.BYTES + nameLength(page);
-    return copy(value + from, keyspace.valueLength(page) - from);
+    int from = attributesOffset(page);
+    return copy(keyspace.valueAddress(page) + from, keyspace.valueLength(page) - from);
+  }
+
+  void loadAttributes(int number, TextCursor into) {
+    long page = page(number);
+    int from = attributesOffset(page);
+    into.load(keyspace.valueAddress(page) + from, keyspace.valueLength(page) - from);
+  }
+
+  private int attributesOffset(long page) {
+    return format.storedBytes() + Integer.BYTES + nameLength(page);
   }
 
   VectorElement get(int number) {
@@ -217,25 +232,18 @@ public final class ElementPages {
     size += sign;
     withAttributes += element.attributes().length > 0 ? sign : 0;
     digest += sign * hash(number, Arrays.copyOf(element.stored(), format.vectorBytes()));
-    VectorGraphs.Keeper graphs = keeper();
+    SetKeeper graphs = keeper();
     if (graphs != null && size >= GRAPH_FROM) {
       graphs.changed(slot, id, number);
+    } else if (graphs != null && size == GRAPH_FROM - 1) {
+      graphs.replaced(id); // The keeper is not told of the changes of a small set.
     }
   }
 
-  /** See {@link VectorGraphs.Keeper#nearest}. */
-  int @Nullable [] nearestInGraph(
-      byte[] query, int count, int ef, IntPredicate filter, LongConsumer steps) {
-    VectorGraphs.Keeper graphs = keeper();
-    return graphs == null
-        ? null
-        : graphs.nearest(
-            slot, id, Arrays.copyOf(query, format.vectorBytes()), count, ef, filter, steps);
-  }
-
-  private VectorGraphs.@Nullable Keeper keeper() {
+  /** Null until a replica keeps the graphs of this keyspace. */
+  @Nullable SetKeeper keeper() {
     VectorGraphs graphs = VectorGraphs.of(keyspace);
-    return graphs == null ? null : graphs.keeper();
+    return graphs == null ? null : (SetKeeper) graphs.keeper();
   }
 
   private static byte[] copy(long address, int length) {

@@ -4,9 +4,9 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.pontoon.node.command.Doubles;
 import io.pontoon.node.command.Work;
-import io.pontoon.node.command.collection.StepBudget;
 import io.pontoon.node.store.encoding.Numbers;
 import java.util.List;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -39,6 +39,9 @@ enum FilterOperator {
   /** A longer text is no number. */
   private static final int DIGITS_MAX = 255;
 
+  /** A double holds every integer with so many digits. */
+  private static final int EXACT_DIGITS_MAX = 15;
+
   final int precedence;
   final String symbol;
   final String word;
@@ -57,7 +60,7 @@ enum FilterOperator {
     return this == NOT ? 1 : 2;
   }
 
-  double apply(Object left, Object right, StepBudget budget) {
+  double apply(Object left, Object right, LongConsumer budget) {
     return switch (this) {
       case NOT -> of(!isTrue(right));
       case OR -> of(isTrue(left) || isTrue(right));
@@ -67,13 +70,19 @@ enum FilterOperator {
       case IN -> of(contains(right, left, budget));
       default -> {
         budget.accept(this == POWER || this == REMAINDER ? Work.STEPS_OF_ELEMENT : 0);
-        yield compute(toNumber(left, budget), toNumber(right, budget));
+        yield apply(toNumber(left, budget), toNumber(right, budget));
       }
     };
   }
 
-  private double compute(double left, double right) {
+  double apply(double left, double right) {
     return switch (this) {
+      case NOT -> of(right == 0);
+      case OR -> of(left != 0 || right != 0);
+      case AND -> of(left != 0 && right != 0);
+      case EQUAL -> of(left == right);
+      case UNEQUAL -> of(left != right);
+      case IN -> 0;
       case AT_LEAST -> of(left >= right);
       case AT_MOST -> of(left <= right);
       case ABOVE -> of(left > right);
@@ -97,17 +106,47 @@ enum FilterOperator {
 
   /** Returns NaN if the text is no number. */
   static double parse(String text) {
-    if (text.length() > DIGITS_MAX) {
-      return Double.NaN;
-    }
-    byte[] bytes = text.getBytes(ISO_8859_1);
-    long whole = Numbers.parse(bytes, 0, bytes.length);
-    return whole != Numbers.NOT_A_NUMBER
-        ? (double) whole
-        : Doubles.parseBound(bytes, 0, bytes.length);
+    return text.length() > DIGITS_MAX
+        ? Double.NaN
+        : parse(text.getBytes(ISO_8859_1), 0, text.length());
   }
 
-  private static double toNumber(Object value, StepBudget budget) {
+  static double parse(byte[] bytes, int from, int length) {
+    if (length > DIGITS_MAX) {
+      return Double.NaN;
+    }
+    long whole = Numbers.parse(bytes, from, length);
+    if (whole != Numbers.NOT_A_NUMBER) {
+      return (double) whole;
+    }
+    double decimal =
+        length > EXACT_DIGITS_MAX ? Double.NaN : parseShort(bytes, from, from + length);
+    return Double.isNaN(decimal) ? Doubles.parseBound(bytes, from, length) : decimal;
+  }
+
+  /**
+   * Parses a short number like 12.5, and returns NaN for any other form. Its digits and their scale
+   * are exact doubles, so their quotient is rounded correctly.
+   */
+  private static double parseShort(byte[] bytes, int from, int to) {
+    boolean isNegative = from < to && bytes[from] == '-';
+    long digits = 0;
+    long scale = 0;
+    for (int at = isNegative ? from + 1 : from; at < to; at++) {
+      if (bytes[at] == '.' && scale == 0) {
+        scale = 1;
+      } else if (bytes[at] >= '0' && bytes[at] <= '9') {
+        digits = 10 * digits + (bytes[at] - '0');
+        scale *= 10;
+      } else {
+        return Double.NaN;
+      }
+    }
+    double size = scale > 1 ? (double) digits / scale : Double.NaN;
+    return isNegative ? -size : size;
+  }
+
+  private static double toNumber(Object value, LongConsumer budget) {
     if (value instanceof String text) {
       budget.accept(Work.STEPS_OF_ELEMENT + (long) Math.min(text.length(), DIGITS_MAX));
       double number = parse(text);
@@ -116,7 +155,7 @@ enum FilterOperator {
     return value instanceof Double number ? number : 0;
   }
 
-  private static boolean areEqual(Object left, Object right, StepBudget budget) {
+  private static boolean areEqual(Object left, Object right, LongConsumer budget) {
     budget.accept(1 + (left instanceof String text ? Work.of(text.length(), 0) : 0));
     if ((left instanceof String && right instanceof String)
         || left.equals(NULL)
@@ -126,7 +165,7 @@ enum FilterOperator {
     return toNumber(left, budget) == toNumber(right, budget);
   }
 
-  private static boolean contains(Object whole, Object part, StepBudget budget) {
+  private static boolean contains(Object whole, Object part, LongConsumer budget) {
     if (whole instanceof String text && part instanceof String sought) {
       budget.accept(Work.of((long) text.length() * sought.length(), 0));
       return text.contains(sought);

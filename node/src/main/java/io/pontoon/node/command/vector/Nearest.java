@@ -1,10 +1,9 @@
 package io.pontoon.node.command.vector;
 
-import io.pontoon.node.command.Execution;
 import io.pontoon.node.command.Work;
-import io.pontoon.node.store.memory.NativeMemory;
 import java.util.Arrays;
 import java.util.function.IntPredicate;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -12,57 +11,66 @@ import org.jspecify.annotations.NullMarked;
  * sorts as they do, so ties have the same order on all replicas.
  */
 @NullMarked
-final class Nearest implements AutoCloseable {
-  private final Execution x;
-  private final ElementPages elements;
+final class Nearest {
+  private static final int FIRST_CAPACITY = 256;
+
   private final int count;
-  private final long query;
 
   /** Takes twice the count, and is then sorted and cut. */
-  private final long[] results;
+  private long[] results;
 
   private int size;
   private long bound = Long.MAX_VALUE;
 
-  Nearest(Execution x, ElementPages elements, byte[] stored, int count) {
-    this.x = x;
-    this.elements = elements;
+  Nearest(int count) {
     this.count = count;
-    results = new long[2 * count];
-    query = NativeMemory.allocate(stored.length);
-    NativeMemory.copyIn(stored, 0, query, stored.length);
+    results = new long[Math.min(2 * count, FIRST_CAPACITY)];
   }
 
   /** The filter is asked only about an element that is near enough. */
-  void offer(int number, IntPredicate filter) {
-    SetFormat format = elements.format();
-    float distance =
-        format
-            .quantization()
-            .distance(x.scratch.sums(), query, elements.vector(number), format.dimension());
-    long result = ((long) Float.floatToIntBits(distance) << Integer.SIZE) | number;
-    if (result < bound && filter.test(number)) {
-      results[size++] = result;
+  void offer(long result, IntPredicate filter, LongConsumer sorting) {
+    if (result < bound && filter.test(number(result))) {
       if (size == results.length) {
-        cut();
+        results = Arrays.copyOf(results, 2 * Math.min(size, count));
+      }
+      results[size++] = result;
+      if (size == 2 * count) {
+        cut(sorting);
         bound = results[count - 1];
       }
     }
   }
 
-  private void cut() {
-    x.spend(Work.ofSorting(size) / Work.STEPS_OF_VISIT);
+  /** Removes the results with these numbers, and returns how many there were. */
+  int removeIf(IntPredicate isRemoved) {
+    int before = size;
+    size = 0;
+    for (int i = 0; i < before; i++) {
+      if (!isRemoved.test(number(results[i]))) {
+        results[size++] = results[i];
+      }
+    }
+    return before - size;
+  }
+
+  private void cut(LongConsumer sorting) {
+    sorting.accept(Work.ofSorting(size) / Work.STEPS_OF_VISIT);
     Arrays.sort(results, 0, size);
     size = Math.min(size, count);
   }
 
-  /** The results up to a distance, the nearest first. */
-  long[] within(double distance) {
-    cut();
+  /** At most so many results up to a distance, the nearest first. */
+  long[] within(double distance, int most, LongConsumer sorting) {
+    cut(sorting);
+    size = Math.min(size, most);
     while (size > 0 && distance(results[size - 1]) > distance) {
       size--;
     }
     return Arrays.copyOf(results, size);
+  }
+
+  long heapBytes() {
+    return (long) results.length * Long.BYTES;
   }
 
   static int number(long result) {
@@ -71,10 +79,5 @@ final class Nearest implements AutoCloseable {
 
   static float distance(long result) {
     return Float.intBitsToFloat((int) (result >>> Integer.SIZE));
-  }
-
-  @Override
-  public void close() {
-    NativeMemory.free(query);
   }
 }

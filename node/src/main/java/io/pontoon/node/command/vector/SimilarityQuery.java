@@ -1,16 +1,20 @@
 package io.pontoon.node.command.vector;
 
+import io.pontoon.common.command.wire.Signal;
 import io.pontoon.node.command.Execution;
-import io.pontoon.node.command.Work;
 import io.pontoon.node.command.collection.Rejection;
 import io.pontoon.node.command.collection.StepBudget;
+import java.nio.ByteBuffer;
 import java.util.function.IntPredicate;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * VSIM and VLINKS. Graphs differ between replicas, so a reply that may come from one is marked as
  * the replica's own, and counts for a constant. A script could store such a reply, so its searches
- * compare with all elements. Every search ends at the limit of elements, with or without a graph.
+ * compare with all elements. A long search runs in slices if its router allows that, and otherwise
+ * ends at the limit of elements.
  */
 @NullMarked
 final class SimilarityQuery {
@@ -20,10 +24,9 @@ final class SimilarityQuery {
   /** Bounds the heap that results take. */
   private static final int COUNT_MAX = 1_000_000;
 
-  /** About how many nodes a search visits for each candidate that it keeps. */
-  private static final int VISITS_PER_EF = 10;
-
-  private static final int COMPARED_BYTES_OF_STEP = 32;
+  private static final String NO_HEAP =
+      "BUSY searches in progress fill a node's heap; lower COUNT or EF, or raise its -Xmx; not"
+          + " executed";
 
   /** A replica may have to scan, so an entry's budget counts one scan for so many searches. */
   private static final int SEARCHES_OF_SCAN = 32;
@@ -32,8 +35,15 @@ final class SimilarityQuery {
   private final VectorSet set;
   private final ElementPages elements;
   private final StepBudget budget;
-  private IntPredicate filter = _ -> true;
+  private @Nullable AttributeFilter filter;
+  private byte[] filterText = {};
+  private long filterEf = Long.MAX_VALUE;
+  private int excluded = VectorSet.NONE;
   private int count = DEFAULT_COUNT;
+
+  /** The count before it was cut to the set's size, which can change between slices. */
+  private long askedCount = DEFAULT_COUNT;
+
   private int ef = DEFAULT_EF;
   private float epsilon = 1;
   private boolean withScores;
@@ -73,7 +83,8 @@ final class SimilarityQuery {
         (set, number) -> {
           SimilarityQuery query = new SimilarityQuery(x, set);
           query.count = set.elements.format().m();
-          query.filter = other -> other != number;
+          query.askedCount = query.count;
+          query.excluded = number;
           query.withScores = withScores;
           x.reply.array(1);
           query.run(set.elements.get(number).stored());
@@ -107,7 +118,8 @@ final class SimilarityQuery {
       } else if (in.takeFlag("TRUTH")) {
         isExact = true;
       } else if (in.takeOption("COUNT")) {
-        count = (int) Math.min(elements.size(), in.integer(1, Long.MAX_VALUE, "ERR invalid COUNT"));
+        askedCount = in.integer(1, Long.MAX_VALUE, "ERR invalid COUNT");
+        count = (int) Math.min(elements.size(), askedCount);
       } else if (in.takeOption("EPSILON")) {
         double given = in.number("ERR invalid EPSILON");
         Rejection.unless(given > 0, "ERR invalid EPSILON");
@@ -115,13 +127,10 @@ final class SimilarityQuery {
       } else if (in.takeOption("EF")) {
         ef = in.ef();
       } else if (in.takeOption("FILTER-EF")) {
-        in.integer(
-            1,
-            Long.MAX_VALUE,
-            "ERR invalid FILTER-EF"); // A search goes on until it has enough matches.
+        filterEf = in.integer(1, Long.MAX_VALUE, "ERR invalid FILTER-EF");
       } else if (in.takeOption("FILTER")) {
-        AttributeFilter expression = new AttributeFilter(in.bytes(), budget);
-        filter = number -> expression.matches(elements.attributes(number));
+        filterText = in.bytes();
+        filter = new AttributeFilter(filterText, budget);
       } else {
         Rejection.unless(in.takeFlag("NOTHREAD"), "ERR syntax error in VSIM command");
       }
@@ -131,48 +140,71 @@ final class SimilarityQuery {
   }
 
   private void run(byte[] query) {
-    if (isExact) {
-      reply(search(query));
+    boolean isLarge = elements.size() >= ElementPages.GRAPH_FROM;
+    if (isExact && !(isLarge && x.slicing() != Execution.Slicing.NONE)) {
+      reply(scan(query));
       return;
     }
     // The real work differs between replicas, so this estimate counts for the entry's budget.
     long least = x.isReadOnItsOwn() ? 0 : elements.size() / SEARCHES_OF_SCAN;
+    long visits = (long) WalkPlan.VISITS_PER_EF * Math.max(ef, count);
     x.work()
-        .add(
-            stepsOfComparing(
-                Math.clamp((long) VISITS_PER_EF * Math.max(ef, count), least, elements.size())));
+        .add(QueryVector.stepsOfComparing(elements, Math.clamp(visits, least, elements.size())));
     x.includeOwnWork();
-    Rejection.catching(_ -> reply(search(query))).run(x);
+    Rejection.catching(_ -> search(query)).run(x);
     x.result.repliedAtRandom();
   }
 
-  private long stepsOfComparing(long vectors) {
-    return vectors
-        * (Work.STEPS_OF_ELEMENT + elements.format().storedBytes() / COMPARED_BYTES_OF_STEP);
+  /** Compares with all elements. Every replica counts the same work, as old log entries did. */
+  private long[] scan(byte[] stored) {
+    Rejection.unless(x.mayLookAt(1)); // Earlier searches of a transaction may have used the limit.
+    budget.accept(QueryVector.stepsOfComparing(elements, elements.size()));
+    Attributes attributes = new Attributes(elements, budget, 1);
+    IntPredicate passes =
+        number ->
+            number != excluded
+                && (filter == null || filter.matches(attributes.load(number), budget));
+    LongConsumer sorting = x::spend;
+    Nearest nearest = new Nearest(count);
+    try (QueryVector query = new QueryVector(x, elements, stored)) {
+      for (int number = 0; number < elements.size(); number++) {
+        nearest.offer(query.result(number), passes, sorting);
+      }
+    }
+    return nearest.within(2.0 * epsilon, count, sorting);
   }
 
-  private long[] search(byte[] query) {
-    Rejection.unless(x.mayLookAt(1)); // Earlier searches of a transaction may have used the limit.
-    // The graph's distances for Q8 differ a little from the scores, so it names some more elements.
-    int spare = elements.format().quantization() == Quantization.Q8 ? 1 + count / 8 : 0;
-    int[] candidates =
-        isExact ? null : elements.nearestInGraph(query, count + spare, ef, filter, budget);
-    budget.accept(stepsOfComparing(candidates == null ? elements.size() : candidates.length));
-    try (Nearest nearest = new Nearest(x, elements, query, count)) {
-      if (candidates != null) {
-        for (int number : candidates) {
-          nearest.offer(number, _ -> true);
-        }
-      } else {
-        if (!isExact) {
-          x.spend(stepsOfComparing(elements.size())); // The estimate was for a graph.
-        }
-        for (int number = 0; number < elements.size(); number++) {
-          nearest.offer(number, filter);
-        }
+  /** Begins or continues this replica's own search, and replies. */
+  private void search(byte[] stored) {
+    Rejection.unless(x.mayLookAt(1));
+    SimilaritySearch.Terms terms =
+        new SimilaritySearch.Terms(
+            elements.slot(),
+            elements.id(),
+            ByteBuffer.wrap(stored),
+            ByteBuffer.wrap(filterText),
+            (int) Math.min(askedCount, COUNT_MAX),
+            ef,
+            filterEf,
+            excluded,
+            isExact);
+    SetKeeper keeper = elements.keeper();
+    SimilaritySearch suspended =
+        keeper != null && x.slicing() == Execution.Slicing.LATER
+            ? keeper.suspended().take(terms)
+            : null;
+    SimilaritySearch search = suspended == null ? new SimilaritySearch(terms) : suspended;
+    try (SearchSlice slice = new SearchSlice(x, elements, stored, excluded, filter)) {
+      long[] results = search.advance(slice, 2.0 * epsilon);
+      x.spend(slice.spent());
+      if (results != null) {
+        reply(results);
+        return;
       }
-      return nearest.within(2.0 * epsilon);
     }
+    Rejection.unless(keeper != null && keeper.suspended().add(search), NO_HEAP);
+    x.result.discard();
+    x.reply.raw(new Signal.NotTried().reply());
   }
 
   private void reply(long[] results) {

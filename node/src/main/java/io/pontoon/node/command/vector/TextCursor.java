@@ -2,6 +2,8 @@ package io.pontoon.node.command.vector;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.pontoon.node.store.memory.NativeMemory;
+import java.util.Arrays;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -9,55 +11,139 @@ import org.jspecify.annotations.Nullable;
 /** A position in a filter or in attributes, with the tokens that both have. */
 @NullMarked
 final class TextCursor {
-  private final String text;
+  private byte[] text;
+  private int end;
   private int at;
 
+  /** The range of the string or word that was skipped last. */
+  private int tokenFrom;
+
+  private int tokenTo;
+
   TextCursor(byte[] bytes) {
-    text = new String(bytes, ISO_8859_1);
+    text = bytes;
+    end = bytes.length;
+  }
+
+  /** Replaces the text with a copy of native memory. A scan reuses one buffer in this way. */
+  void load(long address, int length) {
+    if (text.length < length) {
+      text = new byte[Math.max(length, 2 * text.length)];
+    }
+    NativeMemory.copyOut(address, text, 0, length);
+    end = length;
+    at = 0;
+  }
+
+  int length() {
+    return end;
+  }
+
+  void rewind() {
+    at = 0;
   }
 
   boolean hasMore() {
-    while (at < text.length() && " \t\n\013\f\r".indexOf(text.charAt(at)) >= 0) {
+    while (at < end && (text[at] == ' ' || (text[at] >= '\t' && text[at] <= '\r'))) {
       at++;
     }
-    return at < text.length();
+    return at < end;
   }
 
   /** A character from the next token on, or 0 behind the end. */
   char peek(int ahead) {
-    return hasMore() && at + ahead < text.length() ? text.charAt(at + ahead) : 0;
+    return hasMore() && at + ahead < end ? (char) (text[at + ahead] & 0xff) : 0;
   }
 
   void skip() {
     at++;
   }
 
+  boolean take(char token) {
+    boolean found = hasMore() && text[at] == token;
+    at += found ? 1 : 0;
+    return found;
+  }
+
   boolean take(String token) {
-    boolean found = hasMore() && text.startsWith(token, at);
+    boolean found = hasMore() && isAt(at, token);
     at += found ? token.length() : 0;
     return found;
   }
 
-  String takeWhile(IntPredicate belongs) {
-    int from = at;
-    while (at < text.length() && belongs.test(text.charAt(at))) {
+  private boolean isAt(int from, String token) {
+    for (int i = 0; i < token.length(); i++) {
+      if (from + i >= end || text[from + i] != token.charAt(i)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  void skipWhile(IntPredicate belongs) {
+    tokenFrom = at;
+    while (at < end && belongs.test(text[at] & 0xff)) {
       at++;
     }
-    return text.substring(from, at);
+    tokenTo = at;
+  }
+
+  String takeWhile(IntPredicate belongs) {
+    skipWhile(belongs);
+    return token();
+  }
+
+  /** Skips the string that the next character opens, and returns whether it ends. */
+  boolean skipQuoted() {
+    byte quote = (byte) peek(0);
+    int next = at + 1;
+    tokenFrom = next;
+    while (next < end && text[next] != quote) {
+      next += text[next] == '\\' ? 2 : 1;
+    }
+    tokenTo = next;
+    at = next < end ? next + 1 : next;
+    return next < end;
   }
 
   /** Takes the string that the next character opens, with its escapes; null if it does not end. */
   @Nullable String takeQuoted() {
-    char quote = peek(0);
-    int from = ++at;
-    while (at < text.length() && text.charAt(at) != quote) {
-      at += text.charAt(at) == '\\' ? 2 : 1;
+    return skipQuoted() ? token() : null;
+  }
+
+  private String token() {
+    return new String(text, tokenFrom, tokenTo - tokenFrom, ISO_8859_1);
+  }
+
+  boolean tokenIs(String word) {
+    return tokenTo - tokenFrom == word.length() && isAt(tokenFrom, word);
+  }
+
+  /** Returns NaN if the last token is no number. */
+  double tokenAsNumber() {
+    return FilterOperator.parse(text, tokenFrom, tokenTo - tokenFrom);
+  }
+
+  /** The index of the last token among sorted names, or -1. */
+  int findToken(byte[][] names) {
+    for (int low = 0, high = names.length - 1; low <= high; ) {
+      int middle = (low + high) >>> 1;
+      int order =
+          Arrays.compareUnsigned(names[middle], 0, names[middle].length, text, tokenFrom, tokenTo);
+      if (order == 0) {
+        return middle;
+      } else if (order < 0) {
+        low = middle + 1;
+      } else {
+        high = middle - 1;
+      }
     }
-    return at < text.length() ? text.substring(from, at++) : null;
+    return -1;
   }
 
   /** The text from the position on; the whole text at its end. */
   String rest() {
-    return at < text.length() ? text.substring(at) : text;
+    int from = at < end ? at : 0;
+    return new String(text, from, end - from, ISO_8859_1);
   }
 }

@@ -437,8 +437,7 @@ final class BatchExecutor {
     boolean checksSlots = slots.table().mustCheck(epoch);
     byte[] bytes = batch.bytes();
     int at = batch.from();
-    boolean stopped =
-        true; // a first command that is marked FOLLOWS has no predecessor in this batch
+    boolean stopped = true; // A first command that is marked FOLLOWS has no predecessor here.
     for (int i = 0; i < batch.count() && replies.length() < maxReplyBytes; i++) {
       if (i % KeyPrefetch.KEYS_MAX == 0 && batch.count() - i >= PREFETCHED_MIN) {
         prefetch(batch, at);
@@ -477,12 +476,20 @@ final class BatchExecutor {
         continue;
       }
       execution.database(flags >>> CommandCodec.DATABASE_SHIFT);
+      execution.slicing(slicing(flags, runFlags, maxReplyBytes != Integer.MAX_VALUE));
       execute(spec, at - began, now, commandSeed(seed, i), overMemory);
       // The reply to a read may differ between replicas, so it must not affect later commands.
       stopped = spec.isWrite() && isRefusal(Signal.of(reply.array(), 0, reply.length()));
       afterCommand(now, seed + i);
     }
     endLarge();
+  }
+
+  private static Execution.Slicing slicing(int flags, int runFlags, boolean isPlainRead) {
+    if (!isPlainRead || (flags & CommandCodec.SLICED) == 0) {
+      return Execution.Slicing.NONE;
+    }
+    return runFlags == 0 ? Execution.Slicing.LATER : Execution.Slicing.FIRST;
   }
 
   private static boolean isRefusal(@Nullable Signal signal) {
@@ -594,6 +601,7 @@ final class BatchExecutor {
     accounting.add(
         spec, changed || (since >= 0 && keyspace.expiry().expirySeen() != Long.MIN_VALUE));
     timer.afterCommand(work);
+    execution.slicing(Execution.Slicing.NONE);
   }
 
   /**

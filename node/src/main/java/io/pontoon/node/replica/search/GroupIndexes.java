@@ -9,10 +9,12 @@ import io.pontoon.node.store.index.KeyObserver;
 import io.pontoon.node.transaction.Transactions;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -63,7 +65,7 @@ public final class GroupIndexes implements KeyObserver {
     this.group = group;
     this.lane = lane;
     this.backfill = new Backfill(this);
-    vectorSets = new SetGraphs(group.keyspace(), lane);
+    vectorSets = new SetGraphs(id, group.keyspace(), lane, this::isCatchingUp);
     reviewedDatabase = group.keyspace().databases().stored(0);
     catalog.follow(false, false);
     group.definitions().onChange(this::onCatalog);
@@ -72,10 +74,14 @@ public final class GroupIndexes implements KeyObserver {
 
   /** A replay can pass thousands of catalogs, of which only the last is decoded. */
   private void onCatalog(boolean isFresh) {
-    hasNewCatalog = group.stamp().getAsLong() < startedAt;
+    hasNewCatalog = isCatchingUp();
     if (!hasNewCatalog) {
       catalog.follow(true, isFresh);
     }
+  }
+
+  private boolean isCatchingUp() {
+    return group.stamp().getAsLong() < startedAt;
   }
 
   int id() {
@@ -164,10 +170,18 @@ public final class GroupIndexes implements KeyObserver {
   /** Runs the action that applies a change of the group's slots. */
   public void applySlotChange(SlotChange change, Runnable action) {
     slotChanges++;
-    if (catalog.feeds().isEmpty() || !(change instanceof SlotChange.Piece piece)) {
+    if (!(change instanceof SlotChange.Piece piece)) {
       action.run();
       return;
+    } else if (catalog.feeds().isEmpty()) {
+      action.run();
+    } else {
+      applyPiece(piece, action);
     }
+    vectorSets.onPiece(piece);
+  }
+
+  private void applyPiece(SlotChange.Piece piece, Runnable action) {
     SlotOwnership.Incoming before = group.slots().incoming().get(piece.slot());
     appliesPiece = true;
     action.run();
@@ -181,13 +195,19 @@ public final class GroupIndexes implements KeyObserver {
   }
 
   /** Whether the keys of an arriving slot are being indexed. */
-  public boolean isIndexing(int slot) {
+  boolean isIndexing(int slot) {
     return backfill.isIndexing(slot);
+  }
+
+  /** Whether the source of an arriving slot should go on serving it for now. */
+  public boolean delaysArrival(int slot) {
+    return isIndexing(slot) || vectorSets.isBuilding(slot);
   }
 
   /** Whether queries would wait long here, as after a start or a leader's snapshot. */
   public boolean isRestoring() {
-    return catalog.isRebuilding() || backlogBytes() > FAR_BEHIND_BYTES;
+    return (!isEmpty() && (catalog.isRebuilding() || backlogBytes() > FAR_BEHIND_BYTES))
+        || vectorSets.isRestoring();
   }
 
   public boolean isEmpty() {
@@ -263,9 +283,14 @@ public final class GroupIndexes implements KeyObserver {
     catalog.tick(nanos);
   }
 
-  /** At each tick. Returns whether the memory of the graphs of vector sets has changed. */
-  public boolean tickVectorSets() {
-    return vectorSets.tick();
+  /** See {@link SetGraphs#tick}. */
+  public boolean tickVectorSets(boolean hasReplayed) {
+    return vectorSets.tick(hasReplayed);
+  }
+
+  /** The keys of the saved graphs that this replica keeps. */
+  public List<Long> graphKeys() {
+    return Stream.concat(lane.graphKeys(id).stream(), vectorSets.fileKeys()).toList();
   }
 
   void count(long more, long moreTransient) {

@@ -36,6 +36,9 @@ public final class LaneIndexes {
   private final LinkedHashSet<GroupIndexes> busy = new LinkedHashSet<>();
   private final LinkedHashSet<SetGraphs> busySets = new LinkedHashSet<>();
 
+  /** The replicas that have had a vector set. Their lane ticks for them even while they sleep. */
+  private final Set<SetGraphs> withSets = new LinkedHashSet<>();
+
   /** Dropped indexes, whose memory is freed in slices. */
   private final ArrayDeque<SearchIndex> closing = new ArrayDeque<>(0);
 
@@ -117,6 +120,19 @@ public final class LaneIndexes {
   void activate(SetGraphs sets) {
     busySets.add(sets);
     touch();
+  }
+
+  void opened(SetGraphs sets) {
+    withSets.add(sets);
+  }
+
+  void closed(SetGraphs sets) {
+    withSets.remove(sets);
+  }
+
+  /** Null for a lane without a disk. */
+  @Nullable GraphFiles files() {
+    return files;
   }
 
   void touch() {
@@ -230,6 +246,7 @@ public final class LaneIndexes {
   public void tick(long now) {
     active.forEach(LiveIndex::stopYielding);
     isTouched |= !active.isEmpty() || !busy.isEmpty();
+    withSets.forEach(sets -> sets.onLaneTick(now));
     for (LiveIndex index : withGraphs) {
       // An altered index and its predecessor have the same files.
       if (index.feeds().getFirst().isListed) {

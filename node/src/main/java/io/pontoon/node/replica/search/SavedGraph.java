@@ -64,6 +64,10 @@ final class SavedGraph {
     }
   }
 
+  boolean isTransferring() {
+    return isTransferring;
+  }
+
   boolean mayBeSavedWith(int other) {
     return group == 0 || group == other || isTransferring;
   }

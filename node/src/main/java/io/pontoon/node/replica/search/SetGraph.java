@@ -1,15 +1,21 @@
 package io.pontoon.node.replica.search;
 
+import io.pontoon.node.command.vector.AttributeColumns;
 import io.pontoon.node.command.vector.ElementPages;
 import io.pontoon.node.command.vector.SetFormat;
+import io.pontoon.node.command.vector.SetKeeper;
+import io.pontoon.node.search.vector.Candidates;
 import io.pontoon.node.search.vector.Metric;
 import io.pontoon.node.search.vector.NativeInts;
+import io.pontoon.node.search.vector.NearestSearch;
 import io.pontoon.node.search.vector.VectorIndex;
 import io.pontoon.node.search.vector.VectorOptions;
 import io.pontoon.node.search.vector.VectorType;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
 
 /**
@@ -27,8 +33,12 @@ final class SetGraph {
   /** Copying a vector takes about as long as copying so many more bytes. */
   private static final int VECTOR_OVERHEAD = 256;
 
+  /** The units of an index's work in one step of a command's. */
+  private static final int WORK_OF_STEP = 5;
+
   final VectorIndex index;
   final SetFormat format;
+  final AttributeColumns columns = new AttributeColumns();
 
   /** Two ints for the hash of each vector. */
   private final NativeInts hashes = new NativeInts();
@@ -66,6 +76,7 @@ final class SetGraph {
   }
 
   void changed(int number) {
+    columns.forget(number);
     unread.add(number);
     if (recent.getCardinality() == RECENT_MAX) {
       recent.clear();
@@ -118,18 +129,54 @@ final class SetGraph {
     }
   }
 
-  byte[] padded(byte[] components) {
+  private byte[] padded(byte[] components) {
     return Arrays.copyOf(components, index.options().blobBytes());
+  }
+
+  /** {@code stored}: a vector that begins with its quantized components. */
+  SetKeeper.GraphSearch nearest(byte[] stored, SetKeeper.GraphQuery query) {
+    NearestSearch search =
+        index.nearest(
+            padded(Arrays.copyOf(stored, format.vectorBytes())),
+            query.count(),
+            query.ef(),
+            new Candidates(null, query.filter(), query.scans()),
+            Integer::compare);
+    search.limitWalk(query.visitsMax(), query.isBounded());
+    return new Search(search);
+  }
+
+  private record Search(NearestSearch search) implements SetKeeper.GraphSearch {
+    @Override
+    public long advance(long steps) {
+      return search.step(steps * WORK_OF_STEP) / WORK_OF_STEP;
+    }
+
+    @Override
+    public int @Nullable [] results() {
+      return search.done()
+          ? IntStream.range(0, search.size()).map(search::document).toArray()
+          : null;
+    }
+
+    @Override
+    public long heapBytes() {
+      return search.heapBytes();
+    }
   }
 
   SearchUsage.Figures figures() {
     return new SearchUsage.Figures(
-        index.bytes() + hashes.bytes(), 0, 0, index.pending() + unread.getLongCardinality());
+        index.bytes() + hashes.bytes() + columns.bytes(),
+        0,
+        0,
+        index.pending() + unread.getLongCardinality());
   }
 
   /** Frees all but the index, which the caller frees in steps. */
   VectorIndex retire() {
     hashes.clear();
+    columns.clear();
     return index;
   }
 }

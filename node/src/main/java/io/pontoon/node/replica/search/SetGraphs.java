@@ -1,61 +1,109 @@
 package io.pontoon.node.replica.search;
 
+import io.pontoon.node.command.vector.AttributeColumns;
 import io.pontoon.node.command.vector.ElementPages;
-import io.pontoon.node.search.vector.Candidates;
-import io.pontoon.node.search.vector.NearestSearch;
+import io.pontoon.node.command.vector.SetKeeper;
+import io.pontoon.node.command.vector.SuspendedSearches;
+import io.pontoon.node.migration.SlotChange;
+import io.pontoon.node.migration.SlotCopy;
 import io.pontoon.node.search.vector.VectorIndex;
 import io.pontoon.node.store.Keyspace;
 import io.pontoon.node.store.VectorGraphs;
+import io.pontoon.node.store.memory.KeyHash;
 import java.util.ArrayDeque;
-import java.util.Arrays;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.function.IntPredicate;
-import java.util.function.LongConsumer;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The graphs of one replica's large vector sets. They are built and freed in the lane's turns for
- * search, and their memory counts as that of search indexes.
+ * The graphs of one replica's large vector sets. They are built, saved and freed in the lane's
+ * turns for search, and their memory counts as that of search indexes.
  */
 @NullMarked
-final class SetGraphs implements VectorGraphs.Keeper {
+final class SetGraphs implements SetKeeper {
   /** A search first copies up to so many bytes of changed vectors, in about a millisecond. */
   private static final int BYTES_BEFORE_SEARCH = 256 << 10;
 
   private static final int BYTES_OF_STEP = 16 << 10;
   private static final long WORK_OF_STEP = VectorIndex.SLICE / 16;
-  private static final int WORK_OF_EFFORT = 5;
   private static final int CHECKS_OF_TICK = 64;
 
-  private record Name(int slot, long id) {}
+  private record Name(int slot, long id) {
+    Name(ElementPages elements) {
+      this(elements.slot(), elements.id());
+    }
+
+    long fileKey() {
+      return KeyHash.mix(KeyHash.mix(id) + slot) >>> 1;
+    }
+  }
 
   private static final class Tracked {
     final SetGraph graph;
     SearchUsage.Figures counted = SearchUsage.Figures.NONE;
 
+    /** Null until the graph has all vectors, and on a lane without a disk. */
+    @Nullable SavedGraph file;
+
+    /** The set's size when the replica got it. Later additions do not prolong the wait for it. */
+    int firstSize;
+
     Tracked(SetGraph graph) {
       this.graph = graph;
     }
+
+    boolean isBuilt() {
+      return (file == null || !file.isTransferring())
+          && (graph.index.pending() < ElementPages.GRAPH_FROM
+              || graph.index.insertions() >= firstSize);
+    }
   }
 
+  private final int group;
   private final Keyspace keyspace;
   private final LaneIndexes lane;
+  private final BooleanSupplier isCatchingUp;
+  private final SuspendedSearches suspended;
   private final LinkedHashMap<Name, Tracked> graphs = new LinkedHashMap<>();
 
   /** The sets that may need work. They get their graphs outside apply, which counts all reads. */
   private final LinkedHashSet<Name> active = new LinkedHashSet<>();
 
+  /** The sets from a snapshot or from old log entries whose graphs are not built yet. */
+  private final Set<Name> restoring = new LinkedHashSet<>();
+
+  /** The same for slots whose copy is complete, and which their sources still serve. */
+  private final Set<Name> arriving = new LinkedHashSet<>();
+
+  /** The sets whose columns may hold summaries. */
+  private final Set<Name> filtered = new LinkedHashSet<>();
+
   private final ArrayDeque<VectorIndex> closing = new ArrayDeque<>(0);
+
+  /** One file is read or written at a time, since a replica may have thousands of sets. */
+  private @Nullable SavedGraph lastTransfer;
+
+  private boolean hasReplayed;
+  private boolean hasUndoableChanges;
   private long bytes;
   private long bytesAtTick;
 
-  SetGraphs(Keyspace keyspace, LaneIndexes lane) {
+  /** {@code isCatchingUp}: whether the entry applied last is older than the replica's start. */
+  SetGraphs(int group, Keyspace keyspace, LaneIndexes lane, BooleanSupplier isCatchingUp) {
+    this.group = group;
     this.keyspace = keyspace;
     this.lane = lane;
+    this.isCatchingUp = isCatchingUp;
+    suspended = new SuspendedSearches(lane.usage()::heapLeft, lane::addQueryBytes);
   }
 
   @Override
@@ -64,6 +112,35 @@ final class SetGraphs implements VectorGraphs.Keeper {
     Tracked tracked = graphs.get(name);
     if (tracked != null) {
       tracked.graph.changed(number);
+    }
+    suspended.changed(id, number);
+    hasUndoableChanges |= keyspace.journals().isUndoable();
+    discovered(name);
+  }
+
+  /** An undo reverts only changes that were reported, and whose results no column holds. */
+  @Override
+  public void replaced(long id) {
+    if (!keyspace.journals().isUndoing()) {
+      hasUndoableChanges |= keyspace.journals().isUndoable();
+      suspended.drop(id);
+      dropColumns(name -> name.id == id);
+    }
+  }
+
+  private void dropColumns(Predicate<Name> isOutdated) {
+    for (Iterator<Name> each = filtered.iterator(); each.hasNext(); ) {
+      Name name = each.next();
+      if (isOutdated.test(name)) {
+        Objects.requireNonNull(graphs.get(name)).graph.columns.clear();
+        each.remove();
+      }
+    }
+  }
+
+  private void discovered(Name name) {
+    if (!hasReplayed || isCatchingUp.getAsBoolean()) {
+      restoring.add(name);
     }
     activate(name);
   }
@@ -75,30 +152,37 @@ final class SetGraphs implements VectorGraphs.Keeper {
   }
 
   @Override
-  public int @Nullable [] nearest(
-      int slot, long id, byte[] query, int count, int ef, IntPredicate filter, LongConsumer steps) {
-    Name name = new Name(slot, id);
+  public @Nullable GraphSearch nearest(ElementPages elements, byte[] stored, GraphQuery query) {
+    Name name = new Name(elements);
     Tracked tracked = graphs.get(name);
-    ElementPages elements = find(name);
     if (tracked == null
-        || elements == null
+        || find(name) == null
         || !catchUp(tracked.graph, elements, BYTES_BEFORE_SEARCH)) {
       activate(name);
       return null;
     }
-    NearestSearch search =
-        tracked.graph.index.nearest(
-            tracked.graph.padded(query),
-            count,
-            ef,
-            new Candidates(null, filter, false),
-            Integer::compare);
-    while (!search.done()) {
-      steps.accept(search.step(VectorIndex.SLICE) / WORK_OF_EFFORT);
+    return tracked.graph.nearest(stored, query);
+  }
+
+  @Override
+  public @Nullable AttributeColumns columns(ElementPages elements) {
+    Name name = new Name(elements);
+    Tracked tracked = graphs.get(name);
+    if (tracked == null) {
+      return null;
     }
-    int[] numbers = new int[search.size()];
-    Arrays.setAll(numbers, search::document);
-    return numbers;
+    filtered.add(name);
+    return tracked.graph.columns;
+  }
+
+  @Override
+  public boolean mayFillColumns() {
+    return !lane.isFull() && !(hasUndoableChanges && keyspace.journals().isUndoable());
+  }
+
+  @Override
+  public SuspendedSearches suspended() {
+    return suspended;
   }
 
   /** Far above the memory limit a graph does not grow, and searches read the stored vectors. */
@@ -120,20 +204,69 @@ final class SetGraphs implements VectorGraphs.Keeper {
     return isKept ? elements : null;
   }
 
+  /** Whether searches would scan here, as after a start or a leader's snapshot. */
+  boolean isRestoring() {
+    VectorGraphs sets = hasReplayed ? null : VectorGraphs.of(keyspace);
+    return !restoring.isEmpty() || (sets != null && sets.hasArrived());
+  }
+
+  /** Whether a set of this arriving slot waits for its graph. */
+  boolean isBuilding(int slot) {
+    return !arriving.isEmpty() && arriving.stream().anyMatch(name -> name.slot == slot);
+  }
+
+  /**
+   * A piece was applied. A piece with subscriptions comes from a frozen slot, which must not wait.
+   */
+  void onPiece(SlotChange.Piece piece) {
+    arriving.removeIf(name -> name.slot == piece.slot());
+    VectorGraphs sets = VectorGraphs.of(keyspace);
+    if (sets == null
+        || piece.last()
+        || !SlotCopy.completes(piece)
+        || piece.mailboxes().length > 0) {
+      return;
+    }
+    sets.visitArriving(
+        keyspace,
+        piece.slot(),
+        entry -> {
+          Name name = nameOf(entry);
+          if (!graphs.containsKey(name)) {
+            arriving.add(name);
+            activate(name);
+          }
+        });
+  }
+
+  private Name nameOf(long entry) {
+    return new Name(keyspace.writer().slotOf(entry), ElementPages.idOf(keyspace, entry));
+  }
+
   /**
    * Looks for sets that have come, gone or changed unnoticed. Returns whether the memory has
    * changed.
+   *
+   * @param isReplayed whether the log from before the start is applied. A saved graph would not fit
+   *     an earlier state of its set, so no graph is begun until then.
    */
-  boolean tick() {
+  boolean tick(boolean isReplayed) {
     VectorGraphs sets = VectorGraphs.of(keyspace);
     if (sets != null) {
-      sets.keeper(this);
-      sets.takeArrived(
-          keyspace,
-          entry ->
-              activate(
-                  new Name(keyspace.writer().slotOf(entry), ElementPages.idOf(keyspace, entry))));
+      if (sets.keeper() == null) { // Changes have gone unreported since the keyspace was cleared.
+        dropColumns(_ -> true);
+        suspended.clear();
+        sets.keeper(this);
+        lane.opened(this);
+      }
+      sets.takeArrived(keyspace, entry -> discovered(nameOf(entry)));
     }
+    if (isReplayed && !hasReplayed) {
+      hasReplayed = true;
+      restoring.forEach(this::activate);
+      arriving.forEach(this::activate);
+    }
+    hasUndoableChanges &= keyspace.journals().suspendedBytes() > 0;
     for (int left = Math.min(CHECKS_OF_TICK, graphs.size()); left > 0; left--) {
       Map.Entry<Name, Tracked> next = graphs.firstEntry();
       graphs.putLast(next.getKey(), next.getValue());
@@ -141,13 +274,36 @@ final class SetGraphs implements VectorGraphs.Keeper {
       SetGraph graph = next.getValue().graph;
       if (elements == null) {
         drop(next.getKey());
-      } else if (!graph.catchUp(elements, 0) || graph.index.hasWork()) {
+        continue;
+      }
+      count(next.getValue(), graph.figures()); // Searches add columns.
+      if (!graph.catchUp(elements, 0) || graph.index.hasWork()) {
         activate(next.getKey());
       }
     }
     boolean hasChanged = bytes != bytesAtTick;
     bytesAtTick = bytes;
     return hasChanged;
+  }
+
+  /** At each tick of the lane. Begins to save a graph that is due. */
+  void onLaneTick(long now) {
+    suspended.expire(now);
+    for (Tracked tracked : graphs.values()) {
+      if (tracked.file != null && !isTransferring()) {
+        lastTransfer = tracked.file;
+        tracked.file.tick(now, group);
+      }
+    }
+  }
+
+  private boolean isTransferring() {
+    return lastTransfer != null && lastTransfer.isTransferring();
+  }
+
+  /** The keys of the saved graphs that are still of use. */
+  Stream<Long> fileKeys() {
+    return Stream.concat(graphs.keySet().stream(), restoring.stream()).map(Name::fileKey);
   }
 
   /** Works for a slice, and returns whether nothing is left to do. */
@@ -173,18 +329,62 @@ final class SetGraphs implements VectorGraphs.Keeper {
       drop(name);
       return false;
     }
+    // Between two complete copies, the pages of an arriving slot do not belong to one state.
+    if (keyspace.hidden().contains(name.slot) && !arriving.contains(name)) {
+      restoring.remove(name);
+      return false;
+    } else if (!hasReplayed) {
+      return false;
+    }
     Tracked tracked = graphs.computeIfAbsent(name, _ -> new Tracked(new SetGraph(elements)));
-    boolean copies = !catchUp(tracked.graph, elements, BYTES_OF_STEP) && !lane.isFarOver();
-    if (!copies) {
+    if (tracked.firstSize == 0 || isCatchingUp.getAsBoolean()) {
+      tracked.firstSize = elements.size();
+    }
+    boolean isCurrent = catchUp(tracked.graph, elements, BYTES_OF_STEP);
+    boolean links = isCurrent ? openFile(name, tracked) : lane.isFarOver();
+    if (links) {
       tracked.graph.index.work(WORK_OF_STEP);
+      if (!isCurrent || tracked.isBuilt()) {
+        endWait(name);
+      }
     }
     count(tracked, tracked.graph.figures());
-    return copies || tracked.graph.index.hasWork();
+    return !links || tracked.graph.index.hasWork();
+  }
+
+  /** Loads the saved graph of a restored set. Returns false if another file has to be first. */
+  private boolean openFile(Name name, Tracked tracked) {
+    GraphFiles files = lane.files();
+    if (tracked.file != null || files == null) {
+      return true;
+    } else if (restoring.contains(name) && isTransferring()) {
+      return false;
+    }
+    Runnable resume =
+        () -> {
+          if (graphs.containsKey(name)) {
+            activate(name);
+          }
+        };
+    tracked.file = new SavedGraph(files, name.fileKey(), tracked.graph.index, resume);
+    if (restoring.contains(name)) {
+      lastTransfer = tracked.file;
+      tracked.file.load(List.of(group));
+    }
+    return true;
+  }
+
+  private void endWait(Name name) {
+    restoring.remove(name);
+    arriving.remove(name);
   }
 
   private void drop(Name name) {
+    endWait(name);
+    filtered.remove(name);
     Tracked tracked = graphs.remove(name);
     if (tracked != null) {
+      suspended.drop(name.id);
       count(tracked, SearchUsage.Figures.NONE);
       closing.add(tracked.graph.retire());
       lane.activate(this);
@@ -210,5 +410,7 @@ final class SetGraphs implements VectorGraphs.Keeper {
     closing.forEach(VectorIndex::close);
     closing.clear();
     active.clear();
+    suspended.clear();
+    lane.closed(this);
   }
 }

@@ -36,6 +36,11 @@ public final class Slice {
     return new Slice(clock, times * NANOS);
   }
 
+  /** Counts a command that has run in this slice and has bounded its own work. */
+  public void countCommand() {
+    take(4 * STEP);
+  }
+
   /** Whether a piece of work may begin. The first always may. */
   boolean take(int cost) {
     if (isOver()) {

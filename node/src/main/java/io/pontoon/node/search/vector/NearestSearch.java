@@ -54,6 +54,11 @@ public final class NearestSearch extends VectorSearch {
   }
 
   @Override
+  public long heapBytes() {
+    return super.heapBytes() + (long) documents.length * (2 * Integer.BYTES + Double.BYTES);
+  }
+
+  @Override
   void offer(int document, double distance) {
     if (size == k && (k == 0 || compare(document, distance, 0) >= 0)) {
       return;

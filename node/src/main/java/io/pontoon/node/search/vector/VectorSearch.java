@@ -25,6 +25,7 @@ public abstract sealed class VectorSearch permits NearestSearch, RangeSearch {
   /** Bounds the heap that a walk takes. */
   private static final int MAX_VISITS = 1 << 17;
 
+  private static final int BYTES_OF_VISIT = 32;
   private static final int DOCUMENT_WORK = 20;
 
   private enum Phase {
@@ -41,7 +42,6 @@ public abstract sealed class VectorSearch permits NearestSearch, RangeSearch {
   final Space space;
   private final @Nullable Graph graph;
   private final byte[] query;
-  private final int maxVisits;
 
   /** For each offered node with copies, the next copy to offer. */
   private final Deque<Integer> copies = new ArrayDeque<>(0);
@@ -50,6 +50,8 @@ public abstract sealed class VectorSearch permits NearestSearch, RangeSearch {
   private Phase phase = Phase.SCAN;
   private long[] found = new long[0];
   private int next;
+  private int maxVisits;
+  private boolean endsAtMaxVisits;
 
   /**
    * @param ef how many nodes the walk keeps
@@ -91,6 +93,25 @@ public abstract sealed class VectorSearch permits NearestSearch, RangeSearch {
 
   /** Completes the results until the work reaches the limit. Returns whether they are complete. */
   abstract boolean finish(long limit);
+
+  /**
+   * Lowers the number of nodes after which a walk gives way to the scan.
+   *
+   * @param ends whether the search ends there instead, with the results of the walk so far
+   */
+  public final void limitWalk(long visits, boolean ends) {
+    if (visits < maxVisits) {
+      maxVisits = (int) visits;
+      endsAtMaxVisits = ends;
+    }
+  }
+
+  /** An estimate of the heap that it holds between steps. */
+  public long heapBytes() {
+    return query.length
+        + (long) found.length * Long.BYTES
+        + (walk == null ? 0 : (long) walk.visited() * BYTES_OF_VISIT);
+  }
 
   public final boolean done() {
     return phase == Phase.DONE;
@@ -200,20 +221,24 @@ public abstract sealed class VectorSearch permits NearestSearch, RangeSearch {
     boolean complete = walk.advance(Math.min(limit, space.limit(VectorIndex.SLICE / 8)));
     if (complete && walk.level() > 0) {
       descend(walk);
-    } else if (complete) {
+    } else if (complete || (isCutOff(walk) && walk.level() == 0)) {
       phase = Phase.COLLECT;
       found = walk.best().sorted();
       next = 0;
-    } else if (walk.visited() > maxVisits) {
+    } else if (walk.visited() > maxVisits && !endsAtMaxVisits) {
       beginScan();
     }
+  }
+
+  private boolean isCutOff(Walk current) {
+    return endsAtMaxVisits && current.visited() > maxVisits;
   }
 
   private void collect(Walk finished) {
     if (next < found.length && wants(NodeHeap.distance(found[next]))) {
       space.charge(DOCUMENT_WORK);
       offerNode(NodeHeap.node(found[next++]));
-    } else if (isSatisfied(finished)) {
+    } else if (isCutOff(finished) || isSatisfied(finished)) {
       phase = Phase.FINISH;
     } else if (widen() && (long) found.length * 4 * VISITS_PER_EF < maxVisits) {
       walk = null;

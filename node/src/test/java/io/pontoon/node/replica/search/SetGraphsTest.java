@@ -27,7 +27,7 @@ final class SetGraphsTest {
   private Store store = new Store();
   private final SearchUsage usage = new SearchUsage(1 << 30);
   private final LaneIndexes lane = new LaneIndexes(usage, null);
-  private SetGraphs graphs = new SetGraphs(store.keyspace, lane);
+  private SetGraphs graphs = newGraphs();
   private String quantization = "Q8";
 
   @AfterEach
@@ -35,6 +35,10 @@ final class SetGraphsTest {
     graphs.close();
     assertEquals(SearchUsage.Figures.NONE, usage.total());
     store.close();
+  }
+
+  private SetGraphs newGraphs() {
+    return new SetGraphs(1, store.keyspace, lane, () -> false);
   }
 
   private String run(String line) {
@@ -65,7 +69,7 @@ final class SetGraphsTest {
   }
 
   private void settle() {
-    graphs.tick();
+    graphs.tick(true);
     while (lane.review()) {
       lane.work(new Slice(() -> 0, Slice.NANOS));
     }
@@ -100,7 +104,7 @@ final class SetGraphsTest {
   void workInTheGraphCountsTowardsTheLimitOfElements() {
     store.close();
     store = new Store(new Limits(1 << 20, 1 << 20, 1 << 20, SIZE / 4));
-    graphs = new SetGraphs(store.keyspace, lane);
+    graphs = newGraphs();
     IntStream.range(0, SIZE).forEach(i -> run("VADD k " + vector(i) + " e" + i + " M 4 EF 4"));
     String search = "VSIM k ELE e1 COUNT 1 EF ";
     assertTrue(run(search + 10).contains("look at more"));
@@ -147,6 +151,23 @@ final class SetGraphsTest {
     store.keyspace.loader().loadEnded();
     settle();
     assertFinds("other", 3, true);
+  }
+
+  @Test
+  void aReplicaRestoresUntilTheGraphsOfItsOldSetsAreBuilt() {
+    fill();
+    assertTrue(graphs.isRestoring());
+    graphs.tick(false);
+    while (lane.review()) {
+      lane.work(new Slice(() -> 0, Slice.NANOS));
+    }
+    assertEquals(0, graphs.bytes());
+    assertTrue(graphs.isRestoring());
+    settle();
+    assertFalse(graphs.isRestoring());
+    assertEquals(":1", run("COPY k new"));
+    graphs.tick(true);
+    assertFalse(graphs.isRestoring());
   }
 
   @Test

@@ -94,7 +94,7 @@ public final class FollowerReads {
     return reads.alone(preferred, add);
   }
 
-  /** See {@link GroupLink#markChanges}, for a read that was just added in mode INDEX. */
+  /** See {@link GroupLink#markChanges}, for a read that was just added in a proved mode. */
   public void markChanges(int group, long known) {
     of(group).markChanges(known);
   }

@@ -123,6 +123,7 @@ final class OpenReads {
   }
 
   void markChanges(long known) {
+    markChanges(open[ReadTerms.Mode.LEASE.ordinal()], known);
     markChanges(open[ReadTerms.Mode.INDEX.ordinal()], known);
     markChanges(open[ReadTerms.Mode.ALL.ordinal()], known);
   }

@@ -18,19 +18,29 @@ public final class Neighbors {
   private final float[][] queries = new float[QUERIES][];
 
   /** For each filter and query, the nearest documents and their similarities, in that order. */
-  private final int[][][] nearest = new int[ONE_IN.size()][QUERIES][K];
+  private final int[][][] nearest;
 
-  private final float[][][] similarities = new float[ONE_IN.size()][QUERIES][K];
+  private final float[][][] similarities;
+  private final List<Integer> filters;
 
   public Neighbors(Embeddings embeddings, int documents, IntFunction<float[]> vectorOf) {
+    this(embeddings, documents, vectorOf, ONE_IN);
+  }
+
+  /** {@code filters}: each passes the documents whose numbers it divides. */
+  public Neighbors(
+      Embeddings embeddings, int documents, IntFunction<float[]> vectorOf, List<Integer> filters) {
+    this.filters = filters;
+    nearest = new int[filters.size()][QUERIES][K];
+    similarities = new float[filters.size()][QUERIES][K];
     Arrays.setAll(queries, i -> embeddings.vector(-1L - i));
     Arrays.stream(similarities).flatMap(Arrays::stream).forEach(each -> Arrays.fill(each, -2));
     for (int document = 0; document < documents; document++) {
       float[] vector = vectorOf.apply(document);
       for (int query = 0; query < QUERIES; query++) {
         float similarity = dot(vector, queries[query]);
-        for (int filter = 0; filter < ONE_IN.size(); filter++) {
-          if (document % ONE_IN.get(filter) == 0) {
+        for (int filter = 0; filter < filters.size(); filter++) {
+          if (document % filters.get(filter) == 0) {
             offer(nearest[filter][query], similarities[filter][query], document, similarity);
           }
         }
@@ -66,7 +76,7 @@ public final class Neighbors {
 
   /** The share of the true neighbors that is among the results of all queries. */
   public double recall(int oneIn, List<List<Integer>> results) {
-    int[][] expected = nearest[ONE_IN.indexOf(oneIn)];
+    int[][] expected = nearest[filters.indexOf(oneIn)];
     long found =
         IntStream.range(0, QUERIES)
             .mapToLong(i -> Arrays.stream(expected[i]).filter(results.get(i)::contains).count())

@@ -1,7 +1,18 @@
 package io.pontoon.tests.sim.search;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import io.pontoon.common.config.NodeConfig;
+import io.pontoon.common.metrics.MetricName;
+import io.pontoon.common.metrics.Metrics;
+import io.pontoon.node.command.vector.ElementPages;
+import io.pontoon.node.replica.Replica;
+import io.pontoon.tests.sim.SimNode;
+import io.pontoon.tests.sim.SimProcess;
 import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -24,6 +35,80 @@ final class VectorSetsTest extends SearchScenario {
         () ->
             indexBytes(group).stream().allMatch(bytes -> bytes > 150_000)
                 && indexBytes(3 - group).stream().allMatch(bytes -> bytes == 0));
+  }
+
+  private void fill(String set, int size) {
+    for (int first = 1; first < size; first += 1000) {
+      check(
+          ("EVAL for\ti=%d,%d\tdo"
+               + "\tredis.call('VADD',KEYS[1],'VALUES',3,i%%101,i%%103,i%%107,'e'..i,'NOQUANT','M',4,'EF',40)end"
+               + "\treturn(1) 1 %s")
+              .formatted(first, first + 999, set),
+          ":1");
+    }
+  }
+
+  private long pending(SimNode node) {
+    return node.core().metrics().sum(MetricName.SEARCH_PENDING_VECTORS);
+  }
+
+  @Test
+  void longSearchesRunInSlicesAndKeepTheirPlaceInAPipeline() {
+    start(2, 1, config -> config.with(NodeConfig.CLUSTER_REPLICAS, 1));
+    fill("set", 20_000);
+    String search = "VSIM set VALUES 3 -1 -1 -1 COUNT 1 TRUTH";
+    String add = "VADD set VALUES 3 -1 -1 -1 new NOQUANT M 4";
+    String old = call(search);
+    for (String level : List.of("STRONG", "QUORUM", "ALL", "SESSION")) {
+      List<Supplier<String>> replies =
+          send(
+              client(),
+              router(1),
+              String.join(
+                  "; ",
+                  "CONSISTENCY " + level,
+                  search,
+                  search,
+                  add,
+                  search,
+                  "VREM set new",
+                  search));
+      reply(replies.getLast());
+      assertEquals(
+          List.of("+OK", old, old, ":1", "[$new]", ":1", old),
+          replies.stream().map(Supplier::get).toList(),
+          level);
+    }
+
+    Metrics metrics = router(2).core().metrics();
+    long sent = metrics.count(MetricName.FORWARDED, "");
+    check(search, old);
+    assertTrue(metrics.count(MetricName.FORWARDED, "") >= sent + 3, "one request for each slice");
+  }
+
+  @Test
+  void aSlotArrivesAndANodeIsRestoredOnlyWithTheirGraphs() {
+    start(3, 2, config -> config.with(NodeConfig.CLUSTER_REPLICAS, 1));
+    String set = key(1);
+    fill(set, 20_000);
+    moveToOther(set);
+    await("the slot's arrival", () -> groupOf(set) == 2);
+    assertTrue(indexBytes(2).getFirst() > 1_000_000);
+    SimNode node = leader(2);
+    assertTrue(pending(node) < ElementPages.GRAPH_FROM);
+
+    pass(5 * SECOND);
+    Replica before = world.watch().replicasOf(2).getFirst();
+    node.downFor(SECOND);
+    node.die(SimProcess.End.KILLED);
+    BooleanSupplier isRestoring =
+        () ->
+            world.watch().replicasOf(2).stream()
+                .anyMatch(each -> !each.equals(before) && each.search().isRestoring());
+    await("a restore", isRestoring);
+    await("its end", () -> !isRestoring.getAsBoolean());
+    assertTrue(indexBytes(2).getFirst() > 1_000_000);
+    assertEquals(0, pending(node)); // A new graph would have counted as built a little earlier.
   }
 
   @Test

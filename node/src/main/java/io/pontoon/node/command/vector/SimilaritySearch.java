@@ -1,0 +1,158 @@
+package io.pontoon.node.command.vector;
+
+import io.pontoon.node.command.vector.SetKeeper.GraphSearch;
+import java.nio.ByteBuffer;
+import java.util.Objects;
+import java.util.function.IntPredicate;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.roaringbitmap.IntIterator;
+import org.roaringbitmap.RoaringBitmap;
+
+/**
+ * One replica's search of a large set, which can go on over several executions of its command. It
+ * examines the elements that the graph proposes, or else all. An element that changes meanwhile is
+ * examined again, so the results are those of the set in the last slice.
+ */
+@NullMarked
+final class SimilaritySearch {
+  private static final int SPARE_MIN = 16;
+
+  /** Steps of the graph's work between two looks at the slice. A filter's work comes on top. */
+  private static final int GRAPH_STEPS = 800;
+
+  private static final int OWN_BYTES = 1024;
+
+  /**
+   * All that decides a search's results.
+   *
+   * @param slot and {@code id} name the set's pages
+   * @param vector the query in its stored form
+   * @param filter its text, which is empty without one
+   * @param excluded the number of an element that is no result, or {@link VectorSet#NONE}
+   */
+  record Terms(
+      int slot,
+      long id,
+      ByteBuffer vector,
+      ByteBuffer filter,
+      int count,
+      int ef,
+      long filterEf,
+      int excluded,
+      boolean isExact) {}
+
+  final Terms terms;
+
+  private final RoaringBitmap unexamined = new RoaringBitmap();
+  private final RoaringBitmap changed = new RoaringBitmap();
+
+  /** Null between two slices. */
+  private @Nullable SearchSlice current;
+
+  private @Nullable Nearest nearest;
+  private @Nullable GraphSearch graphSearch;
+
+  /** It keeps so many more results than were asked for, to replace those that change. */
+  private int spare;
+
+  private int lost;
+
+  SimilaritySearch(Terms terms) {
+    this.terms = terms;
+  }
+
+  void changed(int number) {
+    changed.add(number);
+  }
+
+  /** Works for a slice. Returns the results up to a distance, or null if it needs another. */
+  long @Nullable [] advance(SearchSlice slice, double distance) {
+    current = slice;
+    try {
+      Nearest found = nearest == null ? begin(slice) : nearest;
+      if (!changed.isEmpty()) {
+        lost += found.removeIf(changed::contains);
+        unexamined.or(changed);
+        changed.clear();
+      }
+      while (searchGraph(slice) && examine(slice, found)) {
+        if (lost <= spare || terms.count + spare >= 2L * slice.elements.size()) {
+          return found.within(distance, terms.count, slice);
+        }
+        spare = 2 * Math.max(spare, leastSpare());
+        found = begin(slice);
+      }
+      return null;
+    } finally {
+      current = null;
+    }
+  }
+
+  private int leastSpare() {
+    return SPARE_MIN + terms.count / 8;
+  }
+
+  private Nearest begin(SearchSlice slice) {
+    ElementPages elements = slice.elements;
+    if (!terms.isExact && slice.keeper != null) {
+      // The graph's distances for Q8 differ a little from the scores, so it names some more.
+      int margin = elements.format().quantization() == Quantization.Q8 ? 1 + terms.count / 8 : 0;
+      IntPredicate filter = number -> Objects.requireNonNull(current).probablyPasses(number);
+      graphSearch =
+          slice.keeper.nearest(
+              elements,
+              slice.stored,
+              WalkPlan.choose(slice, terms, terms.count + spare + margin, filter));
+    }
+    if (graphSearch == null) {
+      spare = Math.max(spare, leastSpare());
+      unexamined.add(0L, elements.size());
+    }
+    lost = 0;
+    nearest = new Nearest(terms.count + spare);
+    return nearest;
+  }
+
+  /** Returns whether the graph has proposed all its elements. */
+  private boolean searchGraph(SearchSlice slice) {
+    while (graphSearch != null && !slice.isOver()) {
+      GraphSearch search = graphSearch;
+      slice.accept(search.advance(slice.hasFilter() ? GRAPH_STEPS : 16 * GRAPH_STEPS));
+      int[] proposed = search.results();
+      if (proposed != null) {
+        for (int number : proposed) {
+          lost += unexamined.checkedAdd(number) ? 0 : 1;
+        }
+        graphSearch = null;
+      }
+    }
+    return graphSearch == null;
+  }
+
+  /** Returns whether no element is left to examine. */
+  private boolean examine(SearchSlice slice, Nearest found) {
+    long steps = QueryVector.stepsOfComparing(slice.elements, 1);
+    IntPredicate filter = slice::passes;
+    long end = 0;
+    for (IntIterator each = unexamined.getIntIterator(); each.hasNext() && !slice.isOver(); ) {
+      int number = each.next();
+      end = number + 1L;
+      if (slice.mayPass(number)) {
+        slice.accept(steps);
+        found.offer(slice.query.result(number), filter, slice);
+      }
+    }
+    unexamined.remove(0L, end);
+    return unexamined.isEmpty();
+  }
+
+  long heapBytes() {
+    return OWN_BYTES
+        + terms.vector.capacity()
+        + terms.filter.capacity()
+        + unexamined.getLongSizeInBytes()
+        + (nearest == null ? 0 : nearest.heapBytes())
+        + (graphSearch == null ? 0 : graphSearch.heapBytes());
+  }
+}

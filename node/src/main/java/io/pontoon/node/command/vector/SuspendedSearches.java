@@ -1,0 +1,90 @@
+package io.pontoon.node.command.vector;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The searches of one replica that wait for their next slice. A repeated command continues the
+ * oldest search with its terms, so clients with equal queries may swap searches, which is harmless.
+ */
+@NullMarked
+public final class SuspendedSearches {
+  /** A search is dropped when its router has not asked for so long. */
+  private static final long IDLE_NANOS = 5_000_000_000L;
+
+  /** Each change of a set visits all searches. */
+  private static final int SEARCHES_MAX = 4096;
+
+  /** A search that takes no more is never refused for what others take. */
+  private static final long SMALL_BYTES = 64 << 10;
+
+  private record Entry(SimilaritySearch search, long bytes, long since) {}
+
+  private final List<Entry> entries = new ArrayList<>(0);
+  private final LongSupplier heapLeft;
+  private final LongConsumer addHeap;
+  private long now;
+
+  /** The arguments give access to the node's heap for queries in progress. */
+  public SuspendedSearches(LongSupplier heapLeft, LongConsumer addHeap) {
+    this.heapLeft = heapLeft;
+    this.addHeap = addHeap;
+  }
+
+  /** Returns false, and does nothing, if there is no room. */
+  boolean add(SimilaritySearch search) {
+    long bytes = search.heapBytes();
+    if (entries.size() == SEARCHES_MAX || bytes > Math.max(SMALL_BYTES, heapLeft.getAsLong())) {
+      return false;
+    }
+    entries.add(new Entry(search, bytes, now));
+    addHeap.accept(bytes);
+    return true;
+  }
+
+  @Nullable SimilaritySearch take(SimilaritySearch.Terms terms) {
+    for (int i = 0; i < entries.size(); i++) {
+      if (entries.get(i).search.terms.equals(terms)) {
+        addHeap.accept(-entries.get(i).bytes);
+        return entries.remove(i).search;
+      }
+    }
+    return null;
+  }
+
+  /** An element of the set with this ID was added, replaced or removed. */
+  public void changed(long id, int number) {
+    for (int i = 0; i < entries.size(); i++) {
+      if (entries.get(i).search.terms.id() == id) {
+        entries.get(i).search.changed(number);
+      }
+    }
+  }
+
+  /** Ends the searches of the set with this ID; their commands begin again. */
+  public void drop(long id) {
+    dropIf(entry -> entry.search.terms.id() == id);
+  }
+
+  public void clear() {
+    dropIf(_ -> true);
+  }
+
+  /** At each tick, with the monotonic time. */
+  public void expire(long nanos) {
+    now = nanos;
+    dropIf(entry -> nanos - entry.since > IDLE_NANOS);
+  }
+
+  private void dropIf(Predicate<Entry> isDropped) {
+    if (!entries.isEmpty()) {
+      entries.stream().filter(isDropped).forEach(entry -> addHeap.accept(-entry.bytes));
+      entries.removeIf(isDropped);
+    }
+  }
+}

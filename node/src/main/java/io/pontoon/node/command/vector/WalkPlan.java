@@ -1,0 +1,53 @@
+package io.pontoon.node.command.vector;
+
+import io.pontoon.node.command.vector.SetKeeper.GraphQuery;
+import io.pontoon.node.store.memory.KeyHash;
+import java.util.function.IntPredicate;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Chooses between walking the graph and scanning the elements that pass a filter. A walk visits
+ * more nodes the fewer pass, so a sample decides. Costs are counted in visits of a node.
+ */
+@NullMarked
+final class WalkPlan {
+  /** About how many nodes a walk visits for each candidate that it keeps. */
+  static final int VISITS_PER_EF = 10;
+
+  private static final int SAMPLES_MAX = 256;
+  private static final int PASSED_ENOUGH = 24;
+
+  /** The steps of a scan for one element, besides the filter's. */
+  private static final int STEPS_OF_SCANNING = 2;
+
+  /** A scan finds every match, so it may cost so many times what FILTER-EF allows a walk. */
+  private static final int SCAN_ALLOWANCE = 2;
+
+  private WalkPlan() {}
+
+  static GraphQuery choose(
+      SearchSlice slice, SimilaritySearch.Terms terms, int count, IntPredicate filter) {
+    if (!slice.hasFilter()) {
+      return new GraphQuery(count, terms.ef(), filter, false, Long.MAX_VALUE, false);
+    }
+    int size = slice.elements.size();
+    long before = slice.spent();
+    int samples = 0;
+    int passed = 0;
+    do {
+      passed += slice.probablyPasses(Math.floorMod(KeyHash.mix(++samples), size)) ? 1 : 0;
+    } while (samples < SAMPLES_MAX && passed < PASSED_ENOUGH && !slice.isOver());
+    double share = (double) passed / samples;
+    double filterSteps = (double) (slice.spent() - before) / samples;
+    double visitSteps = QueryVector.stepsOfComparing(slice.elements, 1);
+    double scan =
+        size * (share * visitSteps + filterSteps + STEPS_OF_SCANNING) / (visitSteps + filterSteps);
+    // FILTER-EF counts the nodes whose links are followed, as in Redis.
+    double allowed = (double) terms.filterEf() * 2 * slice.elements.format().m();
+    if (scan > SCAN_ALLOWANCE * allowed) {
+      return new GraphQuery(count, terms.ef(), filter, false, (long) allowed, true);
+    }
+    double walk = (double) VISITS_PER_EF * Math.max(terms.ef(), count) / share;
+    return new GraphQuery(count, terms.ef(), filter, scan < walk, (long) scan, false);
+  }
+}

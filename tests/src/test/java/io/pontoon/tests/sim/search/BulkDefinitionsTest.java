@@ -51,6 +51,7 @@ final class BulkDefinitionsTest extends SearchScenario {
     check(CREATE, "+OK");
     List<Long> small = CHANGES.stream().map(command -> allocatedBy(command, 0)).toList();
     check("FT.DICTADD words " + join(3_000, " ", i -> "x".repeat(245) + i), ":3000");
+    pass(5_000_000_000L); // So that the snapshots after this write are not counted.
     for (int i = 0; i < CHANGES.size(); i++) {
       long more = allocatedBy(CHANGES.get(i), 10) - small.get(i);
       assertTrue(more < 750_000, CHANGES.get(i) + " allocates " + more + " bytes more");

@@ -23,6 +23,7 @@ record Example(String page, List<String> lines) {
   /** By the beginning of a block: why it cannot be typed into a terminal beside a local cluster. */
   static final Map<String, String> NOT_RUN =
       Map.of(
+          "ops/pontoon demo", "starts its own cluster; DemoTest runs it",
           "# From the checkout", "builds the project; DevTest, ArchiveTest and ImageTest run it",
           "ops/docker/build", "needs a container engine; ImageTest runs it",
           "ops/pontoon archive run s3://", "needs an S3 server; ArchiveInS3Test runs it",

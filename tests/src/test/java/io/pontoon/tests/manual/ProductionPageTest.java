@@ -105,7 +105,7 @@ class ProductionPageTest {
     List.of(
             cli + "GET greeting  # NOAUTH",
             cli + "--user app --pass $(cat keys/app.password) FLUSHALL  # NOPERM",
-            "! redis-cli -h db1 PING",
+            "redis-cli -h db1 PING  # shows \"takes TLS only\"",
             "curl -s -o /dev/null -w '%{http_code}' http://db1:8081/metrics  # \"401\"")
         .forEach(line -> terminal.type(onLoopback(line)));
   }

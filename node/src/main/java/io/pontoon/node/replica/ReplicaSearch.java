@@ -54,7 +54,7 @@ public final class ReplicaSearch {
   /** The end of the log when the replica took its present state. */
   private long replayedUpTo;
 
-  /** Null in the meta group, and after {@link #close}. */
+  /** The current indexes and queries; null in the meta group, and after {@link #close}. */
   private @Nullable Attached attached;
 
   ReplicaSearch(Replica replica, ReplicaHost host, LocalReads reads) {

@@ -9,7 +9,7 @@ public final class Journals {
   private final Keyspace keyspace;
   private final UndoJournal journal = new UndoJournal(false);
 
-  /** For changes that stay undoable over several log entries; see {@link #resume}. */
+  /** The journal for changes that stay undoable over several log entries; see {@link #resume}. */
   private final UndoJournal openJournal = new UndoJournal(true);
 
   private boolean isUndoable;

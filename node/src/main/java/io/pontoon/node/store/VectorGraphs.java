@@ -19,7 +19,10 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 public final class VectorGraphs implements TypeIndex {
-  /** Bounds the names of arrived sets. A set that is left out gets its graph at its next use. */
+  /**
+   * Limits the memory for the names of newly arrived sets. A set that is left out gets its graph at
+   * its next use.
+   */
   private static final int ARRIVED_BYTES_MAX = 1 << 20;
 
   private static final int NAME_OVERHEAD = 128;
@@ -39,12 +42,12 @@ public final class VectorGraphs implements TypeIndex {
 
   VectorGraphs() {}
 
-  /** Null until the keyspace gets a vector set, and again after it is cleared. */
+  /** The keyspace's instance; null until it gets a vector set, and again after it is cleared. */
   public static @Nullable VectorGraphs of(Keyspace keyspace) {
     return (VectorGraphs) keyspace.writer().indexes().of(ValueType.VECTOR_SET);
   }
 
-  /** Null until the next tick of a replica that serves the keyspace. */
+  /** The keeper of the graphs; null until the next tick of a replica that serves the keyspace. */
   public @Nullable Keeper keeper() {
     return keeper;
   }
@@ -58,7 +61,10 @@ public final class VectorGraphs implements TypeIndex {
     return OrderedRecords.tagOfCell(cell);
   }
 
-  /** A command has changed a set. Without a keeper, the set waits for one as if it had arrived. */
+  /**
+   * Called after a command has changed a set. If there is no keeper yet, the set is queued like a
+   * newly arrived one.
+   */
   public static void saved(Keyspace keyspace, long entry) {
     VectorGraphs graphs = of(keyspace);
     if (graphs != null && graphs.keeper == null) {
@@ -66,7 +72,7 @@ public final class VectorGraphs implements TypeIndex {
     }
   }
 
-  /** A key has got a vector set from a snapshot, a slot move, an undo or COPY. */
+  /** Called when a key has received a vector set from a snapshot, a slot move, an undo or COPY. */
   @Override
   public void written(long cell, int from, int count) {
     noteArrival(cell);

@@ -49,7 +49,7 @@ final class RandomTraffic {
   private static final List<String> UNLIKE =
       List.of("scan", "keys", "randomkey", "object|idletime", "object|freq", "memory|usage");
 
-  /** How many of the latest transactions, watches and blocked commands are referred to. */
+  /** Commands refer to this many of the latest transactions, watches and blocked commands. */
   private static final int RECENT = 3;
 
   private final RandomGenerator random;
@@ -78,7 +78,7 @@ final class RandomTraffic {
     return part != null && part.isGranted();
   }
 
-  /** A command of this row. It fails for an internal row that has no case here. */
+  /** Generates a command of this row. It fails for an internal row that has no case here. */
   byte[] next(CommandSpec row) {
     byte[] command = row.isInternal() ? internal(row) : data(row);
     if (!row.name().equals("conditions")) {

@@ -10,8 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads top-level fields from an element's attributes. Redis does not validate them, and its
- * filters see the fields before a mistake, so the strict parser of JSON documents does not serve
- * here.
+ * filters see the fields before a syntax error, so the strict JSON parser cannot be used.
  */
 @NullMarked
 final class Attributes {
@@ -110,7 +109,7 @@ final class Attributes {
     return values;
   }
 
-  /** Like Redis, it decodes no Unicode escapes. */
+  /** Removes the escapes from a string. Like Redis, it does not decode Unicode escapes. */
   private static String unescaped(String text) {
     if (text.indexOf('\\') < 0) {
       return text;

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The elements of a vector set by their numbers, which have no gaps. It needs no key, so a graph
- * can read it too. An instance is valid until another one changes the set.
+ * can read it too. An instance is valid until the set is changed through another instance.
  *
  * <pre>
  * page 0:      format (16), EF (4), elements (4), those with attributes (4), additions (8), digest (8)
@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 public final class ElementPages {
-  /** A smaller set has no graph, and is searched exactly. */
+  /** The size from which a set has a graph. Smaller sets are searched exactly. */
   public static final int GRAPH_FROM = 1024;
 
   private static final int HEADER_BYTES = 44;

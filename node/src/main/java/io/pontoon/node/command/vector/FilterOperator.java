@@ -11,7 +11,8 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * The operators of VSIM's filters. A value is a Double, a String with one character for each byte,
- * a List of values, or {@link #NULL}. An operator comes before those that are a prefix of it.
+ * a List of values, or {@link #NULL}. Each operator is listed before any operator that is a prefix
+ * of it.
  */
 @NullMarked
 enum FilterOperator {
@@ -36,7 +37,7 @@ enum FilterOperator {
 
   static final Object NULL = new Object();
 
-  /** A longer text is no number. */
+  /** A longer text is not parsed as a number. */
   private static final int DIGITS_MAX = 255;
 
   /** A double holds every integer with so many digits. */
@@ -104,7 +105,7 @@ enum FilterOperator {
     return value instanceof Double number ? number != 0 : !value.equals(NULL) && !value.equals("");
   }
 
-  /** Returns NaN if the text is no number. */
+  /** Returns NaN if the text is not a number. */
   static double parse(String text) {
     return text.length() > DIGITS_MAX
         ? Double.NaN

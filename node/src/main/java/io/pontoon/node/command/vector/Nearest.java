@@ -16,7 +16,7 @@ final class Nearest {
 
   private final int count;
 
-  /** Takes twice the count, and is then sorted and cut. */
+  /** A buffer for twice the requested count, which is sorted and truncated when it is full. */
   private long[] results;
 
   private int size;
@@ -27,7 +27,7 @@ final class Nearest {
     results = new long[Math.min(2 * count, FIRST_CAPACITY)];
   }
 
-  /** The filter is asked only about an element that is near enough. */
+  /** Offers an element. The filter is evaluated only if the element is near enough. */
   void offer(long result, IntPredicate filter, LongConsumer sorting) {
     if (result < bound && filter.test(number(result))) {
       if (size == results.length) {

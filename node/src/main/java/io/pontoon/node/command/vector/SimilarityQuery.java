@@ -21,14 +21,16 @@ final class SimilarityQuery {
   private static final int DEFAULT_COUNT = 10;
   private static final int DEFAULT_EF = 100;
 
-  /** Bounds the heap that results take. */
+  /** The maximum COUNT, which bounds the heap that results take. */
   private static final int COUNT_MAX = 1_000_000;
 
   private static final String NO_HEAP =
       "BUSY searches in progress fill a node's heap; lower COUNT or EF, or raise its -Xmx; not"
           + " executed";
 
-  /** A replica may have to scan, so an entry's budget counts one scan for so many searches. */
+  /**
+   * A replica may have to scan, so an entry's budget is charged one scan for this many searches.
+   */
   private static final int SEARCHES_OF_SCAN = 32;
 
   private final Execution x;
@@ -72,7 +74,8 @@ final class SimilarityQuery {
   }
 
   /**
-   * A set need not have a graph, so the links are one level with the element's M nearest neighbors.
+   * Executes VLINKS. A set may have no graph, so the reply is one level with the element's M
+   * nearest neighbors.
    */
   static void links(Execution x) {
     boolean withScores = x.args.count() == 3 && x.args.is(2, "WITHSCORES");
@@ -145,7 +148,7 @@ final class SimilarityQuery {
       reply(scan(query));
       return;
     }
-    // The real work differs between replicas, so this estimate counts for the entry's budget.
+    // The real work differs between replicas, so the entry's budget is charged this estimate.
     long least = x.isReadOnItsOwn() ? 0 : elements.size() / SEARCHES_OF_SCAN;
     long visits = (long) WalkPlan.VISITS_PER_EF * Math.max(ef, count);
     x.work()
@@ -157,7 +160,8 @@ final class SimilarityQuery {
 
   /** Compares with all elements. Every replica counts the same work, as old log entries did. */
   private long[] scan(byte[] stored) {
-    Rejection.unless(x.mayLookAt(1)); // Earlier searches of a transaction may have used the limit.
+    Rejection.unless(
+        x.mayLookAt(1)); // earlier searches in a transaction may have used up the limit
     budget.accept(QueryVector.stepsOfComparing(elements, elements.size()));
     Attributes attributes = new Attributes(elements, budget, 1);
     IntPredicate passes =

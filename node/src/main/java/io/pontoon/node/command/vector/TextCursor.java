@@ -50,7 +50,7 @@ final class TextCursor {
     return at < end;
   }
 
-  /** A character from the next token on, or 0 behind the end. */
+  /** The character {@code ahead} positions into the next token, or 0 past the end. */
   char peek(int ahead) {
     return hasMore() && at + ahead < end ? (char) (text[at + ahead] & 0xff) : 0;
   }
@@ -106,7 +106,7 @@ final class TextCursor {
     return next < end;
   }
 
-  /** Takes the string that the next character opens, with its escapes; null if it does not end. */
+  /** Consumes the quoted string at the cursor, keeping its escapes; null if it is unterminated. */
   @Nullable String takeQuoted() {
     return skipQuoted() ? token() : null;
   }
@@ -141,7 +141,7 @@ final class TextCursor {
     return -1;
   }
 
-  /** The text from the position on; the whole text at its end. */
+  /** The remaining text, or the entire text if the position is at its end. */
   String rest() {
     int from = at < end ? at : 0;
     return new String(text, from, end - from, ISO_8859_1);

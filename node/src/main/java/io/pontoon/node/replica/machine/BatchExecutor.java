@@ -90,7 +90,10 @@ final class BatchExecutor {
   private static final String GIVEN_UP =
       "TRYAGAIN CLIENT OUTCOME already reported this command as not executed";
 
-  /** Stored replies are part of the checksum, so entries of cluster version 5 keep their text. */
+  /**
+   * The same error in entries of cluster version 5, whose text must not change, because stored
+   * replies are part of the checksum.
+   */
   private static final String GIVEN_UP_VERSION_5 =
       "TRYAGAIN the command came after a client was told that it never would; not executed";
 

@@ -113,7 +113,8 @@ final class GroupCatalog {
       head++;
     }
     int tail = 0;
-    while (head + tail < most && own.get(own.size() - 1 - tail) == other.get(other.size() - 1 - tail)) {
+    while (head + tail < most
+        && own.get(own.size() - 1 - tail) == other.get(other.size() - 1 - tail)) {
       tail++;
     }
     return own.subList(head, own.size() - tail);

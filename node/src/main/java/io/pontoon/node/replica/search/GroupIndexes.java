@@ -24,10 +24,13 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 public final class GroupIndexes implements KeyObserver {
-  /** At the node's bound, a feed with more heap for changed keys reads all keys instead. */
+  /**
+   * When the node's heap limit is reached, a feed whose changed keys take more than this is rebuilt
+   * instead.
+   */
   private static final long REBUILT_FROM_BYTES = 1 << 20;
 
-  /** A backlog of so many bytes takes seconds, as after a replay of the log. */
+  /** A backlog of this size takes seconds to index, as after a log replay. */
   static final long FAR_BEHIND_BYTES = 16 << 20;
 
   private final int id;
@@ -40,10 +43,10 @@ public final class GroupIndexes implements KeyObserver {
   /** The feeds that may have changed keys. Only these cost time in a cycle. */
   private final LinkedHashSet<Feed> active = new LinkedHashSet<>();
 
-  /** Null after the set of feeds has changed, until a key does. */
+  /** The feeds by key prefix. It is null from a change of the feeds until the next key changes. */
   private @Nullable PrefixTable<Feed> byPrefix;
 
-  /** The log's time at the first tick. Earlier entries are replayed or caught up with. */
+  /** The log time at the first tick. Older entries come from a replay or a catch-up. */
   private long startedAt = Long.MAX_VALUE;
 
   private boolean hasNewCatalog;
@@ -53,13 +56,16 @@ public final class GroupIndexes implements KeyObserver {
   private long bytes;
   private long transientBytes;
 
-  /** Whether anything has happened since the last {@link #review}, and what the group was then. */
+  /**
+   * Whether anything has happened since the last {@link #review}. The next fields hold the group's
+   * state at that review.
+   */
   private boolean isTouched;
 
   private int reviewedDatabase;
   private Transactions.@Nullable Id reviewedOpen;
 
-  /** Builds the indexes of the group's present catalog, and follows it until {@link #close}. */
+  /** Builds the indexes of the group's current catalog, and follows it until {@link #close}. */
   public GroupIndexes(int id, GroupState group, LaneIndexes lane) {
     this.id = id;
     this.group = group;
@@ -72,7 +78,10 @@ public final class GroupIndexes implements KeyObserver {
     group.definitions().measureWith(this::usageByKeyspace);
   }
 
-  /** A replay can pass thousands of catalogs, of which only the last is decoded. */
+  /**
+   * Called when the catalog changes. A replay can contain thousands of catalogs, so only the last
+   * is decoded.
+   */
   private void onCatalog(boolean isFresh) {
     hasNewCatalog = isCatchingUp();
     if (!hasNewCatalog) {
@@ -214,7 +223,7 @@ public final class GroupIndexes implements KeyObserver {
     return !hasNewCatalog && catalog.isEmpty();
   }
 
-  /** Takes note of the entries that were applied. Cheap if they changed no indexed key. */
+  /** Processes the entries that were applied. Cheap if they changed no indexed key. */
   public void review() {
     if (hasNewCatalog) {
       hasNewCatalog = false;
@@ -234,7 +243,10 @@ public final class GroupIndexes implements KeyObserver {
     reviewedOpen = group.open();
   }
 
-  /** A rebuild is costly, so a backlog that is not the main cause may exceed the bound a little. */
+  /**
+   * Whether a feed must be rebuilt to free heap. A rebuild is costly, so a feed that is not the
+   * main cause may exceed the limit a little.
+   */
   private boolean isOverBound(Feed feed) {
     SearchUsage usage = lane.usage();
     long heap = feed.dirty().heapBytes();
@@ -253,7 +265,10 @@ public final class GroupIndexes implements KeyObserver {
     return sum;
   }
 
-  /** A backlog that delays writers must not wait for a gap between queries. */
+  /**
+   * Whether there is background work. A backlog that delays writers counts even while queries are
+   * running.
+   */
   boolean hasWork() {
     if (!isTouched) {
       active.removeIf(Feed::isSettled);
@@ -277,7 +292,7 @@ public final class GroupIndexes implements KeyObserver {
     }
   }
 
-  /** At each tick; {@code millis} is the log's present time. */
+  /** Called at each tick. {@code millis} is the current log time. */
   public void tick(long nanos, long millis) {
     startedAt = Math.min(startedAt, millis);
     catalog.tick(nanos);
@@ -315,7 +330,7 @@ public final class GroupIndexes implements KeyObserver {
         usage.merge(feed.entry().keyspace(), feed.usage(), IndexDefinitions.Usage::plus);
       }
     }
-    for (WordList list : catalog.catalog().lists()) { // held encoded and decoded
+    for (WordList list : catalog.catalog().lists()) { // a list is held both encoded and decoded
       usage.merge(
           list.keyspace(),
           new IndexDefinitions.Usage(0, 2 * list.bytes(), 0),
@@ -329,7 +344,7 @@ public final class GroupIndexes implements KeyObserver {
     return active.size();
   }
 
-  /** Leaves the lane's indexes, and the group's state alone from now on. */
+  /** Detaches from the lane's indexes, and stops observing the group's state. */
   public void close() {
     isClosed = true;
     hasNewCatalog = false;

@@ -20,7 +20,10 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 public final class LaneIndexes {
-  /** A backfill whose index may have been complete before goes on up to this excess of memory. */
+  /**
+   * A backfill whose index may have been complete before can exceed the memory limit by this
+   * fraction.
+   */
   private static final double EXCESS_MAX = 0.2;
 
   private static final int KINDS_OF_WORK = 3;
@@ -30,7 +33,7 @@ public final class LaneIndexes {
   private final Map<Long, LiveIndex> indexes = new LinkedHashMap<>();
   private final Set<LiveIndex> withGraphs = new LinkedHashSet<>();
 
-  /** Only these indexes and replicas may be unsettled, so the others cost no time. */
+  /** The indexes and replicas that may have work. All others cost no time. */
   private final LinkedHashSet<LiveIndex> active = new LinkedHashSet<>();
 
   private final LinkedHashSet<GroupIndexes> busy = new LinkedHashSet<>();
@@ -54,7 +57,7 @@ public final class LaneIndexes {
   private boolean isFarOver;
   private int firstKind;
 
-  /** {@code files}: null for a lane without a disk. */
+  /** {@code files} is null for a lane without a disk. */
   public LaneIndexes(SearchUsage usage, @Nullable GraphFiles files) {
     this.usage = usage;
     this.files = files;
@@ -97,7 +100,10 @@ public final class LaneIndexes {
     }
   }
 
-  /** A replica has stopped. No turn may follow, so the dropped indexes are freed at once. */
+  /**
+   * Called when a replica has stopped. There may be no further turn, so dropped indexes are freed
+   * immediately.
+   */
   void closed(GroupIndexes group) {
     busy.remove(group);
     closing.forEach(SearchIndex::close);
@@ -163,7 +169,10 @@ public final class LaneIndexes {
     return pendingBytes;
   }
 
-  /** Cheap, so that commands on other keys do not pay for the number of indexes. */
+  /**
+   * Whether {@link #review} is needed. The check is cheap, so that commands on other keys do not
+   * slow down with the number of indexes.
+   */
   public boolean needsReview() {
     return isTouched;
   }
@@ -208,7 +217,7 @@ public final class LaneIndexes {
     reported = all;
   }
 
-  /** Works for one slice. The kinds of work take turns to be first, as do replicas and indexes. */
+  /** Works for one slice. The kinds of work rotate in going first, as do replicas and indexes. */
   public void work(Slice slice) {
     while (!closing.isEmpty() && slice.take(Slice.STEP)) {
       if (closing.element().closeStep()) {
@@ -242,7 +251,7 @@ public final class LaneIndexes {
     }
   }
 
-  /** At each tick. Begins to save the graphs that are due. */
+  /** Starts saving the graphs that are due. Called at each tick. */
   public void tick(long now) {
     active.forEach(LiveIndex::stopYielding);
     isTouched |= !active.isEmpty() || !busy.isEmpty();
@@ -255,7 +264,7 @@ public final class LaneIndexes {
     }
   }
 
-  /** One for each index that is in use. */
+  /** One compactor for each index that is in use. */
   public List<Compactor> compactors() {
     return indexes.isEmpty()
         ? List.of()

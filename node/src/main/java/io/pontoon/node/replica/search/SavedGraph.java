@@ -15,21 +15,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the file of one vector field's graph, which spares a restart most insertions. The lane and
- * the disk thread take turns, with one piece under way. Any failure only costs a rebuild. The file
- * belongs to the lane's lowest group, and is deleted with that replica.
+ * Saves and loads one vector field's graph, so that a restart can skip most insertions. The lane
+ * and the disk thread alternate, with one piece in flight. A failure only causes a rebuild. The
+ * file belongs to the lane's lowest group, and is deleted with that replica.
  */
 @NullMarked
 final class SavedGraph {
   private static final Logger LOG = LoggerFactory.getLogger(SavedGraph.class);
 
-  /** A smaller graph is built in about a second. */
+  /** Smaller graphs are not saved, because they are built in about a second. */
   private static final int VECTORS_MIN = 1000;
 
-  /** A growing graph is saved when one node in so many is new. */
+  /** A growing graph is saved when 1/n of its nodes are new. */
   private static final int GROWING_ONE_IN = 8;
 
-  /** The same for a graph that has not changed for {@link #QUIET_NANOS}. */
+  /**
+   * A graph that has not changed for {@link #QUIET_NANOS} is saved when 1/n of its nodes are new.
+   */
   private static final int QUIET_ONE_IN = 100;
 
   private static final long QUIET_NANOS = 2_000_000_000L;
@@ -72,7 +74,10 @@ final class SavedGraph {
     return group == 0 || group == other || isTransferring;
   }
 
-  /** Saves the graph if enough of it is new, or its file belongs to another group than this. */
+  /**
+   * Saves the graph if enough of it is new, or its file does not belong to the group {@code
+   * lowest}.
+   */
   void tick(long now, int lowest) {
     long insertions = index.insertions();
     if (insertions != insertionsSeen) {
@@ -163,7 +168,7 @@ final class SavedGraph {
     /** Used by the disk thread. */
     private @Nullable SnapshotReader reader;
 
-    /** Read and not yet accepted; used by the lane. */
+    /** A piece that was read but not yet loaded; used by the lane. */
     private byte @Nullable [] piece;
 
     Load(GraphLoader loader, List<Integer> groups) {

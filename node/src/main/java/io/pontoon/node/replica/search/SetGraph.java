@@ -19,18 +19,18 @@ import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
 
 /**
- * The HNSW graph of one vector set, with copies of its vectors. Commands name the numbers that they
- * change, but a rollback does not. So only equal digests prove that the graph is current; if they
- * differ, it reads the recent changes again, and at last all vectors.
+ * The HNSW graph of one vector set, with copies of its vectors. Commands report the element numbers
+ * that they change, but a rollback does not, so only equal digests prove that the graph is current.
+ * If they differ, the graph rereads the recent changes, and as a last resort all vectors.
  */
 @NullMarked
 final class SetGraph {
-  /** Zeros fill a Q8 vector up to a multiple of this, which the SIMD kernels take whole. */
+  /** A Q8 vector is padded with zeros to a multiple of this, the block size of the SIMD kernels. */
   private static final int BLOCK = 64;
 
   private static final int RECENT_MAX = 4096;
 
-  /** Copying a vector takes about as long as copying so many more bytes. */
+  /** The fixed cost of copying a vector, in bytes. */
   private static final int VECTOR_OVERHEAD = 256;
 
   /** The units of an index's work in one step of a command's. */
@@ -40,7 +40,7 @@ final class SetGraph {
   final SetFormat format;
   final AttributeColumns columns = new AttributeColumns();
 
-  /** Two ints for the hash of each vector. */
+  /** The hash of each vector, stored as two ints. */
   private final NativeInts hashes = new NativeInts();
 
   private final RoaringBitmap recent = new RoaringBitmap();
@@ -48,7 +48,7 @@ final class SetGraph {
   private int numberLimit;
   private long digest;
 
-  /** How often it has read vectors again since it was last current. */
+  /** How often vectors were reread since the graph was last current. */
   private int retries;
 
   SetGraph(ElementPages elements) {
@@ -85,7 +85,7 @@ final class SetGraph {
   }
 
   /**
-   * Copies about so many bytes of changed vectors, and returns whether the graph is current. Lower
+   * Copies about {@code bytes} of changed vectors, and returns whether the graph is current. Lower
    * numbers come first, so that an element which VREM has moved down keeps its links.
    */
   boolean catchUp(ElementPages elements, long bytes) {
@@ -110,7 +110,8 @@ final class SetGraph {
   }
 
   /**
-   * Whether reading all vectors has not helped, as with the remains of a slot that has moved away.
+   * Whether the digests still differ after rereading all vectors, as with leftovers of a slot that
+   * has moved away.
    */
   boolean isLost() {
     return retries > 3;

@@ -30,7 +30,9 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 final class SetGraphs implements SetKeeper {
-  /** A search first copies up to so many bytes of changed vectors, in about a millisecond. */
+  /**
+   * The most bytes of changed vectors that a search copies first, which takes about a millisecond.
+   */
   private static final int BYTES_BEFORE_SEARCH = 256 << 10;
 
   private static final int BYTES_OF_STEP = 16 << 10;
@@ -75,7 +77,10 @@ final class SetGraphs implements SetKeeper {
   private final SuspendedSearches suspended;
   private final LinkedHashMap<Name, Tracked> graphs = new LinkedHashMap<>();
 
-  /** The sets that may need work. They get their graphs outside apply, which counts all reads. */
+  /**
+   * The sets that may need work. Their graphs are built outside apply, because apply counts all
+   * reads.
+   */
   private final LinkedHashSet<Name> active = new LinkedHashSet<>();
 
   /** The sets from a snapshot or from old log entries whose graphs are not built yet. */
@@ -185,7 +190,10 @@ final class SetGraphs implements SetKeeper {
     return suspended;
   }
 
-  /** Far above the memory limit a graph does not grow, and searches read the stored vectors. */
+  /**
+   * Updates a graph. Far above the memory limit it does not grow, and searches read the stored
+   * vectors instead.
+   */
   private boolean catchUp(SetGraph graph, ElementPages elements, int most) {
     boolean mayCopy = !lane.isFarOver() || elements.size() <= graph.index.size();
     return graph.catchUp(elements, mayCopy ? most : 0);

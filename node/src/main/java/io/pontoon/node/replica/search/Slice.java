@@ -4,8 +4,8 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * A stretch of search work on a lane. It ends by the clock, or after a counted amount of work where
- * the clock stands still, as in the simulator.
+ * A time slice for search work on a lane. It ends by the clock, or after a fixed amount of work if
+ * the clock does not advance, as in the simulator.
  */
 @NullMarked
 public final class Slice {
@@ -24,14 +24,14 @@ public final class Slice {
   private long units;
   private boolean hasBegun;
 
-  /** {@code clock}: monotonic nanoseconds. */
+  /** {@code clock} returns monotonic nanoseconds. */
   public Slice(LongSupplier clock, long nanos) {
     this.clock = clock;
     this.end = clock.getAsLong() + nanos;
     this.units = nanos / NANOS_OF_UNIT;
   }
 
-  /** A new slice of so many times the usual length. */
+  /** A new slice that is {@code times} as long as usual. */
   Slice renewed(int times) {
     return new Slice(clock, times * NANOS);
   }
@@ -41,7 +41,7 @@ public final class Slice {
     take(4 * STEP);
   }
 
-  /** Whether a piece of work may begin. The first always may. */
+  /** Whether a piece of work may begin. The first piece is always allowed. */
   boolean take(int cost) {
     if (isOver()) {
       return false;

@@ -74,7 +74,7 @@ public final class TermCounter {
     return expandedTerms;
   }
 
-  /** MAXPREFIXEXPANSIONS may be very high, so the terms of all patterns have a bound too. */
+  /** Limits the total terms of all patterns, because MAXPREFIXEXPANSIONS may be very high. */
   static void checkExpanded(long terms) {
     if (terms > EXPANDED_TERMS_MAX) {
       throw new SearchException(
@@ -112,7 +112,8 @@ public final class TermCounter {
         continue;
       }
       budget.spend(UNITS_OF_TERM + term.length() / 32 + wanted.cost(term) / 8);
-      // Redis 8 has no empty words in dialect 1, and release 0.5.0 none for fuzzy terms.
+      // Redis 8 matches no empty words in dialect 1, and release 0.5.0 matches none for fuzzy
+      // terms.
       boolean takesEmpty =
           query.followsRedis8() ? query.dialect() > 1 : wanted.kind() != TermPattern.Kind.FUZZY;
       boolean matches = wanted.matches(term) && (takesEmpty || !term.isEmpty());

@@ -114,7 +114,10 @@ public final class SpellingTask implements QueryTask {
     return true;
   }
 
-  /** False is final only if {@link #document} has reached the end. */
+  /**
+   * Whether the word occurs in these fields. A result of false is final only if {@link #document}
+   * has reached the end.
+   */
   private boolean occursIn(int id, BitSet fields, Budget budget) {
     TextIndex text = contents.text();
     while (document < contents.documents().end()) {

@@ -11,7 +11,7 @@ public final class NearestSearch extends VectorSearch {
   private static final int HEAP_WORK = 200;
   private static final int MAX_WIDENINGS = 3;
 
-  /** A node with more copies is assumed to have a candidate among them. */
+  /** A node with more copies than this is assumed to have a candidate among them. */
   private static final int COPIES_TESTED = 16;
 
   private final int k;
@@ -151,7 +151,10 @@ public final class NearestSearch extends VectorSearch {
     return found.size() >= k && size == k && (k == 0 || Double.isFinite(distances[0]));
   }
 
-  /** The nodes of a walk can belong to fewer than k documents, if those have several vectors. */
+  /**
+   * Widens the walk, because its nodes can belong to fewer than k documents if those have several
+   * vectors.
+   */
   @Override
   boolean widen() {
     ef *= 4;

@@ -12,17 +12,20 @@ import org.roaringbitmap.RoaringBitmap;
  * index may change between its steps.
  *
  * <p>Few candidates are compared one by one, which is exact. Otherwise the search compares with the
- * pending vectors and walks the graph. A walk that grows as costly as the scan gives way to it.
+ * pending vectors and walks the graph. If the walk becomes as costly as a scan, the search switches
+ * to scanning.
  */
 @NullMarked
 public abstract sealed class VectorSearch permits NearestSearch, RangeSearch {
-  /** So few candidates are always scanned, which makes the results of small indexes exact. */
+  /**
+   * Up to this many candidates are always scanned, which makes the results of small indexes exact.
+   */
   private static final int ALWAYS_SCANNED = 1024;
 
   /** About how many nodes a walk visits for each candidate that it keeps. */
   private static final int VISITS_PER_EF = 10;
 
-  /** Bounds the heap that a walk takes. */
+  /** The most nodes that a walk visits, which bounds its heap. */
   private static final int MAX_VISITS = 1 << 17;
 
   private static final int BYTES_OF_VISIT = 32;
@@ -79,7 +82,7 @@ public abstract sealed class VectorSearch permits NearestSearch, RangeSearch {
   /** Takes a candidate, possibly for the second time. */
   abstract void offer(int document, double distance);
 
-  /** Takes the walk from level 1 to level 0. */
+  /** Moves the walk from level 1 to level 0. */
   abstract void enterLowestLevel(Walk walk);
 
   /** Whether a document at this distance could still be a result. */
@@ -117,7 +120,7 @@ public abstract sealed class VectorSearch permits NearestSearch, RangeSearch {
     return phase == Phase.DONE;
   }
 
-  /** Works for about a budget, and returns the units spent. */
+  /** Works within about this budget, and returns the units spent. */
   public final long step(long budget) {
     long before = space.work();
     long limit = space.limit(budget);
@@ -137,7 +140,7 @@ public abstract sealed class VectorSearch permits NearestSearch, RangeSearch {
     return space.work() - before;
   }
 
-  /** The distance of any document, at once; NaN if it has no vector. */
+  /** Computes any document's distance immediately; NaN if it has no vector. */
   public final double distanceOf(int document) {
     space.setOrigin(query);
     return nodes.distance(space, document);
@@ -179,7 +182,10 @@ public abstract sealed class VectorSearch permits NearestSearch, RangeSearch {
     }
   }
 
-  /** This comes before the walk, which then finds the nodes that are linked meanwhile. */
+  /**
+   * Scans the pending vectors. This precedes the walk, which then finds the nodes that were linked
+   * in between.
+   */
   private void scanPending(Graph graph, long limit) {
     PeekableIntIterator pending = graph.pending().getIntIterator();
     pending.advanceIfNeeded(next);
@@ -194,7 +200,7 @@ public abstract sealed class VectorSearch permits NearestSearch, RangeSearch {
     }
   }
 
-  /** Offers a node's document with the least distance of all its vectors. */
+  /** Offers a node's document with the smallest distance of all its vectors. */
   final void offerNode(int node) {
     int document = nodes.document(node);
     if (candidates.contains(document)) {

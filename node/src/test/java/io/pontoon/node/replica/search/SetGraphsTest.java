@@ -75,7 +75,10 @@ final class SetGraphsTest {
     }
   }
 
-  /** A search with the graph reads few of the stored vectors. */
+  /**
+   * Asserts that a search finds an element, and that it reads few stored vectors if it uses the
+   * graph.
+   */
   private void assertFinds(String key, int number, boolean usesGraph) {
     long before = store.keyspace.traffic().touched();
     String reply = run("VSIM " + key + " " + vector(number) + " COUNT 1 EF 40");

@@ -29,10 +29,13 @@ public final class VectorGraphs implements TypeIndex {
 
   /** Keeps the graphs. Nothing that it does may affect replicated state. */
   public interface Keeper {
-    /** The element with this number was added, replaced or removed. */
+    /** Called when the element with this number was added, replaced or removed. */
     void changed(int slot, long id, int number);
 
-    /** Any element of the set with this ID may have changed, or may change without notice. */
+    /**
+     * Called when any element of the set with this ID may have changed, or may change without
+     * notice.
+     */
     void replaced(long id);
   }
 

@@ -25,19 +25,24 @@ import org.junit.jupiter.api.Test;
 class CommandUseTest {
   private static final int ROUNDS = 150;
 
-  /** These do not count as a use in Redis either. */
+  /** The commands that do not count as a use in Redis either. */
   private static final Set<String> NO_USE =
       names(
           "exists has type ttl pttl expiretime pexpiretime memory|usage object|encoding"
               + " object|idletime object|refcount");
 
-  /** These may be done before they come to a key. They must use their first one. */
+  /**
+   * The commands that may finish before they reach all their keys. They must use their first key.
+   */
   private static final Set<String> FIRST_KEY_ONLY =
       names(
           "blmove blmpop blpop brpop brpoplpush bzmpop bzpopmax bzpopmin copy lmove lmpop msetex"
               + " msetnx renamenx rpoplpush smove zmpop");
 
-  /** These fail on an existing key, or need a router or arguments that the sampler lacks. */
+  /**
+   * The commands that fail on an existing key, or need a router or arguments that the sampler
+   * lacks.
+   */
   private static final Set<String> UNCHECKED =
       names(
           "bf.reserve cf.reserve cms.initbydim cms.initbyprob topk.reserve tdigest.create"

@@ -46,7 +46,7 @@ final class Compaction {
     links = series.cell.links();
   }
 
-  /** Null if the series has no rules. */
+  /** Returns the series' compaction; null if it has no rules. */
   static @Nullable Compaction ifAny(Series series) {
     Compaction rules = series.cell.hasLinks() ? new Compaction(series) : null;
     return rules != null && rules.hasRules() ? rules : null;
@@ -99,7 +99,10 @@ final class Compaction {
         .sum();
   }
 
-  /** The same after so many samples, each of which changes at most one bucket of a rule. */
+  /**
+   * The most reply bytes for this number of samples, each of which changes at most one bucket of a
+   * rule.
+   */
   long replyBound(int samples) {
     return replyBound() + (long) samples * CHANGE_BYTES * links.rules.size();
   }
@@ -125,7 +128,10 @@ final class Compaction {
     links.rules.forEach(rule -> changed(rule, time, null));
   }
 
-  /** As {@link #changed(long)}, for one rule. Null stands for the present surroundings. */
+  /**
+   * Like {@link #changed(long)}, for one rule. If {@code then} is null, the current surroundings
+   * apply.
+   */
   void changed(Rule rule, long time, @Nullable Surroundings then) {
     if (time >= openBucket(rule)) {
       reopen(rule, then);

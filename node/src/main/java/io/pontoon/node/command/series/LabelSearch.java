@@ -61,7 +61,7 @@ final class LabelSearch {
 
   private int written;
 
-  /** In a slice: the least key that it may return. Null for a query in one piece. */
+  /** The lowest key that this slice may return; null for a query that is not sliced. */
   private final @Nullable String cursor;
 
   private final QueryPhase phase;

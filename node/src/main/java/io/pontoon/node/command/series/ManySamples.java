@@ -39,7 +39,7 @@ final class ManySamples {
   private final SeriesArguments words;
   private final int step;
 
-  // By sample.
+  // These arrays are indexed by sample.
   private final Chain[] chains;
   private final int[] next;
   private final long[] replies;
@@ -65,7 +65,7 @@ final class ManySamples {
       throw words.wrongArity();
     }
     for (int key = 0; key < words.count(); key += SampleRun.STEP) {
-      DuplicatePolicy.ofCode(words.number(key + 3)); // A wrong code refuses the whole command.
+      DuplicatePolicy.ofCode(words.number(key + 3)); // an invalid code rejects the entire command
     }
     add(x, words, SampleRun.STEP);
   }
@@ -78,7 +78,7 @@ final class ManySamples {
   static void add(Execution x, SeriesArguments words, int step) {
     ManySamples command = new ManySamples(x, words, step);
     Collection<Chain> byKey = command.chain();
-    // What refuses the whole command must do so before its first sample.
+    // Checks that can reject the entire command must run before its first sample.
     long replyBytes = 0;
     for (Chain chain : byKey) {
       replyBytes += command.check(chain);

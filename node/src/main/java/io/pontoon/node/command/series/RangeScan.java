@@ -227,8 +227,8 @@ final class RangeScan {
   }
 
   /**
-   * For TWA: the nearest number before or after a sample's bucket. Before cluster version 10 it may
-   * be one within the bucket that a filter has dropped.
+   * For TWA, the nearest numeric sample before or after a sample's bucket. Before cluster version
+   * 10, it may be a sample within the bucket that a filter has dropped.
    */
   private @Nullable Sample outside(long time, boolean isBefore) {
     long limit = isBefore ? edge(time, false) : Math.min(buckets.last(time), query.to);

@@ -46,7 +46,7 @@ final class Series {
   /** The most old blocks that each new block drops after the retention has been shortened. */
   private static final int TRIMMED_MAX = 1024;
 
-  /** So many decoded blocks take 32 MiB, and hold more than a million samples. */
+  /** The most buffered blocks. Decoded, they take 32 MiB and hold more than a million samples. */
   private static final int BUFFERED_MAX = 4096;
 
   private static final int STEPS_OF_DECODING = 2;
@@ -102,7 +102,7 @@ final class Series {
 
   /**
    * Keeps changed blocks decoded until {@link #save}, so that many late samples rewrite each only
-   * once. The blocks behind the retention stay until then, for {@link #scanStored}.
+   * once. The blocks outside the retention stay until then, for {@link #scanStored}.
    */
   void bufferWrites() {
     buffered = new LinkedHashMap<>();
@@ -392,7 +392,7 @@ final class Series {
     return scanStored(Math.max(start, retainedFrom()), to, isReverse, sink);
   }
 
-  /** As {@link #scan}, including the samples behind the retention. */
+  /** Like {@link #scan}, including the samples outside the retention. */
   boolean scanStored(long from, long to, boolean isReverse, SampleSink sink) {
     Samples decoded = new Samples(buffered == null ? (int) Math.min(count, BLOCK_SAMPLES) : 0);
     long key = blocks.ceiling(isReverse ? to : from);

@@ -182,7 +182,7 @@ final class SeriesWrites {
     finish(x, key, series, rules, time);
   }
 
-  /** Throws for a sample behind the retention, and returns false for one that IGNORE drops. */
+  /** Throws for a sample outside the retention, and returns false for one that IGNORE drops. */
   static boolean accepts(Series series, long time, double value, DuplicatePolicy policy) {
     if (time < series.retainedFrom()) {
       throw SeriesException.of("Timestamp is older than retention");
@@ -267,7 +267,7 @@ final class SeriesWrites {
     return time;
   }
 
-  /** As {@link #time}, but a wrong word counts as 0. */
+  /** Like {@link #time}, but an invalid argument counts as 0. */
   static long uncheckedTime(Execution x, SeriesArguments words, int at) {
     return words.is(at, "*") ? now(x) : Math.max(0, words.number(at));
   }

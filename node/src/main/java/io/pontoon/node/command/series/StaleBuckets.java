@@ -15,14 +15,20 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 final class StaleBuckets {
   private static final class Bucket {
-    /** Null while all of its late samples were refused. */
+    /**
+     * The surroundings at the bucket's last change; null while all of its late samples were
+     * rejected.
+     */
     @Nullable Surroundings surroundings;
   }
 
   private final Compaction compaction;
   private final Rule rule;
 
-  /** By their start. The command has paid for computing each of them. */
+  /**
+   * The stale buckets by start time. The command has already been charged for computing each of
+   * them.
+   */
   private final Map<Long, Bucket> buckets = new LinkedHashMap<>();
 
   /** The bucket of the series' last change, whose surroundings are therefore still the same. */
@@ -52,7 +58,10 @@ final class StaleBuckets {
     }
   }
 
-  /** A bucket that ends needs its state, and must reach the destination after earlier changes. */
+  /**
+   * Computes the stale buckets if this append closes the open one, which must reach the destination
+   * after the earlier changes.
+   */
   void beforeAppend(long time) {
     current = Rule.NONE;
     if (!buckets.isEmpty() && rule.buckets.start(time) > rule.open) {

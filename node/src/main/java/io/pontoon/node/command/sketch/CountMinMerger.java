@@ -12,7 +12,7 @@ final class CountMinMerger implements Merger {
 
   private final Execution x;
 
-  /** 0 until the first sketch, whose dimensions all others must have. */
+  /** The width of the first sketch, or 0 before it. All other sketches must have its dimensions. */
   private long width;
 
   private long depth;

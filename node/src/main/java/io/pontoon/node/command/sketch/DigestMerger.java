@@ -19,7 +19,7 @@ final class DigestMerger implements Merger {
     this.x = x;
   }
 
-  /** Each source is sorted, and so is the result that it joins. */
+  /** Estimates the cost of merging a source, which is sorted together with the result so far. */
   @Override
   public Size inspect(SketchValue source, long wantedCompression) {
     StoredDigest digest = new StoredDigest(source);
@@ -62,7 +62,10 @@ final class DigestMerger implements Merger {
     result.addAll(source);
   }
 
-  /** Entries before cluster version 10 count several times what sorting takes. */
+  /**
+   * Charges the merge. Entries before cluster version 10 count several times the real cost of
+   * sorting.
+   */
   private void afford(int centroids) {
     if (x.settings().followsVersion10()) {
       Checks.affordable(x, (result.centroids.size + 1.0 + centroids) * STEPS_OF_MERGING, 0);

@@ -37,7 +37,7 @@ final class MergeSlices {
         table.internal("merge_store"), checked(x -> new MergeSlices(x, x.args.text(1)).store()));
   }
 
-  /** Internal commands add their work to the log entry's budget themselves. */
+  /** Wraps an internal command, which must add its own work to the log entry's budget. */
   private static CommandFunction checked(CommandFunction function) {
     return Rejection.catching(
         x -> {

@@ -4,10 +4,13 @@ import io.pontoon.common.command.LongMerge;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.NullMarked;
 
-/** The type's part of a {@link LongMerge}: a result in progress, which travels as a state. */
+/**
+ * The type-specific part of a {@link LongMerge}: a partial result, which is passed between steps as
+ * an encoded state.
+ */
 @NullMarked
 interface Merger {
-  /** What a source takes; see {@link LongMerge.Step#INSPECT}. */
+  /** The cost and size of merging a source; see {@link LongMerge.Step#INSPECT}. */
   record Size(long steps, long stateBytes, long compression) {}
 
   Size inspect(SketchValue source, long word);
@@ -34,7 +37,7 @@ interface Merger {
   /** Writes the result to the destination in argument 0. */
   void store();
 
-  /** The buffer for a state of so many numbers. */
+  /** The buffer for a state of this many numbers. */
   static ByteBuffer allocate(int numbers) {
     return ByteBuffer.allocate(1 + numbers * Long.BYTES).put(LongMerge.STATE);
   }

@@ -61,7 +61,7 @@ enum SketchKind {
     return Checks.present(find(x, i), missing);
   }
 
-  /** As {@link #open}, for a key that a transaction holds, and that may have expired since. */
+  /** Like {@link #open}, for a key that a transaction holds, and that may have expired since. */
   SketchValue openHeld(Execution x, int i) {
     long entry =
         x.keyspace.find(x.args.array(), x.args.offset(i), x.args.length(i), Long.MIN_VALUE);

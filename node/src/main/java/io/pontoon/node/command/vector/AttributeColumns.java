@@ -6,8 +6,8 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One replica's cache of the fields that filters on a large set have used lately. A column holds a
- * {@link ValueSummary} for each element, outside the heap. Searches fill it as they read
+ * One replica's cache of the fields that filters on a large set have used recently. A column holds
+ * a {@link ValueSummary} for each element, outside the heap. Searches fill it as they read
  * attributes.
  */
 @NullMarked

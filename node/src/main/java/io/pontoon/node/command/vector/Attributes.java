@@ -27,7 +27,7 @@ final class Attributes {
     this.bytesOfStep = bytesOfStep;
   }
 
-  /** Turns to the attributes of this element. */
+  /** Loads the attributes of this element. */
   Attributes load(int number) {
     elements.loadAttributes(number, in);
     return this;

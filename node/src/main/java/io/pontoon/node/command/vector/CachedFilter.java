@@ -83,7 +83,10 @@ final class CachedFilter {
     return !ValueSummary.isFalse(evaluate(number));
   }
 
-  /** Returns false only if the element fails, and true for hardly any that does. */
+  /**
+   * Returns false only if the element fails the filter, and almost never returns true for one that
+   * fails.
+   */
   boolean probablyPasses(int number) {
     long result = evaluate(number);
     return ValueSummary.isTrue(result) || (!ValueSummary.isFalse(result) && passes(number));

@@ -236,11 +236,11 @@ public final class ElementPages {
     if (graphs != null && size >= GRAPH_FROM) {
       graphs.changed(slot, id, number);
     } else if (graphs != null && size == GRAPH_FROM - 1) {
-      graphs.replaced(id); // The keeper is not told of the changes of a small set.
+      graphs.replaced(id); // the keeper is not notified of a small set's changes
     }
   }
 
-  /** Null until a replica keeps the graphs of this keyspace. */
+  /** The keeper of this keyspace's graphs; null until a replica provides one. */
   @Nullable SetKeeper keeper() {
     VectorGraphs graphs = VectorGraphs.of(keyspace);
     return graphs == null ? null : (SetKeeper) graphs.keeper();

@@ -40,7 +40,7 @@ enum FilterOperator {
   /** A longer text is not parsed as a number. */
   private static final int DIGITS_MAX = 255;
 
-  /** A double holds every integer with so many digits. */
+  /** A double holds every integer with this many digits. */
   private static final int EXACT_DIGITS_MAX = 15;
 
   final int precedence;

@@ -59,7 +59,7 @@ final class Nearest {
     size = Math.min(size, count);
   }
 
-  /** At most so many results up to a distance, the nearest first. */
+  /** Returns at most {@code most} results within a distance, nearest first. */
   long[] within(double distance, int most, LongConsumer sorting) {
     cut(sorting);
     size = Math.min(size, most);

@@ -7,12 +7,12 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one execution of a command gives its {@link SimilaritySearch}: the set as it is now, and an
+ * One slice of a {@link SimilaritySearch}, in one execution of its command: the current set, and an
  * allowance of steps. A command that cannot be sliced has only the limit of elements.
  */
 @NullMarked
 final class SearchSlice implements LongConsumer, AutoCloseable {
-  /** About two milliseconds. */
+  /** The steps of one slice, about two milliseconds. */
   private static final long STEPS = 400_000;
 
   final ElementPages elements;

@@ -12,7 +12,7 @@ public interface SetKeeper extends VectorGraphs.Keeper {
    * A search for the nearest elements among the graph's copies of the vectors.
    *
    * @param scans whether to compare with all elements that pass, instead of walking the graph
-   * @param visitsMax after so many nodes a walk gives way to that scan
+   * @param visitsMax the number of nodes after which a walk switches to that scan
    * @param isBounded whether it ends there instead, with the elements that it has found
    */
   record GraphQuery(
@@ -20,7 +20,7 @@ public interface SetKeeper extends VectorGraphs.Keeper {
 
   /** A resumable search. The set may change between its calls. */
   interface GraphSearch {
-    /** Works for about so many steps of {@code Work}, and returns how many it has taken. */
+    /** Works for about {@code steps} steps of {@code Work}, and returns how many it has taken. */
     long advance(long steps);
 
     /** The numbers of the elements; null until the search is done. */
@@ -32,10 +32,13 @@ public interface SetKeeper extends VectorGraphs.Keeper {
   /** Begins a search for a vector in its stored form; null while the graph lacks some vectors. */
   @Nullable GraphSearch nearest(ElementPages elements, byte[] stored, GraphQuery query);
 
-  /** Null while the set has no graph. */
+  /** The set's cached filter fields; null while the set has no graph. */
   @Nullable AttributeColumns columns(ElementPages elements);
 
-  /** False while memory is full, and while a rollback could restore other attributes. */
+  /**
+   * Whether the columns may be filled. They may not while memory is full, or while a rollback could
+   * restore other attributes.
+   */
   boolean mayFillColumns();
 
   SuspendedSearches suspended();

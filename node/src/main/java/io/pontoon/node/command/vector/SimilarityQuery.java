@@ -12,9 +12,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * VSIM and VLINKS. Graphs differ between replicas, so a reply that may come from one is marked as
- * the replica's own, and counts for a constant. A script could store such a reply, so its searches
- * compare with all elements. A long search runs in slices if its router allows that, and otherwise
- * ends at the limit of elements.
+ * replica-specific, and has a fixed charge. A script could store such a reply, so searches in
+ * scripts are exact. A long search runs in slices if its router allows that, and otherwise ends at
+ * the limit of elements.
  */
 @NullMarked
 final class SimilarityQuery {

@@ -10,26 +10,28 @@ import org.roaringbitmap.IntIterator;
 import org.roaringbitmap.RoaringBitmap;
 
 /**
- * One replica's search of a large set, which can go on over several executions of its command. It
- * examines the elements that the graph proposes, or else all. An element that changes meanwhile is
- * examined again, so the results are those of the set in the last slice.
+ * One replica's search of a large set, which can continue over several executions of its command.
+ * It examines the elements that the graph proposes, or else all. An element that changes meanwhile
+ * is examined again, so the results are those of the set in the last slice.
  */
 @NullMarked
 final class SimilaritySearch {
   private static final int SPARE_MIN = 16;
 
-  /** Steps of the graph's work between two looks at the slice. A filter's work comes on top. */
+  /**
+   * The steps of graph work between two checks of the slice's budget, excluding a filter's work.
+   */
   private static final int GRAPH_STEPS = 800;
 
   private static final int OWN_BYTES = 1024;
 
   /**
-   * All that decides a search's results.
+   * The parameters that determine a search's results.
    *
    * @param slot and {@code id} name the set's pages
    * @param vector the query in its stored form
    * @param filter its text, which is empty without one
-   * @param excluded the number of an element that is no result, or {@link VectorSet#NONE}
+   * @param excluded the number of an element to leave out of the results, or {@link VectorSet#NONE}
    */
   record Terms(
       int slot,
@@ -47,13 +49,13 @@ final class SimilaritySearch {
   private final RoaringBitmap unexamined = new RoaringBitmap();
   private final RoaringBitmap changed = new RoaringBitmap();
 
-  /** Null between two slices. */
+  /** The running slice; null between two slices. */
   private @Nullable SearchSlice current;
 
   private @Nullable Nearest nearest;
   private @Nullable GraphSearch graphSearch;
 
-  /** It keeps so many more results than were asked for, to replace those that change. */
+  /** The number of extra results that are kept to replace those that change. */
   private int spare;
 
   private int lost;
@@ -96,7 +98,8 @@ final class SimilaritySearch {
   private Nearest begin(SearchSlice slice) {
     ElementPages elements = slice.elements;
     if (!terms.isExact && slice.keeper != null) {
-      // The graph's distances for Q8 differ a little from the scores, so it names some more.
+      // The graph's distances for Q8 differ a little from the scores, so fetch a few extra
+      // candidates.
       int margin = elements.format().quantization() == Quantization.Q8 ? 1 + terms.count / 8 : 0;
       IntPredicate filter = number -> Objects.requireNonNull(current).probablyPasses(number);
       graphSearch =

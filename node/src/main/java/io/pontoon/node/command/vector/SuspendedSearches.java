@@ -14,13 +14,13 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 public final class SuspendedSearches {
-  /** A search is dropped when its router has not asked for so long. */
+  /** A search is dropped when its router has not asked for this long. */
   private static final long IDLE_NANOS = 5_000_000_000L;
 
-  /** Each change of a set visits all searches. */
+  /** The most suspended searches. Each change of a set visits them all. */
   private static final int SEARCHES_MAX = 4096;
 
-  /** A search that takes no more is never refused for what others take. */
+  /** A search up to this size is never refused because of other searches' memory use. */
   private static final long SMALL_BYTES = 64 << 10;
 
   private record Entry(SimilaritySearch search, long bytes, long since) {}
@@ -75,7 +75,7 @@ public final class SuspendedSearches {
     dropIf(_ -> true);
   }
 
-  /** At each tick, with the monotonic time. */
+  /** Drops idle searches. Called at each tick with the monotonic time. */
   public void expire(long nanos) {
     now = nanos;
     dropIf(entry -> nanos - entry.since > IDLE_NANOS);

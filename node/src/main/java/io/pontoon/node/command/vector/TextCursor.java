@@ -119,7 +119,7 @@ final class TextCursor {
     return tokenTo - tokenFrom == word.length() && isAt(tokenFrom, word);
   }
 
-  /** Returns NaN if the last token is no number. */
+  /** Returns NaN if the last token is not a number. */
   double tokenAsNumber() {
     return FilterOperator.parse(text, tokenFrom, tokenTo - tokenFrom);
   }

@@ -38,7 +38,9 @@ final class ValueSummary {
     return Double.doubleToLongBits(number);
   }
 
-  /** {@code value}: as {@link FilterOperator} takes it, or null for a missing one. */
+  /**
+   * Summarizes a value in the form that {@link FilterOperator} takes, or null for a missing one.
+   */
   static long of(@Nullable Object value) {
     return switch (value) {
       case null -> MISSING;
@@ -99,7 +101,10 @@ final class ValueSummary {
     return isNumber(summary) && !isFalse(summary);
   }
 
-  /** {@code members}: of the right operand if that is a constant array, and otherwise null. */
+  /**
+   * Applies an operator. {@code members} are those of the right operand if it is a constant array,
+   * and otherwise null.
+   */
   static long apply(FilterOperator operator, long left, long right, long @Nullable [] members) {
     if (isNumber(left) && isNumber(right)) {
       return of(operator.apply(Double.longBitsToDouble(left), Double.longBitsToDouble(right)));

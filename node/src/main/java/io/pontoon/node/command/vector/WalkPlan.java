@@ -6,8 +6,9 @@ import java.util.function.IntPredicate;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Chooses between walking the graph and scanning the elements that pass a filter. A walk visits
- * more nodes the fewer pass, so a sample decides. Costs are counted in visits of a node.
+ * Chooses between walking the graph and scanning the elements that pass a filter. The fewer
+ * elements pass, the more nodes a walk visits, so the choice is based on a sample. Costs are
+ * counted in visits of a node.
  */
 @NullMarked
 final class WalkPlan {
@@ -20,7 +21,7 @@ final class WalkPlan {
   /** The steps of a scan for one element, besides the filter's. */
   private static final int STEPS_OF_SCANNING = 2;
 
-  /** A scan finds every match, so it may cost so many times what FILTER-EF allows a walk. */
+  /** A scan finds every match, so it may cost this multiple of what FILTER-EF allows a walk. */
   private static final int SCAN_ALLOWANCE = 2;
 
   private WalkPlan() {}

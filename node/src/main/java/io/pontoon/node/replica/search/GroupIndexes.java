@@ -208,7 +208,7 @@ public final class GroupIndexes implements KeyObserver {
     return backfill.isIndexing(slot);
   }
 
-  /** Whether the source of an arriving slot should go on serving it for now. */
+  /** Whether the source of an arriving slot should keep serving it for now. */
   public boolean delaysArrival(int slot) {
     return isIndexing(slot) || vectorSets.isBuilding(slot);
   }

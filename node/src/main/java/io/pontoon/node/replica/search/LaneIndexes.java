@@ -136,7 +136,7 @@ public final class LaneIndexes {
     withSets.remove(sets);
   }
 
-  /** Null for a lane without a disk. */
+  /** The lane's graph files; null for a lane without a disk. */
   @Nullable GraphFiles files() {
     return files;
   }

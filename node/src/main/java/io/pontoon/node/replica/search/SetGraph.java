@@ -33,7 +33,7 @@ final class SetGraph {
   /** The fixed cost of copying a vector, in bytes. */
   private static final int VECTOR_OVERHEAD = 256;
 
-  /** The units of an index's work in one step of a command's. */
+  /** The number of index work units that count as one step of a command. */
   private static final int WORK_OF_STEP = 5;
 
   final VectorIndex index;
@@ -134,7 +134,7 @@ final class SetGraph {
     return Arrays.copyOf(components, index.options().blobBytes());
   }
 
-  /** {@code stored}: a vector that begins with its quantized components. */
+  /** Starts a search. {@code stored} is a vector that begins with its quantized components. */
   SetKeeper.GraphSearch nearest(byte[] stored, SetKeeper.GraphQuery query) {
     NearestSearch search =
         index.nearest(

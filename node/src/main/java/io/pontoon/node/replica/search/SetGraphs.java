@@ -53,7 +53,7 @@ final class SetGraphs implements SetKeeper {
     final SetGraph graph;
     SearchUsage.Figures counted = SearchUsage.Figures.NONE;
 
-    /** Null until the graph has all vectors, and on a lane without a disk. */
+    /** The graph's file; null until the graph has all vectors, and on a lane without a disk. */
     @Nullable SavedGraph file;
 
     /** The set's size when the replica got it. Later additions do not prolong the wait for it. */
@@ -86,7 +86,10 @@ final class SetGraphs implements SetKeeper {
   /** The sets from a snapshot or from old log entries whose graphs are not built yet. */
   private final Set<Name> restoring = new LinkedHashSet<>();
 
-  /** The same for slots whose copy is complete, and which their sources still serve. */
+  /**
+   * The sets without a built graph in arriving slots whose copy is complete, and which their
+   * sources still serve.
+   */
   private final Set<Name> arriving = new LinkedHashSet<>();
 
   /** The sets whose columns may hold summaries. */
@@ -102,7 +105,9 @@ final class SetGraphs implements SetKeeper {
   private long bytes;
   private long bytesAtTick;
 
-  /** {@code isCatchingUp}: whether the entry applied last is older than the replica's start. */
+  /**
+   * {@code isCatchingUp} tells whether the last applied entry is older than the replica's start.
+   */
   SetGraphs(int group, Keyspace keyspace, LaneIndexes lane, BooleanSupplier isCatchingUp) {
     this.group = group;
     this.keyspace = keyspace;
@@ -123,7 +128,10 @@ final class SetGraphs implements SetKeeper {
     discovered(name);
   }
 
-  /** An undo reverts only changes that were reported, and whose results no column holds. */
+  /**
+   * Drops the set's columns and suspended searches. An undo needs neither, because it reverts only
+   * reported changes that no column holds.
+   */
   @Override
   public void replaced(long id) {
     if (!keyspace.journals().isUndoing()) {
@@ -224,7 +232,8 @@ final class SetGraphs implements SetKeeper {
   }
 
   /**
-   * A piece was applied. A piece with subscriptions comes from a frozen slot, which must not wait.
+   * Called after a migration piece was applied. A piece with subscriptions comes from a frozen
+   * slot, which must not wait.
    */
   void onPiece(SlotChange.Piece piece) {
     arriving.removeIf(name -> name.slot == piece.slot());
@@ -252,8 +261,8 @@ final class SetGraphs implements SetKeeper {
   }
 
   /**
-   * Looks for sets that have come, gone or changed unnoticed. Returns whether the memory has
-   * changed.
+   * Looks for sets that were added, removed or changed without notice. Returns whether the memory
+   * has changed.
    *
    * @param isReplayed whether the log from before the start is applied. A saved graph would not fit
    *     an earlier state of its set, so no graph is begun until then.
@@ -294,7 +303,7 @@ final class SetGraphs implements SetKeeper {
     return hasChanged;
   }
 
-  /** At each tick of the lane. Begins to save a graph that is due. */
+  /** Starts saving a graph that is due. Called at each tick of the lane. */
   void onLaneTick(long now) {
     suspended.expire(now);
     for (Tracked tracked : graphs.values()) {
@@ -360,7 +369,10 @@ final class SetGraphs implements SetKeeper {
     return !links || tracked.graph.index.hasWork();
   }
 
-  /** Loads the saved graph of a restored set. Returns false if another file has to be first. */
+  /**
+   * Loads the saved graph of a restored set. Returns false if another file's transfer must finish
+   * first.
+   */
   private boolean openFile(Name name, Tracked tracked) {
     GraphFiles files = lane.files();
     if (tracked.file != null || files == null) {

@@ -98,7 +98,7 @@ public abstract sealed class VectorSearch permits NearestSearch, RangeSearch {
   abstract boolean finish(long limit);
 
   /**
-   * Lowers the number of nodes after which a walk gives way to the scan.
+   * Lowers the number of nodes after which a walk switches to the scan.
    *
    * @param ends whether the search ends there instead, with the results of the walk so far
    */
@@ -109,7 +109,7 @@ public abstract sealed class VectorSearch permits NearestSearch, RangeSearch {
     }
   }
 
-  /** An estimate of the heap that it holds between steps. */
+  /** An estimate of the heap that the search holds between steps. */
   public long heapBytes() {
     return query.length
         + (long) found.length * Long.BYTES

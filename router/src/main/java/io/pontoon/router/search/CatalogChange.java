@@ -139,18 +139,20 @@ final class CatalogChange implements Procedure {
     written = CatalogWrite.of(context, before, changed.next(context.unixMillis()));
     creates = changed.indexes().size() > before.indexes().size();
     if (publishesAtCommit) {
-      noteDefined(planner, before, changed);
+      noteDefined(planner, changed);
       context.catalog.draft(planner, written);
     }
     execute(planner, written.calls(), grows ? 0 : CommandCodec.ALLOW_OOM, result, out.toBytes());
   }
 
-  private void noteDefined(Planner planner, SearchCatalog before, SearchCatalog changed) {
+  private void noteDefined(Planner planner, SearchCatalog changed) {
     long transaction = planner.transaction();
     Set<Long> defined = context.defining.computeIfAbsent(transaction, _ -> new TreeSet<>());
     for (CatalogEdit edit : changed.edits()) {
-      if (edit instanceof CatalogEdit.PutIndex(IndexEntry index)
-          && before.byId(index.id()) == null) {
+      if (edit instanceof CatalogEdit.AddIndex(IndexEntry index)) {
+        defined.add(index.id());
+      } else if (edit instanceof CatalogEdit.PutIndex(long old, IndexEntry index)
+          && old != index.id()) {
         defined.add(index.id());
       }
     }

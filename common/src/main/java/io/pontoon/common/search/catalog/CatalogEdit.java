@@ -19,6 +19,7 @@ public sealed interface CatalogEdit {
   int ALIAS = 3;
   int PUT_LIST = 4;
   int WORDS = 5;
+  int ADD_INDEX = 6;
 
   /** Changes the lists of a catalog that is being built. */
   void apply(List<IndexEntry> indexes, List<WordList> lists);
@@ -28,7 +29,8 @@ public sealed interface CatalogEdit {
   /** Throws {@link IllegalArgumentException} if the bytes are damaged. */
   static CatalogEdit read(ByteReader from) {
     return switch (from.nextByte()) {
-      case PUT_INDEX -> new PutIndex(IndexEntry.read(from));
+      case PUT_INDEX -> new PutIndex(from.nextLong(), IndexEntry.read(from));
+      case ADD_INDEX -> new AddIndex(IndexEntry.read(from));
       case DROP_INDEX -> new DropIndex(from.nextLong());
       case ALIAS -> new Alias(from.nextLong(), from.nextText(), from.nextByte() != 0);
       case PUT_LIST -> new PutList(WordList.read(from));
@@ -37,22 +39,31 @@ public sealed interface CatalogEdit {
     };
   }
 
-  /** Adds an index, or replaces the one with its name. */
-  record PutIndex(IndexEntry index) implements CatalogEdit {
+  /** Adds an index with a new name. */
+  record AddIndex(IndexEntry index) implements CatalogEdit {
     @Override
     public void apply(List<IndexEntry> indexes, List<WordList> lists) {
-      for (int i = 0; i < indexes.size(); i++) {
-        if (indexes.get(i).isNamed(index.keyspace(), index.name())) {
-          indexes.set(i, index);
-          return;
-        }
-      }
       indexes.add(index);
     }
 
     @Override
     public void write(ByteWriter to) {
+      to.putByte(ADD_INDEX);
+      index.write(to);
+    }
+  }
+
+  /** Replaces the index with this ID. */
+  record PutIndex(long id, IndexEntry index) implements CatalogEdit {
+    @Override
+    public void apply(List<IndexEntry> indexes, List<WordList> lists) {
+      indexes.replaceAll(each -> each.id() == id ? index : each);
+    }
+
+    @Override
+    public void write(ByteWriter to) {
       to.putByte(PUT_INDEX);
+      to.putLong(id);
       index.write(to);
     }
   }

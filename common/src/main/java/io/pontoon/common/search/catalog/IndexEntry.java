@@ -15,10 +15,27 @@ import org.jspecify.annotations.NullMarked;
  * @param words the canonical form of its definition, with names as its creator knows them
  * @param partialUntil Unix time in ms until which queries may be answered before the first backfill
  *     has ended; 0 once it is known to have ended
+ * @param bytes about its size in the catalog; kept because every change adds up those of all
  */
 @NullMarked
 public record IndexEntry(
-    long id, String keyspace, List<String> words, List<String> aliases, long partialUntil) {
+    long id,
+    String keyspace,
+    List<String> words,
+    List<String> aliases,
+    long partialUntil,
+    long bytes) {
+  public IndexEntry(
+      long id, String keyspace, List<String> words, List<String> aliases, long partialUntil) {
+    this(
+        id,
+        keyspace,
+        words,
+        aliases,
+        partialUntil,
+        24L + keyspace.length() + bytes(words) + bytes(aliases));
+  }
+
   public String name() {
     return words.get(0);
   }
@@ -33,7 +50,7 @@ public record IndexEntry(
     return keyspace.isEmpty() ? "" : PrefixRules.PRIVATE_KEYSPACE + keyspace + ":";
   }
 
-  boolean isNamed(String inKeyspace, String name) {
+  public boolean isNamed(String inKeyspace, String name) {
     return name().equals(name) && keyspace.equals(inKeyspace);
   }
 
@@ -44,11 +61,6 @@ public record IndexEntry(
       changed.add(alias);
     }
     return new IndexEntry(id, keyspace, words, List.copyOf(changed), partialUntil);
-  }
-
-  /** About its size in the catalog. */
-  public long bytes() {
-    return 24L + keyspace.length() + bytes(words) + bytes(aliases);
   }
 
   private static long bytes(List<String> texts) {

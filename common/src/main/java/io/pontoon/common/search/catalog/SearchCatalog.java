@@ -179,7 +179,9 @@ public record SearchCatalog(
 
   /** Adds an index, or replaces the one with its name. */
   public SearchCatalog with(IndexEntry index) {
-    return edited(new CatalogEdit.PutIndex(index));
+    IndexEntry old = named(index.keyspace(), index.name());
+    return edited(
+        old == null ? new CatalogEdit.AddIndex(index) : new CatalogEdit.PutIndex(old.id(), index));
   }
 
   public SearchCatalog without(IndexEntry index) {

@@ -80,9 +80,11 @@ final class GroupCatalog {
     } catch (IllegalArgumentException damaged) {
       catalog = SearchCatalog.EMPTY; // queries carry their own definitions
     }
-    unlisted.values().removeIf(index -> index.revision <= catalog.revision());
     List<IndexEntry> changed = withoutCommonEnds(catalog.indexes(), before.indexes());
-    List<Feed> former = unlist(withoutCommonEnds(before.indexes(), catalog.indexes()), changed);
+    List<IndexEntry> old = withoutCommonEnds(before.indexes(), catalog.indexes());
+    boolean keepsAllFeeds = old.isEmpty() && unlisted.isEmpty() && altered.isEmpty();
+    unlisted.values().removeIf(index -> index.revision <= catalog.revision());
+    List<Feed> former = keepsAllFeeds ? List.of() : unlist(old, changed);
     for (IndexEntry entry : changed) {
       try {
         Feed feed = feeds.get(entry.id());
@@ -92,7 +94,7 @@ final class GroupCatalog {
               isFresh
                   && entry.equals(catalog.indexes().getLast())
                   && entry.partialUntil() != 0
-                  && before.named(entry.keyspace(), entry.name()) == null;
+                  && old.stream().noneMatch(each -> each.isNamed(entry.keyspace(), entry.name()));
           feed = add(entry, isLive, !isCreated, former);
         }
         feed.entry(entry);
@@ -101,7 +103,9 @@ final class GroupCatalog {
         // Queries on this index will report the error.
       }
     }
-    dropUnused();
+    if (!keepsAllFeeds) {
+      dropUnused();
+    }
   }
 
   /** A record leaves the other entries the same objects, so only its own are looked up. */

@@ -100,16 +100,12 @@ final class ClusterCommand implements Runnable {
     CountRange.check("--client-port", clientPort, 0, 65_535);
     Map<String, String> given = settings == null ? new LinkedHashMap<>() : settings;
     new Settings(given).check();
-    LocalCluster cluster =
-        configure(new LocalCluster.Wanted(nodes, shards, routers, port, clientPort, given), tls);
-    if (configureOnly) {
-      out().println("the settings files are in " + home());
-      return 0;
-    }
-    return launch(cluster);
+    var wanted = new LocalCluster.Wanted(nodes, shards, routers, port, clientPort, given);
+    return start(wanted, tls, configureOnly);
   }
 
-  private LocalCluster configure(LocalCluster.Wanted wanted, boolean tls) throws StartupException {
+  private int start(LocalCluster.Wanted wanted, boolean tls, boolean configureOnly)
+      throws StartupException {
     if (tls) {
       TestAuthority.turnOn(home(), wanted.settings());
     }
@@ -118,10 +114,10 @@ final class ClusterCommand implements Runnable {
       throw new StartupException(
           home() + " holds a cluster without TLS; ops/docs/security.md says how to turn it on");
     }
-    return cluster;
-  }
-
-  private int launch(LocalCluster cluster) throws StartupException {
+    if (configureOnly) {
+      out().println("the settings files are in " + home());
+      return 0;
+    }
     cluster.start();
     if (!cluster.doors().isEmpty()) {
       out().println(cluster.doors());

@@ -6,6 +6,7 @@ import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
 import io.pontoon.common.command.CompoundCommand;
 import io.pontoon.common.command.KeyNames;
+import io.pontoon.common.command.SeedErrors;
 import io.pontoon.common.command.Trait;
 import io.pontoon.common.config.RouterConfig;
 import io.pontoon.common.env.Randomness;
@@ -154,8 +155,7 @@ public final class Dispatcher implements CommandDispatcher {
       CommandSpec sub = spec.refine(args);
       if (sub == null) {
         client.transaction().abort();
-        client.fail(
-            client.pendingReply(spec.id()), SeedErrors.unknownSubcommand(client, spec, args));
+        client.fail(client.pendingReply(spec.id()), unknownSubcommand(spec, args));
         return;
       }
       spec = sub;
@@ -165,6 +165,12 @@ public final class Dispatcher implements CommandDispatcher {
     } else if (spec != get || args.count() != 2 || !getAtLevel(client, args)) {
       run(client, session, spec, args);
     }
+  }
+
+  private String unknownSubcommand(CommandSpec container, Args args) {
+    return loop.clients().settings().isSeedCompatible()
+        ? SeedErrors.unknownSubcommand(container, args)
+        : CommandErrors.unknownSubcommand(container, args);
   }
 
   /** {@code CONSISTENCY level command …}. */

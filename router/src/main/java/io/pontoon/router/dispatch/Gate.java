@@ -1,7 +1,9 @@
 package io.pontoon.router.dispatch;
 
+import io.pontoon.common.command.CommandErrors;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.CommandTable;
+import io.pontoon.common.command.SeedErrors;
 import io.pontoon.common.command.Trait;
 import io.pontoon.common.topology.ClusterVersion;
 import io.pontoon.router.cluster.group.RouteTable;
@@ -99,9 +101,12 @@ final class Gate {
   private static @Nullable String arity(Request request) {
     CommandSpec spec = request.spec();
     int count = request.args().count();
-    return spec.accepts(count) && (spec.hasWholeKeys(count) || isQueued(request))
-        ? null
-        : SeedErrors.wrongArity(request.client(), spec);
+    if (spec.accepts(count) && (spec.hasWholeKeys(count) || isQueued(request))) {
+      return null;
+    }
+    return request.client().loop().clients().settings().isSeedCompatible()
+        ? SeedErrors.wrongArity(spec)
+        : CommandErrors.wrongArity(spec);
   }
 
   private static @Nullable String subscriber(Request request) {

@@ -3,6 +3,7 @@ package io.pontoon.router.command.cluster;
 import io.pontoon.common.command.CommandErrors;
 import io.pontoon.common.command.CommandSpec;
 import io.pontoon.common.command.KeyNames;
+import io.pontoon.common.command.SeedErrors;
 import io.pontoon.common.protocol.ReplicaStatus;
 import io.pontoon.common.resp.Args;
 import io.pontoon.common.resp.ReplyScan;
@@ -103,7 +104,7 @@ public final class RaftCommands {
     if (args.count() < 2) {
       request.fail(
           facts.settings().get().isSeedCompatible()
-              ? "ERROR: No command specified"
+              ? SeedErrors.NO_COMMAND
               : "ERR No command specified; use RAFT RAFT_REPLICATE command [argument ...]");
       return;
     }

@@ -147,7 +147,12 @@ final class Terminal implements AutoCloseable {
   }
 
   /** {@code reply}: its lines in the transcript; empty if the page shows none. */
-  private record Step(String connection, String command, List<String> reply) {}
+  private record Step(String connection, String command, List<String> reply) {
+    /** A transaction is one step, because the ECHO that ends a step would be queued in it. */
+    boolean isOpenTransaction() {
+      return command.startsWith("MULTI") && !command.endsWith("EXEC");
+    }
+  }
 
   private static void typeIntoRedisCli(Example example) {
     boolean hasPrompts = example.lines().getFirst().matches("[\\w.:]+> .*");
@@ -164,7 +169,12 @@ final class Terminal implements AutoCloseable {
         converse(example.page(), steps);
         steps.clear();
       }
-      steps.add(new Step(connection, command.group(2), new ArrayList<>()));
+      if (!steps.isEmpty() && steps.getLast().isOpenTransaction()) {
+        Step open = steps.removeLast();
+        steps.add(new Step(connection, open.command() + "\n" + command.group(2), open.reply()));
+      } else {
+        steps.add(new Step(connection, command.group(2), new ArrayList<>()));
+      }
     }
     converse(example.page(), steps);
   }

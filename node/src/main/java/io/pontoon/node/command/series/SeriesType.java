@@ -86,7 +86,8 @@ public final class SeriesType implements ModuleDataType {
   public boolean needsNoLink(
       Keyspace keyspace, long entry, CommandSpec spec, Args args, int key, Period applied) {
     Series series = new Series(keyspace, entry, 0);
-    if (!series.cell.hasLinks() || spec.across() != Across.NONE && spec.across() != Across.SPLIT) {
+    if (!series.cell.hasLinks()
+        || (spec.across() != Across.NONE && spec.across() != Across.SPLIT)) {
       return false;
     }
     return spec.isWrite()

@@ -1,6 +1,8 @@
 package io.pontoon.router.request;
 
 import io.pontoon.common.command.CommandErrors;
+import io.pontoon.common.command.CommandTable;
+import io.pontoon.common.command.Trait;
 import io.pontoon.common.config.choice.CommandOrder;
 import io.pontoon.common.resp.ReplyScan;
 import io.pontoon.router.cluster.ClusterClient;
@@ -116,6 +118,11 @@ public final class ClientContext {
         && replies.size() <= pipelineLimit.commands() / 2
         && !isQueueFull()
         && !loop.isFull();
+  }
+
+  /** A planned run names no group. Its time must count, or a pipeline would keep an old limit. */
+  private static boolean isLinked(PendingReply reply) {
+    return reply.queued && CommandTable.standard().byId(reply.command).has(Trait.FOLLOWS_LINKS);
   }
 
   private boolean isQueueFull() {
@@ -322,7 +329,7 @@ public final class ClientContext {
     pipelineLimit.replied(length);
     boolean failed = length > 0 && ReplyScan.isError(from, offset);
     long took = Math.max(0, loop.replyTime(pendingReply) - pendingReply.since);
-    if (pendingReply.writes >= 0 || pendingReply.level != null) {
+    if (pendingReply.writes >= 0 || pendingReply.level != null || isLinked(pendingReply)) {
       pipelineLimit.took(took, pendingReply.ahead);
     }
     loop.counters().count(pendingReply.command, took, failed);

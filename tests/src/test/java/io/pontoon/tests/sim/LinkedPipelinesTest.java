@@ -160,6 +160,30 @@ final class LinkedPipelinesTest extends Scenario {
     }
   }
 
+  /** Slow replies first limit the connection to few commands in flight. */
+  @Test
+  void lateSamplesShareFewTransactionsAfterSlowCommands() {
+    start(1);
+    check("TS.CREATE raw; TS.CREATE sums; TS.CREATERULE raw sums AGGREGATION sum 5000", "+OK");
+    check("TS.ADD raw 5000 1", ":5000");
+    SimClient client = client();
+    client.depth(Integer.MAX_VALUE);
+    lag(router(1), leader(groupOf("k")), 100 * MILLI);
+    for (int i = 0; i < 8; i++) {
+      Supplier<String> slow = send(client, router(1), "SET k v").getFirst();
+      await("a slow reply", () -> slow.get() != null);
+    }
+    long before = entries();
+    String line =
+        IntStream.range(0, 2_000)
+            .mapToObj(i -> "TS.ADD raw " + i + " 1")
+            .collect(Collectors.joining("; "));
+    Supplier<String> last = send(client, router(1), line).getLast();
+    await("the last sample", () -> last.get() != null);
+    assertTrue(entries() - before < 100, entries() - before + " log entries");
+    check("TS.GET sums", "[:0, +2000]");
+  }
+
   @Test
   void eachCommandOfAPlannedRunHasItsOwnError() {
     start(1);

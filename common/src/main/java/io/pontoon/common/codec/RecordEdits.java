@@ -67,7 +67,10 @@ public final class RecordEdits {
     return value instanceof Record && !(value instanceof Packed);
   }
 
-  /** The result is minimal for lists of distinct elements that keep their order. */
+  /**
+   * Adds the edits between two lists. The result is minimal for lists of distinct elements that
+   * keep their order.
+   */
   private static void compareLists(
       RecordSchema schema, List<Integer> path, List<?> was, List<?> is, List<Edit> edits) {
     Map<Object, Integer> indexes = new LinkedHashMap<>();

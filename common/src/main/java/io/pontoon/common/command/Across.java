@@ -8,21 +8,23 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public enum Across {
-  /** It has at most one key, goes to every group, or is executed by the router. */
+  /** The command has at most one key, goes to every group, or is executed by the router. */
   NONE,
-  /** Each group gets its own keys. Follows from the route {@code SPLIT_KEYS}. */
+  /** Each group gets its own keys. Implied by the route {@code SPLIT_KEYS}. */
   SPLIT,
-  /** The values are fetched and one group computes the reply. Follows from that {@code combine}. */
+  /**
+   * The values are fetched and one group computes the reply. Implied by the row's {@code combine}.
+   */
   GATHER,
   /** Each group gets its own streams, with their ids. */
   STREAMS,
   /** The values of its source keys are transferred to the group of its destination. */
   VALUES,
-  /** As {@link #VALUES}, and its patterns (BY, GET) can name keys of any group. */
+  /** Like {@link #VALUES}, and its patterns (BY, GET) can name keys of any group. */
   PATTERNS,
-  /** As {@link #VALUES}, and the source is deleted. */
+  /** Like {@link #VALUES}, and the source is deleted. */
   RENAME,
-  /** As {@link #RENAME}, unless the destination exists. */
+  /** Like {@link #RENAME}, unless the destination exists. */
   RENAME_IF_NEW,
   /** Each group sets its own keys, unless any group has one of them. */
   IF_ALL_NEW,
@@ -30,17 +32,19 @@ public enum Across {
   ALL_OR_NONE,
   /** Each group sets its own keys. With NX or XX the values are transferred to one group. */
   PAIRS_WITH_OPTIONS,
-  /** It pops from the first key that exists; the reply begins with that key. */
+  /** The command pops from the first key that exists; the reply begins with that key. */
   POP,
   /** One list element is transferred from the first key to the second. */
   MOVE_ELEMENT,
   /** One set member is transferred from the first key to the second. */
   MOVE_MEMBER,
-  /** It holds other commands, each of which has its own strategy. */
+  /** The command contains other commands, each of which has its own strategy. */
   TRANSACTION,
   /** A script for one group; the router executes it instead. */
   SCRIPT,
-  /** It waits for keys of one group, or probes them; the router asks each group instead. */
+  /**
+   * The command waits for keys of one group, or probes them; the router asks each group instead.
+   */
   WAIT,
   /** The watched keys of one group; the transaction checks them at EXEC instead. */
   WATCH,
@@ -48,11 +52,11 @@ public enum Across {
   PART,
   /** Sent with the keys of one group. If a slot move splits them, it is a transaction or fails. */
   WHOLE,
-  /** It goes to the group of the slot that its argument names. */
+  /** The command goes to the group of the slot that its argument names. */
   SLOT,
-  /** It visits the groups in the order that its cursor gives. */
+  /** The command visits the groups in the order that its cursor gives. */
   SCAN,
-  /** It returns a key of a random group that has keys. */
+  /** The command returns a key of a random group that has keys. */
   RANDOM_KEY,
   /** Every group swaps two databases in one transaction. */
   SWAP;

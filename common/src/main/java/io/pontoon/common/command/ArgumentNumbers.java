@@ -6,12 +6,12 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** Reads whole numbers in arguments as strictly as Redis does. */
+/** Reads integers in arguments as strictly as Redis does. */
 @NullMarked
 public final class ArgumentNumbers {
   private ArgumentNumbers() {}
 
-  /** Argument {@code i} as a whole number; empty when Redis would not read it as one. */
+  /** Argument {@code i} as an integer; empty when Redis would not read it as one. */
   public static OptionalLong number(Args args, int i) {
     try {
       long number = Long.parseLong(args.text(i));

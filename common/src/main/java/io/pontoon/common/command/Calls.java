@@ -10,8 +10,8 @@ public interface Calls {
   /**
    * Makes one call, which touches only the keys that it names.
    *
-   * @param isReplyUsed if not, any reply that is no error will do
-   * @param then takes the reply, at once or later
+   * @param isReplyUsed if false, the reply only needs to show whether the call has failed
+   * @param then receives the reply, immediately or later
    */
   void call(CommandSpec spec, Args args, boolean isReplyUsed, Consumer<byte[]> then);
 

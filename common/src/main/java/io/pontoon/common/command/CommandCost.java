@@ -2,12 +2,12 @@ package io.pontoon.common.command;
 
 import org.jspecify.annotations.NullMarked;
 
-/** Tells the commands that may take much longer than their length suggests. */
+/** Identifies the commands that may take much longer than their length suggests. */
 @NullMarked
 public final class CommandCost {
   private CommandCost() {}
 
-  /** Whether the command may wait for as long as its client asks, which is no slowness. */
+  /** Whether the command may wait for as long as its client asks, which does not count as slow. */
   public static boolean asksToWait(CommandSpec spec) {
     return spec.has(CommandSpec.Flag.BLOCKING) || spec.has(Trait.WAITS);
   }

@@ -10,22 +10,22 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public record Effects(Rule rule, String event, Counts counts) {
-  /** Of reads and of internal rows. */
+  /** The effects of reads and of internal rows. */
   static final Effects NONE = new Effects(Rule.BY_HANDLER, "", Counts.NONE);
 
-  /** Which keyspace events the changed keys get, besides {@code new} and {@code del}. */
+  /** Which keyspace events the changed keys get, in addition to {@code new} and {@code del}. */
   public enum Rule {
     /** The event that the row names. */
     NAMED,
-    /** Those that the handler names, if any. */
+    /** The events that the handler names, if any. */
     BY_HANDLER,
     /** {@code set}, and {@code expire} if the key has an expiry. */
     SET,
-    /** As {@link #SET}; the options follow the value and may include KEEPTTL. */
+    /** Like {@link #SET}; the options follow the value and may include KEEPTTL. */
     SET_WITH_OPTIONS,
     /** {@code expire} before {@code set}; the options follow the counted pairs. */
     SET_PAIRS_WITH_OPTIONS,
-    /** {@code del}, {@code expire} or {@code persist}, by the key's state afterwards. */
+    /** {@code del}, {@code expire} or {@code persist}, depending on the key's state afterwards. */
     LIFETIME,
     RENAME,
     MOVE,
@@ -34,9 +34,9 @@ public record Effects(Rule rule, String event, Counts counts) {
     /** A push and a pop, at the ends that the arguments name or else from right to left. */
     MOVE_ELEMENT,
     MOVE_MEMBER,
-    /** {@code lpop} or {@code rpop}, by the argument after the keys. */
+    /** {@code lpop} or {@code rpop}, depending on the argument after the keys. */
     POP_LIST,
-    /** {@code zpopmin} or {@code zpopmax}, by the argument after the keys. */
+    /** {@code zpopmin} or {@code zpopmax}, depending on the argument after the keys. */
     POP_SORTED_SET
   }
 

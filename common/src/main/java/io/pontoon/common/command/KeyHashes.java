@@ -31,7 +31,7 @@ public final class KeyHashes {
   }
 
   /**
-   * As {@link #access}, for the key's name without its database. Locks hold a name in all
+   * Like {@link #access}, for the key's name without its database. Locks hold a name in all
    * databases, so reservations must too.
    */
   public static int accessByName(CRC32C crc, byte[] key, int offset, int length, boolean write) {

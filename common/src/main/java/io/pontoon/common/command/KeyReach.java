@@ -15,7 +15,7 @@ import org.jspecify.annotations.NullMarked;
 public final class KeyReach {
   /** The ways in which a command reaches keys that it does not name. */
   public enum Kind {
-    /** Its keys in other databases, as MOVE does. */
+    /** The same key names in other databases, as with MOVE. */
     OTHER_DATABASES(1),
     /** The keys that SORT's patterns lead to. */
     PATTERNS(2),
@@ -23,7 +23,7 @@ public final class KeyReach {
     SCRIPT(4),
     /** All keys of its group, as DBSIZE and FLUSHALL do. */
     GROUP(8),
-    /** Any key, because its row has keys and does not say that these are all. */
+    /** Any key, because its row has keys but does not declare that it touches no others. */
     UNDECLARED(16);
 
     private final int bit;
@@ -40,7 +40,10 @@ public final class KeyReach {
 
   private KeyReach() {}
 
-  /** Whether the command, with all that it holds, touches only the keys that it names. */
+  /**
+   * Whether the command, including the commands that it contains, touches only the keys that it
+   * names.
+   */
   public boolean isExact(CommandSpec spec, Args args) {
     return spec.has(Trait.NAMED_KEYS) || kinds(spec, args) == 0;
   }
@@ -50,7 +53,7 @@ public final class KeyReach {
     return (kinds(spec, args) & ~Kind.OTHER_DATABASES.bit) == 0;
   }
 
-  /** Whether the command, or one that it holds, reaches keys in this way. */
+  /** Whether the command, or one that it contains, reaches keys in this way. */
   public boolean has(Kind kind, CommandSpec spec, Args args) {
     return (kinds(spec, args) & kind.bit) != 0;
   }

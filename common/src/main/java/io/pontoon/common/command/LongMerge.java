@@ -15,13 +15,16 @@ import org.jspecify.annotations.Nullable;
  *
  * @param sources how many keys follow the destination and their count
  * @param hasWeights whether the keys are followed by WEIGHTS and a number for each
- * @param compression that of the option COMPRESSION; 0 without it
+ * @param compression the value of the option COMPRESSION; 0 without it
  */
 @NullMarked
 public record LongMerge(int sources, boolean hasWeights, long compression, boolean overrides) {
   public static final int FIRST_SOURCE = 2;
 
-  /** Fewer sketches of a usual size take a few milliseconds, and fit into one fetch. */
+  /**
+   * The fewest sources for slicing. Fewer sketches of a usual size take a few milliseconds, and fit
+   * in one fetch.
+   */
   private static final int SOURCES_MIN = 32;
 
   private static final Pattern COUNT = Pattern.compile("[1-9]\\d{0,8}");
@@ -50,7 +53,10 @@ public record LongMerge(int sources, boolean hasWeights, long compression, boole
   /** The first byte of a state, which no number begins with. */
   public static final byte STATE = 0;
 
-  /** Null for any other command, which one group then executes in one piece. */
+  /**
+   * Parses a long merge. Returns null for any other command, which one group then executes in one
+   * piece.
+   */
   public static @Nullable LongMerge of(CommandSpec spec, Args args, int clusterVersion) {
     if (!spec.has(Trait.MERGES)
         || clusterVersion < ClusterVersion.SLICED_MERGES
@@ -83,7 +89,7 @@ public record LongMerge(int sources, boolean hasWeights, long compression, boole
     return new LongMerge(sources, false, compression, overrides);
   }
 
-  /** 0 unless the argument is a positive integer. */
+  /** The argument as a count; 0 unless it is a positive integer. */
   private static int count(Args args, int i) {
     boolean isCount = i < args.count() && COUNT.matcher(args.text(i)).matches();
     return isCount ? Integer.parseInt(args.text(i)) : 0;

@@ -18,14 +18,14 @@ public final class SearchKey {
   /** Bytes before the settings. */
   public static final int HEADER = Long.BYTES + Integer.BYTES;
 
-  /** Where a record has the revision that it makes. The one that it follows stands before that. */
+  /** The offset of a record's resulting revision. The previous revision precedes it. */
   public static final int RECORD_REVISION = 2 * Long.BYTES + 1;
 
   private static final byte[] NAME = name();
 
   private SearchKey() {}
 
-  /** No session has this name, because it has no space. */
+  /** The key's name. It contains no space, so it cannot collide with that of a session. */
   public static byte[] name() {
     return Database.named(Database.SESSIONS, "search".getBytes(StandardCharsets.US_ASCII));
   }
@@ -34,7 +34,7 @@ public final class SearchKey {
     return Arrays.equals(NAME, 0, NAME.length, key, offset, offset + length);
   }
 
-  /** The revision of a value, of which the first bytes suffice. */
+  /** The revision of a value. The value's first bytes are enough. */
   public static long revision(byte[] value) {
     return value.length < Long.BYTES ? 0 : ByteBuffer.wrap(value).getLong();
   }

@@ -9,17 +9,20 @@ import org.jspecify.annotations.NullMarked;
 /** Estimates the memory that a write adds from its arguments alone, for memory quotas. */
 @NullMarked
 public final class WriteSize {
-  /** Sorted sets and streams store a name up to three times, to find it in different orders. */
+  /**
+   * The number of extra copies of a name. Sorted sets and streams store a name up to three times,
+   * to find it in different orders.
+   */
   private static final int MORE_COPIES = 2;
 
-  /** The header of a key or an element, and its place in a table. */
+  /** The overhead of a key or an element: its header and its table entry. */
   private static final int ELEMENT_BYTES = 64;
 
-  /** By command group: the bytes of new pages that one argument may need in a sparse value. */
+  /** The bytes of new pages that one argument may need in a sparse value, by command group. */
   private static final Map<String, Integer> SPARSE_BYTES =
       Map.of("bf", 8 << 10, "cf", 1 << 10, "cms", 8 << 10, "topk", 8 << 10);
 
-  /** An empty sketch has its fields and one page. */
+  /** The size of an empty sketch: its fields and one page. */
   private static final int SKETCH_BYTES = 1_280;
 
   /** A RESTORE payload can be compressed by this factor and more. */
@@ -27,7 +30,10 @@ public final class WriteSize {
 
   private static final double DEFAULT_ERROR_RATE = 0.01;
 
-  /** No value can be larger, and the command itself reports a size beyond its limit. */
+  /**
+   * The cap on an extent. No value can be larger, and the command itself rejects a size beyond its
+   * limit.
+   */
   private static final double EXTENT_MAX = 1L << 40;
 
   private WriteSize() {}
@@ -84,7 +90,7 @@ public final class WriteSize {
     return copies * ofArguments(args) + perArgument * args.count();
   }
 
-  /** The greatest number of attributes that an index's schema makes of one field. */
+  /** The largest number of attributes that an index's schema declares for one field. */
   public static int attributesOfOneField(Args schema) {
     Map<String, Integer> uses = new HashMap<>();
     int most = 1;
@@ -123,7 +129,7 @@ public final class WriteSize {
     return value;
   }
 
-  /** Returns 0 for anything else, which the command itself rejects. */
+  /** Parses a number. Returns 0 for anything else, which the command itself rejects. */
   private static double number(String text) {
     try {
       return Double.parseDouble(text);

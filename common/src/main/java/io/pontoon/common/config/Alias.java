@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * Another name for a setting: one row of {@link Aliases}.
  *
  * @param name as in a file and as flag {@code --name}
- * @param target the setting that it stands for; with a conversion, a description of what it sets
+ * @param target the setting that it refers to; with a conversion, a description of what it sets
  * @param conversion turns its value into values of settings, by their names; null if the value is
  *     the target's own. Throws {@link IllegalArgumentException} with the cause and the remedy
  * @param variable the environment variable that is read; empty for none
@@ -33,14 +33,17 @@ public record Alias(
   }
 
   /**
-   * For a name that the other kind of process uses for something else: its variable is not read,
-   * because nodes and routers often share an environment.
+   * This alias without its environment variable, for a name that the other kind of process uses
+   * differently. That is needed because nodes and routers often share an environment.
    */
   Alias withoutVariable() {
     return new Alias(name, target, conversion, "");
   }
 
-  /** This alias in the form in which flags and files are parsed. Only with a conversion. */
+  /**
+   * This alias in the form in which flags and files are parsed. Valid only for an alias with a
+   * conversion.
+   */
   Setting<Converted> asSetting(Function<String, Map<String, String>> convert) {
     Function<String, Converted> reader =
         text -> {

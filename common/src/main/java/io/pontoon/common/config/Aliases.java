@@ -18,7 +18,10 @@ import org.jspecify.annotations.NullMarked;
 /** The other names of settings: those of Redis and of other key-value stores. */
 @NullMarked
 final class Aliases {
-  /** Variables that do not follow from a setting's name; everything else overrides them. */
+  /**
+   * Environment variables that are not derived from a setting's name. Every other source overrides
+   * them.
+   */
   static final Map<String, String> BARE_VARIABLES =
       Map.of("RAFT_DIR", "data-dir", "PONTOON_SEED_COMPAT", ConfigOption.SEED_COMPAT);
 
@@ -144,7 +147,7 @@ final class Aliases {
         return HostPort.parse(parsed.getHost() + ":" + parsed.getPort());
       }
     } catch (URISyntaxException e) {
-      // Falls through to the one message.
+      // The common error follows.
     }
     throw new IllegalArgumentException(
         "'" + url + "' is not one URL of the form http://host:port; TLS is set with tls.*");

@@ -77,7 +77,7 @@ public final class ArchiveConfig {
           "archive.key-file",
           ValueKind.optionalPath(),
           "",
-          "the master keys, one a line, as 'openssl rand -hex 32' prints them, each after an"
+          "the master keys, one per line, as 'openssl rand -hex 32' prints them, each after an"
               + " optional name; the first encrypts and all decrypt. Required unless encryption is"
               + " none");
   public static final Setting<Sse> SSE =
@@ -131,10 +131,13 @@ public final class ArchiveConfig {
               BASE_EVERY,
               RETENTION));
 
-  /** A bare number below an hour in ms was more likely meant as seconds, hours or days. */
+  /**
+   * The smallest retention without a unit that gets no warning: an hour in ms. A smaller number was
+   * more likely meant as seconds, hours or days.
+   */
   private static final long BARE_RETENTION_MIN = 3_600_000;
 
-  /** A retention that no object reaches, and that can be added to a time. */
+  /** An effectively unlimited retention, which can be added to a time without overflow. */
   private static final long FOREVER = Long.MAX_VALUE / 2;
 
   private final Values values;
@@ -168,7 +171,7 @@ public final class ArchiveConfig {
     return period.hasUnit() || period.millis() >= BARE_RETENTION_MIN ? period.millis() : FOREVER;
   }
 
-  /** What the operator should know about a retention without a unit. */
+  /** The warning about a retention without a unit, if one is needed. */
   public Optional<String> retentionWarning() {
     ValueKind.Period period = get(RETENTION);
     if (period.hasUnit()) {

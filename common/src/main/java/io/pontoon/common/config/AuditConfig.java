@@ -32,7 +32,7 @@ public final class AuditConfig {
           "audit.repeats",
           ValueKind.integer("lines", 1, 2_000),
           "100",
-          "equal logins, denials or reports of one user and host that get their own lines within"
+          "identical logins, denials or reports of one user and host that get their own lines within"
               + " ten seconds; further ones share a line");
 
   static final List<Setting<?>> ALL = List.of(DIR, STDOUT, FILE_SIZE, REPEATS);

@@ -19,7 +19,10 @@ import org.jspecify.annotations.NullMarked;
 public final class OptionConfig {
   public static final String SECTION = "options";
 
-  /** As settings of nodes or routers, these names concern one process and not the cluster. */
+  /**
+   * Option names that are also settings of nodes or routers, where they concern one process and not
+   * the cluster.
+   */
   private static final Set<String> ALSO_SETTINGS =
       Set.of(
           "appendfsync",

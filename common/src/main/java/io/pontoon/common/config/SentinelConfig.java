@@ -27,7 +27,7 @@ public final class SentinelConfig {
           "",
           "the host by which clients and other routers reach this router; empty: router.bind, or"
               + " the address of its connections to the nodes if that is a wildcard; a leading *"
-              + " stands for that address with dashes");
+              + " is replaced by that address, written with dashes");
   public static final Setting<Integer> ANNOUNCE_PORT =
       Setting.of(
           "sentinel.announce-port",

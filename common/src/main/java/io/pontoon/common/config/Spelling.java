@@ -12,7 +12,7 @@ public final class Spelling {
 
   private Spelling() {}
 
-  /** The nearest candidate, if it is at most one edit in three characters away. */
+  /** The nearest candidate, if it is within one edit for every three characters. */
   public static Optional<String> nearest(String name, Collection<String> candidates) {
     if (name.length() > LENGTH_MAX) {
       return Optional.empty();

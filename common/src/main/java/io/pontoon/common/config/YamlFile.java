@@ -26,17 +26,17 @@ import org.snakeyaml.engine.v2.nodes.MappingNode;
 import org.snakeyaml.engine.v2.nodes.Node;
 
 /**
- * A parsed configuration file, as editors on any system save one. No error repeats its text, which
+ * A parsed configuration file, in any common editor's encoding. No error repeats its text, which
  * may hold a password.
  *
  * @param root empty if the file has no setting
  */
 @NullMarked
 record YamlFile(Optional<MappingNode> root, YamlScalars scalars) {
-  /** A configuration is a page of text; anything larger is the wrong file. */
+  /** The size limit of a configuration file. Anything larger must be the wrong file. */
   private static final int FILE_BYTES_MAX = 1 << 20;
 
-  /** Sections and lists within each other; no setting needs more than three. */
+  /** The deepest nesting of sections and lists. No setting needs more than three levels. */
   private static final int DEPTH_MAX = 16;
 
   /** Each tab between tokens costs one more parse; this bounds the characters parsed in all. */
@@ -61,13 +61,13 @@ record YamlFile(Optional<MappingNode> root, YamlScalars scalars) {
         }
         text = withoutTabs(text, offset, place);
       } catch (RuntimeException e) {
-        // Not only the library's own exception: it lets others through, as for a cut-off escape.
+        // The library also lets other exceptions through, for example for a truncated escape.
         throw StartupException.configuration(file + ": not YAML: " + e.getMessage(), e);
       }
     }
   }
 
-  /** UTF-8, or UTF-16 with a byte order mark, as Windows PowerShell writes it. */
+  /** Decodes UTF-8, or UTF-16 with a byte order mark, as Windows PowerShell writes it. */
   private static String decode(Path file) throws StartupException {
     try (InputStream in = Files.newInputStream(file)) {
       byte[] bytes = in.readNBytes(FILE_BYTES_MAX + 1);
@@ -94,7 +94,10 @@ record YamlFile(Optional<MappingNode> root, YamlScalars scalars) {
     }
   }
 
-  /** YAML allows tabs between tokens and the library does not. Neither allows them to indent. */
+  /**
+   * Replaces a tab between tokens, which YAML allows and the library does not. Neither allows tabs
+   * as indentation.
+   */
   private static String withoutTabs(String text, int tab, String place) throws StartupException {
     int end = tab;
     while (end < text.length() && (text.charAt(end) == '\t' || text.charAt(end) == ' ')) {
@@ -138,7 +141,10 @@ record YamlFile(Optional<MappingNode> root, YamlScalars scalars) {
     return new YamlFile(Optional.ofNullable(root), scalars);
   }
 
-  /** Names the format if the first line with content shows it; else the error is {@code usual}. */
+  /**
+   * The error for a file that is not YAML. It names the format if the first line with content shows
+   * it, and is otherwise {@code usual}.
+   */
   private static StartupException otherFormat(Path file, String text, String usual) {
     List<String> lines = text.lines().map(String::strip).toList();
     int first = 0;

@@ -28,10 +28,12 @@ final class YamlScalars {
   private static final Set<String> NULL_WORDS = Set.of("", "~", "null", "Null", "NULL");
   private static final String QUOTE = "; put the value in single quotes";
 
-  /** A comment with no space after its mark is more likely the rest of the password. */
+  /**
+   * Matches a comment with no space after its mark, which is more likely the rest of the password.
+   */
   private static final Pattern REST_OF_PASSWORD = Pattern.compile("[ \\t]+#\\S");
 
-  /** A comment that starts with a password hash, or that goes on with ACL rules. */
+  /** Matches a comment that starts with a password hash, or that continues with ACL rules. */
   private static final Pattern REST_OF_RULES =
       Pattern.compile("\\s+#\\p{XDigit}{32}|[ \\t]+#\\S+[ \\t](?:[^\\n]*[ \\t])?[~&>+%-][^\\s\\d]");
 

@@ -53,7 +53,7 @@ public final class PrivateFiles {
         mode);
   }
 
-  /** Takes all access from others. Does nothing where the mode cannot be changed. */
+  /** Removes all access for other users. Does nothing where the mode cannot be changed. */
   static void restrict(Path path) throws IOException {
     try {
       if (isPosix(path)) {

@@ -3,15 +3,18 @@ package io.pontoon.common.env;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Tells when a process is warm: its JIT compilers have nearly rested for a while, or the time for
- * that is over. The time starts with the first question. Not thread-safe.
+ * Decides when a process is warm: its JIT compilers have been nearly idle for a while, or the time
+ * limit has passed. The time starts with the first query. Not thread-safe.
  */
 @NullMarked
 public final class WarmUp {
-  /** One compilation can take most of a second, and counts only when it ends. */
+  /**
+   * The span over which compilation time is measured. One compilation can take most of a second,
+   * and counts only when it ends.
+   */
   private static final long SPAN_NANOS = 2_000_000_000;
 
-  /** The compilers rest if they take less than one part in so many of a span. */
+  /** The compilers count as idle if they work for less than 1/n of a span. */
   private static final int RESTING_PART = 10;
 
   private static final long MILLI = 1_000_000;
@@ -29,7 +32,7 @@ public final class WarmUp {
     this.maxNanos = maxMillis * MILLI;
   }
 
-  /** Once true, it stays so. */
+  /** Whether the process is warm. Once true, it stays true. */
   public boolean isWarm() {
     if (isWarm) {
       return true;

@@ -40,7 +40,9 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
   private static final int PIPELINED_MAX = 64;
   private static final int PIPELINED_BYTES_MAX = 128 << 10;
 
-  /** A request that keeps arriving may take this many timeouts, so its memory is freed at last. */
+  /**
+   * A request that keeps arriving may take this many timeouts, so its memory is freed eventually.
+   */
   private static final int TIMEOUTS_OF_REQUEST = 4;
 
   private static final long LINGER_NANOS = TimeUnit.SECONDS.toNanos(2);
@@ -55,7 +57,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     /** Whether the stream cannot be parsed beyond this request. */
     boolean isLast;
 
-    /** Of the head as it arrived. */
+    /** The size of the request line and headers as they arrived. */
     private final int headBytes;
 
     Received(HttpRequest head) {
@@ -67,7 +69,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
       this.headBytes = bytes;
     }
 
-    /** An estimate. */
+    /** An estimate of the heap that the request occupies. */
     int heapBytes() {
       return headBytes + body.size();
     }
@@ -92,10 +94,10 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
   private boolean receiving;
   private int queuedBytes;
 
-  /** The last response is sent, and input is dropped until the client closes. */
+  /** Whether the last response has been sent. Input is dropped until the client closes. */
   private boolean lingering;
 
-  /** The time that the handler takes is not the client's. */
+  /** Whether the handler is running. That time does not count against the client's timeout. */
   private boolean inHandler;
 
   private boolean promoted;
@@ -164,7 +166,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     }
   }
 
-  /** Any input extends the deadline, also a part of a line that the decoder has kept. */
+  /** Any input extends the deadline, even a partial line that the decoder has buffered. */
   @Override
   public void channelReadComplete(ChannelHandlerContext context) {
     if (lingering || !requests.isEmpty()) {
@@ -185,7 +187,8 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     if (request.rejection != null) {
       request.isLast = true;
     } else if (requests.isEmpty()) {
-      // The codec would count this as the request's response, and mistake which ones are to HEAD.
+      // The codec would count this as the request's response, and lose track of which responses are
+      // to HEAD.
       var _ =
           channel
               .pipeline()
@@ -230,7 +233,10 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     connections.release(held);
   }
 
-  /** A long pipeline waits in the socket. What one read has delivered is still queued. */
+  /**
+   * Queues a request. Reading stops when too many are queued, so a long pipeline waits in the
+   * socket. Requests that were already read are still queued.
+   */
   private void enqueue(Received request) {
     receiving = false;
     requests.add(request);
@@ -297,7 +303,10 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     }
   }
 
-  /** Closing with unread input resets the connection, and the client could lose the response. */
+  /**
+   * Discards input until the client closes. Closing with unread input would reset the connection,
+   * and the client could lose the response.
+   */
   private void linger() {
     if (closed || inputEnded || !(channel instanceof DuplexChannel duplex)) {
       close();

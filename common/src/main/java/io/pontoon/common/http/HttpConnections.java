@@ -17,7 +17,7 @@ final class HttpConnections {
       DateTimeFormatter.ofPattern("EEE, dd MMM yyyy HH:mm:ss 'GMT'", Locale.US)
           .withZone(ZoneOffset.UTC);
 
-  /** Least recently answered first. */
+  /** The connections that count against the limit, least recently answered first. */
   private final SequencedSet<HttpConnection> counted = new LinkedHashSet<>();
 
   private long bodyBytes;

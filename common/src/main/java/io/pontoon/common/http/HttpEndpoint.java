@@ -27,7 +27,10 @@ import org.jspecify.annotations.NullMarked;
 /** One HTTP port, served by an event loop of its own. */
 @NullMarked
 public final class HttpEndpoint implements AutoCloseable {
-  /** Fits the file descriptors that a process reserves for everything but its clients. */
+  /**
+   * The connection limit. It fits in the file descriptors that a process reserves for everything
+   * but its clients.
+   */
   static final int CONNECTIONS_MAX = 128;
 
   static final int LINE_BYTES_MAX = 16 << 10;
@@ -35,7 +38,10 @@ public final class HttpEndpoint implements AutoCloseable {
   private static final int BODY_BYTES_MAX = 16 << 10;
   private static final int BACKLOG = 511;
 
-  /** More requests than one read can hold; {@link HttpConnection} stops reading far earlier. */
+  /**
+   * The limit on decoded requests without a response. It exceeds what one read can hold; {@link
+   * HttpConnection} stops reading far earlier.
+   */
   private static final int DECODED_MAX = 16 << 10;
 
   /** Longer than the 60 s of common load balancers, so that they close an idle connection first. */
@@ -62,7 +68,9 @@ public final class HttpEndpoint implements AutoCloseable {
       return new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, status);
     }
 
-    /** The client begins a TLS handshake: adds TLS to its pipeline, or returns false. */
+    /**
+     * Called when the client begins a TLS handshake. Adds TLS to its pipeline, or returns false.
+     */
     default boolean startTls(Channel client) {
       return false;
     }
@@ -117,7 +125,10 @@ public final class HttpEndpoint implements AutoCloseable {
     return endpoint;
   }
 
-  /** Proxies forward large cookies, and handwritten probes end their lines with a bare LF. */
+  /**
+   * Lenient decoder settings: proxies forward large cookies, and handwritten probes end their lines
+   * with a bare LF.
+   */
   private static HttpDecoderConfig decoding() {
     return new HttpDecoderConfig()
         .setMaxInitialLineLength(LINE_BYTES_MAX)
@@ -127,7 +138,8 @@ public final class HttpEndpoint implements AutoCloseable {
 
   /**
    * Treats a connection as a client of the data path: it gets pooled buffers and no longer counts
-   * against this endpoint's limit, because the caller counts it against its own. Any thread.
+   * against this endpoint's limit, because the caller counts it against its own. May be called on
+   * any thread.
    */
   public static void promote(Channel client) {
     client

@@ -40,7 +40,7 @@ final class RequestHeads {
     };
   }
 
-  /** The response to a request whose body is not the whole, plain content; null for any other. */
+  /** The response to a request whose body is partial or encoded; null for any other. */
   static @Nullable FullHttpResponse unsupported(HttpRequest head, HttpEndpoint.Handler handler) {
     if (!hasKnownLength(head)) {
       return handler.rejection(

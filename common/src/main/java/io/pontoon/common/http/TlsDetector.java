@@ -7,7 +7,7 @@ import io.netty.channel.ChannelPipeline;
 import io.pontoon.common.socket.HalfClosure;
 import org.jspecify.annotations.NullMarked;
 
-/** Tells HTTPS from HTTP by a connection's first byte, then leaves the pipeline. */
+/** Distinguishes HTTPS from HTTP by a connection's first byte, then leaves the pipeline. */
 @NullMarked
 final class TlsDetector extends ChannelInboundHandlerAdapter {
   private static final int HANDSHAKE_RECORD = 22;

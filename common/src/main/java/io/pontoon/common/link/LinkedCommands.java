@@ -11,7 +11,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** All that routers and leaders know about linked keys. Only this class names the types. */
+/**
+ * The interface of routers and leaders to linked keys. Only this class knows which types have them.
+ */
 @NullMarked
 public final class LinkedCommands {
   private LinkedCommands() {}
@@ -28,12 +30,12 @@ public final class LinkedCommands {
   }
 
   /**
-   * One command that stands for several. Its reply is an array of theirs, or an error if they must
-   * be executed one by one; its transaction must then be given up.
+   * One command that replaces several. Its reply is an array of theirs, or an error if they must be
+   * executed one by one; its transaction must then be aborted.
    */
   public record Combined(CommandSpec spec, Args args) {}
 
-  /** Null unless consecutive commands cost much less as one. */
+  /** Combines consecutive commands; null unless they cost much less as one. */
   public static @Nullable Combined combine(List<CommandSpec> specs, List<Args> commands) {
     Args samples = SampleRun.combine(specs, commands);
     return samples == null ? null : new Combined(SampleRun.ROW, samples);

@@ -20,16 +20,22 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 final class GossipLinks {
-  /** Probes go to each member in turn, so a link is rarely needed twice. */
+  /**
+   * How long an unused link stays open. Probes go to each member in turn, so a link is rarely
+   * needed twice.
+   */
   private static final long IDLE_NANOS = 1_000_000_000;
 
   /**
    * A broadcast would open a link to every member. Beyond this number it reaches only those that
-   * are connected, among them the meta group's nodes, and the others hear of it by gossip.
+   * are connected, among them the meta group's nodes, and the others learn of it by gossip.
    */
   private static final int RUMOR_LINKS_MAX = 24;
 
-  /** Probes have room above {@link #RUMOR_LINKS_MAX}, since a lost one raises a suspicion. */
+  /**
+   * The limit including probes. It exceeds {@link #RUMOR_LINKS_MAX}, since a lost probe raises a
+   * suspicion.
+   */
   private static final int LINKS_MAX = 64;
 
   private static final ByteBufAllocator HEAP = new UnpooledByteBufAllocator(false);
@@ -54,7 +60,7 @@ final class GossipLinks {
     this.dropped = dropped;
   }
 
-  /** Any thread. */
+  /** May be called on any thread. */
   void send(int node, GossipFrame frame, boolean isProbe) {
     loop.execute(
         () -> {

@@ -9,11 +9,11 @@ import org.jspecify.annotations.NullMarked;
 /**
  * Requests and replies between members on a subject other than membership. They travel as gossip
  * frames, so they need no leader, and a node of any release relays them between routers. A request
- * may arrive several times. Any thread.
+ * may arrive several times. May be called on any thread.
  */
 @NullMarked
 public final class Questions {
-  /** Further requests are dropped while so many wait for their replies. */
+  /** Further requests are dropped while this many wait for their replies. */
   private static final int ANSWERING_MAX = 32;
 
   private final GossipNetwork network;
@@ -43,7 +43,7 @@ public final class Questions {
     return pending.ask(member, subject, request, nanos);
   }
 
-  /** A reply returns on the request's connection, which is known to work. */
+  /** Handles a frame. A reply is sent on the request's connection, which is known to work. */
   void onFrame(PeerChannel way, GossipFrame frame) {
     if (frame.kind() == GossipFrame.Kind.ANSWERED) {
       pending.onAnswer(frame);

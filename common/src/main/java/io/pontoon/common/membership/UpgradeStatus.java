@@ -18,8 +18,8 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public record UpgradeStatus(int version, int known, List<String> behind, List<String> builds) {
   /**
-   * {@code members}: as gossip knows them. A node that is not heard of may be of an older build,
-   * and would not understand the others when it comes back.
+   * Computes the status from the members that gossip knows. A silent node may run an older build,
+   * and would not understand the others when it returns.
    */
   public static UpgradeStatus of(ClusterMap map, List<Member> members) {
     int known =
@@ -60,11 +60,13 @@ public record UpgradeStatus(int version, int known, List<String> behind, List<St
     return new UpgradeStatus(map.version(), known, behind, builds);
   }
 
-  /** This status with the fact that the leader of the meta group, who finishes upgrades, is old. */
+  /**
+   * This status, noting that the meta group's leader, which finishes upgrades, runs an old build.
+   */
   public UpgradeStatus withOldLeader() {
     List<String> all =
         new ArrayList<>(List.of("the leader of the meta group runs an older version"));
-    all.addAll(builds.isEmpty() ? List.of() : behind); // without gossip, no node has been heard
+    all.addAll(builds.isEmpty() ? List.of() : behind); // empty without gossip
     return new UpgradeStatus(version, known, all, builds);
   }
 
@@ -77,7 +79,7 @@ public record UpgradeStatus(int version, int known, List<String> behind, List<St
                 .formatted(known, String.join(", ", behind)));
   }
 
-  /** As fields. */
+  /** The status as text fields. */
   public String text() {
     return "version:" + version + "\r\nknown:" + known + "\r\nnext:" + next();
   }

@@ -6,14 +6,17 @@ import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Collects the hash fields of one keyspace event. They travel behind the event's name, in the form
+ * Collects the hash fields of one keyspace event. They travel after the event's name, in the form
  * in which Redis publishes them: {@code hset|4:name,3:age}.
  */
 @NullMarked
 public final class EventFields {
   public static final char SEPARATOR = '|';
 
-  /** A router may publish a message with the key for each field, so the key counts each time. */
+  /**
+   * The size limit of an event. A router may publish a message with the key for each field, so the
+   * key counts once for each.
+   */
   private static final int BYTES_MAX = 16 << 20;
 
   private static final int BYTES_OF_MESSAGE = 32;
@@ -39,7 +42,7 @@ public final class EventFields {
     return bytes <= BYTES_MAX ? event + list : event;
   }
 
-  /** The fields in what follows the separator. */
+  /** Parses the list of fields that follows the separator. */
   public static List<String> split(String list) {
     List<String> fields = new ArrayList<>();
     for (int at = 0; at < list.length(); ) {

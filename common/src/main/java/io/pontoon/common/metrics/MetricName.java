@@ -548,8 +548,8 @@ public enum MetricName {
       "pontoon_placement_hot_slot_busy_ratio",
       Kind.GAUGE,
       "slot",
-      "Share of a lane's time that a slot takes which is too busy to balance; only the meta group's"
-          + " leader has other slots than 'none'"),
+      "Share of a lane's time used by a slot that is too busy to balance; only the meta group's"
+          + " leader reports slots other than 'none'"),
   PLACEMENT_BLOCKED(
       Of.NODE,
       "pontoon_placement_blocked",

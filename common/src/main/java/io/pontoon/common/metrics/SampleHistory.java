@@ -6,8 +6,8 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Periodic samples of counters, from which their recent increase follows. One thread adds samples,
- * and any thread may read them. Times are monotonic nanoseconds.
+ * Periodic samples of counters, for computing their recent increase. One thread adds samples, and
+ * any thread may read them. Times are monotonic nanoseconds.
  */
 @NullMarked
 public final class SampleHistory<T> {

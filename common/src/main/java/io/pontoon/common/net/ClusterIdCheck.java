@@ -5,8 +5,8 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * Keeps a process from linking with another cluster of the same name. The first cluster ID that the
- * process learns holds until it ends. An ID of 0 is unknown: that of a process without a map, or of
- * an earlier release. Thread-safe.
+ * process learns is kept until the process ends. An ID of 0 is unknown: that of a process without a
+ * map, or of an earlier release. Thread-safe.
  */
 @NullMarked
 public final class ClusterIdCheck {
@@ -22,12 +22,14 @@ public final class ClusterIdCheck {
     return new ClusterIdCheck(false);
   }
 
-  /** A router belongs to the first cluster that it meets, so that all its loops get one map. */
+  /**
+   * A router belongs to the first cluster that it connects to, so that all its loops get one map.
+   */
   public static ClusterIdCheck ofRouter() {
     return new ClusterIdCheck(true);
   }
 
-  /** Has no effect once an ID is known. */
+  /** Sets the cluster ID. Has no effect once an ID is known. */
   public void learn(long clusterId) {
     id.compareAndSet(0, clusterId);
   }
@@ -36,7 +38,7 @@ public final class ClusterIdCheck {
     return id.get();
   }
 
-  /** Takes the ID in the greeting of an authenticated peer. */
+  /** Handles the ID in the greeting of an authenticated peer. */
   void onGreeting(long theirs) {
     if (learnsFromPeers) {
       learn(theirs);

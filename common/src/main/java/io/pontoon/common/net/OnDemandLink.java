@@ -20,7 +20,10 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 public final class OnDemandLink implements PeerLink {
-  /** A node that has not answered by then counts as unreachable, and waiting frames are lost. */
+  /**
+   * A node that has not answered within this time counts as unreachable, and waiting frames are
+   * lost.
+   */
   private static final long OPENING_NANOS = 1_000_000_000;
 
   private static final long QUEUED_BYTES_MAX = 1 << 20;
@@ -33,7 +36,10 @@ public final class OnDemandLink implements PeerLink {
   private final PeerHandler handler;
   private final long idleNanos;
 
-  /** Copies, so that no pooled buffer outlives a loop that stops. */
+  /**
+   * The frames that wait for the connection. They are copies, so that no pooled buffer outlives a
+   * stopping loop.
+   */
   private final List<byte[]> queued = new ArrayList<>();
 
   private long queuedBytes;
@@ -44,7 +50,7 @@ public final class OnDemandLink implements PeerLink {
   private boolean watched;
   private boolean closed;
 
-  /** It disconnects between one and two times {@code idleNanos} after its last use. */
+  /** The link disconnects between one and two times {@code idleNanos} after its last use. */
   public OnDemandLink(
       PeerNetwork network,
       Scheduler loop,

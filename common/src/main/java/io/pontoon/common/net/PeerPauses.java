@@ -7,11 +7,12 @@ import org.jspecify.annotations.NullMarked;
 /**
  * The lanes of other nodes that have announced a pause: they are about to execute a large command
  * and will send nothing meanwhile. Until the pause is over their silence starts no election, and
- * routers' deadlines stand still. Both are only delayed, so this cannot affect safety. Thread-safe.
+ * routers' deadlines are suspended. Both are only delayed, so this cannot affect safety.
+ * Thread-safe.
  */
 @NullMarked
 public final class PeerPauses {
-  /** No pause counts for longer, whatever was announced. */
+  /** The longest pause that is honored, whatever was announced. */
   private static final int MILLIS_MAX = 10_000;
 
   /** A command of many small elements is executed at about this rate on a busy machine. */
@@ -20,11 +21,11 @@ public final class PeerPauses {
   /**
    * The body of a {@code PAUSE} frame.
    *
-   * @param lane any number that tells the sender's lanes apart
+   * @param lane any number that distinguishes the sender's lanes
    * @param millis how long it may be silent; 0 when the pause is over
    */
   public record Pause(long lane, int millis) {
-    /** For work on so many bytes. */
+    /** The pause for executing a command of this size. */
     public static Pause of(long lane, long bytes) {
       return new Pause(lane, (int) Math.min(MILLIS_MAX, bytes / BYTES_A_MILLI));
     }
@@ -45,7 +46,7 @@ public final class PeerPauses {
     }
   }
 
-  /** A connection from the node broke: it may be dead rather than busy. */
+  /** Called when a connection from the node breaks, since the node may be dead rather than busy. */
   public void onBroken(int node) {
     until.keySet().removeIf(lane -> lane.node() == node);
   }

@@ -8,7 +8,7 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * What a replica has measured of one batch, in nanoseconds; a cursor over its commands. The bytes
- * follow the last reply of a {@link ReplyBatch}, where routers of earlier releases do not look.
+ * follow the last reply of a {@link ReplyBatch}, where routers of earlier releases do not read.
  * Nodes of those releases send none, nor does one that repeats stored replies.
  *
  * <p>They hold the time of the replication, and then records that each begin with their kind. A
@@ -18,13 +18,13 @@ import org.jspecify.annotations.NullMarked;
 public final class BatchTimes {
   public static final long UNKNOWN = -1;
 
-  /** Some years, so that no sum overflows. */
+  /** The cap on a time, a few years, so that no sum overflows. */
   private static final long NANOS_MAX = 1L << 56;
 
-  /** How many commands follow, and the execution time of each. */
+  /** A record with the number of commands that follow, and the execution time of each. */
   private static final int COMMANDS = 0;
 
-  /** {@link Calls} within the next command. */
+  /** A record of {@link Calls} within the next command. */
   private static final int CALLS = 1;
 
   /** A {@link SlowCall} within the next command. */
@@ -50,7 +50,7 @@ public final class BatchTimes {
   /** How many further commands have the current execution time. */
   private long left;
 
-  /** Reads what follows so many replies. */
+  /** Reads the times that follow the first {@code replies} replies. */
   public BatchTimes(byte[] bytes, int offset, int length, int replies) {
     records = new ByteReader(bytes, offset, offset + length);
     for (int i = 0; i < replies; i++) {
@@ -110,7 +110,7 @@ public final class BatchTimes {
   }
 
   /**
-   * Moves to the next command; at first, to the first.
+   * Moves to the next command. The first call moves to the first one.
    *
    * @throws IllegalArgumentException when the bytes cannot be times
    */
@@ -146,12 +146,12 @@ public final class BatchTimes {
     return replication;
   }
 
-  /** Of the current command, or {@link #UNKNOWN}. */
+  /** The execution time of the current command, or {@link #UNKNOWN}. */
   public long execution() {
     return execution;
   }
 
-  /** Within the current command; valid until {@link #next}. */
+  /** The calls within the current command; valid until {@link #next}. */
   public List<Calls> calls() {
     return calls;
   }

@@ -8,10 +8,10 @@ import org.jspecify.annotations.NullMarked;
  * since the node's start.
  *
  * @param allowed whether its setting {@code fault.command} is on; if not, it has done nothing
- * @param active each with the time that it has left
- * @param injected faults, {@code partitions} included
- * @param delayed frames
- * @param dropped frames
+ * @param active the active faults, each with its remaining time
+ * @param injected the number of faults, {@code partitions} included
+ * @param delayed the number of delayed frames
+ * @param dropped the number of dropped frames
  */
 @NullMarked
 public record FaultReply(

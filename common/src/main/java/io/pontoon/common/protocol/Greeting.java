@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param challenge random bytes; absent if the sender has no secret
  * @param proofs of the end that connects: one for each of its secrets
  * @param requiresSecret whether the sender refuses peers without a common secret
- * @param clusterId tells clusters of one name apart; 0 if the sender does not know it
+ * @param clusterId distinguishes clusters with the same name; 0 if the sender does not know it
  */
 @NullMarked
 @SuppressWarnings("ArrayRecordComponent") // A wire message, which is never compared.

@@ -45,7 +45,10 @@ public record GroupTotals(
     keys = List.copyOf(keys);
   }
 
-  /** A set's signature is the sum of these, so a group that is missing or counted twice shows. */
+  /**
+   * A group's signature. That of a set is the sum over its groups, which reveals a missing or
+   * duplicate group.
+   */
   public static long signatureOf(int group) {
     long mixed = (group + 1L) * 0x9e3779b97f4a7c15L;
     return (mixed ^ (mixed >>> 29)) * 0xbf58476d1ce4e5b9L;

@@ -18,7 +18,7 @@ public record LinkFault(
   public static final int LIFE_MILLIS_MAX = 3_600_000;
   public static final int MILLION = 1_000_000;
 
-  /** The order is that of the wire. */
+  /** The ordinals are sent on the wire, so the order must not change. */
   public enum Type {
     DELAY,
     DROP,

@@ -4,8 +4,8 @@ import io.netty.buffer.ByteBuf;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The fetching of a reply that is too long for one frame. The node holds the reply and says so with
- * {@code Signal.InPieces}; the router fetches it with {@link Frame#REPLY_FETCH}.
+ * The protocol for fetching a reply that is too long for one frame. The node holds the reply and
+ * says so with {@code Signal.InPieces}; the router fetches it with {@link Frame#REPLY_FETCH}.
  */
 @NullMarked
 public final class LongReply {
@@ -14,7 +14,10 @@ public final class LongReply {
 
   public static final int PIECE_BYTES = 1 << 20;
 
-  /** In place of an offset: the router needs no more of it, or the node no longer has it. */
+  /**
+   * An offset value meaning that the router needs no more of the reply, or that the node no longer
+   * has it.
+   */
   public static final int GONE = -1;
 
   private LongReply() {}
@@ -40,7 +43,7 @@ public final class LongReply {
     }
   }
 
-  /** What precedes the bytes in a {@link Frame#REPLY_PIECE}. */
+  /** The header before the bytes in a {@link Frame#REPLY_PIECE}. */
   public record Piece(int group, long id, int offset) {
     public static final int BYTES = Long.BYTES + 2 * Integer.BYTES;
 

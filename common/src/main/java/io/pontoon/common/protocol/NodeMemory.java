@@ -4,10 +4,10 @@ import io.pontoon.common.codec.WhenAbsent;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * What a node's data and its process keep resident.
+ * The resident memory of a node's data and process.
  *
- * @param process the same for nodes that share a process
- * @param processBytes the kernel's figure for that process; 0 where the system does not tell it
+ * @param process an ID that is the same for nodes that share a process
+ * @param processBytes the kernel's figure for that process; 0 where the system does not report it
  * @param slackBytes resident memory of the store that holds no data
  * @param compacting whether a lane is compacting its memory
  * @param movedCells by all compactions since the node's start
@@ -21,10 +21,10 @@ public record NodeMemory(
     boolean compacting,
     long movedCells,
     long compactionMillis) {
-  /** From a build that does not tell it. */
+  /** The value for a build that does not report its memory. */
   @WhenAbsent public static final NodeMemory NONE = new NodeMemory(0, 0, 0, false, 0, 0);
 
-  /** This and another node's together, with the process of this one. */
+  /** The sum of this and another node's figures, with the process of this one. */
   public NodeMemory and(NodeMemory other) {
     return new NodeMemory(
         process,

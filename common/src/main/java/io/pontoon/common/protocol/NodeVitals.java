@@ -26,7 +26,7 @@ public record NodeVitals(
     boolean routersLost,
     long lastBackup,
     List<RouterVitals> routers) {
-  /** Stands for a node of an earlier release, which reports none of this. */
+  /** The value for a node of an earlier release, which reports none of this. */
   @WhenAbsent
   public static final NodeVitals NONE =
       new NodeVitals(
@@ -56,7 +56,8 @@ public record NodeVitals(
    * The file system of the data directory.
    *
    * @param sizeBytes 0 if it has no known size
-   * @param shrinkPerHour of the free bytes, over the last half hour; 0 until then
+   * @param shrinkPerHour the loss of free bytes, measured over the last half hour; 0 during the
+   *     first
    * @param full whether the node accepts no commands into its log
    */
   public record Disk(
@@ -65,7 +66,8 @@ public record NodeVitals(
   /**
    * The WAL's syncs in the last {@link RouterVitals#WINDOW_SECONDS}.
    *
-   * @param latestMillis the least that each of the last few has taken, or the age of one that hangs
+   * @param latestMillis the shortest duration among the last few syncs, or the age of one that
+   *     hangs
    */
   public record Syncs(long count, long slow, long verySlow, int latestMillis) {
     public static final int SLOW_MILLIS = 100;
@@ -77,7 +79,7 @@ public record NodeVitals(
    *
    * @param peers the nodes with which it shares groups
    * @param leaderless replicas that know no leader
-   * @param critical led groups that have lost a voter, and stop with one more
+   * @param critical led groups that have lost a voter, and would stop if they lost another
    * @param elections started recently, apart from those that may follow a restart
    * @param lagMillis the largest lag of a reachable voter in the groups that it leads
    * @param slowClock whether its clock is too slow for leases

@@ -5,7 +5,7 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * Body of {@link Frame#NODES_DOWN}: the nodes that gossip knows to be dead or stopped. A router
- * loop needs them where it has no link of its own to judge by.
+ * loop needs them for the nodes to which it has no link of its own.
  */
 @NullMarked
 public record NodesDown(List<Integer> nodes) {

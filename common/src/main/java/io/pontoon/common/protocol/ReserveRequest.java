@@ -20,7 +20,7 @@ import org.jspecify.annotations.NullMarked;
  * so. The highest bit of a slot says that all such commands on that key are among them.
  *
  * <p>The reply with status OK lists the accesses that were not reserved, four bytes each. For keys
- * with that bit, a 0 in front of the access says that a command would reach a linked key.
+ * with that bit, a 0 before the access says that a command would reach a linked key.
  */
 @NullMarked
 public final class ReserveRequest {
@@ -82,7 +82,7 @@ public final class ReserveRequest {
     bytes.put(FLAGS, (byte) (sessionIsOpen ? SESSION_IS_OPEN : 0));
   }
 
-  /** {@code hasCommands}: see {@link #hasCommands}. */
+  /** Adds a key. For {@code hasCommands}, see {@link #hasCommands}. */
   public void add(int slot, int access, boolean hasCommands) {
     makeRoom(KEY);
     bytes.putShort((short) (hasCommands ? slot | NAMES_COMMANDS : slot)).putInt(access);
@@ -103,7 +103,7 @@ public final class ReserveRequest {
     }
   }
 
-  /** Removes the commands too. */
+  /** Removes all keys and commands. */
   public void removeKeys() {
     bytes.position(HEADER).put(FLAGS, (byte) (bytes.get(FLAGS) & SESSION_IS_OPEN));
     keys = 0;

@@ -8,7 +8,7 @@ import org.jspecify.annotations.NullMarked;
  * What a router or a node's client port measures for the verdict on the cluster's health. Nodes
  * relay these reports, so that every router judges the same facts.
  *
- * @param id tells routers apart
+ * @param id identifies the router
  * @param sequence grows with each report of this router
  * @param traffic of the last {@link #WINDOW_SECONDS}
  * @param loginsRefused in the last five minutes
@@ -33,7 +33,10 @@ public record RouterVitals(
   public static final RouterVitals NONE =
       new RouterVitals(0, 0, Traffic.NONE, 0, 0, 0, 0, 0, List.of());
 
-  /** The window is short, so that an operator soon sees whether a remedy has worked. */
+  /**
+   * The window of the traffic counts. It is short, so that an operator soon sees whether a remedy
+   * has worked.
+   */
   public static final int WINDOW_SECONDS = 30;
 
   public static final int REPORT_SECONDS = 5;
@@ -79,7 +82,9 @@ public record RouterVitals(
     restarting = List.copyOf(restarting);
   }
 
-  /** Whether it holds nothing that could lead to a finding, so that nodes need not relay it. */
+  /**
+   * Whether the report holds nothing that could lead to a finding, so that nodes need not relay it.
+   */
   public boolean isQuiet() {
     Traffic plain = new Traffic(traffic.commands, 0, 0, 0, 0, 0, 0);
     return equals(new RouterVitals(id, sequence, plain, 0, 0, lastBackup, 0, 0, List.of()));

@@ -14,7 +14,7 @@ import org.jspecify.annotations.NullMarked;
  * shows.
  *
  * @param command the ID of its row
- * @param count of all its arguments
+ * @param count the number of its arguments
  * @param shown the first of them
  */
 @NullMarked
@@ -36,7 +36,7 @@ public record SlowCall(int command, long nanos, int count, List<Argument> shown)
     return new SlowCall(command, nanos, args.count(), shown);
   }
 
-  /** A key loses the prefix of its database, which clients never see. */
+  /** Abbreviates an argument. A key loses the prefix of its database, which clients never see. */
   private static Argument argument(Args args, int i) {
     int prefix = Database.prefixLength(args.array(), args.offset(i), args.length(i));
     int from = args.offset(i) + prefix;

@@ -20,12 +20,12 @@ public final class BloomLayout {
   /** Bounds the bits that one item tests. At the default error rate, it allows 350 layers. */
   public static final int HASHES_MAX = 1 << 16;
 
-  /** The most bytes of bits; commands apply the lower limit of a string. */
+  /** The largest size of the bit arrays. Commands apply the lower limit of a string. */
   private static final long BYTES_MAX = 1 << 30;
 
   private static final int LAYERS_MAX = 2048;
 
-  /** Leaves room to add up the capacities and counts of all layers. */
+  /** The limit on counts. It leaves room to add up the capacities and counts of all layers. */
   private static final long COUNT_MAX = 1L << 50;
 
   // Fields of the header.
@@ -59,7 +59,7 @@ public final class BloomLayout {
   private final byte[] header;
   private final ByteBuffer fields;
 
-  /** Takes over the array. If it comes from outside, ask {@link #isValid} first. */
+  /** Takes ownership of the array. If it is untrusted, check {@link #isValid} first. */
   public BloomLayout(byte[] header) {
     this.header = header;
     this.fields = ByteBuffer.wrap(header).order(ByteOrder.LITTLE_ENDIAN);
@@ -113,8 +113,8 @@ public final class BloomLayout {
   }
 
   /**
-   * Whether it is consistent and within the bounds, and uses the 64-bit hash, as all but the oldest
-   * do.
+   * Whether the layout is consistent and within the bounds, and uses the 64-bit hash, as all but
+   * the oldest filters do.
    */
   public boolean isValid() {
     if (header.length < FIRST_LAYER
@@ -254,8 +254,9 @@ public final class BloomLayout {
   }
 
   /**
-   * {@link #hashes()} after the growth for so many new items. As in {@link #grown}, the hashes of a
-   * new layer follow from the error rate, which in a loaded header need not match the old hashes.
+   * {@link #hashes()} after growing for {@code newItems} more items. As in {@link #grown}, the
+   * hashes of a new layer follow from the error rate, which in a loaded header need not match the
+   * old hashes.
    */
   public int hashesAfter(long newItems) {
     int sum = hashes();

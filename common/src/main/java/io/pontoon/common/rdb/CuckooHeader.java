@@ -57,7 +57,10 @@ public record CuckooHeader(
         .array();
   }
 
-  /** A fingerprint's other bucket can be computed only if all layers have a power of two. */
+  /**
+   * Whether the header is valid. A fingerprint's other bucket can be computed only if each layer's
+   * size is a power of two.
+   */
   public boolean isValid() {
     return isUpTo(buckets, 1L << 40)
         && Long.bitCount(buckets) == 1
@@ -73,7 +76,7 @@ public record CuckooHeader(
     return number >= 1 && number <= most;
   }
 
-  /** The bytes of the layers before this one; {@link Long#MAX_VALUE} if they are more. */
+  /** The bytes of the layers before this one; {@link Long#MAX_VALUE} if that overflows. */
   public long start(long layer) {
     if (expansion <= 1) {
       return buckets * bucketSize * layer;

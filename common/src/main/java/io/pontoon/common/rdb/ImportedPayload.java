@@ -65,7 +65,9 @@ public final class ImportedPayload {
     return hasNoEvictMark;
   }
 
-  /** What the value is, if it has a type of a newer server that Pontoon lacks; otherwise null. */
+  /**
+   * The name of the value's type if it is one of a newer server that Pontoon lacks; otherwise null.
+   */
   public @Nullable String unsupported() {
     return UnsupportedValues.newerType(type, version);
   }

@@ -6,7 +6,10 @@ import org.jspecify.annotations.NullMarked;
 /** Reads the dictionaries of FT.DICTADD, which Redis dumps as auxiliary data of a module. */
 @NullMarked
 public final class SpellingDictionaries {
-  /** A reader reports each under this name, as its name and its words with zeros between them. */
+  /**
+   * The label under which a reader reports each dictionary: its name and words, separated by zero
+   * bytes.
+   */
   public static final String ABOUT = "spelling-dictionary";
 
   private static final String TYPE_NAME = "scdtype00";

@@ -12,7 +12,7 @@ public enum TargetSpecific {
   ARRAY,
   MODULE_VALUE;
 
-  /** What the user must know about a dump with this content that was written for a target. */
+  /** The warning, if any, for a dump with this content that was written for a target. */
   Optional<String> warning(RdbTarget target) {
     if (this == MODULE_VALUE) {
       return !target.isValkey() && target.release() >= 800

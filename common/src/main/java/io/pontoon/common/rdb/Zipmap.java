@@ -6,7 +6,10 @@ import org.jspecify.annotations.NullMarked;
 /** Reads a small hash as Redis wrote it before 2.6. Later servers still load it. */
 @NullMarked
 final class Zipmap {
-  /** As a length: four bytes follow. As the count: there are too many fields to tell. */
+  /**
+   * As a length, this value means that four bytes follow. As the count, it means that the number of
+   * fields is not stored.
+   */
   private static final int LARGE = 254;
 
   private static final int END = 255;

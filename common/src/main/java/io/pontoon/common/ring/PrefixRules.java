@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>{@code *} matches everything up to the first occurrence of the pattern's next character, so
  * matching never backtracks. If several rules match, the longest prefix wins. Rules apply to a
- * key's own hash tag if it has one, so keys that share a tag always share a slot. They match behind
- * a {@link Database} prefix and behind the prefix of a private keyspace.
+ * key's own hash tag if it has one, so keys that share a tag always share a slot. They match after
+ * a {@link Database} prefix and after the prefix of a private keyspace.
  *
  * <p>Immutable. A key whose first byte begins no rule costs one array read.
  */
@@ -27,7 +27,9 @@ public final class PrefixRules implements Packed {
   public static final int COUNT_MAX = 32;
   public static final int LENGTH_MAX = 64;
 
-  /** The keys of a user's private keyspace are stored behind this, its name and a colon. */
+  /**
+   * The keys of a user's private keyspace are prefixed with this, the keyspace's name and a colon.
+   */
   public static final String PRIVATE_KEYSPACE = "keyspace:";
 
   private static final byte[] PRIVATE_PATTERN = bytes(PRIVATE_KEYSPACE + "*:");
@@ -38,7 +40,7 @@ public final class PrefixRules implements Packed {
   private final List<String> patterns;
   private final byte[][] compiled;
 
-  /** By first byte: whether a key that begins with it may match. */
+  /** For each first byte, whether a key that begins with it may match. */
   private final boolean[] mayMatch = new boolean[256];
 
   /**
@@ -96,7 +98,7 @@ public final class PrefixRules implements Packed {
     return text.getBytes(StandardCharsets.US_ASCII);
   }
 
-  /** Sorted. */
+  /** The patterns, sorted. */
   public List<String> patterns() {
     return patterns;
   }

@@ -12,7 +12,7 @@ import java.math.RoundingMode;
 import java.util.Locale;
 import org.jspecify.annotations.NullMarked;
 
-/** Conversions of byte strings, in which each character stands for one byte. */
+/** Conversions of byte strings, in which each character represents one byte. */
 @NullMarked
 public final class ByteStrings {
   private static final MathContext TWELVE_DIGITS = new MathContext(12, RoundingMode.HALF_EVEN);

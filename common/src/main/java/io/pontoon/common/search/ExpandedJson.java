@@ -19,7 +19,7 @@ public final class ExpandedJson {
     try {
       value(new JsonReader(new StringReader(ByteStrings.decode(json))), out);
     } catch (IOException malformed) {
-      // SUMMARIZE has cut the text, so it is a string now.
+      // SUMMARIZE has truncated the text, so it is a string now.
       out.truncate(start);
       out.bulk(json);
     }
@@ -54,7 +54,10 @@ public final class ExpandedJson {
     }
   }
 
-  /** The header has the number of items, so it is written last and moved before them. */
+  /**
+   * Writes an array or object. Its header has the number of items, so it is written last and moved
+   * before them.
+   */
   private static void container(JsonReader in, RespWriter out) throws IOException {
     boolean isObject = in.peek() == JsonToken.BEGIN_OBJECT;
     if (isObject) {

@@ -88,8 +88,8 @@ public final class IndexDefinition {
   }
 
   /**
-   * The same for a new index. It keeps the settings that decide what is stored, so that replicas
-   * which build it at different times agree.
+   * Parses the definition of a new index. It keeps the settings that decide what is stored, so that
+   * replicas which build it at different times agree.
    *
    * @param isStrict whether it refuses what Redis does, although release 0.5.0 has tolerated it.
    *     Canonical {@link #words} are exempt, so that every backup can be restored as it was
@@ -136,7 +136,7 @@ public final class IndexDefinition {
         "Schema is limited to " + STRICT_TEXT_FIELDS_MAX + " TEXT fields");
   }
 
-  /** Whether it has MAXTEXTFIELDS, which many text fields imply. */
+  /** Whether the index has MAXTEXTFIELDS, which many text fields imply. */
   boolean isWide() {
     return has(Option.MAXTEXTFIELDS) || textFields() > NARROW_TEXT_FIELDS_MAX;
   }
@@ -287,12 +287,12 @@ public final class IndexDefinition {
     return idleSeconds;
   }
 
-  /** The bytes of the shortest word whose stem is stored. */
+  /** The length in bytes of the shortest word whose stem is stored. */
   public int stemmedMin() {
     return stemmedMin;
   }
 
-  /** The bytes of the shortest word whose phonetic code is stored. */
+  /** The length in bytes of the shortest word whose phonetic code is stored. */
   public int soundedMin() {
     return soundedMin;
   }
@@ -371,7 +371,7 @@ public final class IndexDefinition {
     } else if (words.accept("LANGUAGE_FIELD")) {
       languageField = value(words, "LANGUAGE_FIELD");
     } else if (words.accept("SCORE")) {
-      // Redis ignores letters behind the number.
+      // Redis ignores letters after the number.
       score = ByteStrings.number(value(words, "SCORE").replaceFirst("(?<=\\d)\\p{Alpha}++$", ""));
       SearchException.refuse(
           !(score >= 0 && score <= 1), "Invalid score: it must be between 0 and 1");

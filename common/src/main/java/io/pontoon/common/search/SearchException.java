@@ -15,7 +15,9 @@ public final class SearchException extends RuntimeException {
     this(reply, reply);
   }
 
-  /** {@code replyOfRedis7}: the words of release 0.5.0, for clusters that announce Redis 7.4. */
+  /**
+   * {@code replyOfRedis7} is the error text of release 0.5.0, for clusters that announce Redis 7.4.
+   */
   public SearchException(String reply, String replyOfRedis7) {
     super(reply, null, false, false);
     this.reply = reply;

@@ -8,7 +8,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public enum SearchSetting {
   DEFAULT_DIALECT("default-dialect", 1, 1, 4, "The dialect of a query that names none"),
-  /** 0 stands for {@code router.deadline}. */
+  /** A value of 0 means {@code router.deadline}. */
   TIMEOUT("timeout", 0, 0, Integer.MAX_VALUE, "Query (search) timeout"),
   ON_TIMEOUT(
       "on-timeout",
@@ -87,7 +87,7 @@ public enum SearchSetting {
   private final long max;
   private final String description;
 
-  /** The words that it takes, with the default first; empty for a number. */
+  /** The values that the option accepts, with the default first; empty for a number. */
   @SuppressWarnings("ImmutableEnumChecker") // The lists are unmodifiable.
   private final List<String> choices;
 
@@ -135,7 +135,10 @@ public enum SearchSetting {
     return initial;
   }
 
-  /** Under Redis 7.4 a query fails at its timeout by default, as in release 0.5.0. */
+  /**
+   * The default value. Under Redis 7.4 a query fails at its timeout by default, as in release
+   * 0.5.0.
+   */
   public String initial(boolean announcesRedis8) {
     return this == ON_TIMEOUT && announcesRedis8 ? "return" : initial();
   }
@@ -148,12 +151,12 @@ public enum SearchSetting {
     return choices.size() == 1;
   }
 
-  /** Its value among the options that have been set. */
+  /** The option's value, given the options that have been set. */
   public String value(Map<String, String> settings) {
     return settings.getOrDefault(name(), initial);
   }
 
-  /** The same as a number, of which an int holds enough. */
+  /** The option's value as a number, within the range of an int. */
   public int number(Map<String, String> settings) {
     String value = value(settings);
     return value.equals(UNLIMITED)
@@ -177,7 +180,7 @@ public enum SearchSetting {
             : "Invalid " + name() + " value: use one of " + String.join(", ", choices));
   }
 
-  /** As {@link #normalize}, for CONFIG, which writes a switch as {@code yes} or {@code no}. */
+  /** Like {@link #normalize}, for CONFIG, which writes a switch as {@code yes} or {@code no}. */
   public String normalizeForConfig(String value) {
     return normalize(
         value.equalsIgnoreCase("yes") ? "true" : value.equalsIgnoreCase("no") ? "false" : value);

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param hnsw whether it has a graph; otherwise its algorithm is FLAT
  * @param type the element type, such as FLOAT32
  * @param metric L2, IP or COSINE
- * @param vamana null unless it was declared as SVS-VAMANA, which an HNSW graph serves
+ * @param vamana null unless it was declared as SVS-VAMANA, which is implemented with an HNSW graph
  */
 @NullMarked
 public record VectorOptions(

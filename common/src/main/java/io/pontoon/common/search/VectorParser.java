@@ -170,7 +170,7 @@ final class VectorParser {
         Words.outOfRange(option, min, max).reply());
   }
 
-  /** The bounds are as in {@link #tooLarge}. */
+  /** Reads a positive value. The bounds are as in {@link #tooLarge}. */
   private int positive(String option, int min, int max) {
     return withWordsOfRedis7(() -> positive(option), "1 to " + Long.MAX_VALUE, min + " to " + max);
   }

@@ -59,7 +59,7 @@ public final class Words {
     return words.get(at);
   }
 
-  /** The word so many places behind the next one; empty beyond the end. */
+  /** The word {@code distance} places after the next one; empty beyond the end. */
   public String peek(int distance) {
     return distance < remaining() ? words.get(at + distance) : "";
   }

@@ -20,7 +20,7 @@ public final class Aggregate {
   /** The minimum, the sum of squares, or for TWA the previous value. */
   private double secondary;
 
-  /** For AVG: the sum has overflowed, so {@link #primary} is the mean. */
+  /** For AVG, whether the sum has overflowed, so {@link #primary} is the mean. */
   private boolean isMean;
 
   /** For TWA: where the area begins, and the time of the previous value or -1. */
@@ -46,7 +46,7 @@ public final class Aggregate {
    * Begins the next bucket. Only TWA uses the parameters.
    *
    * @param edge the time at which the scan enters the bucket
-   * @param before the sample in front of that edge
+   * @param before the sample before that edge
    */
   public void begin(long edge, @Nullable Sample before) {
     count = 0;
@@ -135,7 +135,7 @@ public final class Aggregate {
     return (one + other) * (double) Math.abs(width) / 2;
   }
 
-  /** As {@link #result()}; TWA extends the area up to the edge, towards the sample behind it. */
+  /** Like {@link #result()}; TWA extends the area up to the edge, towards the sample after it. */
   public double result(long edge, @Nullable Sample after) {
     if (type != Aggregation.TWA || count == 0 || after == null || Double.isNaN(after.value())) {
       return result();
@@ -161,7 +161,7 @@ public final class Aggregate {
     };
   }
 
-  /** The result of an empty bucket behind this one. */
+  /** The result of an empty bucket after this one. */
   public double resultOfGap() {
     return type == Aggregation.LAST
         ? primary
@@ -172,7 +172,7 @@ public final class Aggregate {
     return lastTime == firstTime ? secondary : area / (double) Math.abs(lastTime - firstTime);
   }
 
-  /** The terms are in Redis's order, so that they round alike. */
+  /** Computes the variance. The terms are in Redis's order, so that they round identically. */
   private double variance() {
     double n = (double) count;
     double mean = primary / n;

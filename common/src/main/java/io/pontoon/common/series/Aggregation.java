@@ -5,7 +5,7 @@ import java.util.Locale;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 
-/** The functions that make one value of several samples. Their order is stored. */
+/** The functions that reduce several samples to one value. Their ordinals are stored. */
 @NullMarked
 public enum Aggregation {
   MIN,

@@ -20,7 +20,7 @@ public final class DumpedChunk {
   /** The most that a compressed sample takes. */
   public static final int SAMPLE_BYTES_MAX = 19;
 
-  /** The bits of a change of the interval, by the number of ones in front of it. */
+  /** The bits of a change of the interval, by the number of ones that precede it. */
   private static final int[] TIME_WIDTHS = {0, 5, 8, 11, 15, 32, 64};
 
   private static final int LEADING_BITS = 5;

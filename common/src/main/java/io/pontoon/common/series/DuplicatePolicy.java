@@ -3,7 +3,7 @@ package io.pontoon.common.series;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
-/** What becomes of a sample whose timestamp exists already. The order is stored. */
+/** How a sample with an existing timestamp is handled. The ordinals are stored. */
 @NullMarked
 public enum DuplicatePolicy {
   /** Only in dumps of Redis before 8.0. It acts as {@link #BLOCK}. */

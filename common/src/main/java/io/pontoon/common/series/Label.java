@@ -9,7 +9,10 @@ import org.jspecify.annotations.NullMarked;
 /** A label of a series. As in Redis, a series may have several with one name. */
 @NullMarked
 public record Label(String name, String value) {
-  /** Labels lie in their key's cell, which a transaction copies as a whole. */
+  /**
+   * The size limit of a series' labels. They are stored in their key's cell, which a transaction
+   * copies entirely.
+   */
   public static final int BYTES_MAX = 64 << 10;
 
   public static final String TOO_LARGE =

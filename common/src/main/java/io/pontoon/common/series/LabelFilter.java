@@ -22,7 +22,7 @@ public record LabelFilter(String name, @Nullable Set<String> values, boolean isW
   /** Bounds the heap of parsed filters, which is many times their text. */
   private static final int BYTES_MAX = 1 << 20;
 
-  /** Parses the words from one place to before another. */
+  /** Parses the words from {@code from} to {@code to}, exclusive. */
   static List<LabelFilter> parse(SeriesArguments words, int from, int to) {
     if (IntStream.range(from, to).mapToLong(words.args()::length).sum() > BYTES_MAX) {
       throw SeriesException.of("the filters are longer than 1 MiB; split the query");

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 public final class LabelQuery {
   private static final int SELECTED_MAX = 50;
 
-  /** These words end the list behind SELECTED_LABELS. */
+  /** These words end the list after SELECTED_LABELS. */
   private static final List<String> KEYWORDS =
       List.of(
           "WITHLABELS AGGREGATION LIMIT GROUPBY REDUCE FILTER FILTER_BY_VALUE FILTER_BY_TS COUNT"

@@ -85,7 +85,10 @@ public final class LinkedCall {
     }
   }
 
-  /** Continues a read with the links of its series. Without one, the command has its own error. */
+  /**
+   * Continues a read with the links of its series. If the series does not exist, the command
+   * reports that itself.
+   */
   private void read(byte[] ownLinks) {
     Links own = ReplyScan.isError(ownLinks, 0) ? new Links() : decode(ownLinks);
     if (isInfo(spec) && !own.names().isEmpty()) {
@@ -133,8 +136,8 @@ public final class LinkedCall {
   }
 
   /**
-   * The rule ends if its destination no longer names the source. As in Redis, a destination that
-   * the user may not update is skipped.
+   * Applies changes to a link's destination. The rule ends if its destination no longer names the
+   * source. As in Redis, a destination that the user may not update is skipped.
    */
   private void apply(Link link, List<byte[]> changes, Runnable next) {
     byte[] source = bytes(link.source);
@@ -274,7 +277,7 @@ public final class LinkedCall {
         partner);
   }
 
-  /** As {@link #links}, without those that the other series does not confirm. */
+  /** Like {@link #links}, without those that the other series does not confirm. */
   private void validLinks(byte[] key, Consumer<Links> then) {
     links(key, links -> confirmAll(key, links, then));
   }
@@ -319,7 +322,8 @@ public final class LinkedCall {
   /** Runs a step for each item. Steps that finish at once do not deepen the stack. */
   private static <T> void inTurn(Iterator<T> items, BiConsumer<T, Runnable> step, Runnable then) {
     while (items.hasNext()) {
-      // The step's return and its callback both count down, and the later one continues.
+      // The step's return and its callback both count down, and whichever is later continues the
+      // loop.
       int[] awaited = {2};
       step.accept(
           items.next(),

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 public final class Links {
-  /** Every sample updates all rules of its series, so their size is bounded. */
+  /** The size limit of a series' links, because every sample updates all its rules. */
   public static final int BYTES_MAX = 32 << 10;
 
   public static final String TOO_LARGE =
@@ -74,7 +74,7 @@ public final class Links {
     rules.removeIf(rule -> rule.destination.equals(name));
   }
 
-  /** A link to the key that is overwritten ends. */
+  /** Renames a linked series. A link to the overwritten key is removed. */
   void rename(String from, String to) {
     remove(to);
     source = from.equals(source) ? to : source;

@@ -19,20 +19,20 @@ public final class RangeQuery {
   /** The most rows to return. */
   public final long count;
 
-  /** Empty for raw samples. */
+  /** The aggregations; empty for raw samples. */
   public final List<Aggregation> aggregations;
 
   public final Buckets buckets;
   public final boolean reportsEmpty;
 
-  /** How far behind its start a bucket is dated. */
+  /** The offset from a bucket's start to its reported timestamp. */
   private final long dateOffset;
 
   private final boolean filtersValues;
   private final double min;
   private final double max;
 
-  /** Sorted; empty without FILTER_BY_TS. */
+  /** The sorted timestamps of FILTER_BY_TS; empty without that option. */
   private final long[] times;
 
   public RangeQuery(SeriesArguments words) {
@@ -76,7 +76,7 @@ public final class RangeQuery {
     return Buckets.plus(start, dateOffset);
   }
 
-  /** The word COUNT also names an aggregation. */
+  /** Parses the option COUNT, whose keyword also names an aggregation. */
   private static long count(SeriesArguments words) {
     int at = words.find("COUNT");
     while (words.is(at - 1, "AGGREGATION") || words.is(at - 1, "REDUCE")) {
@@ -92,7 +92,7 @@ public final class RangeQuery {
     return count;
   }
 
-  /** Parses the names behind the keyword AGGREGATION, and checks the duration behind them. */
+  /** Parses the names after the keyword AGGREGATION, and checks the duration that follows them. */
   static List<Aggregation> aggregations(SeriesArguments words, int at) {
     long duration = words.integer(at + 2, "Couldn't parse AGGREGATION");
     String[] names = words.text(at + 1).split(",", AGGREGATIONS_MAX + 1);
@@ -113,7 +113,7 @@ public final class RangeQuery {
     return all;
   }
 
-  /** Finds an option that must stand three or {@code other} words behind AGGREGATION. */
+  /** Finds an option that must be three or {@code other} words after AGGREGATION. */
   private static int placed(SeriesArguments words, String keyword, int aggregation, int other) {
     int at = words.find(keyword);
     if (at >= 0 && at != aggregation + 3 && at != aggregation + other) {

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /** A compaction rule, with the state of its open bucket: that of the source's newest sample. */
 @NullMarked
 public final class Rule {
-  /** In place of {@link #open} before the rule's first sample. */
+  /** The value of {@link #open} before the rule's first sample. */
   public static final long NONE = -1;
 
   /** A name relative to the source's; see {@link SeriesNames}. */

@@ -19,7 +19,7 @@ public final class RuleRecovery implements SampleSink {
 
   private final List<ShownRule> shown;
 
-  /** The rules as they are if they have counted all samples. */
+  /** The state that the rules would have if they had counted all samples. */
   private final List<Rule> replayed;
 
   /** The samples of the longest open bucket. */
@@ -69,7 +69,10 @@ public final class RuleRecovery implements SampleSink {
     return true;
   }
 
-  /** The rules, in their order. One that cannot be rebuilt has another result than it shows. */
+  /**
+   * The rules, in their order. One that cannot be rebuilt has a result that differs from the shown
+   * one.
+   */
   List<Rule> rules() {
     List<Rule> rules = new ArrayList<>();
     for (int i = 0; i < shown.size(); i++) {

@@ -26,7 +26,7 @@ public final class SampleRun {
 
   private static final CommandSpec ADD = CommandTable.standard().find("ts.add");
 
-  /** With fewer samples for each series there is little to save. */
+  /** The fewest samples for each series that are worth combining. */
   private static final int SAMPLES_OF_SERIES_MIN = 4;
 
   private SampleRun() {}

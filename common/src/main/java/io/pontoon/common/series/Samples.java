@@ -57,7 +57,7 @@ public final class Samples {
     set(index, time, value);
   }
 
-  /** Removes the samples from one index to before another. */
+  /** Removes the samples from index {@code from} to {@code to}, exclusive. */
   public void remove(int from, int to) {
     move(to, from, size - to);
     size -= to - from;

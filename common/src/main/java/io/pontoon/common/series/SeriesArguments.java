@@ -7,8 +7,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The arguments of a time series command. As in Redis, a keyword may stand anywhere behind the
- * keys, and unknown words are ignored. Methods throw a {@link SeriesException} for a wrong word.
+ * The arguments of a time series command. As in Redis, a keyword may appear anywhere after the
+ * keys, and unknown words are ignored. Methods throw a {@link SeriesException} for an invalid word.
  *
  * @param keys the number of keys that the arguments begin with
  */
@@ -16,7 +16,7 @@ import org.jspecify.annotations.NullMarked;
 public record SeriesArguments(CommandSpec spec, Args args, int keys) {
   private static final long NO_NUMBER = Long.MIN_VALUE;
 
-  /** A number with so many digits and its power of ten are exact doubles. */
+  /** A number with up to this many digits, and its power of ten, are exact as doubles. */
   private static final int EXACT_DIGITS = 15;
 
   private static final Pattern SAMPLE =
@@ -37,7 +37,7 @@ public record SeriesArguments(CommandSpec spec, Args args, int keys) {
     return at >= 0 && at < count() && args.is(at, word);
   }
 
-  /** The first place of a keyword, or -1. */
+  /** The first position of a keyword, or -1. */
   public int find(String keyword) {
     return find(keyword, keys);
   }
@@ -51,7 +51,7 @@ public record SeriesArguments(CommandSpec spec, Args args, int keys) {
     return -1;
   }
 
-  /** As {@link #find}, for a keyword that must not be the last word. */
+  /** Like {@link #find}, for a keyword that must not be the last word. */
   int findWithValue(String keyword) {
     int at = find(keyword);
     if (at >= 0 && at + 1 == count()) {
@@ -64,13 +64,13 @@ public record SeriesArguments(CommandSpec spec, Args args, int keys) {
     return new SeriesException(CommandErrors.wrongArity(spec));
   }
 
-  /** The integer behind a keyword. */
+  /** The integer after a keyword. */
   long option(String keyword, long absent) {
     int at = find(keyword);
     return at < 0 ? absent : integer(at + 1, "Couldn't parse " + keyword);
   }
 
-  /** An integer in its shortest form; negative if the word is none or is missing. */
+  /** Parses an integer in canonical form; negative if the word is missing or is not one. */
   public long number(int at) {
     if (at >= count() || args.length(at) == 0) {
       return NO_NUMBER;

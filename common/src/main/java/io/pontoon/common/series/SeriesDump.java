@@ -12,7 +12,7 @@ import io.pontoon.common.rdb.ValueWriter;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
-/** What precedes the {@link DumpedChunk}s of a series in Redis's dump format. */
+/** The header before the {@link DumpedChunk}s of a series in Redis's dump format. */
 @NullMarked
 public final class SeriesDump {
   // The encodings that changed the layout.

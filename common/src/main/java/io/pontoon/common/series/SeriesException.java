@@ -12,7 +12,7 @@ public final class SeriesException extends RuntimeException {
     super(reply, null, false, false);
   }
 
-  /** An error with the prefix that most of Redis's have. */
+  /** An error with the prefix that most of Redis's time series errors have. */
   public static SeriesException of(String cause) {
     return new SeriesException("ERR TSDB: " + cause);
   }

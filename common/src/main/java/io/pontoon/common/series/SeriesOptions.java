@@ -9,7 +9,7 @@ import org.jspecify.annotations.NullMarked;
 /**
  * The options of TS.CREATE, without the labels.
  *
- * @param retention how far a sample may lie behind the newest one, in ms; 0 for no limit
+ * @param retention how much a sample may be older than the newest one, in ms; 0 for no limit
  * @param ignoredTime with the policy LAST, a sample is dropped if it is within this time and {@code
  *     ignoredValue} of the newest one
  */
@@ -88,7 +88,7 @@ public record SeriesOptions(
     return words.is(at + 1, "COMPRESSED");
   }
 
-  /** The encoded labels of a command. They are all pairs of words behind LABELS. */
+  /** The encoded labels of a command. They are all pairs of words after LABELS. */
   public static byte[] labels(SeriesArguments words) {
     ByteWriter out = new ByteWriter(0);
     for (int at = words.find("LABELS") + 1; at > 0 && at + 1 < words.count(); at += 2) {

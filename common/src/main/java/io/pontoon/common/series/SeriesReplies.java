@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 public final class SeriesReplies {
   /**
-   * From here on, Redis writes a whole number with an exponent in RESP2, unless it needs all
+   * From this value on, Redis writes an integer with an exponent in RESP2, unless it needs all
    * digits.
    */
   private static final double PLAIN_END = 0x1p53;
@@ -27,7 +27,7 @@ public final class SeriesReplies {
     }
   }
 
-  /** Begins one of the {@link #entries}, whose value has so many parts. */
+  /** Begins one of the {@link #entries}, whose value has {@code parts} parts. */
   public static void entry(String name, int parts, RespWriter out) {
     if (out.resp3()) {
       out.bulk(name);
@@ -59,7 +59,7 @@ public final class SeriesReplies {
     }
   }
 
-  /** Writes a map with one list, as RESP3 has them in front of a series' samples. */
+  /** Writes a map with one list, as RESP3 has them before a series' samples. */
   public static void metadata(String name, List<String> words, RespWriter out) {
     out.map(1);
     out.bulk(name);
@@ -80,7 +80,7 @@ public final class SeriesReplies {
     }
   }
 
-  /** Puts the header of an array in front of its elements, which begin at {@code start}. */
+  /** Puts the header of an array before its elements, which begin at {@code start}. */
   public static void endArray(int count, int start, RespWriter out) {
     int end = out.length();
     out.array(count);

@@ -13,7 +13,10 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 public record ShownRule(
     String destination, Aggregation type, Buckets buckets, @Nullable Sample latest) {
-  /** Results of several operations may round differently on other processors. */
+  /**
+   * The tolerance of comparisons. Results of several operations may round differently on other
+   * processors.
+   */
   private static final double TOLERANCE = 1e-12;
 
   /** Empty for an aggregation or a duration that Pontoon does not have. */
@@ -41,7 +44,7 @@ public record ShownRule(
         && !(Math.abs(latest.value() - result.value()) > tolerance);
   }
 
-  /** Whether the result is the whole state of the open bucket. */
+  /** Whether the result is the entire state of the open bucket. */
   boolean isStateShown() {
     return switch (type) {
       case MIN, MAX, SUM, COUNT, COUNTNAN, COUNTALL, FIRST, LAST -> true;

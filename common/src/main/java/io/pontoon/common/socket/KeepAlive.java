@@ -28,7 +28,10 @@ public final class KeepAlive {
 
   private KeepAlive() {}
 
-  /** {@code seconds}: 0 turns it off. Does nothing to a channel that is not a TCP socket. */
+  /**
+   * Enables keepalive, or disables it if {@code seconds} is 0. Does nothing for a channel that is
+   * not a TCP socket.
+   */
   public static void set(Channel channel, long seconds) {
     if (!(channel instanceof SocketChannel)) {
       return;

@@ -18,7 +18,7 @@ public final class PrivateMembers {
 
   private PrivateMembers() {}
 
-  /** {@code fallback}: what happens without it, for the log. */
+  /** Finds a method. {@code fallback} describes for the log what happens without it. */
   static Optional<Method> method(String type, String name, Class<?> parameter, String fallback) {
     try {
       Method method = Class.forName(type).getDeclaredMethod(name, parameter);
@@ -29,7 +29,7 @@ public final class PrivateMembers {
     }
   }
 
-  /** {@code fallback}: what happens without it, for the log. */
+  /** Finds a field. {@code fallback} describes for the log what happens without it. */
   public static Optional<VarHandle> field(
       Class<?> owner, String name, Class<?> type, String fallback) {
     try {

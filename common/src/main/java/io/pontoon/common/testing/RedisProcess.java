@@ -29,7 +29,7 @@ public class RedisProcess implements AutoCloseable {
   private static final Pattern READY = Pattern.compile("Ready to accept conn|Sentinel ID is");
   private static final long POLL_NANOS = 10_000_000;
 
-  /** Ten minutes, because benchmarks restart servers with gigabytes of data. */
+  /** Polls for up to ten minutes, because benchmarks restart servers with gigabytes of data. */
   private static final int POLLS_MAX = 60_000;
 
   private final Path directory;

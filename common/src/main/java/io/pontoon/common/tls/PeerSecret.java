@@ -26,7 +26,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The secrets that nodes and routers prove to each other, one on each line of a file. Two peers
- * need one secret in common, so a file with two lines rotates it on a running cluster. Any thread.
+ * need one secret in common, so a file with two lines rotates it on a running cluster. May be
+ * called on any thread.
  */
 @NullMarked
 public final class PeerSecret {
@@ -38,7 +39,9 @@ public final class PeerSecret {
   private static final Logger log = LoggerFactory.getLogger(PeerSecret.class);
   private static final String ALGORITHM = "HmacSHA256";
 
-  /** An eavesdropper can test guesses against a proof at any speed. */
+  /**
+   * The shortest secret. An eavesdropper can test guesses against a proof offline, at any speed.
+   */
   private static final int LENGTH_MIN = 16;
 
   private static final int SECRETS_MAX = 4;
@@ -130,7 +133,10 @@ public final class PeerSecret {
     }
   }
 
-  /** Only warns, because a refusal would stop running deployments at their next restart. */
+  /**
+   * Warns if other users can access the file. A refusal would stop running deployments at their
+   * next restart.
+   */
   private void checkMode() {
     boolean exposed = isOpenToOthers(file);
     if (exposed && !isExposed) {
@@ -143,7 +149,10 @@ public final class PeerSecret {
     isExposed = exposed;
   }
 
-  /** Kubernetes and Docker mount secrets read-only, with a mode that their user cannot change. */
+  /**
+   * Whether other users can read or change the file. Read-only mounts are exempt, because
+   * Kubernetes and Docker mount secrets with a mode that their user cannot change.
+   */
   private static boolean isOpenToOthers(Path file) {
     try {
       return !Collections.disjoint(

@@ -37,7 +37,7 @@ public final class Neighbors {
   }
 
   /**
-   * The neighbors of a node as a whole, which may include the node itself.
+   * The neighbors of an entire node, which may include the node itself.
    *
    * @param isMember false for a new data directory, which a majority of all nodes must register
    *     unless the map names a directory already

@@ -16,7 +16,7 @@ import org.jspecify.annotations.NullMarked;
  * Sets of slots that are kept in one group because commands use them together. Immutable.
  *
  * <p>A pin names no group. It has an anchor: a position on the ring, which also identifies it. Its
- * slots belong to the group that the ring assigns to the anchor, so a pin stays whole and has a
+ * slots belong to the group that the ring assigns to the anchor, so a pin stays together and has a
  * valid group whatever groups are added, removed or reweighted.
  *
  * @param entries one for each pinned slot, in slot order

@@ -11,7 +11,7 @@ import org.jspecify.annotations.NullMarked;
  * as its commit record. No slot starts to move while it is in progress.
  *
  * @param number counts the changes, refused ones too
- * @param next the rules that it is to bring
+ * @param next the rules that it introduces
  * @param done the groups that have completed the phase
  * @param keys how many of their keys change their slot
  * @param bytes the size of those keys and their values
@@ -40,11 +40,11 @@ public record RuleChange(
 
   @WhenAbsent public static final RuleChange NONE = begin(0, Phase.OVER, PrefixRules.NONE);
 
-  /** The order is that of the encoding. */
+  /** The ordinals are encoded, so the order must not change. */
   public enum Phase {
     /** Complete, or aborted. */
     OVER,
-    /** The groups find the keys that change their slot, and go on serving commands. */
+    /** The groups find the keys that change their slot, and keep serving commands. */
     SURVEY,
     /** The groups are frozen, and copy those keys into the logs of their next groups. */
     COPY,
@@ -70,7 +70,7 @@ public record RuleChange(
     return phase == Phase.OVER || phase == Phase.SWITCH;
   }
 
-  /** With one more group that has completed the phase. */
+  /** This change with one more group that has completed the phase. */
   public RuleChange doneBy(int group, long itsKeys, long itsBytes) {
     List<Integer> more = new ArrayList<>(done);
     more.add(group);

@@ -33,7 +33,9 @@ public final class RecordedLeaks<T> extends ResourceLeakDetector<T> {
     this(type, samplingInterval);
   }
 
-  /** Collects the garbage, and takes the wanted ones of the reports so far. */
+  /**
+   * Runs the garbage collector, then removes and returns the reports that match {@code isWanted}.
+   */
   static List<String> take(Predicate<String> isWanted) {
     collect();
     collect(); // References are queued in batches, so the first batch is complete only now.
@@ -56,7 +58,7 @@ public final class RecordedLeaks<T> extends ResourceLeakDetector<T> {
     }
   }
 
-  /** A detector looks for leaks only when it tracks another object. */
+  /** Makes the detector look for leaks, which it does only when it tracks another object. */
   @SuppressWarnings("unchecked") // A tracker only compares its object's identity.
   private void poll() {
     T any = (T) new Object();

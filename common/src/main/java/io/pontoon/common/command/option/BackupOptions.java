@@ -8,7 +8,10 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
-/** The options of CONFIG that backups and archives carry: all that have no reason against it. */
+/**
+ * The options of CONFIG that backups and archives carry: all except those that {@link #whyLeftOut}
+ * excludes.
+ */
 @NullMarked
 public final class BackupOptions {
   private BackupOptions() {}
@@ -34,7 +37,10 @@ public final class BackupOptions {
     return Optional.empty();
   }
 
-  /** False for the cluster's IDs and secrets, and for an option of a later release. */
+  /**
+   * Whether backups carry the option. False for the cluster's IDs and secrets, and for an option of
+   * a later release.
+   */
   public static boolean isCarried(String name) {
     ConfigOption option = ConfigOption.find(name);
     return option != null && whyLeftOut(option).isEmpty();

@@ -52,7 +52,7 @@ public final class CommandSampler {
     values.offer(argument, value);
   }
 
-  /** Asks these for every argument first, except for counts such as {@code numkeys}. */
+  /** Consults these choices first for every argument, except for counts such as {@code numkeys}. */
   public void prefer(Choices preferred) {
     choices = preferred;
   }
@@ -70,7 +70,10 @@ public final class CommandSampler {
     return words;
   }
 
-  /** {@code repeats}: how often repeated arguments occur; 0 until the first has drawn it. */
+  /**
+   * Adds the words of an argument. {@code repeats} holds how often repeated arguments occur, or 0
+   * until that is drawn.
+   */
   private void add(CommandSpec row, Argument argument, int[] repeats, List<String> words) {
     if (argument.flags().contains("optional") && random.nextInt(3) != 0) {
       return;

@@ -151,7 +151,10 @@ final class SampleValues {
     return Long.toString((unixMillis.getAsLong() + random.nextInt(-1_000, 30_000)) / millisOfUnit);
   }
 
-  /** The rare long and unique texts take collections beyond their compact encodings. */
+  /**
+   * A random text. It is occasionally long or unique, which takes collections beyond their compact
+   * encodings.
+   */
   private String text() {
     return switch (random.nextInt(10)) {
       case 0 -> "x".repeat(random.nextInt(60, 700));

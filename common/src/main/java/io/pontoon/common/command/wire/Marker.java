@@ -29,7 +29,10 @@ enum Marker {
   CHANGED(25, 0, _ -> new Signal.Changed()),
   IN_PIECES(29, 14, Marker::readInPieces);
 
-  /** The signals that are RESP errors, by their text. A client gets one that no router handles. */
+  /**
+   * The signals that are RESP errors, by their text. If no router handles one, it reaches the
+   * client.
+   */
   static final Map<String, Signal> ERRORS =
       Map.of(
           Signal.NeedsOtherKeys.ERROR, new Signal.NeedsOtherKeys(),
@@ -67,7 +70,7 @@ enum Marker {
         : marker.reader.apply(ByteBuffer.wrap(reply, offset + 1, length - 1));
   }
 
-  /** Decodes a RESP error; null, and without an allocation, if it is an ordinary one. */
+  /** Decodes a RESP error; returns null without allocating if it is an ordinary one. */
   static @Nullable Signal readError(byte[] reply, int offset, int length) {
     for (byte[] known : ERROR_REPLIES) {
       if (Arrays.equals(reply, offset, offset + length, known, 0, known.length)) {

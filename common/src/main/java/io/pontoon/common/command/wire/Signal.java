@@ -4,8 +4,8 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A group's message to a router, in place of a command's RESP reply or in front of it. {@link #of}
- * is the only decoder, and {@link Marker} is the table of the bytes.
+ * A group's message to a router, in place of a command's RESP reply or before it. {@link #of} is
+ * the only decoder, and {@link Marker} is the table of the bytes.
  */
 @NullMarked
 public sealed interface Signal
@@ -54,7 +54,7 @@ public sealed interface Signal
    * too old. The router sends it to the slot's owner.
    */
   record Moved(int slot) implements Signal {
-    /** In place of the slot: the command was skipped because an earlier one has moved. */
+    /** A slot value meaning that the command was skipped because an earlier one has moved. */
     public static final int FOLLOWS = 0xffff;
 
     @Override
@@ -77,8 +77,8 @@ public sealed interface Signal
    */
   record NeedsOtherKeys() implements Signal {
     /**
-     * The text is replicated, so it stays that of its first use. A client gets it only if one MULTI
-     * block restores a series with rules from a backup, and renames it.
+     * The error's text. It is replicated, so it keeps the wording of its first use. A client gets
+     * it only if one MULTI block restores a series with rules from a backup, and renames it.
      */
     public static final String ERROR =
         "ERR TSDB: the key has compaction rules; send the command outside MULTI and CLIENT SESSION";
@@ -108,7 +108,9 @@ public sealed interface Signal
     }
   }
 
-  /** A plain read has met a transaction's lock. The router sends it again through the log. */
+  /**
+   * A plain read has encountered a transaction's lock. The router sends it again through the log.
+   */
   record NeedsOrder() implements Signal {
     @Override
     public byte[] reply() {
@@ -116,7 +118,7 @@ public sealed interface Signal
     }
   }
 
-  /** The command waits for a transaction's lock. Its reply will come late, under this id. */
+  /** The command waits for a transaction's lock. Its reply will arrive later, under this ID. */
   record LockWait(long id) implements Signal {
     @Override
     public byte[] reply() {
@@ -125,7 +127,7 @@ public sealed interface Signal
   }
 
   /**
-   * A blocking command has found nothing and waits at its group. Its reply will come late.
+   * A blocking command has found nothing and waits at its group. Its reply will arrive later.
    *
    * @param timeoutMillis 0 for no timeout
    * @param rewritten the command in the form in which it must be resent; null if it is unchanged
@@ -149,8 +151,8 @@ public sealed interface Signal
   }
 
   /**
-   * In place of a late reply: the group does not know the waiting command, or has given its slot
-   * away. The router sends it again.
+   * Sent instead of a late reply if the group does not know the waiting command, or no longer owns
+   * its slot. The router sends it again.
    *
    * @param ticket restores the command's place among the blocked ones; 0 if it has none
    */
@@ -178,8 +180,8 @@ public sealed interface Signal
   /**
    * The reply is too long for one frame. The node holds it, and the router fetches it in pieces.
    *
-   * @param id by which the replica that has replied knows it; replicas of other groups may use it
-   *     too
+   * @param id identifies it at the replica that replied; replicas of other groups may use the same
+   *     ID
    * @param length of the reply in bytes
    * @param ofWrite whether its command may have changed something
    * @param isString whether it is one bulk string
@@ -207,7 +209,10 @@ public sealed interface Signal
     }
   }
 
-  /** Precedes so many bytes of PUBLISH commands, which precede the reply of a script or an EXEC. */
+  /**
+   * Precedes {@code length} bytes of PUBLISH commands, which precede the reply of a script or an
+   * EXEC.
+   */
   record Publishes(int length) implements Signal {
     public static final int BYTES = 1 + Integer.BYTES;
 

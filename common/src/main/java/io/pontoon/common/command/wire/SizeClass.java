@@ -39,7 +39,7 @@ public record SizeClass(int database, Kind kind, int bits) {
     return "db" + database + "_distrib_" + kind.name().toLowerCase(Locale.ROOT);
   }
 
-  /** The least size in it, such as 512 or 4K. */
+  /** The smallest size in the bucket, such as 512 or 4K. */
   public String label() {
     int power = bits - 1;
     return bits == 0 ? "0" : (1 << (power % 10)) + List.of("", "K", "M", "G", "T").get(power / 10);

@@ -36,7 +36,7 @@ public record UploadHeader(long id, int length, int arguments, int offset) {
     return new UploadHeader(from.getLong(), from.getInt(), from.getInt(), from.getInt());
   }
 
-  /** Whether the arguments are a header and a piece that lies within its command. */
+  /** Whether the arguments are a header and a piece that fits within its command. */
   public static boolean isValid(Args args) {
     if (args.count() != 2 || args.length(0) != BYTES) {
       return false;

@@ -11,7 +11,7 @@ public enum CommandOrder {
   /** In the order sent within each group only, which is cheaper. For bulk loads. */
   GROUP;
 
-  /** As settings and commands spell it. */
+  /** The name in settings and commands. */
   public String word() {
     return name().toLowerCase(Locale.ROOT);
   }

@@ -13,7 +13,7 @@ public enum Preset {
   HIGH_PERFORMANCE,
   DEVELOPMENT;
 
-  /** The names in camel case; case is ignored. */
+  /** The same names in camel case, which are matched case-insensitively. */
   public static final Map<String, Preset> SYNONYMS =
       Map.of(
           "highvalue", HIGH_VALUE,

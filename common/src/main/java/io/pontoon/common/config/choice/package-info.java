@@ -1,2 +1,2 @@
-/** The words that settings choose from. */
+/** The enums of settings that have a fixed choice of values. */
 package io.pontoon.common.config.choice;

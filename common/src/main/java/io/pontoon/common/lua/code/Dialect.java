@@ -9,8 +9,9 @@ public enum Dialect {
   STANDARD,
 
   /**
-   * As up to cluster version 5: a multiple assignment reads the local variables in its targets
-   * before it evaluates the values, and so misses what a call among the values assigns to them.
+   * The behavior up to cluster version 5: a multiple assignment reads the local variables in its
+   * targets before it evaluates the values, and so misses what a call among the values assigns to
+   * them.
    */
   VERSION_5
 }

@@ -19,7 +19,7 @@ public record ArchiveReply(
     int nextGroup,
     ReplaySettings settings,
     byte[] entries) {
-  /** The order is that of the wire. */
+  /** The ordinals are sent on the wire, so the order must not change. */
   public enum Status {
     DONE,
     /** The cut is void, or the replica has not applied the entries yet. */

@@ -4,9 +4,9 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * A router's request to all lanes of a node. Each lane answers for its own groups, and stays silent
- * if it has none that are concerned.
+ * if it has none that the request concerns.
  *
- * @param id comes back in the replies; a release has that of its hold
+ * @param id returned in the replies; a release has the ID of its hold
  */
 @NullMarked
 public record ArchiveRequest(
@@ -14,13 +14,13 @@ public record ArchiveRequest(
   /** A lane ends a hold after this long, whatever the request says. */
   public static final long HOLD_NANOS_MAX = 200_000_000;
 
-  /** The order is that of the wire. */
+  /** The ordinals are sent on the wire, so the order must not change. */
   public enum Kind {
-    /** Leaders tell their applied indexes. */
+    /** Leaders report their applied indexes. */
     PROBE,
     /**
-     * Leaders stop proposing for at most {@code holdNanos}, and tell their last indexes. With 0
-     * they only tell them.
+     * Leaders stop proposing for at most {@code holdNanos}, and report their last indexes. With 0
+     * they only report.
      */
     HOLD,
     /** Leaders continue, and confirm those indexes once they are committed. */

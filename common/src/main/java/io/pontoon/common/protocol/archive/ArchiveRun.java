@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The IDs in the cluster's settings that name its archive and its one archiver. A run ID begins
- * with the settings' revision before it was stored, so a router can tell a run that was replaced
- * from one that it has not heard of yet.
+ * with the settings' revision before it was stored, so a router can distinguish a replaced run from
+ * one that it does not know yet.
  */
 @NullMarked
 public final class ArchiveRun {

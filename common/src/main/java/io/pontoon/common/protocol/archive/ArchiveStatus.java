@@ -17,14 +17,14 @@ public record ArchiveStatus(
   @WhenAbsent
   public static final ArchiveStatus OFF = new ArchiveStatus(false, ArchiveReport.NONE, 0, 0, 0);
 
-  /** An archiver that lags or is silent for longer is behind, or has stopped. */
+  /** An archiver that lags or is silent for longer than this counts as behind or stopped. */
   private static final long CURRENT_MILLIS = 10_000;
 
   private static final long GROUP_KEPT_MILLIS = 3_600_000;
 
   /**
    * Whether a running archiver may hold points that need the log of a group which has had no slots
-   * for so long. Removing the group would lose them.
+   * for {@code millis}. Removing the group would lose them.
    */
   public boolean needsLogOfGroupEmptyFor(long millis) {
     return enabled

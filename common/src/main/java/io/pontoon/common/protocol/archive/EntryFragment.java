@@ -5,7 +5,7 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * A log entry or a part of its payload, in a reply and in an archive. An entry of Raft's own has an
+ * A log entry or a part of its payload, in a reply and in an archive. An internal Raft entry has an
  * empty payload. The encoding is durable, and big-endian:
  *
  * <pre>group 4 | index 8 | term 8 | total 4 | offset 4 | length 4 | bytes</pre>
@@ -17,7 +17,7 @@ public record EntryFragment(
     int group, long index, long term, int total, int offset, ByteBuffer bytes) {
   public static final int HEADER = 32;
 
-  /** No record of the WAL is longer. */
+  /** The longest payload. No record of the WAL is longer. */
   private static final int TOTAL_MAX = 128 << 20;
 
   /** Up to {@code most} bytes of a payload, from {@code offset} on. */

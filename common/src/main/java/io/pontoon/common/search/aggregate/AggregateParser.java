@@ -32,7 +32,8 @@ final class AggregateParser {
   private static final int SORTED_ROWS = 10;
 
   /**
-   * SORTBY and LIMIT. As in Redis, those between two GROUPBYs form one step, at the first's place.
+   * SORTBY and LIMIT. As in Redis, those between two GROUPBYs form one step, at the position of the
+   * first.
    */
   private static final class Arrangement {
     private final List<Planner.SortProperty> keys = new ArrayList<>();

@@ -6,7 +6,9 @@ import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** A parsed FT.AGGREGATE. The router and each group derive the same plan from the same words. */
+/**
+ * A parsed FT.AGGREGATE. The router and each group derive the same plan from the same arguments.
+ */
 @NullMarked
 public final class AggregateRequest {
   /**

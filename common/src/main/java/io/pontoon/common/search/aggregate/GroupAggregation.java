@@ -118,7 +118,10 @@ public final class GroupAggregation implements MatchSink {
     return false;
   }
 
-  /** The result grows in pieces, because copying one large array would exceed a slice. */
+  /**
+   * Finishes the current piece of the result. The result grows in pieces, because copying one large
+   * array would exceed a slice.
+   */
   private void seal() {
     memory.add(out.length());
     length = Math.addExact(length, out.length());
@@ -131,7 +134,7 @@ public final class GroupAggregation implements MatchSink {
     for (Plan.Load load : loads) {
       Value value = load.reader().apply(match);
       bytes += Values.bytes(value);
-      // Several names for one large field would otherwise multiply it without a bound.
+      // Several names for one large field would otherwise multiply a row's size without limit.
       if (bytes > LOADED_MAX) {
         throw new SearchException(
             "A row may load at most " + LOADED_MAX + " bytes; load fewer fields");

@@ -20,7 +20,10 @@ import org.jspecify.annotations.Nullable;
 /** GROUPBY. Groups come out in the ascending order of their keys. */
 @NullMarked
 final class Grouper implements RowCollector {
-  /** A row joins one group for each combination of its arrays' items, all within one slice. */
+  /**
+   * The most groups that one row may join. It joins one for each combination of its arrays' items,
+   * all within one slice.
+   */
   private static final int COMBINATIONS_MAX = 4096;
 
   private static final int LOOKUP_WORK = 50;
@@ -28,7 +31,8 @@ final class Grouper implements RowCollector {
   private static final int GROUP_BYTES = 112;
 
   /**
-   * The keys are those of the row with the lowest rank; in dialect 3 equal keys can print apart.
+   * The keys are those of the row with the lowest rank; in dialect 3 equal keys can be printed
+   * differently.
    */
   private record Group(Row keys, List<Accumulator> states) {}
 

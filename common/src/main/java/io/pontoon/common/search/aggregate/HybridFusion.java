@@ -64,7 +64,7 @@ public final class HybridFusion {
     return sorter.add(row);
   }
 
-  /** The later steps take the fused rows in the form of a group's partial result. */
+  /** Encodes the fused rows as a group's partial result, the form that the later steps read. */
   private long encodeRun() {
     ByteWriter out = new ByteWriter(256);
     if (sorter.drain(out)) {
@@ -92,7 +92,7 @@ public final class HybridFusion {
     private final RunMerge rows;
     private final long window;
 
-    /** Empty for the text. */
+    /** The vector metric; empty for the text subquery. */
     private final String metric;
 
     private int offset;
@@ -129,7 +129,7 @@ public final class HybridFusion {
         int from = in.skip(length);
         rows.add(new ByteReader(part, from, from + length));
       } else {
-        in.nextVarint(); // The count of all matches is no part of the reply.
+        in.nextVarint(); // The count of all matches is not part of the reply.
       }
       offset = in.hasMore() ? in.skip(0) : 0;
       if (offset == 0) {
@@ -158,7 +158,10 @@ public final class HybridFusion {
       memory.add(fused.bytes());
     }
 
-    /** The formulas are those of Redis 8.8, whose score for IP rises with the distance. */
+    /**
+     * Converts a distance to a score. The formulas are those of Redis 8.8, whose score for IP rises
+     * with the distance.
+     */
     private double similarity(double distance) {
       return switch (metric) {
         case "L2" -> 1 / (1 + distance);

@@ -24,7 +24,10 @@ final class HybridParser {
   final HybridScoring scoring = new HybridScoring();
   final HybridSteps steps;
 
-  /** The options that FT.AGGREGATE has too, for both subqueries and for the text's alone. */
+  /**
+   * The options shared with FT.AGGREGATE: those for both subqueries, and those for the text
+   * subquery only.
+   */
   final List<String> options = new ArrayList<>();
 
   final List<String> textOptions = new ArrayList<>();
@@ -96,7 +99,7 @@ final class HybridParser {
     }
   }
 
-  /** Returns the keyword in upper case, and adds it to those that may not come again. */
+  /** Returns the keyword in upper case, and adds it to those that may not be repeated. */
   static String once(Set<String> seen, String word) {
     String keyword = SearchException.excerpt(word).toUpperCase(Locale.ROOT);
     if (!seen.add(keyword)) {

@@ -73,13 +73,16 @@ public final class HybridRequest {
     return words(head, window("0 - @" + SCORE), clauses.steps.unarranged());
   }
 
-  /** The same for the nearest vectors. */
+  /** The arguments of the FT.AGGREGATE that finds the nearest vectors. */
   public List<String> vectorWords() {
     String query = clauses.vector.query(scoring().window(), SCORE);
     return words(List.of(query), window("@" + SCORE), clauses.steps.unarranged());
   }
 
-  /** With a cursor, the rankings are returned apart, and no step but LOAD applies. */
+  /**
+   * The cursor options, if any. With a cursor, the rankings are returned separately, and no step
+   * but LOAD applies.
+   */
   public AggregateRequest.@Nullable CursorOptions cursor() {
     return tail.cursor();
   }
@@ -148,7 +151,7 @@ public final class HybridRequest {
     return new AggregateParser(words, dialect).followingRedis8().parse(definition);
   }
 
-  /** Moves all steps behind a first barrier, so that the router runs them. */
+  /** Moves all steps after a first barrier, so that the router runs them. */
   private AggregateRequest afterFusion(AggregateRequest parsed) {
     Plan plan = parsed.plan();
     List<Plan.Stage> stages = new ArrayList<>(plan.stages());

@@ -32,7 +32,7 @@ final class HybridScoring {
     return isLinear ? (isVector ? beta : alpha) * score : 1 / (constant + rank);
   }
 
-  /** Reads the words behind COMBINE. */
+  /** Reads the words after COMBINE. */
   void read(Words words) {
     String method = words.next("COMBINE").toUpperCase(Locale.ROOT);
     isLinear = method.equals("LINEAR");

@@ -14,7 +14,7 @@ import org.jspecify.annotations.NullMarked;
 final class HybridSteps {
   private final IndexDefinition definition;
 
-  /** Every LOAD applies before the fusion, wherever it is written. */
+  /** The LOAD steps. Every LOAD applies before the fusion, wherever it is written. */
   private final List<String> loads = new ArrayList<>();
 
   private final List<String> steps = new ArrayList<>();
@@ -48,7 +48,7 @@ final class HybridSteps {
     return true;
   }
 
-  /** Adds what holds unless the command says otherwise: the key and score of ten rows. */
+  /** Adds the default steps, which return the key and score of ten rows. */
   void addDefaults(boolean sorts) {
     if (!hasLoad) {
       load(new Words(List.of("2", "@__key", "@" + HybridRequest.SCORE)));

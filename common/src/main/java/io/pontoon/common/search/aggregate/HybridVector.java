@@ -29,7 +29,7 @@ final class HybridVector {
   private String filter = "*";
   private @Nullable String alias;
 
-  /** Reads the words behind VSIM. */
+  /** Reads the words after VSIM. */
   HybridVector(Words words) {
     field = prefixed(words, "@", "Missing @ prefix for vector field name");
     parameter =
@@ -77,7 +77,7 @@ final class HybridVector {
     return !filter.strip().equals("*");
   }
 
-  /** The first of {@code names} is the required one. */
+  /** Reads the method's parameters. The first of {@code names} is the required one. */
   private void readMethod(Words words, String method, List<String> names) {
     if (!isCount(words.peek(0))) {
       throw new SearchException(
@@ -185,7 +185,7 @@ final class HybridVector {
     return words.next();
   }
 
-  /** The name is escaped, because it becomes a part of a query. */
+  /** Reads a name with this prefix. It is escaped, because it becomes a part of a query. */
   private static String prefixed(Words words, String prefix, String error) {
     if (!words.peek(0).startsWith(prefix)) {
       throw new SearchException(error);

@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  * The steps of an aggregation, bound to column numbers. Each column is written by one step only, so
  * a document's field can be loaded at any time before it is read.
  *
- * @param loads what a group loads before the first stage
- * @param lateLoads what it loads only for rows that the first barrier may keep
+ * @param loads the fields that a group loads before the first stage
+ * @param lateLoads the fields that it loads only for rows that the first barrier may keep
  * @param stages the first runs in the groups up to its barrier; the last has no barrier
  * @param columns the columns of the reply, by name
  * @param allFieldsColumn the column with the names and values of {@code LOAD *}, or -1
@@ -76,7 +76,7 @@ record Plan(
   /** GROUPBY. Its rows have the keys in their first columns, then the reducers' results. */
   record Group(List<Integer> keys, List<Supplier<Accumulator>> reducers) implements Barrier {}
 
-  /** The barrier whose input the groups share among them. */
+  /** The first barrier, whose input is divided among the groups. */
   Barrier firstBarrier() {
     return Objects.requireNonNull(stages.getFirst().barrier());
   }

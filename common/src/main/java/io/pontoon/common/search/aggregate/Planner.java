@@ -181,7 +181,10 @@ final class Planner {
     return query.followsRedis8() ? parsed : withErrorsOfRedis7(parsed);
   }
 
-  /** Groups evaluate expressions too, and send only one text of an error to the router. */
+  /**
+   * Gives an expression the error texts of Redis 7. That happens here because groups evaluate
+   * expressions too, and send only one error text to the router.
+   */
   private static Expression withErrorsOfRedis7(Expression expression) {
     return row -> {
       try {
@@ -222,7 +225,10 @@ final class Planner {
     return read(column);
   }
 
-  /** Redis reads a sortable field that was not loaded from its sort key, which is in lower case. */
+  /**
+   * Whether the field's value is lower-cased. Redis reads a sortable field that was not loaded from
+   * its sort key, which is in lower case.
+   */
   private boolean isNormalized(Field field) {
     return allFieldsColumn < 0
         && !definition.json()
@@ -250,7 +256,10 @@ final class Planner {
                 : null);
   }
 
-  /** LOAD gives a JSON array of numbers as its text, where a step would read the first number. */
+  /**
+   * Adds a column for a LOAD. LOAD gives a JSON array of numbers as its text, where a step would
+   * read the first number.
+   */
   private int addNamed(String path) {
     Field field = definition.field(path);
     if (loadsArrays

@@ -49,7 +49,7 @@ public final class ResultRows {
   /** A value that is already in RESP3. */
   private static final int ENCODED = 4;
 
-  /** It precedes its row, and is empty if the row has none. */
+  /** A sort key. It precedes its row, and is empty if the row has none. */
   private static final int SORT_KEY = 5;
 
   private final List<byte[]> chunks = new ArrayList<>();
@@ -247,7 +247,7 @@ public final class ResultRows {
       }
     }
 
-    /** Valid between rows. */
+    /** The current position; valid only between rows. */
     Position position() {
       return new Position(row, chunk, offset);
     }

@@ -90,7 +90,7 @@ public final class RouterAggregation {
     return RECORD_WORK + 2L * (records.skip(0) - start);
   }
 
-  /** Takes one row from the previous barrier through this stage. */
+  /** Moves one row from the previous barrier through this stage. */
   private long moveRow() {
     if (source instanceof Grouper grouper && !grouper.prepareRow()) {
       return FRAGMENT_WORK;

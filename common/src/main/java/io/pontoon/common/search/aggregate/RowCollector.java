@@ -5,10 +5,10 @@ import io.pontoon.common.search.row.MemoryAccount;
 import io.pontoon.common.search.row.Row;
 import org.jspecify.annotations.NullMarked;
 
-/** The state of a barrier, which takes all rows before it hands out the first. */
+/** The state of a barrier, which consumes all rows before it returns the first. */
 @NullMarked
 interface RowCollector extends RowSource {
-  /** Takes a row, and returns the work that this cost. */
+  /** Adds a row, and returns the work that this cost. */
   long add(Row row);
 
   /** Writes a short record of a partial result, and returns false if there was nothing left. */

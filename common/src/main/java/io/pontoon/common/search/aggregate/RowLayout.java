@@ -3,7 +3,7 @@ package io.pontoon.common.search.aggregate;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * What each row of an aggregation's reply has.
+ * The layout of each row in an aggregation's reply.
  *
  * @param expands whether JSON and numbers have the types of RESP3
  * @param sortColumn the column that WITHSORTKEYS shows; negative if the rows are not sorted

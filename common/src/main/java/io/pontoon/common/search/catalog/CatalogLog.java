@@ -14,22 +14,23 @@ import org.jspecify.annotations.Nullable;
  * change is a record that is appended to the value, so that it costs no more in a large catalog.
  *
  * <p>A record has eight zero bytes, a mark, the revisions before and after it, its edits, and a
- * random tag. Whoever finds the tag that it knows in its place needs to read only the bytes behind.
+ * random tag. A reader that finds its known tag at the expected offset needs to read only the bytes
+ * after it.
  *
  * @param start the length of the value without its records
  * @param end the length of the value
- * @param tag that of the last record; 0 if there is none
+ * @param tag the tag of the last record; 0 if there is none
  */
 @NullMarked
 public record CatalogLog(int start, int end, long tag) {
   static final CatalogLog NONE = new CatalogLog(0, 0, 0);
 
-  /** Bounds the time for decoding a value. */
+  /** The limit on the records' total size, which bounds the time for decoding a value. */
   public static final int BYTES_MAX = 128 << 10;
 
   private static final int BYTES_MIN = 4 << 10;
 
-  /** The records may have this fraction of the size of the rest, besides {@link #BYTES_MIN}. */
+  /** The records may take 1/n of the size of the rest of the value, plus {@link #BYTES_MIN}. */
   private static final int SHARE_DIVISOR = 8;
 
   private static final byte MARK = (byte) 0xfe;
@@ -84,7 +85,8 @@ public record CatalogLog(int start, int end, long tag) {
   /**
    * Brings a catalog up to date. Throws {@link IllegalArgumentException} for damaged records.
    *
-   * @param bytes from {@code from} on, the stored value from the known {@link #tagOffset} on
+   * @param bytes holds at {@code from} the end of the stored value, beginning at the known {@link
+   *     #tagOffset}
    * @return null if the value has been replaced since
    */
   public static @Nullable SearchCatalog continued(SearchCatalog known, byte[] bytes, int from) {

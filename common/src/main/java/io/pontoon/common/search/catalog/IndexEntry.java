@@ -15,7 +15,7 @@ import org.jspecify.annotations.NullMarked;
  * @param words the canonical form of its definition, with names as its creator knows them
  * @param partialUntil Unix time in ms until which queries may be answered before the first backfill
  *     has ended; 0 once it is known to have ended
- * @param bytes about its size in the catalog; kept because every change adds up those of all
+ * @param bytes its approximate size in the catalog; cached because every change sums all sizes
  */
 @NullMarked
 public record IndexEntry(
@@ -45,7 +45,7 @@ public record IndexEntry(
     return keyPrefix() + name;
   }
 
-  /** What stands before the stored name of each of its keys. */
+  /** The prefix of the stored name of each of the index's keys. */
   public String keyPrefix() {
     return keyspace.isEmpty() ? "" : PrefixRules.PRIVATE_KEYSPACE + keyspace + ":";
   }

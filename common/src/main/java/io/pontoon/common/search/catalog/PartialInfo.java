@@ -5,9 +5,10 @@ import org.jspecify.annotations.NullMarked;
 /**
  * One partial result of FT.INFO.
  *
- * @param documents those in the slots that were asked for
+ * @param documents the number of documents in the requested slots
  * @param unindexedSlots how many of these slots the backfill has not finished
- * @param pendingVectors these documents' share of the lane's, as are the encoded {@code figures}
+ * @param pendingVectors these documents' share of the lane's pending vectors; the encoded {@code
+ *     figures} are shares too
  */
 @NullMarked
 @SuppressWarnings("ArrayRecordComponent") // These records are never compared.

@@ -15,14 +15,14 @@ import org.jspecify.annotations.NullMarked;
  * @param epoch of the map that gave the slots to the group
  * @param revision of the catalog in which the router found the index
  * @param confirmed whether the router has read that revision since the query began
- * @param fenced whether the query has taken a place in the group's log, see {@link
+ * @param fenced whether the query has appended a fence to the group's log, see {@link
  *     StepReply.Status#FENCE}
  * @param partial whether slots need not wait for their backfill
  * @param split whether its slots are a part of a {@link StepReply.Status#SPLIT}, and are not split
  *     again
  * @param transaction the number of the transaction that runs the query and holds all keys, or
  *     {@link #NO_TRANSACTION}
- * @param joint whether {@link QueryGroups} stand in place of the slots
+ * @param joint whether {@link QueryGroups} are sent instead of the slots
  */
 @NullMarked
 public record QueryStep(

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * The decoded value of the {@link SearchKey}. Immutable.
  *
  * @param settings the options that FT.CONFIG has set
- * @param lists are encoded behind the indexes, so a flush drops them too
+ * @param lists are encoded after the indexes, so a flush drops them too
  * @param log describes the stored value that it was read from
  * @param edits the changes of indexes and lists since it was read
  */
@@ -38,10 +38,13 @@ public record SearchCatalog(
 
   public static final int DICTIONARIES_MAX = 1000;
 
-  /** The bound on the part that every group keeps a copy of. */
+  /** The size limit of the part that every group keeps a copy of. */
   public static final int BYTES_MAX = 4 << 20;
 
-  /** The bound on the whole from cluster version 10 on. It is written with one command. */
+  /**
+   * The size limit of the entire catalog from cluster version 10 on. It is written with one
+   * command.
+   */
   public static final int TOTAL_BYTES_MAX = 12 << 20;
 
   public SearchCatalog(
@@ -103,7 +106,7 @@ public record SearchCatalog(
         && lists.equals(other.lists);
   }
 
-  /** About the size of its encoding. */
+  /** The approximate size of the catalog's encoding. */
   public long bytes() {
     long bytes = 0;
     for (Map.Entry<String, String> each : settings.entrySet()) {
@@ -117,7 +120,7 @@ public record SearchCatalog(
   /** Where an index or list is in the encoded value, and where the words of a list begin. */
   record Span(int start, int words, int end) {}
 
-  /** The value, with the spans in their order and under keys that outlast changes. */
+  /** The encoded value and its spans, in order. The spans' keys are stable across changes. */
   @SuppressWarnings("ArrayRecordComponent") // These records are never compared.
   public record Encoded(byte[] bytes, Map<Object, Span> spans) {}
 
@@ -188,12 +191,12 @@ public record SearchCatalog(
     return edited(new CatalogEdit.DropIndex(index.id()));
   }
 
-  /** The same catalog, in which an index has or lacks an alias. */
+  /** A copy of the catalog with an index's alias added, or removed if not {@code present}. */
   public SearchCatalog withAlias(IndexEntry index, String alias, boolean present) {
     return edited(new CatalogEdit.Alias(index.id(), alias, present));
   }
 
-  /** The same catalog, in which a list has or lacks these words. */
+  /** A copy of the catalog with these words added to a list, or removed if not {@code present}. */
   public SearchCatalog withWords(WordList list, SortedSet<String> words, boolean present) {
     return edited(new CatalogEdit.Words(list.withWords(SortedWords.of(words)), present));
   }
@@ -211,7 +214,7 @@ public record SearchCatalog(
         Stream.concat(edits.stream(), Stream.of(edit)).toList());
   }
 
-  /** When a TEMPORARY index expires, in Unix ms; {@link Long#MAX_VALUE} for another. */
+  /** When a TEMPORARY index expires, in Unix ms; {@link Long#MAX_VALUE} for a permanent one. */
   public long expiresAt(IndexEntry index) {
     return stored(expiry(index, SortedWords.EMPTY))
         .words()

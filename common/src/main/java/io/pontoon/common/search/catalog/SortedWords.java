@@ -21,7 +21,7 @@ public final class SortedWords {
   private final List<WordBlock> blocks;
   private final int bytes;
 
-  /** {@code packed}: the words in order, each followed by a zero. */
+  /** {@code packed} has the words in order, each followed by a zero. */
   public SortedWords(String packed) {
     this(new ArrayList<>(), packed.length());
     split(packed, blocks);
@@ -87,7 +87,7 @@ public final class SortedWords {
         : blocks.subList(blockOf(prefix), blockOf(prefix + Character.MAX_VALUE) + 1).stream();
   }
 
-  /** The same set, in which these words are present or absent. */
+  /** A copy with these words added, or removed if not {@code present}. */
   public SortedWords with(SortedSet<String> words, boolean present) {
     if (isEmpty()) {
       return present ? of(words) : this;
@@ -110,7 +110,7 @@ public final class SortedWords {
     return length == bytes ? this : new SortedWords(changed, length);
   }
 
-  /** The last block that does not begin behind a word, or else the first. */
+  /** The last block that does not begin after a word, or else the first. */
   private int blockOf(String word) {
     int low = 0;
     int high = blocks.size() - 1;

@@ -7,7 +7,7 @@ import org.jspecify.annotations.NullMarked;
  *
  * @param outdated whether the group's copy of the catalog is older than the router's
  * @param refused with a result: the slots that it does not cover, as a bit set
- * @param stamp with a result: tells it from another result of the same query
+ * @param stamp with a result: distinguishes it from another result of the same query
  * @param length of the whole result; -1 if the group serves none of the slots
  * @param piece the bytes of the result from the requested offset on
  * @param applied with a result: a varint for each of the {@link QueryGroups}, which is its applied
@@ -28,13 +28,14 @@ public record StepReply(
     RESULT,
     /** The slice has ended, and the router asks again at once. */
     WORKING,
-    /** A transaction or another query is in the way. */
+    /** A transaction or another query blocks this one. */
     WAITING,
     /** Some of the slots are not indexed yet. */
     BACKFILLING,
     /**
-     * The query must first take a place in the log: behind the reserved writes of pipelines, and at
-     * a time by which its documents have expired for every later leader too.
+     * The query must first append a fence to the log. That orders it after the reserved writes of
+     * pipelines, and records a time so that its expired documents are expired for every later
+     * leader too.
      */
     FENCE,
     /** The catalog has changed. */
@@ -43,7 +44,10 @@ public record StepReply(
     LOST,
     /** A slot has left while its documents were read. */
     SLOT_LEFT,
-    /** A long evaluation was given up for others that wait; the router asks in smaller parts. */
+    /**
+     * A long evaluation was abandoned because other queries wait; the router retries in smaller
+     * parts.
+     */
     SPLIT
   }
 

@@ -20,7 +20,7 @@ public record Synonyms(SortedWords words) {
   private static final String BY_GROUP = "g";
   private static final String BY_NORMALIZED = "n";
 
-  /** UTF-8 never has this byte. */
+  /** The separator within a stored word. UTF-8 never has this byte. */
   private static final char SEPARATOR = 0xff;
 
   private static final int WORD_MAX = 4096;

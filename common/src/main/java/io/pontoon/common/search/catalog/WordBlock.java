@@ -40,7 +40,7 @@ record WordBlock(String packed) {
     return count;
   }
 
-  /** The packed words, among which these are present or absent. */
+  /** The packed words after adding these words, or removing them if not {@code present}. */
   String with(SortedSet<String> words, boolean present) {
     StringBuilder changed = new StringBuilder(packed.length());
     int copied = 0;

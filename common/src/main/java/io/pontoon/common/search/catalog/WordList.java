@@ -15,10 +15,10 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public record WordList(Kind kind, String keyspace, String name, SortedWords words) {
-  /** The byte that begins a list among the catalog's indexes, behind an ID of 0. */
+  /** The byte that begins a list among the catalog's indexes, after an ID of 0. */
   private static final int MARK = 0xff;
 
-  /** The names are stored. */
+  /** The constants' names are stored, so they must not change. */
   public enum Kind {
     DICTIONARY,
     /** In the encoding of {@link Synonyms}. */
@@ -36,7 +36,7 @@ public record WordList(Kind kind, String keyspace, String name, SortedWords word
     return new WordList(kind, keyspace, name, changed);
   }
 
-  /** About its size in the catalog. */
+  /** The list's approximate size in the catalog. */
   public long bytes() {
     return 32L + keyspace.length() + name.length() + words.bytes();
   }
@@ -49,7 +49,10 @@ public record WordList(Kind kind, String keyspace, String name, SortedWords word
         .orElse(withWords(SortedWords.EMPTY));
   }
 
-  /** Groups use no list, but count those of private keyspaces against their quotas. */
+  /**
+   * Whether groups need the list. They use none, but count those of private keyspaces against their
+   * quotas.
+   */
   boolean concernsGroups() {
     return kind == Kind.EXPIRY || !keyspace.isEmpty();
   }

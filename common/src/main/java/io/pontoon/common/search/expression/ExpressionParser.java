@@ -18,7 +18,10 @@ public final class ExpressionParser {
   private static final int LENGTH_MAX = 64 << 10;
   private static final int DEPTH_MAX = 128;
 
-  /** A chain of operators is evaluated recursively, so their number bounds the stack. */
+  /**
+   * The most operators in an expression. A chain is evaluated recursively, so this bounds the
+   * stack.
+   */
   private static final int OPERATORS_MAX = 1024;
 
   private final Tokens tokens;

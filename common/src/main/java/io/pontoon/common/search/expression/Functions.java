@@ -154,7 +154,7 @@ final class Functions {
     return time.toEpochSecond(ZoneOffset.UTC);
   }
 
-  /** Splits off the exponent, so that powers of two give whole numbers. */
+  /** Splits off the exponent, so that powers of two give integers. */
   private static double log2(double x) {
     int exponent = x >= 2 || x <= 0.5 ? Math.getExponent(x) : 0;
     return exponent + StrictMath.log(Math.scalb(x, -exponent)) / StrictMath.log(2);

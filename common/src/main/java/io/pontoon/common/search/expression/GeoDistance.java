@@ -15,7 +15,7 @@ final class GeoDistance {
 
   private GeoDistance() {}
 
-  /** The distance in metres with two decimals, or NaN if an argument is no point. */
+  /** The distance in metres with two decimals, or NaN if an argument is not a point. */
   static Value between(Call call) {
     boolean twoNumbers = call.count() == 4 || (call.count() == 3 && !Double.isNaN(call.number(0)));
     int second = twoNumbers ? 2 : 1;

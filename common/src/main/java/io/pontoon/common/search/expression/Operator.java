@@ -67,7 +67,7 @@ enum Operator {
     };
   }
 
-  /** As {@link #join}, but a missing property is false, and so is a comparison with one. */
+  /** Like {@link #join}, but a missing property is false, and so is a comparison with one. */
   Expression joinLeniently(Expression left, Expression right) {
     if (this == OR || this == AND) {
       return join(falseWithout(left, left), falseWithout(right, right));

@@ -38,14 +38,14 @@ final class TimeFormatter {
     return text.isEmpty() || text.length() > LENGTH_MAX ? Values.NULL : Value.of(text);
   }
 
-  /** The time so many seconds after the epoch; null for NaN and beyond the calendar. */
+  /** The time {@code seconds} after the epoch; null for NaN and beyond the calendar's range. */
   static @Nullable LocalDateTime utc(double seconds) {
     return Math.abs(seconds) <= SECONDS_MAX
         ? LocalDateTime.ofEpochSecond((long) seconds, 0, ZoneOffset.UTC)
         : null;
   }
 
-  /** The format for which a conversion is short, or null. */
+  /** The format that a conversion abbreviates, or null. */
   static @Nullable String expansion(char conversion) {
     return switch (conversion) {
       case 'c' -> "%a %b %e %T %Y";

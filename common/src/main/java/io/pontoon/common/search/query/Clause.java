@@ -21,7 +21,7 @@ public final class Clause {
   @Nullable Boolean inOrder;
   @Nullable Boolean phonetic;
 
-  /** Where it begins in the query. */
+  /** Where the clause begins in the query. */
   int offset;
 
   /** The words of a tag as the query has them, for FT.EXPLAIN. */
@@ -54,7 +54,7 @@ public final class Clause {
     return weight;
   }
 
-  /** The most words that may lie between the children of an intersection. */
+  /** The most words that may occur between the children of an intersection. */
   public int slop() {
     return slop;
   }
@@ -106,7 +106,10 @@ public final class Clause {
         || children.stream().anyMatch(Clause::boosts);
   }
 
-  /** Whether it has tags of which some documents may match more, or rarer ones, than others. */
+  /**
+   * Whether the clause has alternative tags, so that some documents may match more or rarer tags
+   * than others.
+   */
   boolean hasAlternativeTags(boolean inUnion) {
     if (operator instanceof Operator.Tags) {
       return inUnion || children.size() > 1;

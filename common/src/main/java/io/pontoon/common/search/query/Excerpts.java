@@ -4,7 +4,7 @@ import io.pontoon.common.search.Words;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
-/** The HIGHLIGHT and SUMMARIZE options. An empty list of fields stands for all text fields. */
+/** The HIGHLIGHT and SUMMARIZE options. An empty list of fields means all text fields. */
 @NullMarked
 public final class Excerpts {
   private Excerpts() {}

@@ -45,7 +45,7 @@ final class FieldParser {
     return circle;
   }
 
-  /** Parses the values behind an opening brace. */
+  /** Parses the values after an opening brace. */
   Clause tags(Token name) {
     Field field = operands.field(name, FieldType.TAG);
     List<Clause> values = new ArrayList<>();
@@ -61,7 +61,7 @@ final class FieldParser {
     return field == null ? nothing() : new Clause(new Operator.Tags(field), values);
   }
 
-  /** Parses the range, circle or vector range behind an opening bracket. */
+  /** Parses the range, circle or vector range after an opening bracket. */
   Clause brackets(Token name) {
     if (lexer.dialect() > 1 && lexer.peek().isKeyword("VECTOR_RANGE")) {
       return vectorRange(name);
@@ -120,7 +120,7 @@ final class FieldParser {
     return null;
   }
 
-  /** Parses the parentheses behind {@code ismissing}. */
+  /** Parses the parentheses after {@code ismissing}. */
   Clause missing() {
     lexer.expect("(");
     Token name = lexer.expect(Kind.FIELD);

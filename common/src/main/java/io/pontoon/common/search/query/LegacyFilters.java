@@ -38,7 +38,7 @@ final class LegacyFilters {
     return true;
   }
 
-  /** Call it after the last option. */
+  /** Validates the filters. Call it after the last option. */
   void check() {
     if (objection != null && options.dialect() > 1) {
       throw new SearchException(objection);

@@ -179,7 +179,7 @@ final class Lexer {
     }
   }
 
-  /** The position behind a quoted string that begins here, or -1. */
+  /** The position after a quoted string that begins here, or -1. */
   private int stringEnd(int from) {
     char quote = charAt(from);
     if (dialect == 1 || (quote != '"' && quote != '\'')) {
@@ -193,7 +193,7 @@ final class Lexer {
     return end < text.length() ? end + 1 : -1;
   }
 
-  /** The position behind a number that begins here, or {@code from}. */
+  /** The position after a number that begins here, or {@code from}. */
   private int numberEnd(int from) {
     int digits = charAt(from) == '-' || charAt(from) == '+' ? from + 1 : from;
     if (text.regionMatches(true, digits, "inf", 0, 3) && wordEnd(digits) == digits + 3) {

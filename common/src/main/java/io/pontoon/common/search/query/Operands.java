@@ -84,7 +84,7 @@ final class Operands {
     return field;
   }
 
-  /** As {@link #field(Token)}; a field of another type counts as unknown. */
+  /** Like {@link #field(Token)}; a field of another type counts as unknown. */
   @Nullable Field field(Token name, FieldType type) {
     Field field = field(name);
     if (field == null || field.type() == type) {
@@ -145,7 +145,7 @@ final class Operands {
     return tag;
   }
 
-  /** Refuses an empty word that is limited to text fields of which none has INDEXEMPTY. */
+  /** Refuses an empty word if it is restricted to text fields and none of them has INDEXEMPTY. */
   void checkEmptyText(Clause clause) {
     BitSet fields = clause.fields;
     if (clause.operator instanceof Operator.Term term

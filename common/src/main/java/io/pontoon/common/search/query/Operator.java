@@ -64,7 +64,7 @@ public sealed interface Operator {
     }
   }
 
-  /** How a document's shape lies to the query's. */
+  /** The spatial relation of a document's shape to the query's. */
   enum Relation {
     CONTAINS,
     WITHIN,

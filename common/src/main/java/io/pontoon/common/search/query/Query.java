@@ -45,12 +45,15 @@ public record Query(
     CONFLICTING
   }
 
-  /** The most terms that one pattern stands for: the first ones in byte order. */
+  /** The most terms that one pattern expands to: the first ones in byte order. */
   public int expansionsMax() {
     return settings.number(SearchSetting.MAXPREFIXEXPANSIONS);
   }
 
-  /** So many terms are listed for a pattern: one more shows that the limit has cut it. */
+  /**
+   * The number of terms that are listed for a pattern. One extra term shows that the limit was
+   * reached.
+   */
   public long expansionsListed() {
     return expansionsMax() + (settings.arePresent() && followsRedis8() ? 1L : 0L);
   }
@@ -60,7 +63,10 @@ public record Query(
     return settings.followsRedis8();
   }
 
-  /** Whether a hash field is left out of a whole document, because it only describes it. */
+  /**
+   * Whether a hash field is omitted when an entire document is returned, because it is only
+   * metadata.
+   */
   public boolean hides(String hashField) {
     return !definition.json()
         && (hashField.equals(definition.payloadField())
@@ -101,7 +107,7 @@ public record Query(
 
   /** An upper estimate of the heap that a query of this length takes once it is parsed. */
   public static long heapBytes(int length) {
-    // A clause takes about 160 bytes for two of text, and the number of clauses is bounded.
+    // A clause takes about 160 bytes for two bytes of text, and the number of clauses is bounded.
     return 80L * Math.min(length, 256 << 10);
   }
 

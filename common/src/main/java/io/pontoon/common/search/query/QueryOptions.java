@@ -118,7 +118,7 @@ public final class QueryOptions {
     return query;
   }
 
-  /** As {@link #parse}, but takes vectors of any size, as FT.EXPLAIN does. */
+  /** Like {@link #parse}, but takes vectors of any size, as FT.EXPLAIN does. */
   Query parseWithoutBlobs(String text, IndexDefinition definition, boolean wantsScores) {
     Lexer lexer = new Lexer(text, dialect, settings.followsRedis8());
     Language stemming = language == null ? definition.language() : language;
@@ -231,7 +231,7 @@ public final class QueryOptions {
     }
   }
 
-  /** Adds a condition that every result must meet besides the query. */
+  /** Adds a condition that every result must meet in addition to the query. */
   void filter(Operator operator) {
     if (filters.size() == Operands.PATTERNS_MAX) {
       throw new SearchException("A query is limited to " + filters.size() + " filter options");

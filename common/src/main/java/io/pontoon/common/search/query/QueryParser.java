@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>From dialect 2 on, intersection binds more tightly than union, and a sign or field applies to
  * one operand. In dialect 1, adjacent plain words bind most tightly, then union, then intersection;
- * a sign applies to the operands behind it, and a field to a union.
+ * a sign applies to the operands after it, and a field to a union.
  */
 @NullMarked
 final class QueryParser {
@@ -125,8 +125,9 @@ final class QueryParser {
   }
 
   /**
-   * Adds an operand. As in Redis, a first one of the same kind is extended, and from dialect 2 on
-   * otherwise a second one. Under Redis 7.4 the latter happens only where SLOP or INORDER need it.
+   * Adds an operand. As in Redis, if the first operand is of the same kind, it is extended.
+   * Otherwise, from dialect 2 on, a second operand of the same kind is. Under Redis 7.4 the latter
+   * happens only where SLOP or INORDER need it.
    */
   private void add(List<Clause> children, Logic logic, @Nullable Clause child) {
     if (child == null) {

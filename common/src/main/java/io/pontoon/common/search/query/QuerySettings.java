@@ -18,7 +18,7 @@ import org.jspecify.annotations.NullMarked;
 public final class QuerySettings {
   static final String OPTION = "_SETTINGS";
 
-  /** Stands among the settings for the score that BM25STD.NORM divides by. */
+  /** The key among the settings for the score that BM25STD.NORM divides by. */
   private static final String TOP_SCORE = "TOP_SCORE";
 
   private static final String STRICT = "STRICT";
@@ -40,9 +40,7 @@ public final class QuerySettings {
   private boolean followsRedis8;
   private double topScore;
 
-  /**
-   * Inserts the option behind a query's text, where no incomplete option can take it as a value.
-   */
+  /** Inserts the option after a query's text, where no incomplete option can take it as a value. */
   public static List<String> addTo(
       List<String> words, Map<String, String> settings, boolean isStrict) {
     return addTo(words, settings, isStrict ? List.of(STRICT) : List.of());
@@ -62,7 +60,7 @@ public final class QuerySettings {
     return all;
   }
 
-  /** As {@link #addTo}, for a query that must get the replies of release 0.5.0. */
+  /** Like {@link #addTo}, for a query that must get the replies of release 0.5.0. */
   public static List<String> addForRedis7(List<String> words, Map<String, String> settings) {
     return addTo(words, settings, List.of(REDIS_7));
   }
@@ -102,7 +100,10 @@ public final class QuerySettings {
     return followsRedis8;
   }
 
-  /** For a query without the option that belongs to a command which release 0.5.0 lacks. */
+  /**
+   * Selects the behavior of Redis 8 for a query without the option, if its command did not exist in
+   * release 0.5.0.
+   */
   public void followRedis8() {
     followsRedis8 = true;
   }
@@ -116,7 +117,7 @@ public final class QuerySettings {
     SearchException.refuse(isStrict && isWrong, error);
   }
 
-  /** The words of the option, which a position in an error does not count. */
+  /** The number of words in the option. Positions in errors do not count them. */
   public int wordCount() {
     return wordCount;
   }
@@ -129,7 +130,7 @@ public final class QuerySettings {
     return setting.value(values);
   }
 
-  /** 0 while it is not known. */
+  /** The best score of all groups; 0 while it is unknown. */
   public double topScore() {
     return topScore;
   }

@@ -190,7 +190,10 @@ public final class SearchRequest {
     return ranks ? Order.SCORE : Order.KEY;
   }
 
-  /** In an index without text, Redis's default scorer divides by zero and so ranks nothing. */
+  /**
+   * Whether tags decide the ranking. In an index without text, Redis's default scorer divides by
+   * zero and so ranks nothing.
+   */
   private static boolean ranksByTags(Query parsed) {
     return parsed.root().hasAlternativeTags(false)
         && parsed.definition().fields().stream().anyMatch(field -> field.type() == FieldType.TEXT);

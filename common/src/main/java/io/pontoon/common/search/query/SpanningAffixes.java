@@ -15,14 +15,14 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * Lets a Chinese prefix, suffix or infix match across adjacent words. Users cannot know where the
- * dictionary splits a text: it indexes 图书馆 as 图书 and 馆, so {@code *书馆} also stands for the phrase
+ * dictionary splits a text: it indexes 图书馆 as 图书 and 馆, so {@code *书馆} also matches the phrase
  * {@code *书 馆}.
  */
 @NullMarked
 final class SpanningAffixes {
   private static final int CHARACTERS_MAX = 16;
 
-  /** An open end is tried with up to so many characters of a longer word. */
+  /** An open end is tried with up to this many characters of a longer word. */
   private static final int CUT_MAX = 3;
 
   private final Operands operands;

@@ -19,9 +19,9 @@ record Token(Kind kind, String text, int offset, boolean starBefore, boolean sta
     STRING,
     /** The pattern of {@code w'...'}. */
     WILDCARD,
-    /** A name behind {@code $}. */
+    /** A name after {@code $}. */
     PARAMETER,
-    /** A name behind {@code @}. */
+    /** A name after {@code @}. */
     FIELD,
     /** Punctuation, an arrow or a comparison. */
     SYMBOL,

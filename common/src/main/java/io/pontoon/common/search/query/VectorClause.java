@@ -30,7 +30,7 @@ public final class VectorClause {
   private double epsilon;
   private boolean exact;
 
-  /** Its tuning parameters as the query has them. */
+  /** The tuning parameters as written in the query. */
   private final StringBuilder written = new StringBuilder(0);
 
   /**
@@ -131,7 +131,7 @@ public final class VectorClause {
     }
   }
 
-  /** Applies a parameter inside the brackets, or an attribute behind them. */
+  /** Applies a parameter inside the brackets, or an attribute after them. */
   void set(String name, String value) {
     double number = ByteStrings.number(value);
     boolean count = number >= 1 && number == Math.rint(number) && Double.isFinite(number);

@@ -109,7 +109,7 @@ final class WordExpansion {
     }
   }
 
-  /** A word with an escaped plus sign also stands for the stem that FT.EXPLAIN prints that way. */
+  /** A word with an escaped plus sign also matches the stem that FT.EXPLAIN prints that way. */
   static void addWrittenStem(Clause clause) {
     if (clause.operator instanceof Term term
         && term.tagField() == null

@@ -49,7 +49,7 @@ record Dyadic(BigInteger mantissa, int exponent) {
     return new Dyadic(mantissa.multiply(other.mantissa), exponent + other.exponent);
   }
 
-  /** The nearest double. The lowest kept bit stands for all dropped ones, so it rounds once. */
+  /** The nearest double. The lowest kept bit represents all dropped ones, so it rounds once. */
   double rounded() {
     BigInteger magnitude = mantissa.abs();
     int dropped = Math.max(0, magnitude.bitLength() - KEPT_BITS);

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /** FIRST_VALUE. Rows without a value to order by come last, and ties go by rank. */
 @NullMarked
 final class FirstValue implements Accumulator {
-  /** Stands for the column of BY if there is none. */
+  /** The column value if there is no BY. */
   static final int UNORDERED = -1;
 
   private final int column;

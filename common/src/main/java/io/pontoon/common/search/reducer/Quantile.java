@@ -88,7 +88,10 @@ final class Quantile implements Accumulator {
     return 128 + 8 * ((long) blocks.size() * BLOCK + open.length);
   }
 
-  /** Bisects the range of longs for the least one that at least {@code rank} do not exceed. */
+  /**
+   * Bisects the range of longs for the smallest one that at least {@code rank} values do not
+   * exceed.
+   */
   private long select(long rank) {
     long low = Long.MIN_VALUE;
     long high = Long.MAX_VALUE;

@@ -21,7 +21,7 @@ public final class ClauseProfile {
   private final TextStatistics statistics;
   private final Map<Clause, Long> counts = new LinkedHashMap<>();
 
-  /** {@code answers}: those to {@link Survey#COUNTS}. */
+  /** {@code answers} are the groups' answers to {@link Survey#COUNTS}. */
   public ClauseProfile(Query query, TextStatistics statistics, List<byte[]> answers) {
     this.query = query;
     this.statistics = statistics;
@@ -32,7 +32,7 @@ public final class ClauseProfile {
     }
   }
 
-  /** The number of documents that the query selects; for KNN, at most. */
+  /** The number of documents that the query selects; for KNN, an upper bound. */
   public long matches() {
     VectorClause knn = query.knn();
     return Math.min(count(query.root()), knn == null ? Long.MAX_VALUE : knn.k());
@@ -91,7 +91,10 @@ public final class ClauseProfile {
     return counts.getOrDefault(clause, 0L);
   }
 
-  /** A word is among its own synonyms. */
+  /**
+   * Whether this form of a word was already seen, as happens because a word is among its own
+   * synonyms.
+   */
   private static boolean isRepeatedForm(Clause clause, Set<String> seen) {
     return clause.operator() instanceof Operator.Term term
         && !seen.add(term.text())

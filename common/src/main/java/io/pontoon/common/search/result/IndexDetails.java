@@ -15,7 +15,7 @@ import org.jspecify.annotations.NullMarked;
 /**
  * The parts of an index's memory, and the figures of its fields.
  *
- * @param bytes by their entries in FT.INFO; what they leave is the inverted index
+ * @param bytes the sizes by their names in FT.INFO; the remainder is the inverted index
  * @param fields by name; only those with vectors or failures
  */
 @NullMarked
@@ -52,7 +52,7 @@ public record IndexDetails(Map<String, Long> bytes, Map<String, OfField> fields)
     }
   }
 
-  /** Nodes of cluster version 8 send none. */
+  /** Reads the details. Nodes of cluster version 8 send none. */
   static IndexDetails read(ByteReader in) {
     IndexDetails details = new IndexDetails(new TreeMap<>(), new TreeMap<>());
     for (long left = in.hasMore() ? in.nextVarint() : 0; left > 0; left--) {
@@ -90,7 +90,7 @@ public record IndexDetails(Map<String, Long> bytes, Map<String, OfField> fields)
     return sum;
   }
 
-  /** These fractions of its memory and its failures. */
+  /** Scales the memory and the failures by these fractions. */
   IndexDetails share(double ofBytes, double ofFailures) {
     IndexDetails part = new IndexDetails(new TreeMap<>(bytes), new TreeMap<>(fields));
     part.bytes.replaceAll((_, size) -> Math.round(ofBytes * size));

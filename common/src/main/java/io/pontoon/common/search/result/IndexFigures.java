@@ -60,7 +60,10 @@ public record IndexFigures(
     return out.toBytes();
   }
 
-  /** The share of some documents in a lane's index, which also has those of its followers. */
+  /**
+   * The share of some documents in a lane's index, which also holds the documents of the lane's
+   * followers.
+   */
   public IndexFigures shareOf(long some, long theirFailures) {
     double share = (double) some / Math.max(1, documents);
     return new IndexFigures(

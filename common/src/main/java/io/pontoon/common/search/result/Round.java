@@ -9,7 +9,7 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a router asks of the groups in one round of an FT.SEARCH.
+ * A router's request to the groups in one round of an FT.SEARCH.
  *
  * @param statistics those of all groups; null if each group uses its own
  * @param keys the rows to load in a {@link Kind#LOAD} round

@@ -28,7 +28,10 @@ public record Row(
   public static final Comparator<Row> NEAREST =
       Comparator.comparingDouble(Row::distance).thenComparing(Row::key);
 
-  /** Libraries use a word as a plain filter of KNN, and expect equal scores nearest first. */
+  /**
+   * Orders by score, then by distance. Libraries use a word as a plain filter of KNN, and expect
+   * equal scores nearest first.
+   */
   static final Comparator<Row> RANKED_NEIGHBORS =
       Comparator.comparingDouble(Row::number).reversed().thenComparing(NEAREST);
 
@@ -100,7 +103,7 @@ public record Row(
     writeOptional(contents, out);
   }
 
-  /** About the bytes that the row holds on the heap. */
+  /** An estimate of the heap that the row occupies. */
   int bytes() {
     return 128
         + key.length()

@@ -21,13 +21,16 @@ import org.jspecify.annotations.Nullable;
  * The router's side of one FT.SEARCH. The caller sends each round of {@link #next} to all slots,
  * passes every answer to {@link #accept}, and calls {@link #merge} until that returns true. The
  * rounds are statistics if the query needs them, then the best rows, then their contents if each
- * group would load many rows in vain.
+ * group would load many rows needlessly.
  */
 @NullMarked
 public final class SearchRounds {
   private static final int EAGER_ROWS_MAX = 100;
 
-  /** A longer page is loaded with its rows, because every group would receive all its keys. */
+  /**
+   * The most keys in a separate round for contents. A longer page is loaded with its rows, because
+   * every group would receive all its keys.
+   */
   private static final int LOADED_KEYS_MAX = 10_000;
 
   /** The bytes of rows that one slice handles: about a millisecond of work. */
@@ -76,12 +79,14 @@ public final class SearchRounds {
                 : Row.order(request.descending(), request.reversesTies()));
   }
 
-  /** Has the groups load all rows as they rank them, so that none can change between two rounds. */
+  /**
+   * Makes the groups load all rows as they rank them, so that none can change between two rounds.
+   */
   public void loadAtOnce() {
     loadsAtOnce = true;
   }
 
-  /** Sets what completes the warnings of the reply. */
+  /** Sets the function that adds to the reply's warnings. */
   public void warn(UnaryOperator<List<String>> completing) {
     warnings = completing;
   }
@@ -176,7 +181,7 @@ public final class SearchRounds {
     return rows.isEmpty();
   }
 
-  /** A row that has stopped matching between two rounds does not count. */
+  /** The number of matches. A row that has stopped matching between two rounds does not count. */
   private long matches() {
     if (!request.countsAll()) {
       return pageRows;

@@ -17,7 +17,7 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The counts that scores depend on, and the terms that patterns stand for. All counts are integers,
+ * The counts that scores depend on, and the terms that patterns expand to. All counts are integers,
  * so their sum over the groups does not depend on the order.
  *
  * <p>A wide pattern has up to 100,000 terms, so encoded terms are read in slices by {@link #merge}.
@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 public final class TextStatistics {
-  /** About a millisecond of work for {@link #merge}. */
+  /** The budget of one {@link #merge}, about a millisecond of work. */
   public static final long SLICE = 100_000;
 
   /** The work of reading one term, in units of about 10 ns. */
@@ -42,7 +42,10 @@ public final class TextStatistics {
   /** The encodings whose terms have not all been read. */
   private final Deque<ByteReader> unread = new ArrayDeque<>(0);
 
-  /** How many sections of the first one have begun: the frequencies, then each pattern's terms. */
+  /**
+   * How many sections of the first unread encoding have begun: the frequencies, then each pattern's
+   * terms.
+   */
   private int sections;
 
   private long leftInSection;
@@ -54,7 +57,7 @@ public final class TextStatistics {
     listedMax = query.expansionsListed();
   }
 
-  /** What a reply in RESP3 warns of. */
+  /** The warnings for a reply in RESP3. */
   public List<String> warnings(Query query) {
     merge(Long.MAX_VALUE);
     return expansions.stream().anyMatch(terms -> terms.size() > query.expansionsMax())
@@ -93,7 +96,10 @@ public final class TextStatistics {
     unread.add(in);
   }
 
-  /** Reads added terms for so many units of about 10 ns, and returns whether all are read. */
+  /**
+   * Reads added terms for up to {@code units} units of work of about 10 ns each, and returns
+   * whether all are read.
+   */
   public boolean merge(long units) {
     for (long left = units; left > 0 && !unread.isEmpty(); left -= UNITS_OF_TERM) {
       ByteReader in = unread.getFirst();
@@ -112,8 +118,8 @@ public final class TextStatistics {
   }
 
   /**
-   * A term among the first of all groups is among the first of each group that has it, so the cut
-   * expansions and their counts are exact.
+   * Reads one term. A term that is among the first ones overall is also among the first of each
+   * group that has it, so truncated expansions and their counts are exact.
    */
   private void readTerm(ByteReader in) {
     String term = ByteStrings.read(in);

@@ -23,12 +23,12 @@ public final class MemoryPool {
     this.wholes = wholes;
   }
 
-  /** A pool that takes its bytes from this one, up to the given fraction of it. */
+  /** A pool that takes its bytes from this one, up to 1/{@code divisor} of it. */
   public MemoryPool share(int divisor) {
     return new MemoryPool(limit / divisor, List.of(this));
   }
 
-  /** As {@link #share(int)}, and its bytes must fit another pool, too. */
+  /** Like {@link #share(int)}, and its bytes must fit another pool, too. */
   public MemoryPool share(int divisor, MemoryPool other) {
     return new MemoryPool(limit / divisor, List.of(this, other));
   }

@@ -10,7 +10,10 @@ import org.jspecify.annotations.Nullable;
 /** One row of an aggregation: values by column number. */
 @NullMarked
 public final class Row {
-  /** A row is processed within one slice, so the data that its steps handle is bounded. */
+  /**
+   * The most bytes that the steps may handle for one row, since a row is processed within one
+   * slice.
+   */
   private static final long HANDLED_MAX = 16 << 20;
 
   private @Nullable Value[] values = new Value[4];

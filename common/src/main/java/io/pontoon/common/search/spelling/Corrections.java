@@ -22,7 +22,7 @@ import org.jspecify.annotations.NullMarked;
 /** The router's side of FT.SPELLCHECK: merges the groups' candidates and the dictionaries. */
 @NullMarked
 public final class Corrections {
-  /** About the comparisons of two words in a millisecond. */
+  /** The word comparisons in one slice, about a millisecond of work. */
   private static final int SLICE = 4096;
 
   private static final int CANDIDATE_BYTES = 160;

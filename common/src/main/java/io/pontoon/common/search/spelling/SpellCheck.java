@@ -105,7 +105,10 @@ public record SpellCheck(
     return new SpellCheck(terms, query.language(), included, excluded, givesCounts);
   }
 
-  /** The normalized form of a word belongs to that word's pattern, and is no term of its own. */
+  /**
+   * The words to check. A word's normalized form belongs to that word's pattern, and is not a
+   * separate term.
+   */
   private static List<Term> terms(Query query, int distance) {
     List<Term> terms = new ArrayList<>();
     for (Clause clause : query.root().subtree()) {

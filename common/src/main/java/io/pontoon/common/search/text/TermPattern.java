@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * A description of many terms.
+ * A pattern that matches many terms.
  *
  * @param text for a wildcard it has {@code *}, {@code ?} and backslash escapes; otherwise it is
  *     literal
@@ -81,7 +81,7 @@ public record TermPattern(
     return form.substring(0, end);
   }
 
-  /** About the number of byte comparisons that {@link #matches} needs at most. */
+  /** An estimated upper bound on the byte comparisons that {@link #matches} needs. */
   public int cost(String term) {
     int length = text.length() + (normalized.equals(text) ? 0 : normalized.length());
     int passes = kind == Kind.PREFIX || kind == Kind.SUFFIX ? 1 : Math.max(1, length);
@@ -134,7 +134,10 @@ public record TermPattern(
     return g == glob.length();
   }
 
-  /** The last character is free only if the term is still near to a prefix of the word. */
+  /**
+   * An extra edit in the last character is allowed only if the term is still near to a prefix of
+   * the word.
+   */
   private boolean matchesFuzzy(String word, String term) {
     return isNear(word, term)
         || (forgivesEnd

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Splits a text into lower-case words at spaces, control characters and ASCII punctuation other
- * than the underscore. A backslash makes the separator behind it a part of the word.
+ * than the underscore. A backslash makes the separator after it a part of the word.
  */
 @NullMarked
 public final class Tokenizer {
@@ -21,7 +21,7 @@ public final class Tokenizer {
   private final boolean isChinese;
   private @Nullable ChineseWords chinese;
 
-  /** The current word and those behind it, if they come from a run of Chinese characters. */
+  /** The current word and those after it, if they come from a run of Chinese characters. */
   private final Deque<ChineseWords.Word> run = new ArrayDeque<>(0);
 
   public Tokenizer(String text) {

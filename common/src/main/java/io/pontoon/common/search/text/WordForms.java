@@ -38,15 +38,15 @@ import org.tartarus.snowball.ext.TurkishStemmer;
 import org.tartarus.snowball.ext.YiddishStemmer;
 
 /**
- * Derives stems and phonetic codes from lower-case words. An index stores them beside the words,
- * behind a control character that no word contains. Not thread-safe.
+ * Derives stems and phonetic codes from lower-case words. An index stores them in addition to the
+ * words, prefixed with a control character that no word contains. Not thread-safe.
  */
 @NullMarked
 public final class WordForms {
   public static final char STEM_MARK = 1;
   public static final char SOUND_MARK = 2;
 
-  /** Longer words are no natural language, and some stemmers need quadratic time for them. */
+  /** Longer words are not natural language, and some stemmers need quadratic time for them. */
   private static final int WORD_MAX = 128;
 
   private final Map<Language, SnowballStemmer> stemmers = new EnumMap<>(Language.class);

@@ -65,7 +65,7 @@ final class Aggregations {
     return AggregateRequest.parse(words(arguments), definition, 2);
   }
 
-  /** Splits at spaces; {@code ~} stands for a space within a word. */
+  /** Splits at spaces; {@code ~} represents a space within a word. */
   static List<String> words(String text) {
     return Arrays.stream(text.split(" ", -1)).map(word -> word.replace('~', ' ')).toList();
   }

@@ -11,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** A router as its Sentinel uses it. */
+/** Adapts a router to the interface that its Sentinel uses. */
 @NullMarked
 record RouterForSentinel(RouterCore core, int clientPort) implements ServedRouter {
   @Override

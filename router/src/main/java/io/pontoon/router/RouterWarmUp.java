@@ -37,17 +37,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Has the JIT compilers translate a router's code before clients depend on it. The workload goes
- * through a second router to a {@link ScratchNode}, so the cluster and the metrics see none of it.
+ * Makes the JIT compile a router's code before clients depend on it. The workload goes through a
+ * second router to a {@link ScratchNode}, so the cluster and the metrics see none of it.
  */
 @NullMarked
 final class RouterWarmUp {
   private static final Logger log = LoggerFactory.getLogger(RouterWarmUp.class);
 
-  /** A cluster that has logged fewer entries, and read fewer keys, is not worth the delay. */
+  /** The minimum activity, in log entries or keys read, for which a warm-up is worth its delay. */
   private static final long USED_FROM = 50_000;
 
-  /** Real clients warm a router better, and must not share the processor with the workload. */
+  /**
+   * The warm-up ends after this many commands of real clients. They warm a router better, and must
+   * not share the processor with the workload.
+   */
   private static final long REAL_COMMANDS_MAX = 1_000;
 
   private static final long START_SECONDS = 5;
@@ -76,8 +79,9 @@ final class RouterWarmUp {
   }
 
   /**
-   * A load balancer sends no clients to a router that warms up. The oldest live router therefore
-   * does not, or an outage of all routers would last until a warm-up has ended.
+   * Whether clients need this router now. A load balancer sends no clients to a router that is
+   * warming up. The oldest live router therefore skips the warm-up, or an outage of all routers
+   * would last until one has ended.
    */
   private static boolean isNeeded(RouterCore real) {
     RouterMembership membership = real.membership();

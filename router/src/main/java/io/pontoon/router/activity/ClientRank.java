@@ -5,7 +5,7 @@ import io.pontoon.router.request.ClientFields;
 import java.util.Comparator;
 import org.jspecify.annotations.NullMarked;
 
-/** What decides which clients an operator sees first. */
+/** The sort key of the client list that operators see. */
 @NullMarked
 record ClientRank(long unreadBytes, long heldBytes, long commands) {
   static final Comparator<ClientRank> FIRST_TO_LAST =
@@ -14,7 +14,10 @@ record ClientRank(long unreadBytes, long heldBytes, long commands) {
           .thenComparingLong(ClientRank::commands)
           .reversed();
 
-  /** Any busy client holds a few bytes now and then, which must not reorder the list. */
+  /**
+   * Held bytes are compared in this unit. Any busy client briefly holds a few bytes, which must not
+   * reorder the list.
+   */
   private static final int HELD_BYTES_UNIT = 64 << 10;
 
   static ClientRank of(ClientContext client) {

@@ -18,7 +18,8 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects a {@link View} from all processes that serve clients, and answers theirs. Any thread.
+ * Collects a {@link View} from all processes that serve clients, and answers their requests. May be
+ * called on any thread.
  */
 @NullMarked
 public final class ClusterActivity {
@@ -51,7 +52,7 @@ public final class ClusterActivity {
   }
 
   /**
-   * Asks and answers as this member from now on.
+   * Starts sending and answering requests over this gossip network.
    *
    * @param knowsAll whether {@code members} has received the cluster's list
    */
@@ -76,8 +77,8 @@ public final class ClusterActivity {
   }
 
   /**
-   * Call it on {@code loop}, where the result completes too, after a second at the latest. Returns
-   * null if too many surveys are in progress.
+   * Collects a view from all processes. Call it on {@code loop}; the result completes there too,
+   * within a second. Returns null if too many surveys are in progress.
    */
   public @Nullable CompletableFuture<Survey> survey(RouterLoop loop, View view, int count) {
     if (surveys.incrementAndGet() > SURVEYS_MAX) {

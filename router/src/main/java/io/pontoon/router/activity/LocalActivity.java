@@ -14,7 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.jspecify.annotations.NullMarked;
 
-/** Makes this router's own reports. Any thread. */
+/** Makes this router's own reports. May be called on any thread. */
 @NullMarked
 final class LocalActivity {
   private static final int CLIENT_VALUE_MAX = 256;
@@ -73,7 +73,10 @@ final class LocalActivity {
     return report;
   }
 
-  /** Only the chosen clients are described, because a loop may have very many. */
+  /**
+   * Returns the top-ranked clients of a loop. Only those are described, because a loop may have
+   * very many.
+   */
   private static List<Report.Client> firstClients(RouterLoop loop, int count) {
     Queue<Ranked> lastFirst =
         new PriorityQueue<>(

@@ -8,7 +8,7 @@ import org.jspecify.annotations.NullMarked;
 /**
  * One router's part of a {@link View}, as a message. Only the list of that view has entries.
  *
- * @param total the length of the log, the commands with keys a second, or the number of clients
+ * @param total the length of the log, the commands with keys per second, or the number of clients
  */
 @NullMarked
 record Report(
@@ -16,7 +16,7 @@ record Report(
   /** Asks for the first {@code count} entries of a view. */
   record Request(View view, int count) {}
 
-  /** {@code line}: as in {@code CLIENT LIST}. */
+  /** One client; {@code line} has the format of {@code CLIENT LIST}. */
   record Client(ClientRank rank, String line) {}
 
   int size() {

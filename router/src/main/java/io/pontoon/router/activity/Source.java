@@ -22,10 +22,13 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 record Source(int node, String member, String address, String obstacle) {
-  /** Stands for the processes that a router which has just started cannot name yet. */
+  /** A placeholder for the processes that a newly started router does not know yet. */
   static final Source UNKNOWN = new Source(0, "others", "", "not known to this router yet");
 
-  /** A router that has announced its end is left out, since it has no clients any more. */
+  /**
+   * Lists all processes that serve clients. A router that has announced its shutdown is left out,
+   * since it has no clients any more.
+   */
   static List<Source> all(List<Member> members, @Nullable ClusterMap map) {
     List<Source> all = new ArrayList<>();
     for (Member member : members) {

@@ -19,10 +19,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** The reports of all processes on one view, merged for whoever looks at them. Immutable. */
+/** The merged reports of all processes for one view. Immutable. */
 @NullMarked
 public final class Survey {
-  /** {@code report}: null if there is none, for {@code reason}. */
+  /** One process's answer. If {@code report} is null, {@code reason} says why. */
   record Part(Source source, @Nullable Report report, String reason) {
     static Part silent(Source source) {
       return new Part(source, null, "no answer in time");
@@ -46,8 +46,8 @@ public final class Survey {
   }
 
   /**
-   * What a user who may have this view is shown, as values for {@link ReplyValue}. Text that
-   * clients have chosen is in byte arrays.
+   * Returns the part of the view that this user may see, as values for {@link ReplyValue}. Text
+   * that clients have chosen is in byte arrays.
    */
   public Map<String, Object> shownTo(Permissions user) {
     List<Object> missing = new ArrayList<>();
@@ -93,7 +93,10 @@ public final class Survey {
         .map(each -> slow(each.source, each.entry, user.readsAllKeys()));
   }
 
-  /** An excerpt does not show reliably whose keys it holds, so it is hidden as a whole. */
+  /**
+   * Formats a slow log entry. Its abbreviated arguments do not show reliably whose keys they hold,
+   * so either all or none are shown.
+   */
   private static Map<String, Object> slow(
       Source source, SlowLog.Numbered numbered, boolean withArguments) {
     SlowLog.Entry entry = numbered.entry();

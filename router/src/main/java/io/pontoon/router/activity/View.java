@@ -3,7 +3,10 @@ package io.pontoon.router.activity;
 import java.util.Locale;
 import org.jspecify.annotations.NullMarked;
 
-/** What one router can ask the others for. Requests name these, so add new ones at the end. */
+/**
+ * The kinds of reports that a router can request from the others. Requests name these, so add new
+ * ones at the end.
+ */
 @NullMarked
 public enum View {
   SLOWLOG("slowlog|get"),
@@ -22,7 +25,9 @@ public enum View {
     return name().toLowerCase(Locale.ROOT);
   }
 
-  /** The command that shows the same of one router, which a user needs for this view too. */
+  /**
+   * The command that shows the same data for one router. A user needs its permission for this view.
+   */
   public String counterpart() {
     return counterpart;
   }

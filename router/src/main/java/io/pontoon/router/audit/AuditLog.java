@@ -24,17 +24,17 @@ public final class AuditLog {
   /** The period for which repeats are limited, and after which summaries are written. */
   static final long WINDOW_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-  /** Changes are summarized only while so many wait for the output. */
+  /** Changes are summarized only while this many are waiting to be written. */
   static final int WAITING_CHANGES_MAX = 4096;
 
-  /** Where the lines go. */
+  /** The destination of the log's lines. */
   @FunctionalInterface
   public interface Output {
     /** Writes the whole line or none of it. Changes are kept apart from all other records. */
     void append(boolean isChange, String line) throws IOException;
   }
 
-  /** So many equal records, between two Unix times in milliseconds. */
+  /** A run of {@code count} equal records, between two Unix times in milliseconds. */
   record Entry(AuditRecord record, long first, long last, long count) {
     Entry plus(Entry other) {
       return new Entry(
@@ -43,7 +43,7 @@ public final class AuditLog {
   }
 
   /**
-   * Each kind has its own limits, so that a flood of one does not hide another.
+   * A kind of record. Each kind has its own limits, so that a flood of one does not hide another.
    *
    * @param change the name of the command if the record is a change
    */
@@ -63,7 +63,7 @@ public final class AuditLog {
   private final AtomicLong unwritten = new AtomicLong();
   private final Map<Kind, Repeats> kinds = new ConcurrentHashMap<>();
 
-  /** Used by the thread that drains. */
+  /** The start of the current window. Used only by the draining thread. */
   private long windowStart;
 
   public AuditLog(RouterConfig config, Clock clock) {
@@ -121,7 +121,10 @@ public final class AuditLog {
     }
   }
 
-  /** Stops at the records that were there at first, so that a flood cannot delay the summaries. */
+  /**
+   * Writes only the records that were waiting at the start, so that a flood cannot delay the
+   * summaries.
+   */
   private void writeWaiting(Output output) throws IOException {
     for (int left = waiting.size(); left > 0; left--) {
       Entry next = waiting.element();

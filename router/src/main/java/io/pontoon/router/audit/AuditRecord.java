@@ -46,7 +46,7 @@ public record AuditRecord(
   }
 
   /**
-   * A command as far as it may be shown.
+   * The parts of a command that may be logged.
    *
    * @param context {@code multi} or {@code script}; null for a command by itself
    * @param isChange whether it changes the cluster when it succeeds
@@ -92,7 +92,7 @@ public record AuditRecord(
         && (outcome == Outcome.OK || outcome == Outcome.UNKNOWN);
   }
 
-  /** The record that stands for all like this one from {@code from}. */
+  /** Returns the key under which records like this one from {@code from} are summarized. */
   AuditRecord summarized(Actor from) {
     return new AuditRecord(
         from, command == null ? null : command.withoutArguments(), outcome, reason);
@@ -137,7 +137,10 @@ public record AuditRecord(
         bytes.substring(0, Math.min(bytes.length(), max)).getBytes(ISO_8859_1), UTF_8);
   }
 
-  /** Some readers also end a line at U+0085, and terminals obey other control characters. */
+  /**
+   * Escapes non-ASCII and control characters. Some readers also end a line at U+0085, and terminals
+   * interpret other control characters.
+   */
   private static String ascii(String json) {
     StringBuilder line = new StringBuilder(json.length());
     for (int i = 0; i < json.length(); i++) {

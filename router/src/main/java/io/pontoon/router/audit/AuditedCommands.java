@@ -19,7 +19,10 @@ public final class AuditedCommands {
 
   private AuditedCommands() {}
 
-  /** A write that names no key affects all keys, a catalog or the functions. */
+  /**
+   * Whether the command is audited. That includes writes without keys, since they affect all keys,
+   * a catalog or the functions.
+   */
   public static boolean isAudited(CommandSpec spec) {
     return !spec.isInternal()
         && (spec.aclCategories().contains("admin")

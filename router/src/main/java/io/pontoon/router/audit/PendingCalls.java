@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 public final class PendingCalls {
-  /** The position of a command that is no element of EXEC's reply. */
+  /** The position of a command that is not an element of EXEC's reply. */
   public static final int WHOLE = -1;
 
   /** Further calls are only counted, by command, and share the outcome of the whole. */
@@ -28,7 +28,9 @@ public final class PendingCalls {
   private static final String NOPERM = "NOPERM";
   private static final String DISCONNECTED = "disconnected";
 
-  /** One command. {@code isOnlyForDenial}: it is not audited, but its handler may deny it. */
+  /**
+   * One command. {@code isOnlyForDenial} means that it is recorded only if its handler denies it.
+   */
   public static final class Call {
     private final Actor actor;
     private final Command command;
@@ -44,7 +46,7 @@ public final class PendingCalls {
       this.isOnlyForDenial = isOnlyForDenial;
     }
 
-    /** Takes the command's own reply. */
+    /** Receives the command's own reply. */
     public void replied(byte[] from, int offset) {
       error = codeOf(from, offset);
     }
@@ -100,12 +102,15 @@ public final class PendingCalls {
     }
   }
 
-  /** Records the calls whose client has left before their reply; nothing if that has come since. */
+  /**
+   * Records the calls of a client that left before the reply. Does nothing if the reply has arrived
+   * since.
+   */
   public void abandon() {
     end(DISCONNECTED);
   }
 
-  /** Records each call once. {@code error}: the code with which all have failed, or null. */
+  /** Records each call once. {@code error} is the code with which all have failed, or null. */
   public void end(@Nullable String error) {
     calls.addAll(surplus.values());
     calls.forEach(call -> record(call, call.error != null ? call.error : error));
@@ -113,7 +118,7 @@ public final class PendingCalls {
     surplus.clear();
   }
 
-  /** The arguments of a failed command are left out: a secret may stand in the wrong place. */
+  /** The arguments of a failed command are left out: a secret may be in the wrong place. */
   private void record(Call call, @Nullable String error) {
     Outcome outcome =
         switch (error) {

@@ -14,10 +14,10 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class Repeats {
-  /** All sources together get as many lines as so many single ones. */
+  /** The limit for all sources together, as a multiple of the limit for one source. */
   private static final int FULL_SOURCES = 5;
 
-  /** Beyond so many summaries new ones omit the host, and beyond twice as many also the user. */
+  /** Beyond this many summaries, new ones omit the host; beyond twice as many, also the user. */
   private static final int SUMMARIES_MAX = 100;
 
   private final int ofSourceMax;

@@ -8,8 +8,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Finds passwords that look like a variable which nothing has replaced. They only get a warning:
- * releases have taken them literally, so clients may log in with exactly this text.
+ * Finds passwords that look like an unexpanded variable. They only get a warning: releases have
+ * taken them literally, so clients may log in with exactly this text.
  */
 @NullMarked
 final class Placeholders {
@@ -45,7 +45,7 @@ final class Placeholders {
 
   private static String warning(String subject, String variable) {
     return subject
-        + " looks like a variable, but Pontoon expands none, so this very text is the password;"
+        + " looks like a variable, but Pontoon expands none, so this literal text is the password;"
         + " to take it from the environment, set "
         + variable;
   }

@@ -88,7 +88,8 @@ final class Connections implements RouterLoop.Front {
   @Override
   public void afterTick() {
     if (!waiting.isEmpty() && !resumePlanned) {
-      // Not here: one long pipeline would plan tick after tick, and the thread read no socket.
+      // Resume in a separate task. Otherwise one long pipeline would schedule tick after tick, and
+      // the thread would read no socket.
       resumePlanned = true;
       loop.scheduler().executeLast(this::resumeWaiting);
     }
@@ -112,13 +113,16 @@ final class Connections implements RouterLoop.Front {
     }
   }
 
-  /** Closes each connection when it has nothing in flight, until {@code then}. */
+  /** Closes each connection once it has nothing in flight, with {@code then} as the deadline. */
   void drain(long then) {
     loop.stopSoon();
     drain.stop(connections, loop.now(), then);
   }
 
-  /** Closes the present connections. Unless {@code atOnce}, a busy one ends after its reply. */
+  /**
+   * Closes the current connections. Unless {@code atOnce} is set, a busy one closes after its
+   * reply.
+   */
   void disconnect(boolean atOnce) {
     loop.wake();
     for (ClientConnection connection : List.copyOf(connections)) {
@@ -167,12 +171,12 @@ final class Connections implements RouterLoop.Front {
   }
 
   /**
-   * The unread replies of all clients exceed {@code maxmemory-clients}: disconnects the client of
-   * this loop with the most, as Redis does. Keeps one with less than the average; then the worst is
-   * on another loop.
+   * Called when the unread replies of all clients exceed {@code maxmemory-clients}. Disconnects
+   * this loop's client with the most, as Redis does. If that client is below the average, it is
+   * kept, because the worst one is on another loop.
    */
   private void disconnectLargest() {
-    // CLIENT NO-EVICT holds up to a point: the memory must not end.
+    // CLIENT NO-EVICT is honored only up to 1.5 times the limit, so that memory cannot run out.
     boolean spares =
         loop.clients().unsentBytes()
             < loop.limits().unsentBytes() + loop.limits().unsentBytes() / 2;
@@ -257,7 +261,10 @@ final class Connections implements RouterLoop.Front {
     return args;
   }
 
-  /** {@link #args}, replaced when a command with very many arguments has made it large. */
+  /**
+   * Returns {@link #args}, after replacing it if a command with very many arguments has made it
+   * large.
+   */
   Args trimmedArgs() {
     if (args.count() > ARGS_KEPT) {
       args = new Args();

@@ -5,13 +5,13 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * Guesses whether a client whose input has ended still reads its replies. TCP does not tell. One
- * that closes only its output, as {@code nc -N} does, does so right behind its commands; one that
+ * that closes only its output, as {@code nc -N} does, does so right after its commands; one that
  * gives up closes after it has waited.
  */
 @NullMarked
 final class HalfClose {
 
-  /** A later end of input than this after the last command is no half-close. */
+  /** An end of input counts as a half-close only within this time after the last command. */
   private static final long DELAY_MAX_NANOS = 100_000_000;
 
   private long receivedAt;
@@ -33,7 +33,7 @@ final class HalfClose {
     gaveUp |= now - receivedAt > DELAY_MAX_NANOS;
   }
 
-  /** Has a meaning only once the input has ended. */
+  /** Whether the client has probably stopped reading. Valid only after its input has ended. */
   boolean hasGivenUp(long now) {
     return gaveUp || now - progressAt >= ClientTransport.HALF_CLOSE_PATIENCE_NANOS;
   }

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 
-/** Sends one loop's requests of the archive to nodes, and passes on their replies. */
+/** Sends one loop's archive requests to nodes, and passes on their replies. */
 @NullMarked
 public final class ArchiveRequests {
   private final NodeLinks nodes;

@@ -2,7 +2,7 @@ package io.pontoon.router.cluster;
 
 import org.jspecify.annotations.NullMarked;
 
-/** The smallest size of batches that leaders have asked one loop for lately. */
+/** The smallest batch size that leaders have recently requested from one loop. */
 @NullMarked
 public final class BatchSize {
   public static final int ANY = Integer.MAX_VALUE;
@@ -10,7 +10,10 @@ public final class BatchSize {
   /** A larger size replaces a smaller one only after this time, since leaders may disagree. */
   private static final long HELD_NANOS = 100_000_000;
 
-  /** This bridges the pauses of a loader, whose next batches would otherwise be large again. */
+  /**
+   * How long a requested size stays valid. This covers the pauses of a bulk loader, whose next
+   * batches would otherwise be large again.
+   */
   private static final long VALID_NANOS = 2_000_000_000;
 
   private int bytes = ANY;

@@ -58,7 +58,10 @@ final class CommandPieces {
 
   @SuppressWarnings("ArrayRecordComponent")
   private record Range(int start, int end, byte[] to, int at) {
-    /** Copies what lies in the range of bytes whose place in the command is {@code place}. */
+    /**
+     * Copies those of the given bytes that fall into the requested range. {@code place} is their
+     * offset in the encoded command.
+     */
     void take(byte[] from, int offset, int count, int place) {
       int first = Math.max(start, place);
       int overlap = Math.min(end, place + count) - first;

@@ -68,7 +68,7 @@ public final class ControlClient {
   }
 
   /**
-   * Whether the cluster has so many groups that {@link #askTotals} should be used if it suffices.
+   * Whether the cluster is large enough that {@link #askTotals} should be used where it suffices.
    */
   public boolean prefersTotals() {
     RouteTable table = current.table();
@@ -77,7 +77,10 @@ public final class ControlClient {
         && table.groups().length > DETAILED_GROUPS_MAX;
   }
 
-  /** As {@link #askStatus}, with totals instead of replicas; only if {@link #prefersTotals}. */
+  /**
+   * Like {@link #askStatus}, but requests totals instead of replicas. Call it only if {@link
+   * #prefersTotals} is true.
+   */
   public void askTotals(Consumer<ClusterStatus> then) {
     totalsCollector.ask(current.map(), nodes::find, clock.monotonicNanos(), then);
   }
@@ -91,14 +94,17 @@ public final class ControlClient {
     changes.ask(words, harmless, clock.monotonicNanos(), then);
   }
 
-  /** The same for a change of users; the result tells the revision that the leader found. */
+  /**
+   * Sends a change of users to the meta group's leader. The result has the revision that the leader
+   * found.
+   */
   public void askForChange(UserChange users, Consumer<AdminResult> then) {
     changes.ask(users, clock.monotonicNanos(), then);
   }
 
   /**
-   * Asks a node for the snapshot by which a group takes part in a backup, see {@link
-   * BackupRequest}; {@code then} is told {@code LATER} when it does not answer.
+   * Asks a node for a group's snapshot for a backup; see {@link BackupRequest}. {@code then} gets
+   * {@code LATER} if the node does not answer.
    */
   public void askForBackup(
       int node,
@@ -155,7 +161,7 @@ public final class ControlClient {
   }
 
   /**
-   * Takes a node's reply to one of these requests.
+   * Handles a node's reply to one of these requests.
    *
    * @throws IllegalArgumentException for a frame of any other kind
    */

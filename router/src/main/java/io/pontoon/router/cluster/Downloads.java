@@ -15,16 +15,16 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The {@link LongReply long replies} that one loop fetches from nodes. Each waits until the router
- * has heap for it, and comes a few pieces at a time, so that other replies pass between them.
+ * has heap for it, and arrives a few pieces at a time, so that other replies pass between them.
  */
 @NullMarked
 final class Downloads {
   private static final int WINDOW = 4 * LongReply.PIECE_BYTES;
 
-  /** A reply that waits for heap is asked for so often, or its node would free it. */
+  /** A reply that waits for heap is requested at this interval, or its node would free it. */
   private static final long KEEP_NANOS = 1_000_000_000L;
 
-  /** For so many deadlines at most it waits for heap. */
+  /** The longest wait for heap, in multiples of the deadline. */
   private static final int WAITS_DEADLINES = 6;
 
   private static final byte[] NOT_YET = {};
@@ -40,7 +40,7 @@ final class Downloads {
     long heardAt;
     long keptAt;
 
-    /** Null until heap is reserved for it. */
+    /** The array for the reply; null until heap is reserved for it. */
     @Nullable CompletableFuture<byte[]> room;
 
     byte[] bytes = NOT_YET;
@@ -56,7 +56,10 @@ final class Downloads {
       this.keptAt = now;
     }
 
-    /** Replies of many elements may be copied while they are combined with others. */
+    /**
+     * The heap to reserve. Replies of many elements may be copied while they are combined with
+     * others.
+     */
     long heap() {
       return (long) reply.length() * (reply.isString() || sink.passesOn() ? 1 : LargeLimits.COPIES);
     }
@@ -107,7 +110,7 @@ final class Downloads {
     }
   }
 
-  /** Takes the body of a {@code REPLY_PIECE} frame. */
+  /** Handles the body of a {@code REPLY_PIECE} frame. */
   void onPiece(int node, ByteBuf body, long now) {
     LongReply.Piece piece = LongReply.Piece.read(body);
     Download download = find(node, piece);
@@ -150,7 +153,7 @@ final class Downloads {
   private void end(Download download) {
     downloads.remove(download);
     fetch(download, LongReply.GONE, 0);
-    if (download.room != null) { // by then the client's connection counts it
+    if (download.room != null) { // the client's connection counts it from now on
       cluster.later(() -> cluster.large().giveBack(download.heap()));
     }
   }

@@ -10,9 +10,9 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Opens one loop's links for the groups that it uses, in a cluster that is no {@linkplain
+ * Opens one loop's links for the groups that it uses, in a cluster that is not a {@linkplain
  * Neighbors#isMesh mesh}. A group in use has links to all its replicas, so that a new leader is
- * heard of at once. For any other group the leader is taken from the map.
+ * noticed immediately. For any other group the leader is taken from the map.
  */
 @NullMarked
 final class GroupDemand {
@@ -22,10 +22,10 @@ final class GroupDemand {
   private final NodeLinks nodes;
   private final GroupLinks groups;
 
-  /** Null in a mesh. */
+  /** The cluster map; null if the cluster is a mesh. */
   private @Nullable ClusterMap map;
 
-  /** By group: the last period in which it was used. */
+  /** The last period in which each group was used, indexed by group. */
   private long[] usedIn = {};
 
   private long period = 1;
@@ -52,7 +52,7 @@ final class GroupDemand {
     }
   }
 
-  /** The loop sends to this group, or waits for something from it. */
+  /** Records that the loop sends to this group, or waits for something from it. */
   void use(int group) {
     if (map == null || group < 0 || group >= usedIn.length || usedIn[group] == period) {
       return;

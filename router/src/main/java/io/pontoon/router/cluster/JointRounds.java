@@ -16,15 +16,18 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class JointRounds {
   /**
-   * After a refusal so many rounds reserve their keys in a separate message, and twice as many
-   * after each further one.
+   * The number of rounds after a refusal that reserve their keys in a separate message. It doubles
+   * with each further refusal.
    */
   private static final int PAUSE_MIN = 2;
 
   private static final int PAUSE_MAX = 256;
 
   private record Round(long id, long lane, List<GroupLink> links) {
-    /** A reply to one of its batches shows that the lane has taken it. */
+    /**
+     * Whether the lane has yet to decide. A reply to one of the round's batches shows that the lane
+     * has accepted it.
+     */
     boolean isUndecided(long now) {
       boolean isUndecided = true;
       for (int i = 0; i < links.size() && isUndecided; i++) {
@@ -61,7 +64,7 @@ final class JointRounds {
     return paused > 0;
   }
 
-  /** A round has reserved its keys in a separate message. */
+  /** Records that a round has reserved its keys in a separate message. */
   void asked() {
     paused = Math.max(0, paused - 1);
   }

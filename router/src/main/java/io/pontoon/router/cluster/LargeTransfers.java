@@ -42,7 +42,7 @@ public final class LargeTransfers {
     return cluster.large().isSplit(args) && hasUploads();
   }
 
-  /** The error for a command or transaction of so many bytes; null when groups take it. */
+  /** The error for a command or transaction of this size; null if groups accept it. */
   public @Nullable String sizeRefusal(long bytes) {
     if (bytes <= ClientBatch.COMMAND_MAX) {
       return null;
@@ -56,9 +56,9 @@ public final class LargeTransfers {
 
   /**
    * Sends a large command through a group's log in pieces; see {@link Upload}. Returns false, and
-   * nothing is done, when too much waits already.
+   * nothing is done, if the link's queue is full.
    *
-   * @param deadline of a command that has come back from another group; else null
+   * @param deadline the original deadline if another group has returned the command; otherwise null
    */
   public boolean upload(
       GroupLink link, int id, int flags, Args args, ReplySink sink, @Nullable Long deadline) {

@@ -25,16 +25,16 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 public final class ReserveRound {
-  /** Marks the request ids of reservations; batches of links stay below it. */
+  /** A bit that marks the request IDs of reservations. The IDs of batches stay below it. */
   private static final long MARK = 1L << 62;
 
-  /** A leader that has not answered by then counts as having refused. */
+  /** A leader that has not answered within this time counts as having refused. */
   private static final long TIMEOUT_NANOS = 300_000_000;
 
-  /** After that long a grant is not used. Leaders keep it for twice as long. */
+  /** A grant is not used after this time. Leaders keep it for twice as long. */
   private static final long VALID_NANOS = 500_000_000;
 
-  /** A silent leader is not asked again for so long. */
+  /** A silent leader is not asked again for this long. */
   private static final long SILENT_NANOS = 1_000_000_000;
 
   private final GroupLinks groups;
@@ -83,7 +83,9 @@ public final class ReserveRound {
     return requestId >= MARK;
   }
 
-  /** Whether the group, which the map has, can take part in the round that is being collected. */
+  /**
+   * Whether the group can take part in the round that is being collected. It must be in the map.
+   */
   public boolean admits(int group, long now) {
     if (group >= byGroup.length) {
       byGroup = Arrays.copyOf(byGroup, group + 1);
@@ -153,7 +155,9 @@ public final class ReserveRound {
     return nodes.find((int) (lane >>> Integer.SIZE));
   }
 
-  /** Whether the collected round, whose commands have so many bytes, fits one frame to the lane. */
+  /**
+   * Whether the collected round and {@code commandBytes} of commands fit in one frame to the lane.
+   */
   public boolean fitsFrame(long lane, int commandBytes) {
     int bytes = commandBytes + ClientBatch.HEADER + Long.BYTES;
     for (Part part : parts) {
@@ -228,7 +232,9 @@ public final class ReserveRound {
     }
   }
 
-  /** The connection to a node is lost: it may be dead, and its reservations with it. */
+  /**
+   * Called when the connection to a node is lost. The node may be dead, and its reservations lost.
+   */
   void onNodeDown(int node) {
     for (Part part : parts) {
       if (part.node == node) {
@@ -237,7 +243,7 @@ public final class ReserveRound {
     }
   }
 
-  /** A group's leader has changed. */
+  /** Called when a group's leader has changed. */
   void onLeader(int group, int node) {
     for (Part part : parts) {
       if (part.group == group && part.node != node) {

@@ -37,7 +37,7 @@ final class RoutingMap {
     return Objects.requireNonNull(table).map();
   }
 
-  /** Takes a newer map and returns its routes. */
+  /** Adopts a newer map and returns its routes. */
   RouteTable replace(ClusterMap map) {
     if (table == null || !table.map().groups().equals(map.groups())) {
       log.info(
@@ -58,7 +58,7 @@ final class RoutingMap {
   }
 
   void onNodeUp(NodeLink node) {
-    // Without a map each answer is a whole one, so only the first few nodes are asked.
+    // Without a map, each answer is a complete map, so only the first few nodes are asked.
     if (table != null || nodes.up() <= FIRST_SOURCES) {
       node.askForMap();
     }

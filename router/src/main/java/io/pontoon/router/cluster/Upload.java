@@ -19,11 +19,12 @@ import org.jspecify.annotations.Nullable;
  * UploadHeader}. Each piece is an ordinary write with its own deadline, so it follows a new leader,
  * and other clients' commands pass between the pieces. Until the last step nothing is executed.
  *
- * <p>Commands added to the link later overtake it. Whoever needs an order must wait for its reply.
+ * <p>Commands added to the link later overtake it. A caller that needs ordering must wait for its
+ * reply.
  */
 @NullMarked
 final class Upload {
-  /** Pieces are added while the link has fewer bytes than so many without a reply. */
+  /** Pieces are added while the link's unanswered bytes amount to fewer than this many pieces. */
   private static final int WINDOW = 3;
 
   private static final int PIECE = CommandTable.standard().internal("upload").id();
@@ -43,14 +44,14 @@ final class Upload {
   private final byte[] buffer;
   private final Args piece = new Args();
 
-  /** Until when it follows a moved slot; null before it has met one. */
+  /** The deadline for following a moved slot; null until the command has encountered one. */
   private final @Nullable Long followsUntil;
 
   private int sent;
   private int stored;
   private int inFlight;
 
-  /** Whether a piece was not stored, so that those behind it must be sent again. */
+  /** Whether a piece was not stored, so that those after it must be sent again. */
   private boolean gap;
 
   private boolean over;
@@ -76,7 +77,7 @@ final class Upload {
     this.buffer = new byte[UploadHeader.BYTES + cluster.large().pieceBytes()];
   }
 
-  /** Sends the first pieces; returns false, and nothing is done, when too much waits already. */
+  /** Sends the first pieces; returns false, and nothing is done, if the link's queue is full. */
   boolean begin() {
     return sendPiece();
   }
@@ -96,7 +97,7 @@ final class Upload {
     return true;
   }
 
-  /** A piece has its reply. */
+  /** Called when a piece has been answered. */
   private void proceed() {
     if (sink.isCancelled()) {
       fail(Failure.of("TRYAGAIN the command was cancelled; not executed"));
@@ -141,7 +142,7 @@ final class Upload {
     }
   }
 
-  /** If this does not reach the group, it frees the pieces after a while. */
+  /** Tells the group to free the pieces. If this request is lost, they expire after a while. */
   private void drop() {
     link.add(DROP, 0, true, null, numbers(id), new Dropped(), cluster.now());
   }
@@ -174,7 +175,7 @@ final class Upload {
       fail(failure.isIndeterminate() ? Failure.silent(link.group()) : failure);
     }
 
-    /** It came back behind a command whose slot has moved. */
+    /** Called when the piece was returned because it followed a command whose slot has moved. */
     @Override
     public void onMoved() {
       gap = true;

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Records traffic and events on the router's first loop, and builds one snapshot for all viewers.
- * Nodes are asked for their status only while somebody is watching, at most once a second.
+ * Nodes are asked for their status only while the console has a viewer, at most once a second.
  */
 @NullMarked
 public final class ConsoleState {
@@ -65,7 +65,10 @@ public final class ConsoleState {
     }
   }
 
-  /** What this user may see. Parts of it are shared and must not be changed. Any thread. */
+  /**
+   * Returns the state that this user may see. Parts of it are shared and must not be changed. May
+   * be called on any thread.
+   */
   public CompletableFuture<JsonObject> shownTo(Permissions user) {
     return CompletableFuture.completedFuture(user)
         .thenComposeAsync(
@@ -95,7 +98,8 @@ public final class ConsoleState {
   }
 
   /**
-   * The console must show a cluster without a controller too, so a late answer serves next time.
+   * Requests the controller's status. The console must also show a cluster without a controller, so
+   * a late answer is used for the next snapshot.
    */
   private CompletableFuture<String> askController() {
     CompletableFuture<String> text = new CompletableFuture<>();

@@ -6,9 +6,9 @@ import org.jspecify.annotations.NullMarked;
 /**
  * One change in the cluster.
  *
- * @param text for every user of the console
- * @param command that shows what {@code detailed} adds; empty if it adds nothing
- * @param detailed for users who may run that command
+ * @param text the description for every user of the console
+ * @param command the command that shows what {@code detailed} adds; empty if it adds nothing
+ * @param detailed the description for users who may run that command
  */
 @NullMarked
 record Event(String text, String command, String detailed) {

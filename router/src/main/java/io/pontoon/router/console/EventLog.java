@@ -39,7 +39,7 @@ final class EventLog {
   private int quietLeft;
   private long now;
 
-  /** {@code leaderOf}: the node that leads a group; 0 when none is known. */
+  /** Records what has changed. {@code leaderOf} gives a group's leader, or 0 if none is known. */
   void observe(ClusterMap next, IntUnaryOperator leaderOf, List<Member> members, long wallMillis) {
     now = wallMillis;
     if (map == null) {
@@ -57,7 +57,9 @@ final class EventLog {
     map = next;
   }
 
-  /** Slots move in waves, so a short pause is not the end. */
+  /**
+   * Records the start and end of slot moves. Slots move in waves, so a short pause is not the end.
+   */
   private void followMoves(List<SlotMove> moves) {
     if (!moves.isEmpty() && quietLeft == 0) {
       List<Integer> sources = moves.stream().map(SlotMove::from).distinct().sorted().toList();
@@ -102,7 +104,10 @@ final class EventLog {
     known = next;
   }
 
-  /** Gossip calls such a node dead, which it often is not while a router starts. */
+  /**
+   * Whether gossip has not heard from a node yet. It reports such a node as dead, which is often
+   * wrong while a router starts.
+   */
   private static boolean isUnheard(Member member) {
     return member.about().incarnation() == 0;
   }
@@ -137,7 +142,7 @@ final class EventLog {
     events.addFirst(new Dated(now, event));
   }
 
-  /** Newest first. */
+  /** The events that this user may see, newest first. */
   JsonArray toJson(Permissions user) {
     JsonArray all = new JsonArray();
     for (Dated dated : events) {

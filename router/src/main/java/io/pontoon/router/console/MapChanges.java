@@ -98,7 +98,7 @@ final class MapChanges {
     }
   }
 
-  /** The settings also hold values that are no options, among them a secret. */
+  /** Compares only the options. The settings also hold other values, including a secret. */
   private void compareOptions() {
     for (ClusterSettings.Value value : next.settings().values()) {
       if (ConfigOption.find(value.name()) != null) {

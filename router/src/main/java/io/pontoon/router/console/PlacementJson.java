@@ -9,7 +9,9 @@ import org.jspecify.annotations.NullMarked;
 final class PlacementJson {
   private PlacementJson() {}
 
-  /** {@code status}: lines of {@code key:value}; empty if the controller has not answered. */
+  /**
+   * {@code status} has lines of {@code key:value}, and is empty if the controller has not answered.
+   */
   static JsonObject of(String status) {
     JsonArray warnings = new JsonArray();
     JsonArray decisions = new JsonArray();

@@ -115,7 +115,7 @@ final class TopologyJson {
     return runs;
   }
 
-  /** Each as slot, source group and target group. */
+  /** The slot moves, each as slot, source group and target group. */
   static JsonArray moves(ClusterMap map) {
     JsonArray moves = new JsonArray();
     for (SlotMove move : map.moves()) {

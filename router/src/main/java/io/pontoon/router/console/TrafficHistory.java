@@ -21,7 +21,7 @@ final class TrafficHistory {
   private @Nullable CommandStats before;
   private long beforeNanos;
 
-  /** {@code total}: all commands since the start. */
+  /** Adds a sample. {@code total} counts all commands since the start. */
   void add(CommandStats total, long nanos, long wallMillis) {
     if (before != null && nanos != beforeNanos) {
       CommandStats added = total.minus(before);

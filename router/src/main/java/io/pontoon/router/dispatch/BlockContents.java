@@ -16,21 +16,21 @@ import org.jspecify.annotations.NullMarked;
 final class BlockContents {
   final int commands;
 
-  /** A script, a search, or a PUBLISH that travels with the block. */
+  /** Whether the block has a script, a search, or a PUBLISH that travels with the block. */
   boolean hasScripts;
 
-  /** A command on all keys, such as DBSIZE. */
+  /** Whether the block has a command on all keys, such as DBSIZE. */
   boolean isOfAllKeys;
 
-  /** A SORT whose patterns may name keys of other slots. */
+  /** Whether the block has a SORT whose patterns may name keys of other slots. */
   boolean leavesSlots;
 
-  /** A command that may reach linked keys, other than RENAME. */
+  /** Whether the block has a command that may reach linked keys, other than RENAME. */
   boolean followsLinks;
 
   boolean renames;
 
-  /** A command such as LMOVE, which needs only elements of its source. */
+  /** Whether the block has a command such as LMOVE, which needs only elements of its source. */
   boolean takesElements;
 
   /** Whether each group can execute its part of every command without the others. */
@@ -39,7 +39,7 @@ final class BlockContents {
   /** Whether a SCAN follows a write. */
   boolean scansAfterWrite;
 
-  /** A command that may be executed on values fetched from several groups. */
+  /** Whether the block has a command that may be executed on values fetched from several groups. */
   boolean mayFetch;
 
   BlockContents(CompoundCommand compound, Args block) {

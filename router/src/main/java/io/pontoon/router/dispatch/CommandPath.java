@@ -14,22 +14,27 @@ sealed interface CommandPath {
   record OneGroup(int group, @Nullable Planned fallback) implements CommandPath {}
 
   /**
-   * Its groups lock the keys, prepare their parts and commit.
+   * The command's groups lock the keys, prepare their parts and commit.
    *
    * @param isByKeys whether only the current placement of its keys makes it a transaction. It can
    *     then share one with its neighbours in a pipeline
    */
   record Transaction(boolean isByKeys, @Nullable Planned fallback) implements CommandPath {}
 
-  /** The router finds its keys by trial runs, and then commits a transaction. By the reason. */
+  /**
+   * The router finds the keys by trial runs, and then commits a transaction. The constants name the
+   * reason.
+   */
   enum Planned implements CommandPath {
-    /** It has a script or a search. */
+    /** The command has a script or a search. */
     SCRIPT,
-    /** It reaches keys that are linked to its own. */
+    /** The command reaches keys that are linked to its own. */
     LINKS,
-    /** It moves elements between groups, for which a transaction would fetch whole values. */
+    /**
+     * The command moves elements between groups, for which a transaction would fetch whole values.
+     */
     ELEMENTS,
-    /** Its SCAN must see the values that it has moved between groups. */
+    /** A SCAN in the block must see the values that the block has moved between groups. */
     SCAN;
 
     @Override
@@ -38,7 +43,7 @@ sealed interface CommandPath {
     }
   }
 
-  /** A router built it for one group, and slots have moved. Its sender gets the signal. */
+  /** A router built the command for one group, but slots have moved. The sender gets the signal. */
   record Bounce(Signal signal) implements CommandPath {
     @Override
     public @Nullable CommandPath fallback() {
@@ -48,23 +53,26 @@ sealed interface CommandPath {
 
   /** The paths that have no parameters. */
   enum Fixed implements CommandPath {
-    /** The router's handler for its row answers it. */
+    /** The router's own handler answers the command. */
     HANDLER,
-    /** Its handler waits for data at each group of its keys. */
+    /** The handler waits for data at each group that has one of the keys. */
     BLOCKING,
     /** One group executes it as a script, and undoes it if it needs keys of another. */
     SCRIPT,
-    /** All its leaders read at once, and the router checks that they show one moment. */
+    /**
+     * The leaders of all its groups read in parallel, and the router checks that the replies form a
+     * snapshot.
+     */
     SNAPSHOT_READ,
     /** Each group executes its own keys, and the parts are not atomic together. */
     SPLIT,
     /** Each group executes it, and the router combines the replies. */
     EVERY_GROUP,
-    /** The groups answer one after the other, by its cursor. */
+    /** The groups answer one after the other, as the cursor directs. */
     SCAN,
     /** A random group that has keys answers. */
     RANDOM_KEY,
-    /** Its arguments are invalid and name no key, so any group can return the error. */
+    /** The command's arguments are invalid and name no key, so any group can return the error. */
     NO_KEYS,
     /** The router returns the error for an invalid slot number. */
     INVALID_SLOT,

@@ -22,17 +22,17 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 final class Gate {
-  /** In the order in which they are made. */
+  /** The checks, in the order in which they are made. */
   private enum Check {
-    /** The user may run it, on these keys and channels. */
+    /** The user may run the command, on these keys and channels. */
     PERMISSION,
-    /** It has the right number of arguments. */
+    /** The command has the right number of arguments. */
     ARITY,
-    /** A subscriber in RESP2 sends only what it may. */
+    /** A subscriber in RESP2 sends only the commands that are allowed while subscribed. */
     SUBSCRIBER,
-    /** Inside MULTI, it can be part of a transaction. */
+    /** Inside MULTI, the command can be part of a transaction. */
     TRANSACTION,
-    /** A consistency level of its own fits it. */
+    /** The command's own consistency level, if it has one, is valid for it. */
     LEVEL,
     /** The cluster's map is known, and all members support the command. */
     CLUSTER,
@@ -44,7 +44,10 @@ final class Gate {
 
   private static final Check[] ALL = Check.values();
 
-  /** The client's own command has passed, and paid, the others. */
+  /**
+   * The checks for a command that a handler runs in place of the client's. The client's command has
+   * already passed the others, and has been charged.
+   */
   private static final Check[] OF_SUBSTITUTE =
       EnumSet.range(Check.ARITY, Check.REDIRECT).toArray(Check[]::new);
 
@@ -52,7 +55,7 @@ final class Gate {
   private final RouterLoop loop;
   private final @Nullable Redirects redirects;
 
-  /** {@code redirects}: null for a router process, which serves all keys. */
+  /** {@code redirects} is null for a router process, which serves all keys. */
   Gate(CommandTable table, RouterLoop loop, @Nullable Redirects redirects) {
     this.table = table;
     this.loop = loop;
@@ -64,7 +67,7 @@ final class Gate {
     return firstRefusal(ALL, request);
   }
 
-  /** The same for a command that a handler runs in place of the client's. */
+  /** Like {@link #refusal}, for a command that a handler runs in place of the client's. */
   @Nullable String refusalOfSubstitute(Request request) {
     return firstRefusal(OF_SUBSTITUTE, request);
   }

@@ -57,7 +57,7 @@ final class GroupRouting implements Routing {
   private final PathRunner runner;
   private final KeyGroups keyGroups = new KeyGroups();
 
-  /** {@code redirects}: null for a router process, which serves all keys. */
+  /** {@code redirects} is null for a router process, which serves all keys. */
   GroupRouting(
       RouterFacts facts,
       RouterLoop loop,
@@ -154,7 +154,7 @@ final class GroupRouting implements Routing {
 
   /** How a command keeps its place among those of its client. */
   private enum Order {
-    /** Its path waits for the earlier commands, or queues it. */
+    /** The command's path waits for the earlier commands, or queues it. */
     BY_PATH,
     /** As a step of its pipeline. */
     QUEUED,
@@ -173,7 +173,7 @@ final class GroupRouting implements Routing {
         || (path instanceof Planned && compound.is(spec))) {
       return Order.BY_PATH;
     } else if (path instanceof Planned || path.fallback() == Planned.LINKS) {
-      return Order.QUEUED; // Only a pipeline stops the commands behind one that is refused.
+      return Order.QUEUED; // only a pipeline stops the commands after a refused one
     }
     ClientSession session = request.session();
     Level level = session.consistency().level();
@@ -188,7 +188,7 @@ final class GroupRouting implements Routing {
       return session.mustWait(spec) ? Order.AFTER_EARLIER : Order.AT_ONCE;
     }
     boolean isStep =
-        hasRuns // else steps would leave one at a time, for as long as any is queued
+        hasRuns // otherwise queued steps would be sent one at a time
             && spec.hasKeys()
             && (!spec.isInternal() || compound.isTransaction(spec))
             && path != Fixed.BLOCKING

@@ -59,7 +59,7 @@ final class HandlerTable implements Handlers {
     return row.id();
   }
 
-  /** Stops the start if a row whose path leads to a handler has none. */
+  /** Fails at startup if a row needs a handler and has none. */
   void checkComplete() {
     for (CommandSpec row : table.rows()) {
       boolean needsHandler = PathChooser.isAnswered(row) || row.has(CommandSpec.Flag.BLOCKING);
@@ -87,7 +87,7 @@ final class HandlerTable implements Handlers {
     }
   }
 
-  /** MULTI has queued the command. */
+  /** Called when MULTI has queued the command. */
   void queued(Request request) {
     Consumer<Request> listener = queueListeners.get(request.spec().id());
     if (listener != null) {

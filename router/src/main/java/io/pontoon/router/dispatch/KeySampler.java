@@ -14,9 +14,9 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Samples one loop's commands for {@link KeyRates}. A window begins with every command, and the gap
- * quadruples after each round of samples. So a quiet router counts exactly, and a busy one takes a
- * few hundred samples a second; any other command costs a decrement.
+ * Samples one loop's commands for {@link KeyRates}. At the start of a window every command is
+ * sampled, and the gap quadruples after each round of samples. So a quiet router counts exactly,
+ * and a busy one takes a few hundred samples per second; any other command costs a decrement.
  */
 @NullMarked
 final class KeySampler {
@@ -43,7 +43,7 @@ final class KeySampler {
     return --left == 0;
   }
 
-  /** {@code args}: as the client has sent them. */
+  /** Samples a command; {@code args} are as the client sent them. */
   void sample(CommandSpec spec, Args args, int database, @Nullable PrivateKeyspace keyspace) {
     List<byte[]> names = new ArrayList<>();
     if (spec.hasKeys() && !spec.hasShardChannels()) {

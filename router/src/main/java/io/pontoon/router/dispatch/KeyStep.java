@@ -76,7 +76,10 @@ final class KeyStep extends Step {
     return path instanceof OneGroup one ? one.group() : spansGroups(path) ? SEVERAL : ALONE;
   }
 
-  /** A step that may be refused is queued even if it is no plain command of its client. */
+  /**
+   * Whether the step may travel in an ordinary run. A step that a group may refuse is queued even
+   * if it is not a plain command of its client.
+   */
   private boolean maySharePlainRun() {
     return !request.spec().equals(COMPOUND.once())
         && request.reply().parts() == null
@@ -119,7 +122,9 @@ final class KeyStep extends Step {
     return mayReach;
   }
 
-  /** The refusal of a read would not stop the steps behind it. */
+  /**
+   * A read that may be refused ends its run, because its refusal would not stop the steps after it.
+   */
   @Override
   protected boolean endsRun() {
     return mayReach && !request.spec().isWrite();
@@ -173,7 +178,7 @@ final class KeyStep extends Step {
         && spec.has(Trait.NAMED_KEYS);
   }
 
-  /** Takes the reply to the step outside a run. */
+  /** Receives the reply to the step outside a run. */
   private final class UnlessRefused implements ReplySink {
     @Override
     public Timing timing() {

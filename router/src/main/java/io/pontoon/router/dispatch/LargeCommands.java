@@ -13,9 +13,9 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Admits commands and transactions of megabytes. One reserves the heap that it may take until its
- * reply, and is its client's only command meanwhile: if it is sent in pieces, others could overtake
- * it. One for each loop.
+ * Admits commands and transactions of megabytes. Such a command reserves the heap that it may need
+ * until its reply, and is its client's only command meanwhile: if it is sent in pieces, others
+ * could overtake it. One for each loop.
  */
 @NullMarked
 final class LargeCommands {
@@ -33,7 +33,7 @@ final class LargeCommands {
     this.limits = loop.clusterClient().large();
   }
 
-  /** For a command that has passed the gate: returns the error if it is large and is refused. */
+  /** Returns the error if a command that has passed the gate is large and must be refused. */
   @Nullable String refusal(Request request) {
     ClientContext client = request.client();
     Args args = request.args();
@@ -59,7 +59,10 @@ final class LargeCommands {
     return null;
   }
 
-  /** A plain command with one key is sent from the array that it was read into. */
+  /**
+   * Estimates the heap that the command needs. A plain command with one key is sent from the array
+   * that it was read into.
+   */
   private static long heap(Request request) {
     ClientContext client = request.client();
     CommandSpec spec = request.spec();

@@ -109,7 +109,7 @@ final class PathChooser {
       CommandSpec spec, Args args, Origin origin, RouteTable routes, @Nullable Planned fallback) {
     if (spec.has(Trait.MERGES)
         && LongMerge.of(spec, args, routes.map().effectiveVersion()) != null) {
-      return new Transaction(false, null); // Its keys must be held between its slices.
+      return new Transaction(false, null); // its keys must stay locked between slices
     }
     int group = keyGroups.of(spec, args, routes);
     if (group == KeyGroups.SEVERAL) {

@@ -116,12 +116,15 @@ final class PathRunner {
     }
   }
 
-  /** Groups mark changes only from the version of runs on; before that the keys are locked. */
+  /**
+   * Reads a snapshot of several groups. At cluster versions without runs, groups do not mark
+   * changes, so the keys are locked instead.
+   */
   private void snapshotRead(Request own) {
     ClientSession session = own.session();
     Level level = session.consistency().level();
     boolean hasMarks = loop.clusterClient().table().map().version() >= ClusterVersion.RUNS;
-    // Lagging replicas share no moment, and a transaction would not wait for all voters.
+    // Lagging replicas have no common snapshot, and a transaction would not wait for all voters.
     boolean sent =
         (level == Level.ANY || level == Level.SESSION || (level == Level.ALL && !hasMarks))
             ? snapshotReads.tryEachGroup(session, own.spec(), own.args(), own.reply())
@@ -133,7 +136,7 @@ final class PathRunner {
 
   private void transact(Request request, Transaction path) {
     if (request.spec().route() == CommandSpec.Route.EVERY_GROUP
-        && request.session().groups().length == 0) { // A node's port that leads no group has none.
+        && request.session().groups().length == 0) { // a node's port may lead no group
       fanOut.every(request.spec(), request.args(), request.session(), request.holdUntilReply());
     } else {
       request.afterEarlier(own -> begin(own, path));

@@ -28,7 +28,7 @@ final class AvailabilityChecks {
   private final ClusterStatus cluster;
   private final List<GroupInfo> groups;
 
-  /** Empty if the nodes have sent totals. */
+  /** The state of each group; empty if the nodes have sent only totals. */
   private final List<GroupView> views;
 
   private final Set<Integer> answering;
@@ -116,8 +116,9 @@ final class AvailabilityChecks {
   }
 
   /**
-   * The nodes' reports are up to a second apart, so during a handover none of them may claim to
-   * lead. A group lacks a leader only if a replica says so too, or a node cannot say it.
+   * Whether a group may really lack a leader. The nodes' reports are up to a second apart, so
+   * during a handover no node may claim to lead. So a replica must also report that it has no
+   * leader, or a node must be unable to report that.
    */
   private boolean mayLackLeaders() {
     return answering.size() < cluster.nodes().size()
@@ -135,7 +136,7 @@ final class AvailabilityChecks {
         WARNING,
         facts.nodesWith(node -> node.raft().slowClock() && !isAlone(node)),
         "the clock of {} runs slower than most others, so reads need an extra round trip");
-    // A node that is cut off hears no router either.
+    // A node that is cut off receives no reports from routers either.
     if (facts.isNodePort()
         && facts
             .nodes()
@@ -196,7 +197,10 @@ final class AvailabilityChecks {
         "replicas on {} are catching up; NODES shows the progress");
   }
 
-  /** Whether a group has a majority that answers, but none without the nodes that are so. */
+  /**
+   * Whether some group has a majority that answers, but would lose it without the {@code excluded}
+   * nodes.
+   */
   boolean lacksMajorityWithout(Predicate<NodeVitals> excluded) {
     Set<Integer> rest = nodes(excluded.negate());
     return groups.stream()

@@ -11,9 +11,9 @@ import org.jspecify.annotations.NullMarked;
 public record Finding(Problem problem, Severity severity, String clause) {
   /** Ordered from the least to the most serious. */
   public enum Severity {
-    /** It can wait for working hours. */
+    /** The problem can wait for working hours. */
     WARNING,
-    /** It needs action now, although the cluster serves. */
+    /** The problem needs action now, although the cluster serves. */
     CRITICAL,
     /** Some keys cannot be read or written now, or their replicas differ. */
     OUTAGE;

@@ -19,7 +19,9 @@ final class Findings {
         (known, next) -> next.severity().compareTo(known.severity()) > 0 ? next : known);
   }
 
-  /** Adds a finding unless {@code affected} is empty; their list replaces {@code {}}. */
+  /**
+   * Adds a finding unless {@code affected} is empty. That list replaces {@code {}} in the clause.
+   */
   void add(Problem problem, Severity severity, List<?> affected, String clause) {
     if (!affected.isEmpty()) {
       add(problem, severity, clause.replace("{}", Phrases.list(affected)));

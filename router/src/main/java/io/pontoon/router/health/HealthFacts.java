@@ -17,7 +17,7 @@ import org.jspecify.annotations.NullMarked;
  *
  * @param own the vitals of the router that judges
  * @param isNodePort whether that router is the client port of a node
- * @param versions of the programs of all members that gossip shows as alive
+ * @param versions the program versions of all members that gossip shows as alive
  * @param evictsAnyKey this router's view of the eviction policy, for nodes that report no vitals
  * @param now Unix seconds
  */

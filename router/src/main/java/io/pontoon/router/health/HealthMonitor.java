@@ -33,7 +33,7 @@ public final class HealthMonitor {
 
   private record Counters(Traffic traffic, long loginsRefused) {}
 
-  /** How many slots and replicas have to move, and since when that has been so. */
+  /** How many slots and replicas have to move, and since when moves have been pending. */
   private record PendingMoves(long count, long since) {}
 
   private final RouterFacts router;

@@ -19,13 +19,16 @@ import org.jspecify.annotations.NullMarked;
 /** Finds problems with the nodes' memory and disks, and with the placement of the data. */
 @NullMarked
 record ResourceChecks(HealthFacts facts, AvailabilityChecks availability) {
-  /** A node is fragmented if its holes exceed this part of its data, plus {@link #SLACK_BYTES}. */
+  /**
+   * A node is fragmented if its unused memory exceeds this fraction of its data, plus {@link
+   * #SLACK_BYTES}.
+   */
   private static final double SLACK_PART = 0.3;
 
   private static final long SLACK_BYTES = 32 << 20;
   private static final int DISK_FORECAST_HOURS = 4;
 
-  /** Fewer slow syncs are a hiccup, whatever their share. */
+  /** The minimum number of slow syncs for a finding, whatever their share. */
   private static final int SLOW_SYNCS_MIN = 5;
 
   void check(Findings findings) {
@@ -100,7 +103,7 @@ record ResourceChecks(HealthFacts facts, AvailabilityChecks availability) {
       findings.add(
           Problem.MEMORY_FRAGMENTED,
           WARNING,
-          "node %s keeps %s of unused memory resident beside %s of data; %s"
+          "node %s keeps %s of unused memory resident in addition to %s of data; %s"
               .formatted(
                   node.node(),
                   mebibytes(slack),

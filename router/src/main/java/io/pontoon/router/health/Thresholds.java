@@ -6,15 +6,17 @@ import org.jspecify.annotations.NullMarked;
 /** The thresholds that the verdict shares with the generated alerts and dashboards. */
 @NullMarked
 public final class Thresholds {
-  /** Shares of a disk that are free. */
+  /** The fractions of free space below which a disk counts as low or full. */
   public static final double DISK_LOW = 0.2;
 
   public static final double DISK_FULL = 0.07;
 
-  /** The share of its limit that a node's data uses. */
+  /** The fraction of its memory limit at which a node's usage counts as high. */
   public static final double MEMORY_HIGH = 0.85;
 
-  /** Shares of all commands. */
+  /**
+   * Thresholds for failed, indeterminate and cross-group commands, as fractions of all commands.
+   */
   public static final double FAILURE_RATIO = 0.01;
 
   public static final double INDETERMINATE_RATIO = 0.001;
@@ -24,10 +26,10 @@ public final class Thresholds {
   /** With a larger share of slow commands or syncs, the 99th percentile is slow. */
   static final double SLOW_RATIO = 0.01;
 
-  /** In five minutes. */
+  /** The threshold for refused logins in five minutes. */
   public static final int LOGINS_REFUSED = 10;
 
-  /** In fifteen minutes. */
+  /** The threshold for restarts in fifteen minutes. */
   public static final int RESTARTS = 3;
 
   public static final Duration BACKUP_AGE = Duration.ofDays(2);

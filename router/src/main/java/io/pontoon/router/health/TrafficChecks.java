@@ -10,12 +10,12 @@ import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Finds problems in what the clients of all routers have met recently. None of them is an outage,
- * because the cause may have ended; a cause that lasts has its own finding.
+ * Finds problems that the clients of all routers have recently experienced. None of them is an
+ * outage, because the cause may have ended; a cause that lasts has its own finding.
  */
 @NullMarked
 final class TrafficChecks {
-  /** Fewer failed or slow commands are a hiccup, whatever their share. */
+  /** The minimum number of failed or slow commands for a finding, whatever their share. */
   private static final int COMMANDS_MIN = 5;
 
   private static final String RECENTLY = " in the last " + RouterVitals.WINDOW_SECONDS + " seconds";

@@ -75,7 +75,7 @@ final class UpkeepChecks {
     }
   }
 
-  /** A cluster of which nobody has tried to take a backup is not expected to have one. */
+  /** Checks backups, unless no backup of this cluster has ever been attempted. */
   private static void checkBackups(
       HealthFacts facts, List<RouterVitals> routers, Findings findings) {
     long last = facts.lastBackup();

@@ -15,7 +15,7 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public record Verdict(String summary, List<Finding> findings, long lastBackup) {
-  /** How the cluster is as a whole. */
+  /** The overall state of the cluster. */
   public enum Level {
     OK(0),
     DEGRADED(1),

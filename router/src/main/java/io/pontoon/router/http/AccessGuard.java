@@ -70,7 +70,10 @@ final class AccessGuard {
     checkHost(headers.get(HttpHeaderNames.HOST, "localhost"));
   }
 
-  /** A page whose own name resolves to this machine (DNS rebinding) sends that name. */
+  /**
+   * Checks the Host header. With DNS rebinding, a page whose name resolves to this machine sends
+   * that name.
+   */
   private void checkHost(String header) {
     String host = withoutPort(header.toLowerCase(Locale.ROOT));
     if (!host.equals("localhost")

@@ -20,7 +20,10 @@ final class ApiException extends RuntimeException {
     this(status, error, null);
   }
 
-  /** {@code detail}: the cause and the remedy, where the API fixes the text of {@code error}. */
+  /**
+   * {@code detail} gives the cause and the remedy where the API prescribes the text of {@code
+   * error}.
+   */
   ApiException(int status, String error, @Nullable String detail) {
     super(error, null, false, false);
     this.status = status;
@@ -59,7 +62,7 @@ final class ApiException extends RuntimeException {
     };
   }
 
-  /** The exception that failed a future; any other kind is thrown. */
+  /** Returns the ApiException that failed a future, and rethrows any other exception. */
   static ApiException causeOf(Throwable thrown) {
     Throwable cause = thrown instanceof CompletionException ? thrown.getCause() : thrown;
     if (cause instanceof ApiException known) {

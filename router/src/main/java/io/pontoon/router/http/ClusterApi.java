@@ -214,7 +214,7 @@ final class ClusterApi {
                         (_, e) -> e == null || client.map().node(id) == null ? removed : leaving));
   }
 
-  /** Completes with whether the condition came true within so many polls. */
+  /** Completes with whether the condition became true within {@code polls} polls. */
   private static CompletableFuture<Boolean> await(
       GateClient client, int polls, BooleanSupplier condition) {
     boolean holds = condition.getAsBoolean();

@@ -18,7 +18,7 @@ final class CommandReply {
     this.at = at;
   }
 
-  /** Returns this, or throws the error that it is. */
+  /** Returns this reply, or throws if it is an error. */
   CommandReply orThrow() {
     if (ReplyScan.isError(resp, at)) {
       throw ApiException.ofReply(text());

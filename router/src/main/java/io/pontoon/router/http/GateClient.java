@@ -37,10 +37,12 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 final class GateClient implements ClientTransport {
-  /** A reply is held several times over while it becomes JSON. */
+  /**
+   * The largest reply. It is limited because a reply is copied several times while it becomes JSON.
+   */
   private static final int REPLY_BYTES_MAX = 32 << 20;
 
-  /** Who sends a request. {@code authorization}: that header, or empty. */
+  /** The sender of a request. {@code authorization} is the value of that header, or empty. */
   record Identity(String authorization, @Nullable String certificateName, boolean isLocal) {}
 
   private final GateClients front;
@@ -103,7 +105,10 @@ final class GateClient implements ClientTransport {
         });
   }
 
-  /** Snapshots are replaced when they change; comparing their content would cost each request. */
+  /**
+   * Compares by identity. Snapshots are replaced when they change, and comparing their content
+   * would slow every request.
+   */
   @SuppressWarnings("ReferenceEquality")
   private static boolean isSame(UserDirectory.Snapshot now, UserDirectory.@Nullable Snapshot then) {
     return now == then;
@@ -160,7 +165,7 @@ final class GateClient implements ClientTransport {
   /** Ends a request; returns whether the connection may stay open. */
   boolean end() {
     serving = false;
-    // An open transaction must not take in the commands of the next request.
+    // An open transaction must not absorb the commands of the next request.
     if (closing || (context != null && context.transaction().isOpen())) {
       leave();
     }
@@ -173,7 +178,10 @@ final class GateClient implements ClientTransport {
     }
   }
 
-  /** The connection has closed, or joins again. A request in progress gets no response. */
+  /**
+   * Leaves the loop when the connection has closed or must join again. A request in progress gets
+   * no response.
+   */
   void leave() {
     ClientContext left = context;
     context = null;
@@ -188,7 +196,7 @@ final class GateClient implements ClientTransport {
     }
   }
 
-  /** Byte arrays as they are, anything else as text. */
+  /** Builds a command. Byte arrays are used unchanged, and anything else as text. */
   static List<byte[]> words(Object... words) {
     List<byte[]> all = new ArrayList<>(words.length);
     for (Object word : words) {
@@ -351,7 +359,7 @@ final class GateClient implements ClientTransport {
     return "http";
   }
 
-  /** The endpoint bounds the bodies of all clients alike. */
+  /** Does nothing, because the endpoint limits the request bodies of all clients. */
   @Override
   public void limitInput(boolean anonymous) {}
 

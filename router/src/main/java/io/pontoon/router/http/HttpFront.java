@@ -49,7 +49,7 @@ public final class HttpFront implements HttpEndpoint.Handler {
   private final Duration idleTimeout;
   private int nextFront;
 
-  /** {@code tls}: that of the client port; null when it has none. */
+  /** {@code tls} is the client port's TLS layer, or null if it has none. */
   public HttpFront(
       RouterConfig config,
       @Nullable TlsLayer tls,
@@ -98,7 +98,7 @@ public final class HttpFront implements HttpEndpoint.Handler {
     }
   }
 
-  /** The audit log records a refusal as it records one by protected mode. */
+  /** Checks that the client may use the route. A refusal is audited like one by protected mode. */
   private void checkAccess(Channel channel, Route route, boolean isLocal, HttpHeaders headers) {
     try {
       guard.checkClient(isLocal, channel.attr(TLS).get() != null, headers);

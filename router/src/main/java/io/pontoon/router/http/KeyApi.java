@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class KeyApi {
   static final int KEYS_MAX = 10_000;
 
-  /** A hundred years. */
+  /** The longest TTL, a hundred years. */
   private static final long TTL_SECONDS_MAX = 3_153_600_000L;
 
   private KeyApi() {}

@@ -27,15 +27,15 @@ final class KeyScan {
   private static final int LIMIT_DEFAULT = 100;
   private static final int COUNT = 1000;
 
-  /** Bounds the work of one request for a rare prefix. */
+  /** The most SCAN calls in one request. This bounds the work for a rare prefix. */
   private static final int CALLS_MAX = 1000;
 
   /** A longer last key is replaced by its digest, so that the cursor fits into a URL. */
   private static final int CURSOR_KEY_BYTES_MAX = 256;
 
   /**
-   * The start of a call; within a call also its COUNT, its end and the last key returned, or a
-   * tilde and that key's digest.
+   * The format of a cursor: the SCAN cursor at which a call starts. In the middle of a call, its
+   * COUNT and its end follow, and then the last key returned or a tilde and that key's digest.
    */
   private static final Pattern CURSOR =
       Pattern.compile("([0-9]{1,20})(?:\\.([1-9][0-9]{0,3})\\.([0-9]{1,20})\\.(~?)([\\w-]*))?");
@@ -133,7 +133,10 @@ final class KeyScan {
     return collect();
   }
 
-  /** If the key with the cursor's digest was deleted, all are returned again. */
+  /**
+   * Returns the keys after the cursor's last key, or all if the key with the cursor's digest was
+   * deleted.
+   */
   private NavigableSet<byte[]> afterLastKey(NavigableSet<byte[]> found) {
     if (!isDigest) {
       return found.tailSet(lastKey, false);
@@ -159,7 +162,7 @@ final class KeyScan {
     Encoding ofValues = Encoding.ofValues(request);
     JsonObject items = new JsonObject();
     for (int i = 0; i < sorted.size(); i++) {
-      if (!values.get(i).isNil()) { // else deleted meanwhile
+      if (!values.get(i).isNil()) { // nil if deleted meanwhile
         items.addProperty(ofKeys.encode(sorted.get(i)), ofValues.encode(values.get(i).bytes()));
       }
     }

@@ -8,8 +8,8 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * What {@code If-Match} and {@code If-None-Match} require of a key. Responses have no entity tags,
- * so only {@code *} matches. They have no dates either, for which RFC 9110 ignores the other
- * conditional headers.
+ * so only {@code *} matches. They have no dates either, so RFC 9110 has the other conditional
+ * headers ignored.
  */
 @NullMarked
 enum Precondition {

@@ -31,7 +31,7 @@ final class Responses {
   private static final AsciiString NO_SNIFF = AsciiString.cached("nosniff");
   private static final int CODE_PARTIAL = 100;
 
-  /** No header value comes from a client. */
+  /** Headers are not validated, because no header value comes from a client. */
   private static final DefaultHttpHeadersFactory HEADERS =
       DefaultHttpHeadersFactory.headersFactory().withValidation(false);
 
@@ -119,7 +119,7 @@ final class Responses {
     return response;
   }
 
-  /** The numbers are gRPC's status codes. */
+  /** Maps an HTTP status to a gRPC status code. */
   private static int code(int status) {
     return switch (status) {
       case 504 -> 2;

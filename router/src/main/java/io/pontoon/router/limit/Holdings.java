@@ -5,8 +5,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * What the connections of each private keyspace, on all loops of a router, occupy in tables that
- * groups share among all users. Thread-safe.
+ * Tracks how much the connections of each private keyspace, on all loops of a router, use of the
+ * tables that groups share among all users. Thread-safe.
  */
 @NullMarked
 public final class Holdings {
@@ -17,7 +17,7 @@ public final class Holdings {
   public enum Kind {
     WATCHED("watched keys", 4 << 20, 160),
     SUBSCRIBED("subscriptions", 16 << 20, 160),
-    /** Every published message is matched against all patterns. */
+    /** The share is small, because every published message is matched against all patterns. */
     PATTERNS("subscribed patterns", 256 << 10, 0),
     BLOCKED("blocked commands", 16 << 20, 640);
 
@@ -31,7 +31,7 @@ public final class Holdings {
       this.overhead = overhead;
     }
 
-    /** The size of so many entries, whose names have so many bytes together. */
+    /** The size of {@code entries} entries whose names total {@code bytes}. */
     public long size(long entries, long bytes) {
       return entries * overhead + bytes;
     }

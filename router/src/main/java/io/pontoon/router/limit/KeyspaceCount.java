@@ -26,7 +26,7 @@ public final class KeyspaceCount {
 
   private static final int USERS_MAX = 4096;
 
-  /** Before the first measurement, a value is taken to fill at most this part of the quota. */
+  /** Before the first measurement, a value is assumed to fill at most 1/n of the quota. */
   private static final int UNKNOWN_SHARE = 4;
 
   /** The estimates of one transaction's copies may add up to this many quotas. */
@@ -53,13 +53,16 @@ public final class KeyspaceCount {
 
   private long coveredEstimated;
 
-  /** By name, the sizes of the values and new indexes that were written since the last report. */
+  /** The sizes of the values and new indexes that were written since the last report, by name. */
   private final Map<String, Long> extents = new HashMap<>();
 
   private Map<String, Long> coveredExtents = Map.of();
   private long extentSum;
 
-  /** What the last report should have covered. It may have overtaken some of those writes. */
+  /**
+   * The bytes that the last report should have covered. The report may have missed some of those
+   * writes.
+   */
   private long recent;
 
   void addUser(String identity) {
@@ -68,7 +71,7 @@ public final class KeyspaceCount {
     }
   }
 
-  /** Counts so many bytes if they fit below the limit, and returns whether they do. */
+  /** Counts {@code bytes} if they fit below the limit, and returns whether they do. */
   public boolean admit(long bytes, long limit) {
     long used = measured + written;
     boolean fits = used < limit && used + bytes <= limit + OVERSHOOT;
@@ -133,8 +136,8 @@ public final class KeyspaceCount {
   }
 
   /**
-   * Takes the groups' figures, in the order of {@link KeyspaceSizes}. A sum that lacks a group, or
-   * some of its keys, can only raise the count.
+   * Applies the groups' figures, in the order of {@link KeyspaceSizes}. A sum that lacks a group,
+   * or some of its keys, can only raise the count.
    */
   void endMeasurement(long[] figures, boolean allReplied) {
     boolean isComplete = allReplied && figures[KeyspaceSizes.INCOMPLETE] == 0;

@@ -42,7 +42,7 @@ public final class KeyspaceUsage {
   private final ClientReads reads = new ClientReads();
   private final LinkedHashMap<String, KeyspaceCount> counts = new LinkedHashMap<>(16, 0.75f, true);
 
-  /** At most one for each connection. */
+  /** The callbacks that wait for a measurement, at most one for each connection. */
   private final List<Runnable> waiters = new ArrayList<>();
 
   private boolean isAsking;
@@ -114,7 +114,7 @@ public final class KeyspaceUsage {
     final List<Runnable> waiting = List.copyOf(waiters);
     final List<byte[]> names = new ArrayList<>();
 
-    /** For each name, the sums of the keyspace that it counts for. */
+    /** For each name, the sums of the keyspace to which it is charged. */
     final List<long[]> owners = new ArrayList<>();
 
     private final Map<KeyspaceCount, long[]> sums = new LinkedHashMap<>();

@@ -3,7 +3,10 @@ package io.pontoon.router.limit;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** A client's memory quota, for what a command keeps beside keys, such as a script or a cursor. */
+/**
+ * A client's memory quota, for data other than keys that a command stores, such as a script or a
+ * cursor.
+ */
 @NullMarked
 public interface MemoryQuota {
   MemoryQuota NONE = bytes -> null;

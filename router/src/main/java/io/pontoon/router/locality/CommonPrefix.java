@@ -28,7 +28,10 @@ final class CommonPrefix {
     return this;
   }
 
-  /** Keys that a rule places already share nothing: a shorter rule would not apply to them. */
+  /**
+   * Adds a key. If a rule already places it, there is no common prefix, since a shorter rule would
+   * not apply to it.
+   */
   void add(byte[] key) {
     byte[] subject = PrefixRules.subject(key);
     if (first == null) {

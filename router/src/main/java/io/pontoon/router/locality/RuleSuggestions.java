@@ -15,10 +15,10 @@ import org.jspecify.annotations.NullMarked;
  * Derives prefix rules from the common prefixes of sampled commands that span groups. A prefix such
  * as {@code app:user:7:} counts for itself, and for each pattern that ends with a wildcard in place
  * of a later segment: {@code app:*:} and {@code app:user:*:}. A wildcard is suggested only if it
- * has stood for different segments.
+ * has matched different segments.
  *
- * <p>Bounded: the least recently counted candidate makes room. Owned by one loop, which publishes a
- * copy for the others.
+ * <p>Memory is bounded by evicting the least recently counted candidate. Owned by one loop, which
+ * publishes a copy for the others.
  */
 @NullMarked
 public final class RuleSuggestions {
@@ -30,11 +30,14 @@ public final class RuleSuggestions {
   private static final String SEPARATORS = ":./|";
 
   /**
-   * {@code samples}: the recently sampled commands whose keys the rule would have kept together.
+   * A suggested rule. {@code samples} counts the recently sampled commands whose keys it would have
+   * kept together.
    */
   public record Suggestion(String pattern, long samples) {}
 
   /**
+   * A pattern that may become a suggestion.
+   *
    * @param example the first prefix that the pattern has matched
    * @param varies whether it has matched another one too
    */
@@ -53,7 +56,7 @@ public final class RuleSuggestions {
   private volatile List<Candidate> published = List.of();
   private long halvedAt;
 
-  /** {@code now}: monotonic nanoseconds. */
+  /** {@code now} is in monotonic nanoseconds. */
   public RuleSuggestions(long now) {
     halvedAt = now;
   }
@@ -86,7 +89,7 @@ public final class RuleSuggestions {
     }
   }
 
-  /** Call about once a second. */
+  /** Publishes the suggestions for other loops. Call it about once a second. */
   void publish(long now) {
     if (now - halvedAt >= HALF_LIFE_NANOS) {
       halvedAt = now;
@@ -97,8 +100,8 @@ public final class RuleSuggestions {
   }
 
   /**
-   * What these loops have published, the most useful first. None is for keys that the rules, or an
-   * earlier suggestion, match. Any thread.
+   * Returns the suggestions of these loops, the most useful first. Those for keys that a rule or an
+   * earlier suggestion matches are left out. May be called on any thread.
    */
   public static List<Suggestion> list(List<RuleSuggestions> loops, PrefixRules rules) {
     Map<String, Candidate> all = new TreeMap<>();

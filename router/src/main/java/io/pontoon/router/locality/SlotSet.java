@@ -49,7 +49,10 @@ final class SlotSet {
     return size > 1 && !overflow;
   }
 
-  /** Of a set that is too large for a pin, only the first slots are considered. */
+  /**
+   * Whether the slots are in several groups. For a set that is too large for a pin, only the first
+   * slots are considered.
+   */
   boolean spansGroups(RouteTable routes) {
     for (int i = 1; i < size; i++) {
       if (routes.groupOf(slots[i]) != routes.groupOf(slots[0])) {
@@ -69,7 +72,7 @@ final class SlotSet {
     return anchor != Pins.NO_ANCHOR;
   }
 
-  /** A 64-bit hash that stands for the set. */
+  /** A 64-bit hash that identifies the set. */
   long fingerprint() {
     long hash = size;
     for (int i = 0; i < size; i++) {

@@ -39,7 +39,7 @@ final class UsageCounter {
 
   private final Map<Long, Counter> used = new LinkedHashMap<>();
 
-  /** Bounded by the number of clients. */
+  /** The slot sets on which clients are blocked. Their number is bounded by that of the clients. */
   private final Map<Long, Counter> blocked = new LinkedHashMap<>();
 
   /** Counts one use. Every use of a pin counts, since a single one keeps it from expiring. */

@@ -13,7 +13,7 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * Observes the keys of one loop's commands, and reports the slot sets that repeat to the controller
- * at least once a second. Sets that lie in one group are reported too: that renews their pins, and
+ * at least once a second. Sets that are in one group are reported too: that renews their pins, and
  * lets the controller see what a move would separate. Used on the loop's thread only.
  */
 @NullMarked
@@ -107,7 +107,7 @@ public final class UsageObserver {
       }
     }
 
-    /** Call once, when the script has committed. */
+    /** Call it once, when the script has committed. */
     public void end() {
       if (all.size() > declared) {
         boolean spansGroups = !declaredSpanGroups && all.spansGroups(cluster.table());
@@ -119,7 +119,9 @@ public final class UsageObserver {
     }
   }
 
-  /** A client blocks on the keys of this command; run the result once when it stops waiting. */
+  /**
+   * Records that a client blocks on this command's keys. Run the result once when it stops waiting.
+   */
   public Runnable observeBlocked(CommandSpec spec, Args args) {
     return read(spec, args) && slots.isPinnable() ? counter.addBlocked(slots) : () -> {};
   }
@@ -155,7 +157,7 @@ public final class UsageObserver {
     }
   }
 
-  /** Call several times a second; {@code now}: monotonic nanoseconds. */
+  /** Call it several times a second, with {@code now} in monotonic nanoseconds. */
   public void onTimer(long now) {
     if (now - periodStart >= PERIOD_NANOS) {
       periodStart = now;

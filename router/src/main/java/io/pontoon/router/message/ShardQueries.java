@@ -19,7 +19,7 @@ import org.jspecify.annotations.NullMarked;
 final class ShardQueries {
   private ShardQueries() {}
 
-  /** Asks each group through one of its slots. {@code pattern}: one or none. */
+  /** Asks each group through one of its slots. {@code pattern} has at most one element. */
   static void channels(Requests requests, RouteTable routes, List<String> pattern, ReplySink sink) {
     ScatterGather parts = new ScatterGather().internal();
     BitSet asked = new BitSet();
@@ -32,7 +32,7 @@ final class ShardQueries {
     parts.gather(replies -> answer(distinct(replies), sink), sink::onError);
   }
 
-  /** A slot that is moving has its subscriptions in two groups. */
+  /** Removes duplicates, because a moving slot has its subscriptions in two groups. */
   private static RespWriter distinct(byte[][] replies) {
     Set<ByteBuffer> names = new LinkedHashSet<>();
     for (byte[] reply : replies) {

@@ -11,16 +11,19 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * Pipelines whose first command a group has deferred because its log entry was full of slow
- * commands. They are sent again in rounds, oldest first, about as many as the group has last
- * executed at once. So a flood has one slow entry in flight, and other commands wait for that
- * alone. Used on one loop.
+ * commands. They are sent again in rounds, oldest first, each round with about as many as the group
+ * last executed in one entry. So a flood has one slow entry in flight, and other commands wait for
+ * that alone. Used on one loop.
  */
 @NullMarked
 final class DeferredRuns {
   private static final int WINDOW_MIN = 2;
   private static final int WINDOW_MAX = 1 << 16;
 
-  /** A round that takes longer waits for a lock or a leader, and no longer holds up the next. */
+  /**
+   * The timeout of a round. A slower one is waiting for a lock or a leader, and no longer delays
+   * the next.
+   */
   private static final long ROUND_NANOS = 500_000_000;
 
   private final RouterLoop loop;
@@ -54,14 +57,15 @@ final class DeferredRuns {
     this.start = start;
   }
 
-  /** A pipeline's run has ended. {@code group}: the one that has deferred it, or 0. */
+  /** Called when a pipeline's run has ended. {@code group} is the group that deferred it, or 0. */
   void landed(Pipeline pipeline, int group) {
     Round round = pipeline.retry;
     pipeline.retry = null;
     if (round != null) {
       round.running--;
     }
-    // One that is scheduled already is sent at once, and comes here again if need be.
+    // A pipeline that is already scheduled is sent immediately, and returns here if it is deferred
+    // again.
     if (group > 0 && !pipeline.scheduled) {
       pipeline.scheduled = true;
       if (round != null && !round.isOver) {
@@ -90,7 +94,7 @@ final class DeferredRuns {
     }
   }
 
-  /** Returns false if no pipeline waits. */
+  /** Begins the next round. Returns false if no pipeline waits. */
   private boolean next(Backlog backlog, long now) {
     Round last = backlog.round;
     last.isOver = true;

@@ -6,8 +6,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Bounds the time for which a {@link ReadRun} holds its first replies, so that one socket write
- * serves the whole run and a slow group still delays no read in front of its own.
+ * Bounds the time for which a {@link ReadRun} holds its first replies, so that one socket write can
+ * serve the entire run, but a slow group does not delay the reads before its own.
  */
 @NullMarked
 final class HeldReads {

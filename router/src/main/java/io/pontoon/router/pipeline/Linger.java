@@ -17,15 +17,18 @@ final class Linger {
 
   private static final long NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(8);
 
-  /** With fewer steps in a run there is little to gain, and with more queued, little to lose. */
+  /**
+   * A run waits only if it had at least RUN_MIN steps and at most QUEUED_MAX are queued. Otherwise
+   * waiting gains little.
+   */
   private static final int RUN_MIN = 8;
 
   private static final int QUEUED_MAX = 128;
 
-  /** With up to so many groups on one lane, a second round costs less than a wait. */
+  /** With up to this many groups on one lane, a second round costs less than a wait. */
   private static final int PACKED_GROUPS_MAX = 8;
 
-  /** After a wait in vain, so many runs do not wait. */
+  /** The number of runs that do not wait after a wait has gained nothing. */
   private static final int PAUSED_RUNS = 4;
 
   private final RouterLoop loop;
@@ -55,13 +58,15 @@ final class Linger {
     return isShared;
   }
 
-  /** A run that writes to several groups begins, with so many steps queued, its own included. */
+  /**
+   * Called when a run that writes to several groups begins. {@code queued} includes its own steps.
+   */
   void sent(int queued) {
     queuedAtStart = queued;
     sentAt = loop.now();
   }
 
-  /** A run has ended; {@code queued} still includes them. */
+  /** Called when a run has ended. {@code queued} still includes its steps. */
   void landed(Run ended, int queued) {
     int run = ended.count;
     isShared |= queuedAtStart > 0 && queued > queuedAtStart;
@@ -75,7 +80,8 @@ final class Linger {
   }
 
   /**
-   * The entries of one node share their frames and syncs, so only many of them are worth a wait.
+   * Whether another round would cost less than a wait. The entries of one node share frames and
+   * syncs, so only many of them justify waiting.
    */
   private boolean isCheap(Run ended) {
     RouteTable routes = loop.clusterClient().table();
@@ -83,7 +89,10 @@ final class Linger {
         && routes.owners().length <= PACKED_GROUPS_MAX;
   }
 
-  /** Whether the run in flight has waited for its callers. Late ones must be read to be counted. */
+  /**
+   * Whether the run in flight has waited for its callers. Late callers are counted only if the
+   * socket is read.
+   */
   boolean countsCallers() {
     return countsCallers;
   }
@@ -98,7 +107,10 @@ final class Linger {
     return expected > 0;
   }
 
-  /** Whether the next run should wait for more than so many steps. If so, a timer ends that. */
+  /**
+   * Whether the next run should wait for more than the {@code queued} steps. If so, a timer ends
+   * the wait.
+   */
   boolean waits(int queued) {
     if (queued >= expected) {
       expected = 0;

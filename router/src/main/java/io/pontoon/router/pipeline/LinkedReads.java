@@ -25,7 +25,7 @@ final class LinkedReads {
   private final ClusterClient cluster;
   private final RouteTable routes;
 
-  /** By group, in the order of {@link RouteTable#groups}. */
+  /** The known log index of each group, in the order of {@link RouteTable#groups}. */
   private final long[] indexes;
 
   /** Must be created in the turn of the loop in which the run is sent. */
@@ -60,7 +60,7 @@ final class LinkedReads {
     }
   }
 
-  /** Takes the reply to one call. */
+  /** Receives the reply to one call. */
   private record Marked(Consumer<byte[]> then, ReplySink whole) implements ReplySink {
     @Override
     public Timing timing() {

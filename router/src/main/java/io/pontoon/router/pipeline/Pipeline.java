@@ -17,16 +17,16 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 final class Pipeline implements CommandQueue {
-  /** With so many bytes queued the connection's next command waits. */
+  /** The connection's next command waits while this many bytes are queued. */
   private static final int BYTES_MAX = 4 * RunPlan.BYTES_MAX;
 
   private static final String OVERDUE =
       "CLUSTERDOWN The cluster is down: an earlier command of this connection has timed out, and"
-          + " the deadline of this one has passed behind it; not executed";
+          + " this one has exceeded its deadline while waiting for it; not executed";
 
   final ClientContext client;
 
-  /** Those of the run in flight are first. */
+  /** The queued steps, beginning with those of the run in flight. */
   final ArrayList<Step> steps = new ArrayList<>(0);
 
   final Linger linger;
@@ -36,7 +36,7 @@ final class Pipeline implements CommandQueue {
 
   private @Nullable Run run;
 
-  /** Whether it is in its loop's list of pipelines to look at. */
+  /** Whether the pipeline is in its loop's list of pipelines to examine. */
   boolean scheduled;
 
   /** The round of its run in flight, if that was deferred before. */
@@ -144,8 +144,9 @@ final class Pipeline implements CommandQueue {
   }
 
   /**
-   * After a timeout, fails the first steps that are overdue and would meet the same trouble. Each
-   * would otherwise get a deadline of its own, one after the other. Returns whether any has failed.
+   * After a timeout, fails the first steps that are overdue and would fail for the same reason.
+   * Each would otherwise get a deadline of its own, one after the other. Returns whether any has
+   * failed.
    */
   boolean failOverdue(ClusterClient cluster, long now) {
     int count = 0;
@@ -182,7 +183,10 @@ final class Pipeline implements CommandQueue {
     return first;
   }
 
-  /** The next {@code count} steps are sent; {@link Run#landed} follows {@code replies} times. */
+  /**
+   * Begins a run of the next {@code count} steps. {@link Run#landed} must follow {@code replies}
+   * times.
+   */
   Run begin(int count, int replies) {
     Run begun = new Run(this, count, replies);
     for (int i = 0; i < count; i++) {
@@ -193,12 +197,12 @@ final class Pipeline implements CommandQueue {
     return begun;
   }
 
-  /** A group has neither executed nor refused a step. */
+  /** Called when a group has neither executed nor refused a step. */
   void notTried(Step step) {
     mayReserve &= !step.equals(steps.getFirst());
   }
 
-  /** A group has left the first step for a later log entry. */
+  /** Called when a group has left the first step for a later log entry. */
   void deferred(Step step) {
     deferredBy = step.group;
     client.admission().deferred();
@@ -209,12 +213,12 @@ final class Pipeline implements CommandQueue {
     return run != null;
   }
 
-  /** A step is about to get an error. */
+  /** Called when a step is about to get an error. */
   void failing(Step step) {
     lastGroup = step.group;
   }
 
-  /** The run in flight has all its results. */
+  /** Called when the run in flight has all its results. */
   void ended(Run ended) {
     finishSteps(ended.count);
     linger.landed(ended, steps.size());

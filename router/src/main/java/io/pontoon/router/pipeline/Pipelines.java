@@ -26,7 +26,10 @@ import org.jspecify.annotations.NullMarked;
 /** Queues the steps of one loop's connections, and sends their runs at each tick. */
 @NullMarked
 public final class Pipelines {
-  /** A longer pipeline is a batch of unrelated work. */
+  /**
+   * The longest pipeline whose keys count as used together. A longer one is a batch of unrelated
+   * work.
+   */
   private static final int OBSERVED_STEPS_MAX = 8;
 
   private final RouterLoop loop;
@@ -46,7 +49,7 @@ public final class Pipelines {
 
   final DeferredRuns deferred;
 
-  /** Of the steps of all pipelines. */
+  /** The total size of the steps of all pipelines. */
   long bytes;
 
   public Pipelines(
@@ -64,7 +67,7 @@ public final class Pipelines {
     this.deferred = new DeferredRuns(loop, this::start);
   }
 
-  /** Queues a step behind the earlier commands of its client. There must be a cluster map. */
+  /** Queues a step after the earlier commands of its client. There must be a cluster map. */
   public void add(Step step) {
     ClientContext client = step.request.client();
     Pipeline pipeline = client.queue() instanceof Pipeline own ? own : new Pipeline(this, client);
@@ -148,7 +151,10 @@ public final class Pipelines {
     }
   }
 
-  /** A command stays a step if its group may defer it, or if it may read linked keys. */
+  /**
+   * Runs the first step outside a run. It remains a step if its group may defer it, or if it may
+   * read linked keys.
+   */
   private void alone(Pipeline pipeline) {
     Step step = pipeline.steps.getFirst();
     if (step.group > 0 && step.mayReach() && step.isRead() && runLimit(pipeline) > 1) {
@@ -174,8 +180,9 @@ public final class Pipelines {
   }
 
   /**
-   * A short pipeline of one caller uses its keys together, as a MULTI block does: Sidekiq enqueues
-   * that way. On a shared connection, neighbouring commands may have nothing in common.
+   * Reports a pipeline's keys as used together. A short pipeline of one caller uses its keys
+   * together, as a MULTI block does: Sidekiq enqueues that way. On a shared connection,
+   * neighbouring commands may have nothing in common.
    */
   private void observe(Pipeline pipeline) {
     List<Step> steps = pipeline.steps;
@@ -196,7 +203,10 @@ public final class Pipelines {
     usage.endPipeline();
   }
 
-  /** A traced reply names its own source, and NOLOOP puts a marker behind each write. */
+  /**
+   * The most steps in a run. Runs are limited when replies are traced, since each names its own
+   * source, and with NOLOOP, which sends a marker after each write.
+   */
   private int runLimit(Pipeline pipeline) {
     ClientContext client = pipeline.client;
     if (cluster.table().map().version() < ClusterVersion.RUNS || client.state().trace) {
@@ -223,7 +233,10 @@ public final class Pipelines {
     }
   }
 
-  /** The first step may wait for locks and follow its slot, as any command does. */
+  /**
+   * Sends a run to one group. The first step may wait for locks and follow its slot, as any command
+   * does.
+   */
   private void toGroup(Pipeline pipeline, int count) {
     GroupLink link = cluster.link(pipeline.steps.getFirst().group);
     if (link == null) {

@@ -11,13 +11,19 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class ReadPause {
-  /** A stalled run must not hide later commands, because their deadlines start when read. */
+  /**
+   * The longest pause. A stalled run must not hide later commands, because their deadlines start
+   * when they are read.
+   */
   private static final long NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(10);
 
-  /** A pause takes two system calls and a turn of the loop, which fewer commands do not repay. */
+  /** The fewest steps for a pause, which costs two system calls and a turn of the loop. */
   private static final int STEPS_MIN = 8;
 
-  /** A bulk load already has large reads, and its parsing should overlap the run in flight. */
+  /**
+   * The most steps for a pause. A bulk load already has large reads, and its parsing should overlap
+   * the run in flight.
+   */
   private static final int STEPS_MAX = 128;
 
   private static final int BYTES_MAX = 128 << 10;
@@ -35,7 +41,10 @@ final class ReadPause {
     this.client = client;
   }
 
-  /** A command has arrived behind a run. Its pipeline now has so many steps and bytes. */
+  /**
+   * Called when a command arrives during a run. {@code steps} and {@code bytes} are the pipeline's
+   * new size.
+   */
   void behind(Run run, int steps, long bytes) {
     if (isPaused || run.count < STEPS_MIN || steps > STEPS_MAX || bytes > BYTES_MAX) {
       return;
@@ -53,7 +62,10 @@ final class ReadPause {
     end();
   }
 
-  /** The next run waits for the commands of so many more callers, for at most so long. */
+  /**
+   * Pauses while the next run waits for {@code callers} more commands, for at most {@code
+   * nanosLeft}.
+   */
   void forCallers(int callers, long nanosLeft) {
     long nanos = nanosFor(callers, nanosLeft);
     if (!isPaused && nanos > 0) {
@@ -62,7 +74,10 @@ final class ReadPause {
     }
   }
 
-  /** A pause ends well before the wait does, or callers that are in time would count as late. */
+  /**
+   * The length of a pause. It ends well before the wait does, or punctual callers would count as
+   * late.
+   */
   static long nanosFor(int callers, long nanosLeft) {
     long nanos = Math.min(callers * CALLER_NANOS, Math.min(CALLERS_NANOS_MAX, nanosLeft / 2));
     return nanos < STEPS_MIN * CALLER_NANOS ? 0 : nanos;

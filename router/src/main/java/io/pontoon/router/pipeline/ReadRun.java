@@ -14,12 +14,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * Pipelined reads, sent to all their leaders at once and checked afterwards. A read whose keys have
  * not changed since before the run was sent takes effect at that moment, ahead of all later reads.
- * Behind one whose keys have changed, only reads of the same batch, or of the same cycle of one
+ * After a read whose keys have changed, only reads of the same batch, or of the same cycle of one
  * lane, are known to be as new. The run ends there, and the rest is read again.
  */
 @NullMarked
 final class ReadRun {
-  /** A longer reply is not held, because copying it costs more than a socket write. */
+  /** The longest reply that is held. Copying a longer one costs more than a socket write. */
   private static final int HELD_BYTES_MAX = 1024;
 
   private final Pipeline pipeline;
@@ -32,10 +32,10 @@ final class ReadRun {
   /** Null unless some read may need linked keys, and can get them without a plan. */
   private @Nullable LinkedReads linked;
 
-  /** Whether the run has ended early for a reason that its repetition will not meet. */
+  /** Whether the run has ended early for a reason that its repetition will not encounter. */
   private boolean keepsLimit;
 
-  /** How many reads have been answered to the client, and how many may be. */
+  /** How many replies have been delivered to the client, and how many may be. */
   private int delivered;
 
   private int valid;
@@ -43,7 +43,7 @@ final class ReadRun {
   /** Whether a delivered read had changed keys. */
   private boolean isBehindChange;
 
-  /** The group of all reads since then; 0 if they had several. */
+  /** The group of all reads since the first changed one; 0 if they went to several. */
   private int changedGroup;
 
   /** The moment that all these reads show; 0 if they have none in common. */
@@ -55,13 +55,13 @@ final class ReadRun {
   private enum State {
     AWAITED,
     UNCHANGED,
-    /** Read together with the other reads of its batch. */
+    /** Its keys have changed, and it was read together with the other reads of its batch. */
     CHANGED,
-    /** An error shows nothing, so it says nothing about the reads behind it. */
+    /** The read has failed. An error shows no data, so it does not constrain the later reads. */
     FAILED,
     /** Sent again by itself, after a lock, a reservation or a slot move. */
     LATE,
-    /** It needs linked keys, and they could not be read at one moment. */
+    /** The read needs linked keys, which could not be read as one snapshot. */
     UNRESOLVED
   }
 
@@ -151,7 +151,7 @@ final class ReadRun {
     }
     Step step = read.step;
     if (step.group == Step.SEVERAL && read.state == State.LATE) {
-      step.goesAlone = true; // its parts may be of different moments
+      step.goesAlone = true; // its parts may show different moments
       valid = delivered;
       return;
     }
@@ -204,7 +204,7 @@ final class ReadRun {
 
   private static final byte[] NONE = {};
 
-  /** Takes the result of a read that has followed links. */
+  /** Receives the result of a read that has followed links. */
   private final class Resolved implements ReplySink {
     private final Read read;
 
@@ -240,7 +240,7 @@ final class ReadRun {
     /** Whether it has read linked keys, which may be in any group. */
     boolean isLinked;
 
-    /** Null unless its keys are in several groups. */
+    /** The parts of the read; null unless its keys are in several groups. */
     @Nullable MarkedParts parts;
 
     Read(Step step, int place) {

@@ -26,24 +26,24 @@ import org.jspecify.annotations.NullMarked;
 /**
  * The runs of one loop that write to several groups. Their keys are reserved at all leaders before
  * any command is sent. So when a later write of a run is visible, a command that needs the key of
- * an earlier one waits for that. A run is cut in front of the first step whose keys were not
- * reserved. The runs of many connections share one {@link ReserveRound}.
+ * an earlier one waits for that. A run is cut before the first step whose keys were not reserved.
+ * The runs of many connections share one {@link ReserveRound}.
  *
  * <p>If one lane leads all groups of a round, the round is <i>joint</i>: keys and commands travel
  * in one message, and the lane takes all of it or nothing.
  */
 @NullMarked
 final class ReservedRuns {
-  /** A round's commands for a group must fit one batch. */
+  /** The size limit of a round, whose commands for a group must fit in one batch. */
   private static final int BYTES_MAX = 3 * RunPlan.BYTES_MAX;
 
   /**
-   * With so many rounds in the logs the next one waits, and collects more runs: an entry costs as
-   * much as some fifty commands.
+   * While this many rounds are in the logs, the next one waits and collects more runs. An entry
+   * costs about as much as fifty commands.
    */
   private static final int ROUNDS_MAX = 2;
 
-  /** A round that takes longer has a slow group, and no longer holds up the next. */
+  /** The timeout of a round. A slower one has a slow group, and no longer delays the next. */
   private static final long ROUND_NANOS = 20_000_000;
 
   private final RouterLoop loop;
@@ -54,7 +54,7 @@ final class ReservedRuns {
   private final KeyCursor cursor = new KeyCursor();
   private final CRC32C crc = new CRC32C();
 
-  /** The groups that have got a step of the run that is being sent. */
+  /** The groups that have received a step of the run that is being sent. */
   private final BitSet begun = new BitSet();
 
   private int bytes;
@@ -64,7 +64,7 @@ final class ReservedRuns {
   /** Whether the collected round has {@link ClusterVersion#RESERVED_NAMES}. */
   private boolean byName;
 
-  /** Whether it has {@link ClusterVersion#RESERVED_LINKS}. */
+  /** Whether the collected round has {@link ClusterVersion#RESERVED_LINKS}. */
   private boolean namesLinks;
 
   /** The lane that leads all groups of the collected runs; 0 if there is no such lane. */
@@ -111,7 +111,7 @@ final class ReservedRuns {
   }
 
   /**
-   * Whether the round has room for the next {@code count} steps. Behind an undecided joint round it
+   * Whether the round has room for the next {@code count} steps. After an undecided joint round it
    * takes only steps for the same lane, because a refusal leaves a gap in the groups' sessions.
    */
   boolean hasRoom(Pipeline pipeline, int count, long now) {
@@ -183,8 +183,8 @@ final class ReservedRuns {
   }
 
   /**
-   * Tells the leader of the commands that may reach linked keys. Returns false for a script, whose
-   * commands are not known; the leader then reserves no key that has links.
+   * Tells the leader about the commands that may reach linked keys. Returns false for a script,
+   * whose commands are not known; the leader then reserves no key that has links.
    */
   private boolean addCommands(int group, CommandSpec spec, Args args) {
     if (compound.is(spec)) {
@@ -250,7 +250,10 @@ final class ReservedRuns {
     finish(now);
   }
 
-  /** Adds so many steps of each run to the links; the others return to their pipeline. */
+  /**
+   * Adds the first {@code steps} of each run to the links; the other steps return to their
+   * pipeline.
+   */
   private void sendAll(long now, ToIntFunction<Run> steps) {
     Sent these = new Sent(now);
     these.runs = runs.size();

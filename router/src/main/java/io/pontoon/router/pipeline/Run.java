@@ -15,7 +15,7 @@ final class Run {
   /** The number of calls of {@link #landed} until it ends. */
   int awaited;
 
-  /** Its round of reservations, once its commands have been sent. */
+  /** The run's round of reservations, once its commands have been sent. */
   ReservedRuns.@Nullable Sent round;
 
   boolean isTransaction;
@@ -34,13 +34,13 @@ final class Run {
     return pipeline.steps.subList(0, count);
   }
 
-  /** A step is not sent with the run, but by {@link Step#finish}. */
+  /** Marks a step that is not sent with the run, but afterwards by {@link Step#finish}. */
   void follows(Step step) {
     step.finishes = true;
     landed();
   }
 
-  /** A step, or a {@link ReadRun} as a whole, has its result. */
+  /** Called when a step, or an entire {@link ReadRun}, has its result. */
   void landed() {
     if (--awaited == 0) {
       if (round != null) {

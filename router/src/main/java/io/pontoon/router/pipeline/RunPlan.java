@@ -10,35 +10,41 @@ import org.jspecify.annotations.NullMarked;
 /** Chooses the next run of a pipeline: the longest prefix of its steps that can travel together. */
 @NullMarked
 final class RunPlan {
-  /** A run has at most so many steps and, unless it is a single step, bytes. */
+  /** The limits of a run. A single step may exceed the limit on bytes. */
   static final int STEPS_MAX = 1024;
 
   static final int BYTES_MAX = 256 << 10;
 
-  /** So many reads in front of a write go through the log with it; more are sent first. */
+  /**
+   * Up to this many reads before a write go through the log with it. More are sent separately
+   * first.
+   */
   private static final int LEADING_READS_MAX = 64;
 
   /**
-   * So many reads behind the last write go through the log with it. There all are executed at once
-   * however large their replies; plain reads are served a part at a time.
+   * Up to this many reads after the last write go through the log with it. The log executes them
+   * all in one piece, however large their replies, while plain reads are served in parts.
    */
   private static final int TRAILING_READS_MAX = 32;
 
-  /** A transaction takes so many steps for one group before or after one for several. */
+  /**
+   * The most single-group steps that a transaction includes before or after a step for several
+   * groups.
+   */
   private static final int JOINED_GAP_MAX = 32;
 
   private static final int JOINED_MAX = 256;
 
-  /** A group executes the commands of a planned run at once, so few of its reads may be slow. */
+  /** The most slow reads in a planned run, whose commands a group executes in one piece. */
   private static final int PLANNED_SLOW_READS_MAX = 64;
 
   /** The ways in which a run keeps its order, the cheapest first. */
   enum Kind {
-    /** One step, by its handler. */
+    /** One step, executed by its handler. */
     ALONE,
     /** Plain reads at their leaders; see {@link ReadRun}. */
     READS,
-    /** Steps for one group, which stops at the first that it cannot execute at once. */
+    /** Steps for one group, which stops at the first that it cannot execute immediately. */
     GROUP,
     /** Steps for several groups, sent when all keys are reserved; see {@link ReservedRuns}. */
     RESERVED,
@@ -65,7 +71,7 @@ final class RunPlan {
       List<Step> steps, int limit, RouteTable routes, boolean shortReplies, boolean mayReserve) {
     int routed = route(steps, Math.min(limit, STEPS_MAX), routes);
     if (steps.getFirst().group == Step.PLANNED) {
-      count = planned(steps, routed);
+      count = countPlanned(steps, routed);
       kind = count == 0 ? Kind.ALONE : Kind.PLANNED;
       return;
     }
@@ -77,12 +83,12 @@ final class RunPlan {
     count = 0;
     consider(Kind.READS, reads);
     if (reads == 0 || (reads < routed && reads <= LEADING_READS_MAX && shortReplies)) {
-      int logged = beforeSliced(steps, routed);
-      consider(Kind.GROUP, trimReads(steps, ofOneGroup(steps, logged)));
+      int logged = countBeforeSliced(steps, routed);
+      consider(Kind.GROUP, trimReads(steps, countForOneGroup(steps, logged)));
       consider(
           Kind.RESERVED,
-          mayReserve && count < logged ? trimReads(steps, certain(steps, logged)) : 0);
-      consider(Kind.TRANSACTION, shortReplies && count < logged ? joined(steps, logged) : 0);
+          mayReserve && count < logged ? trimReads(steps, countCertain(steps, logged)) : 0);
+      consider(Kind.TRANSACTION, shortReplies && count < logged ? countJoined(steps, logged) : 0);
     }
     if (count == 0 || (count == 1 && (kind != Kind.GROUP || steps.getFirst().isPlain()))) {
       kind = Kind.ALONE;
@@ -97,7 +103,7 @@ final class RunPlan {
     }
   }
 
-  /** Returns how many steps could be in one run. */
+  /** Routes the first steps, and returns how many steps could be in one run. */
   private int route(List<Step> steps, int limit, RouteTable routes) {
     long bytes = 0;
     for (int i = 0; i < Math.min(limit, steps.size()); i++) {
@@ -124,8 +130,11 @@ final class RunPlan {
     return Math.min(limit, steps.size());
   }
 
-  /** A read that may run in slices stays out of the log, where it would run in one piece. */
-  private static int beforeSliced(List<Step> steps, int routed) {
+  /**
+   * Returns the number of steps before the first read that may run in slices. Such a read stays out
+   * of the log, where it would run in one piece.
+   */
+  private static int countBeforeSliced(List<Step> steps, int routed) {
     int count = 0;
     while (count < routed && !steps.get(count).request.spec().has(Trait.SLICED)) {
       count++;
@@ -142,7 +151,7 @@ final class RunPlan {
     return Math.min(count, end + TRAILING_READS_MAX);
   }
 
-  private static int ofOneGroup(List<Step> steps, int routed) {
+  private static int countForOneGroup(List<Step> steps, int routed) {
     boolean messageFollows = false;
     for (int i = 0; i < routed; i++) {
       Step step = steps.get(i);
@@ -161,7 +170,7 @@ final class RunPlan {
     return routed;
   }
 
-  private static int certain(List<Step> steps, int routed) {
+  private static int countCertain(List<Step> steps, int routed) {
     int count = 0;
     while (count < routed && steps.get(count).group >= 0 && steps.get(count).isCertain()) {
       count++;
@@ -169,8 +178,8 @@ final class RunPlan {
     return count;
   }
 
-  /** Returns 0 unless a step that may reach linked keys is among them. */
-  private static int planned(List<Step> steps, int routed) {
+  /** Returns the length of a planned run; 0 if none of the steps may reach linked keys. */
+  private static int countPlanned(List<Step> steps, int routed) {
     int last = -1;
     int count = 0;
     int slowReads = 0;
@@ -187,8 +196,8 @@ final class RunPlan {
     return last <= 0 ? last + 1 : count;
   }
 
-  /** Returns 0 unless a step for several groups is among them. */
-  private static int joined(List<Step> steps, int routed) {
+  /** Returns the length of a run as one transaction; 0 if none of the steps spans groups. */
+  private static int countJoined(List<Step> steps, int routed) {
     int last = -1;
     int count = 0;
     while (count < Math.min(routed, JOINED_MAX)

@@ -20,35 +20,37 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 public abstract class Step implements ReplySink {
-  /** In place of a group: its keys are in several. */
+  /** A result of {@link #route}: the step's keys are in several groups. */
   protected static final int SEVERAL = -1;
 
-  /** In place of a group: only {@link #runAlone} can execute it. */
+  /** A result of {@link #route}: only {@link #runAlone} can execute the step. */
   protected static final int ALONE = -2;
 
-  /** In place of a group: it begins a planned run. */
+  /** A result of {@link #target}: the step begins a planned run. */
   static final int PLANNED = -3;
 
   private static final int DEFERRABLE_BYTES_MAX = 8 << 10;
 
-  /** The client's command; its arguments are its own. */
+  /** The client's command, with its own copy of the arguments. */
   protected final Request request;
 
   @Nullable Pipeline pipeline;
 
-  /** The run in which it was last sent. */
+  /** The run in which the step was last sent. */
   @Nullable Run run;
 
   /** The result of the last {@link #route}. */
   int group;
 
-  /** Whether it has left the pipeline. */
+  /** Whether the step has left the pipeline. */
   boolean done;
 
   /** Whether {@link #finish} is due when the steps before it are done. */
   boolean finishes;
 
-  /** Set when a run could not execute it, and the next attempt must be by {@link #runAlone}. */
+  /**
+   * Set when a run could not execute the step, and the next attempt must be by {@link #runAlone}.
+   */
   boolean goesAlone;
 
   /** Set when a {@link ReadRun} could not read its linked keys at one moment. */
@@ -57,27 +59,27 @@ public abstract class Step implements ReplySink {
   private boolean needsPlan;
   private boolean isWrite;
 
-  /** Whether it was last sent as {@link CommandCodec#DEFERRABLE}. */
+  /** Whether the step was last sent as {@link CommandCodec#DEFERRABLE}. */
   private boolean mayBeDeferred;
 
   protected Step(Request request) {
     this.request = request.keep();
   }
 
-  /** What a step has made of its group's reply. */
+  /** The outcome of handling a group's reply. */
   protected enum Result {
-    /** It has answered the client. */
+    /** The step has answered the client. */
     ANSWERED,
-    /** It was executed, and answers in {@link #finish}. */
+    /** The step was executed, and answers in {@link #finish}. */
     EXECUTED,
-    /** The group has refused it; it is routed again. */
+    /** The group has refused the step, so it is routed again. */
     REFUSED
   }
 
-  /** Returns the group that can execute it, {@link #SEVERAL} or {@link #ALONE}. */
+  /** Returns the group that can execute the step, {@link #SEVERAL} or {@link #ALONE}. */
   protected abstract int route(RouteTable routes);
 
-  /** As {@link #route}, after the attempts so far. */
+  /** Like {@link #route}, but takes the earlier attempts into account. */
   final int target(RouteTable routes) {
     if (goesAlone || finishes) {
       return ALONE;
@@ -85,19 +87,19 @@ public abstract class Step implements ReplySink {
     return !needsPlan ? route(routes) : mayBePlanned() ? PLANNED : ALONE;
   }
 
-  /** Its group cannot execute it, because it needs keys that it does not name. */
+  /** Marks the step for planning, because it needs keys that it does not name. */
   protected final void fallBack() {
     needsPlan = true;
   }
 
-  /** Whether it has fallen back, so that the router must plan it. */
+  /** Whether {@link #fallBack} was called, so that the router must plan the step. */
   protected final boolean needsPlan() {
     return needsPlan;
   }
 
   /**
-   * Executes and answers it outside a run. All earlier commands of its client have their replies,
-   * and the later ones wait for its own.
+   * Executes and answers the step outside a run. All earlier commands of its client have their
+   * replies, and the later ones wait for its own.
    */
   protected abstract void runAlone();
 
@@ -110,45 +112,45 @@ public abstract class Step implements ReplySink {
     return request;
   }
 
-  /** In {@link #take}: whether other steps were sent behind it. */
+  /** Whether other steps were sent after this one. Valid only in {@link #take}. */
   protected final boolean isFollowed() {
     return !equals(run().steps().getLast());
   }
 
-  /** The command whose keys are reserved for it. */
+  /** The command whose keys are reserved for this step. */
   protected Request keys() {
     return request;
   }
 
-  /** At most so many bytes go to its group. */
+  /** An upper bound on the bytes that are sent to the step's group. */
   protected int bytes() {
     return CommandCodec.sizeBound(request.args());
   }
 
   /**
-   * Whether it names all its keys, and its group executes it whenever they are there and not
-   * locked.
+   * Whether the step names all its keys, so that its group executes it whenever it serves these
+   * keys and they are not locked.
    */
   protected boolean isCertain() {
     return true;
   }
 
-  /** Whether it only reads and may be repeated; for {@link #SEVERAL}, also split by key. */
+  /** Whether the step only reads and may be repeated; for {@link #SEVERAL}, also split by key. */
   protected boolean isRead() {
     return false;
   }
 
-  /** Whether it can be one of the commands of a transaction over several groups. */
+  /** Whether the step can be one of the commands of a transaction over several groups. */
   protected boolean mayJoin() {
     return false;
   }
 
-  /** Whether it can be one of the commands of a {@link PlannedRun}. */
+  /** Whether the step can be one of the commands of a {@link PlannedRun}. */
   protected boolean mayBePlanned() {
     return false;
   }
 
-  /** Whether its group refuses it if it needs keys that are linked to its own. */
+  /** Whether the step may need linked keys, in which case its group refuses it. */
   protected boolean mayReach() {
     return false;
   }
@@ -159,22 +161,23 @@ public abstract class Step implements ReplySink {
   }
 
   /**
-   * Whether it is a message that can follow a run for other groups instead of being part of it. It
-   * is then sent by {@link #finish}, so it is never delivered before the run's writes are done.
+   * Whether the step is a message that can follow a run for other groups instead of being part of
+   * it. It is then sent by {@link #finish}, so it is never delivered before the run's writes are
+   * done.
    */
   protected boolean mayFollowRun() {
     return false;
   }
 
   /**
-   * Whether no step may follow it in a run for one group: its refusal would not stop them, or their
-   * messages could overtake its own.
+   * Whether this step must be the last of a run for one group, because its refusal would not stop
+   * later steps, or their messages could overtake its own.
    */
   protected boolean endsRun() {
     return false;
   }
 
-  /** Takes its group's reply. */
+  /** Handles the group's reply. */
   protected Result take(byte[] from, int offset, int length) {
     answer(from, offset, length);
     return Result.ANSWERED;
@@ -185,7 +188,7 @@ public abstract class Step implements ReplySink {
     throw new IllegalStateException("the step has been answered");
   }
 
-  /** After {@link #finish}: whether it has yet to send some of its messages. */
+  /** Whether some of the step's messages are still unsent after {@link #finish}. */
   protected boolean hasUnsentMessages() {
     return false;
   }
@@ -206,25 +209,29 @@ public abstract class Step implements ReplySink {
     request.reply().onReply(from, offset, length);
   }
 
-  /** Puts it back at the head of its pipeline, in place of an answer from {@link #runAlone}. */
+  /**
+   * Puts the step back at the head of its pipeline, in place of an answer from {@link #runAlone}.
+   */
   protected final void requeue() {
     done = false;
     pipeline().addFirst(this);
   }
 
-  /** Sends it as the only step of a run: a read need not go through the log then. */
+  /** Sends this step as a run by itself, so a read need not go through the log. */
   final void send(int flags) {
     Request command = command(false);
     mayBeDeferred = (flags & CommandCodec.DEFERRABLE) != 0;
     sent(command, request.session().submit(group, command.spec(), command.args(), this, flags));
   }
 
-  /** Whether it may be slow, and is short enough to be sent again when its group defers it. */
+  /**
+   * Whether the step may be slow, and is short enough to be sent again when its group defers it.
+   */
   final boolean isDeferrable() {
     return CommandCost.isVariable(request.spec()) && bytes() <= DEFERRABLE_BYTES_MAX;
   }
 
-  /** Adds it to a link's ordered batch. {@code flags}: of {@link CommandCodec}. */
+  /** Adds the step to a link's ordered batch, with {@code flags} of {@link CommandCodec}. */
   final void send(GroupLink link, int flags, boolean reserved) {
     Request command = command(reserved);
     mayBeDeferred = (flags & CommandCodec.DEFERRABLE) != 0;
@@ -248,7 +255,10 @@ public abstract class Step implements ReplySink {
     landed();
   }
 
-  /** It is sent as part of a transaction, which tells the session of its writes itself. */
+  /**
+   * Called when the step is sent as part of a transaction, which itself reports its writes to the
+   * session.
+   */
   final void joined() {
     isWrite = false;
   }
@@ -284,7 +294,7 @@ public abstract class Step implements ReplySink {
 
   @Override
   public final void onError(Failure failure) {
-    if (failure.is(Failure.Kind.NEEDS_OTHER_KEYS)) { // It was a part of a transaction.
+    if (failure.is(Failure.Kind.NEEDS_OTHER_KEYS)) { // the step was part of a transaction
       byte[] refusal = failure.reply();
       onReply(refusal, 0, refusal.length);
       return;

@@ -25,7 +25,10 @@ public final class Auditor {
 
   private final AuditLog log;
 
-  /** By the IDs of rows. All are false while auditing is off, so a command costs one load. */
+  /**
+   * Whether each command is watched, by row ID. All are false while auditing is off, so the check
+   * costs one load.
+   */
   private final boolean[] watched;
 
   Auditor(AuditLog log, CommandTable table) {
@@ -69,13 +72,16 @@ public final class Auditor {
     }
   }
 
-  /** The handlers of search check permissions themselves, and report a denial in their reply. */
+  /**
+   * Whether the command may need a record. The handlers of search check permissions themselves, and
+   * report a denial in their reply.
+   */
   private static boolean isOfInterest(ClientContext client, CommandSpec spec) {
     return AuditedCommands.isAudited(spec)
         || (spec.has(Trait.SEARCH) && !client.state().isUnrestricted());
   }
 
-  /** A script's call of a command; null if it needs no record. */
+  /** Returns the audit call for a command that a script runs; null if it needs no record. */
   public @Nullable Call inScript(ClientContext client, CommandSpec spec, Args args, int database) {
     return watched[spec.id()] && isOfInterest(client, spec)
         ? call(client, spec, args, database, SCRIPT)
@@ -86,7 +92,10 @@ public final class Auditor {
     return new PendingCalls(log);
   }
 
-  /** A tenant changes only its own keyspace, and must not displace the changes of operators. */
+  /**
+   * Builds the audit call. A tenant's commands affect only its own keyspace, and must not displace
+   * the records of operators' changes.
+   */
   private static Call call(
       ClientContext client, CommandSpec spec, Args args, int database, @Nullable String context) {
     boolean isChange = AuditedCommands.isChange(spec, args) && client.state().keyspace() == null;
@@ -106,7 +115,10 @@ public final class Auditor {
     }
   }
 
-  /** {@code user}: null unless it exists, since a name that does not may be a password. */
+  /**
+   * Records a login. {@code user} is null unless it exists, since an unknown name may be a
+   * password.
+   */
   void login(ClientContext client, @Nullable String user, @Nullable String error) {
     if (log.isEnabled()) {
       Actor actor = actor(client).as(user);
@@ -122,7 +134,10 @@ public final class Auditor {
     login(client, null, error);
   }
 
-  /** A command whose client has left may still get its reply, or may be dropped without one. */
+  /**
+   * Called when a client has left. Its pending commands may still get their replies, or may be
+   * dropped without one.
+   */
   void left(ClientContext client) {
     PendingReply first = log.isEnabled() ? client.replies().firstUnanswered() : null;
     for (PendingReply each = first; each != null; each = each.next) {

@@ -11,7 +11,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The clients of this router that are blocked in BLMOVE or BRPOPLPUSH, by source key. Any thread.
+ * The clients of this router that are blocked in BLMOVE or BRPOPLPUSH, by source key. May be called
+ * on any thread.
  */
 @NullMarked
 public final class BlockedMoves {
@@ -46,7 +47,7 @@ public final class BlockedMoves {
       return over;
     }
 
-    /** The client is blocked no longer. Call once. */
+    /** Call it once, when the client is no longer blocked. */
     public void end() {
       over = true;
       routerDriven.addAndGet(isRouterDriven ? -1 : 0);
@@ -59,7 +60,7 @@ public final class BlockedMoves {
     }
   }
 
-  /** A client has blocked; {@code command} begins with its source and its destination. */
+  /** Registers a blocked client; {@code command} begins with its source and its destination. */
   public Move add(Args command, boolean isRouterDriven) {
     Move move = new Move(command, isRouterDriven);
     bySource.compute(

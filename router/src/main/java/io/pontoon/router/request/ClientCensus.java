@@ -14,7 +14,7 @@ import org.jspecify.annotations.NullMarked;
 /** Counts what the clients of all loops subscribe to, watch and wait for, for INFO. */
 @NullMarked
 public final class ClientCensus {
-  /** The counts of keys stop at about this much work, so that INFO does not hold up a loop. */
+  /** Counting keys stops after about this many bytes, so that INFO does not stall a loop. */
   private static final long BYTES_MAX = 8 << 20;
 
   private static final int BYTES_OF_KEY = 64;

@@ -40,25 +40,25 @@ public final class ClientContext {
   private final BlockedClient blocked;
   private final Transaction transaction = new Transaction();
 
-  /** At the level that the client has set for its reads. */
+  /** The session at the consistency level that the client has set for its reads. */
   private ClientSession session;
 
-  /** At the level of the last command that brought its own. */
+  /** The session for the last command that specified its own consistency level. */
   private ClientSession sessionOnce;
 
-  /** Null when it does not number its writes. */
+  /** The session for numbered writes; null if the client does not number its writes. */
   private @Nullable WriteSession numbers;
 
-  /** Null until it uses messages or tracking. */
+  /** Null until the client uses messages or tracking. */
   private @Nullable Pushes pushes;
 
-  /** Null until it sends a command for groups. */
+  /** Null until the client sends a command for groups. */
   private @Nullable CommandQueue queue;
 
   /** How many commands that went into the queue have no reply yet. */
   private int queued;
 
-  /** The reply to its large command under way, if any, and the heap reserved for that. */
+  /** The reply to the client's running large command, if any, and the heap reserved for it. */
   private @Nullable PendingReply large;
 
   private long largeHeap;
@@ -78,7 +78,9 @@ public final class ClientContext {
     this.blocked = new BlockedClient(loop, this);
   }
 
-  /** The client has left: ends all that it has begun. Called once, by its front. */
+  /**
+   * Releases everything that the client holds. Its front calls this once, when the client has left.
+   */
   public void close() {
     closed = true;
     loop.auditor().left(this);
@@ -103,7 +105,7 @@ public final class ClientContext {
     return transport;
   }
 
-  /** After each command: whether the front must wait before it dispatches the next. */
+  /** Whether the front must wait before it dispatches the next command. Checked after each one. */
   public boolean mustPause() {
     return admission.mustPause(replies.size())
         || blocked.isHeld()
@@ -112,7 +114,7 @@ public final class ClientContext {
         || loop.isFull();
   }
 
-  /** After a pause: whether the front may dispatch commands again. */
+  /** Whether the front may dispatch commands again after a pause. */
   public boolean mayResume() {
     return admission.mayResume(replies.size())
         && replies.size() <= pipelineLimit.commands() / 2
@@ -129,7 +131,9 @@ public final class ClientContext {
     return large != null || (queue != null && queue.isFull());
   }
 
-  /** Its next commands wait for this reply, which gives back so much reserved heap. */
+  /**
+   * Holds the client's next commands until this reply, which releases {@code heap} reserved bytes.
+   */
   public void awaitLarge(PendingReply reply, long heap) {
     large = reply;
     largeHeap += heap;
@@ -150,7 +154,7 @@ public final class ClientContext {
     return queue;
   }
 
-  /** The command of this reply has gone into the client's queue. */
+  /** Records that the command of this reply has entered the client's queue. */
   public void queued(CommandQueue own, PendingReply reply) {
     queue = own;
     queued += reply.whole().queued ? 0 : 1;
@@ -162,17 +166,17 @@ public final class ClientContext {
     return queued > 0;
   }
 
-  /** Whether its commands take effect in the order sent also across groups. */
+  /** Whether the client's commands take effect in the order sent, even across groups. */
   public boolean keepsOrder() {
     return (state.order == null ? loop.order() : state.order) == CommandOrder.CONNECTION;
   }
 
-  /** Whether its replies have been short of late. */
+  /** Whether the client's recent replies have been short. */
   public boolean areRepliesShort() {
     return pipelineLimit.areRepliesShort();
   }
 
-  /** Has the front dispatch the commands that it has kept back, if there is room. */
+  /** Makes the front dispatch the commands that it has held back, if there is room. */
   public void resume() {
     transport.resume();
   }
@@ -206,7 +210,10 @@ public final class ClientContext {
     return true;
   }
 
-  /** Its user has lost the right to it: nothing more is executed, and nothing sent unasked. */
+  /**
+   * Called when the client's user has lost its access. No further command is executed, and no
+   * message is pushed.
+   */
   void dismiss() {
     endPushes();
     loop.clients().monitors().remove(this);
@@ -241,7 +248,8 @@ public final class ClientContext {
   }
 
   /**
-   * A wait ends with nothing; if by {@link #endWaitIfLeft}, the connection ends before this reply.
+   * Called when a wait ends without a result. If {@link #endWaitIfLeft} ended it, the connection
+   * closes before this reply.
    */
   public void waitedInVain(PendingReply pendingReply) {
     if (!closed && transport.isInputEnded()) {
@@ -254,13 +262,14 @@ public final class ClientContext {
     return closed;
   }
 
-  /** Blocks its next commands. */
+  /** The state that holds back the client's next commands. */
   public BlockedClient blocked() {
     return blocked;
   }
 
   /**
-   * Runs a command when all before it have their replies, and none behind it until it has its own.
+   * Runs a command when all before it have their replies, and holds later ones until it has its
+   * own.
    *
    * @param sink the one that the {@link LocalCommand} was given
    * @param command gets the sink for its reply
@@ -294,7 +303,7 @@ public final class ClientContext {
     return pendingReply;
   }
 
-  /** The command, or part of one, no longer counts as in flight. */
+  /** Stops counting a command, or a part of one, as in flight. */
   void settle(PendingReply pendingReply) {
     session.answered();
     if (pendingReply.writes >= 0) {
@@ -367,7 +376,7 @@ public final class ClientContext {
     }
   }
 
-  /** {@code took}: nanoseconds; negative for a command that has failed. */
+  /** Delivers a reply. {@code took} is in nanoseconds, and is negative for a failed command. */
   private void deliver(PendingReply pendingReply, byte[] from, int offset, int length, long took) {
     if (pendingReply.level != null && took >= 0) {
       loop.cachedReads().note(state, pendingReply.level, loop.clusterClient().replySource(), took);
@@ -438,7 +447,7 @@ public final class ClientContext {
     return state;
   }
 
-  /** What the client has queued and watches. */
+  /** The client's queued commands and watched keys. */
   public Transaction transaction() {
     return transaction;
   }
@@ -452,7 +461,7 @@ public final class ClientContext {
     numbers = session;
   }
 
-  /** What it is sent unasked. */
+  /** The client's messages and invalidations. */
   public Pushes pushes() {
     if (pushes == null) {
       pushes = new Pushes(this);
@@ -460,7 +469,7 @@ public final class ClientContext {
     return pushes;
   }
 
-  /** As {@link #pushes}; null while it has never used messages. */
+  /** Like {@link #pushes}; null while it has never used messages. */
   public @Nullable Pushes pushesIfAny() {
     return pushes;
   }
@@ -482,7 +491,7 @@ public final class ClientContext {
     return pushes != null && pushes.subscriber != null && pushes.subscriber.isSubscribed();
   }
 
-  /** Whether it is a subscriber in RESP2, where replies cannot be told from messages. */
+  /** Whether it is a subscriber in RESP2, where replies cannot be distinguished from messages. */
   public boolean onlyListens() {
     return isSubscribed() && !state.resp3;
   }

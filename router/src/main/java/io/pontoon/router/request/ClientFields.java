@@ -31,7 +31,9 @@ public final class ClientFields {
     return line(client, Integer.MAX_VALUE);
   }
 
-  /** The same with each value cut to {@code valueMax}, because clients choose their names. */
+  /**
+   * The client's line with each value cut to {@code valueMax}, because clients choose their names.
+   */
   public static String line(ClientContext client, int valueMax) {
     ClientFields of = new ClientFields(client);
     of.addConnection();

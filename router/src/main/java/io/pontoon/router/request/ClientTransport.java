@@ -12,16 +12,18 @@ public interface ClientTransport {
   /** How long a half-closed client is assumed to wait for its next reply. */
   long HALF_CLOSE_PATIENCE_NANOS = 1_000_000_000;
 
-  /** Replies or pushes are ready: write them at the end of this tick. */
+  /** Schedules the ready replies and pushes to be written at the end of this tick. */
   void flushSoon();
 
   /** A hint to leave further commands unread for a moment, so that one read gets many. */
   default void pauseReads(boolean paused) {}
 
-  /** The client is no longer held: dispatch its waiting commands if there is room. */
+  /**
+   * Called when the client is no longer held, to dispatch its waiting commands if there is room.
+   */
   void resume();
 
-  /** Call {@link #resume} again after each tick, while commands are still waiting. */
+  /** Calls {@link #resume} again after each tick, while commands are still waiting. */
   void resumeLater();
 
   /** Stops reading, and closes when the replies so far have been written. */
@@ -39,10 +41,10 @@ public interface ClientTransport {
   /** Whether the client has closed its output; it may still read. */
   boolean isInputEnded();
 
-  /** Whether it has left, or its input has ended and it probably reads no more replies. */
+  /** Whether the client has left, or its input has ended and it probably reads no more replies. */
   boolean hasGivenUp();
 
-  /** Whether it comes from this machine by loopback, or by no network at all. */
+  /** Whether the client is connected by loopback, or without any network. */
   boolean isLocal();
 
   /** The name of its protocol in the audit log. */
@@ -50,7 +52,10 @@ public interface ClientTransport {
     return "resp";
   }
 
-  /** A client that has yet to log in must not make the router hold large commands. */
+  /**
+   * Limits the size of commands while the client is anonymous, so that it cannot make the router
+   * hold large ones.
+   */
   void limitInput(boolean anonymous);
 
   /** Bytes of replies that the client has not read. */

@@ -24,7 +24,7 @@ public interface CommandDispatcher {
   /** Replies with an error to a command whose arguments were not kept. */
   void refuse(ClientContext client, byte[] name, String error);
 
-  /** Ends the client's transaction, watch and write session: it has left, or has sent RESET. */
+  /** Ends the client's transaction, watch and write session, when it has left or has sent RESET. */
   void release(ClientContext client);
 
   /** Applies the start values of CONFIG options, and runs {@code then} after the first attempt. */
@@ -45,6 +45,6 @@ public interface CommandDispatcher {
   /** Runs {@code action} when no popped element remains to be put back. */
   void whenSettled(Runnable action);
 
-  /** The router stops. */
+  /** Called when the router stops. */
   void stop();
 }

@@ -14,7 +14,10 @@ public interface LocalCommand {
   /** Returns true when the reply was written to {@code to}, false when {@code sink} gets it. */
   boolean run(Args args, ClientContext client, RespWriter to, ReplySink sink);
 
-  /** The same when all earlier commands of the client have their replies; later ones wait. */
+  /**
+   * Wraps a command so that it runs when the client's earlier commands have their replies. Later
+   * commands wait for it.
+   */
   static LocalCommand inOrder(LocalCommand command) {
     return (args, caller, to, sink) -> {
       Args own = args.copy();
@@ -30,7 +33,7 @@ public interface LocalCommand {
     };
   }
 
-  /** For a command that has no meaning without a subcommand. */
+  /** The handler of a container command that was sent without a subcommand. */
   static LocalCommand withoutSubcommand(CommandSpec spec) {
     if (!spec.hasSubcommands()) {
       throw new IllegalArgumentException("no handler is bound to " + spec.quoted());
@@ -38,7 +41,7 @@ public interface LocalCommand {
     return Writing.handler((args, client, to) -> to.error(CommandErrors.wrongArity(spec)));
   }
 
-  /** Writes its reply at once. */
+  /** A command that writes its reply immediately. */
   @FunctionalInterface
   interface Writing {
     void run(Args args, ClientContext client, RespWriter to);

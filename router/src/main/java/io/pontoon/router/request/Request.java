@@ -6,7 +6,7 @@ import io.pontoon.router.cluster.reply.ReplySink;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * One command of a client on its way through the router.
+ * One command of a client as it passes through the router.
  *
  * <p>The dispatcher reuses one instance, and the arguments point into the buffer of the socket
  * read. So a request is valid only until the method that received it returns; whatever continues
@@ -55,7 +55,9 @@ public final class Request {
     args = stored;
   }
 
-  /** From now on the parts that are sent through its session count for its timing. */
+  /**
+   * From now on, the parts that are sent through the request's session are included in its timing.
+   */
   public void timeParts() {
     session = session.timedBy(reply.timing());
   }
@@ -92,7 +94,7 @@ public final class Request {
     return own;
   }
 
-  /** Another command in place of this one: its reply is this one's reply. */
+  /** Returns a request for another command, whose reply becomes this request's reply. */
   public Request with(CommandSpec other, Args its) {
     return new Request(client, session, other, its, reply);
   }

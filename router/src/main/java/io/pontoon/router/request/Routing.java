@@ -6,7 +6,7 @@ import io.pontoon.router.cluster.Submitter;
 import io.pontoon.router.cluster.reply.ReplySink;
 import org.jspecify.annotations.NullMarked;
 
-/** What handlers call to have a command executed, by groups or by another handler. */
+/** The interface that handlers call to have a command executed, by groups or by another handler. */
 @NullMarked
 public interface Routing {
   String NO_MAP =
@@ -17,12 +17,12 @@ public interface Routing {
   void start(Request request);
 
   /**
-   * As {@link #start}, for a command that a handler has built; checks the cluster's state first.
+   * Like {@link #start}, for a command that a handler has built; checks the cluster's state first.
    */
   void runInstead(Request request);
 
   /**
-   * As {@link #start}, for a MULTI block, which may be a numbered write.
+   * Like {@link #start}, for a MULTI block, which may be a numbered write.
    *
    * @param isWatchSpread whether its watched keys are in several groups, or were
    */
@@ -43,6 +43,6 @@ public interface Routing {
   /** Whether commands may need keys of any group; not so at a node's own client port. */
   boolean servesAllKeys();
 
-  /** Takes note of the keys of a client's command or MULTI block, once, before it is started. */
+  /** Records the keys of a client's command or MULTI block, once, before it is started. */
   void observe(Request request);
 }

@@ -19,7 +19,7 @@ import org.jspecify.annotations.NullMarked;
 final class SlicedRead implements ReplySink {
   static final int FIRST_FLAGS = CommandCodec.SLICED | CommandCodec.DEFERRABLE;
 
-  /** Each takes about two milliseconds. */
+  /** The most slices of one read. Each takes about two milliseconds. */
   private static final int SLICES_MAX = 10_000;
 
   private static final Failure TOO_LONG =
@@ -37,7 +37,7 @@ final class SlicedRead implements ReplySink {
   private final long since;
   private int slices;
 
-  /** {@code since}: the group's log index after which changes are marked; -1 for none. */
+  /** {@code since} is the group's log index after which changes are marked, or -1 for none. */
   SlicedRead(
       ClientSession session,
       int group,

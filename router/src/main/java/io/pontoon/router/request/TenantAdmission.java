@@ -17,8 +17,8 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds one connection of a private keyspace to its memory quota, and to its share of the tables
- * that all users fill. It admits everything for other connections. Used on the connection's loop.
+ * Enforces a private keyspace's memory quota, and its share of the tables that all users fill, on
+ * one connection. It admits everything for other connections. Used on the connection's loop.
  */
 @NullMarked
 public final class TenantAdmission implements MemoryQuota {
@@ -36,7 +36,7 @@ public final class TenantAdmission implements MemoryQuota {
   private final ClientContext client;
   private final ClientQuota quota;
 
-  /** What it has added to the {@link Holdings} of {@link #holder}. */
+  /** The bytes that this connection has added to the {@link Holdings} of {@link #holder}. */
   private final Map<Holdings.Kind, Long> held = new EnumMap<>(Holdings.Kind.class);
 
   private String holder = "";
@@ -46,7 +46,9 @@ public final class TenantAdmission implements MemoryQuota {
   /** The estimate of what the current transaction or script copies. */
   private long copied;
 
-  /** Whether its next commands wait until the groups have measured its earlier ones. */
+  /**
+   * Whether the connection's next commands wait until the groups have measured its earlier ones.
+   */
   private boolean needsMeasurement;
 
   private boolean awaitsIndex;
@@ -80,7 +82,7 @@ public final class TenantAdmission implements MemoryQuota {
     return refusal != null ? refusal : memoryRefusal(spec, args);
   }
 
-  /** The error for a command that needs memory which the keyspace's quota lacks; else null. */
+  /** The error for a command that would exceed the keyspace's memory quota; null if it fits. */
   public @Nullable String memoryRefusal(CommandSpec spec, Args args) {
     if (!hasQuota() || !(spec.denyOom() || spec.has(Trait.GROWS))) {
       return null;
@@ -101,17 +103,23 @@ public final class TenantAdmission implements MemoryQuota {
     return null;
   }
 
-  /** These may use the reserve, so that a client can start, and read, in a full keyspace. */
+  /**
+   * Scripts and cursors may use the reserve, so that a client can start and read in a full
+   * keyspace.
+   */
   @Override
   public @Nullable String keep(long bytes) {
     return !hasQuota() || count().admit(bytes, limit(true)) ? null : quota.memoryReached();
   }
 
-  /** What the quota leaves for the groups, after what this router keeps for the keyspace. */
+  /**
+   * The part of the quota that is left for the groups, after subtracting the memory that this
+   * router holds for the keyspace.
+   */
   private long limit(boolean withReserve) {
     Clients clients = loop.clients();
-    long here = clients.holdings().total(keyspace()) + clients.cursors().bytes(keyspace());
-    return quota.memoryMax() + (withReserve ? quota.memoryMax() / RESERVE_DIVISOR : 0) - here;
+    long routerBytes = clients.holdings().total(keyspace()) + clients.cursors().bytes(keyspace());
+    return quota.memoryMax() + (withReserve ? quota.memoryMax() / RESERVE_DIVISOR : 0) - routerBytes;
   }
 
   private KeyspaceCount count() {
@@ -123,33 +131,41 @@ public final class TenantAdmission implements MemoryQuota {
     return loop.admission().keyspaces().use(keyspace(), identity, loop.now());
   }
 
-  /** Whether its next command must wait. The commands of an open transaction have not run yet. */
+  /**
+   * Whether the connection's next command must wait. An open transaction never waits, since its
+   * commands have not run yet.
+   */
   boolean mustPause() {
     return needsMeasurement && !client.transaction().isOpen();
   }
 
-  /** Whether a paused connection may go on. The measurement begins when its commands have ended. */
+  /**
+   * Whether a paused connection may continue. The measurement begins when its commands have ended.
+   */
   boolean mayResume(int inFlight) {
     if (mustPause() && inFlight == 0 && pause == null) {
-      Object own = new Object();
-      pause = own;
-      loop.later(PAUSE_NANOS_MAX, () -> resume(own));
-      loop.admission().afterMeasurement(loop, () -> measured(own));
+      Object token = new Object();
+      pause = token;
+      loop.later(PAUSE_NANOS_MAX, () -> resume(token));
+      loop.admission().afterMeasurement(loop, () -> onMeasured(token));
     }
     return !mustPause();
   }
 
-  /** A new index is awaited while it is built, if its expected size would fill the quota. */
-  private void measured(Object own) {
-    if (own.equals(pause) && awaitsIndex && hasQuota() && count().isInDoubt(limit(false))) {
-      loop.admission().afterMeasurement(loop, () -> measured(own));
+  /**
+   * Called after a measurement. The pause continues while a new index is built, if its expected
+   * size would fill the quota.
+   */
+  private void onMeasured(Object token) {
+    if (token.equals(pause) && awaitsIndex && hasQuota() && count().isInDoubt(limit(false))) {
+      loop.admission().afterMeasurement(loop, () -> onMeasured(token));
     } else {
-      resume(own);
+      resume(token);
     }
   }
 
-  private void resume(Object own) {
-    if (own.equals(pause)) {
+  private void resume(Object token) {
+    if (token.equals(pause)) {
       pause = null;
       needsMeasurement = false;
       awaitsIndex = false;
@@ -166,7 +182,7 @@ public final class TenantAdmission implements MemoryQuota {
       releaseAll();
       holder = keyspace();
     }
-    long before = kind == Holdings.Kind.BLOCKED ? 0 : actual(kind);
+    long before = kind == Holdings.Kind.BLOCKED ? 0 : currentBytes(kind);
     loop.admission().recount(this);
     if (set(kind, before + bytes) <= kind.share(quota.memoryMax())) {
       return null;
@@ -175,11 +191,11 @@ public final class TenantAdmission implements MemoryQuota {
     return kind.refusal(quota.memoryMax());
   }
 
-  /** Gives back what it no longer holds; returns whether that was everything. */
+  /** Releases the bytes that the connection no longer holds, and returns whether none are left. */
   boolean recount() {
     for (Holdings.Kind kind : Holdings.Kind.values()) {
       if (held.containsKey(kind)) {
-        set(kind, client.isClosed() ? 0 : actual(kind));
+        set(kind, client.isClosed() ? 0 : currentBytes(kind));
       }
     }
     return held.isEmpty();
@@ -193,7 +209,7 @@ public final class TenantAdmission implements MemoryQuota {
     }
   }
 
-  private long actual(Holdings.Kind kind) {
+  private long currentBytes(Holdings.Kind kind) {
     Subscriber subscriber = client.isSubscribed() ? client.pushes().subscriber : null;
     return switch (kind) {
       case WATCHED ->
@@ -203,11 +219,11 @@ public final class TenantAdmission implements MemoryQuota {
               ? held.getOrDefault(kind, 0L)
               : 0;
       case PATTERNS -> subscriber == null ? 0 : subscriber.bytes(ChannelKind.PATTERN);
-      case SUBSCRIBED -> subscriber == null ? 0 : subscribed(subscriber);
+      case SUBSCRIBED -> subscriber == null ? 0 : subscribedBytes(subscriber);
     };
   }
 
-  private static long subscribed(Subscriber subscriber) {
+  private static long subscribedBytes(Subscriber subscriber) {
     long size = 0;
     for (ChannelKind kind : ChannelKind.values()) {
       size += Holdings.Kind.SUBSCRIBED.size(subscriber.count(kind), subscriber.bytes(kind));
@@ -215,7 +231,10 @@ public final class TenantAdmission implements MemoryQuota {
     return size;
   }
 
-  /** Returns what all connections of the keyspace hold then, or 0 if nothing has changed. */
+  /**
+   * Sets this connection's bytes of a kind. Returns the keyspace's new total, or 0 if nothing
+   * changed.
+   */
   private long set(Holdings.Kind kind, long bytes) {
     Long before = bytes == 0 ? held.remove(kind) : held.put(kind, bytes);
     long change = bytes - (before == null ? 0 : before);

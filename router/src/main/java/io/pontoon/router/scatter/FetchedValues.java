@@ -22,12 +22,12 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Transfers values for a command that needs in one group what another holds: the parts first fetch
- * the values, and then assign what the command has made of them.
+ * Transfers values for a command that needs data of one group in another. The parts first fetch the
+ * values, and then store the command's results.
  */
 @NullMarked
 public record FetchedValues(TransactionParts parts) {
-  /** A command needs this key too, which its arguments do not name. */
+  /** Adds a key that a command needs although its arguments do not name it. */
   public void needs(byte[] key) {
     parts.partOf(key).keys.add(ByteBuffer.wrap(key));
   }
@@ -104,7 +104,10 @@ public record FetchedValues(TransactionParts parts) {
     return Arrays.copyOfRange(evaluated, reply, end);
   }
 
-  /** Removing an absent key would report no change, so a temporary key gets a marker. */
+  /**
+   * The value to assign to a key. Removing an absent key would report no change, so a temporary key
+   * gets a marker.
+   */
   private ByteBuffer assigned(@Nullable ByteBuffer before, ByteBuffer after) {
     boolean isTemporary = before != null && !before.hasRemaining() && !after.hasRemaining();
     return isTemporary && parts.clusterVersion() >= ClusterVersion.TEMPORARY_KEYS
@@ -132,8 +135,8 @@ public record FetchedValues(TransactionParts parts) {
   }
 
   /**
-   * Commands that concern all keys were executed on the fetched values. Now the groups execute them
-   * on all other keys. Only SCAN runs before the fetched keys are removed, because it must find
+   * Has the groups execute commands that concern all keys on their other keys, after the execution
+   * on the fetched values. Only SCAN runs before the fetched keys are removed, because it must find
    * every key that exists throughout.
    */
   private void addOfOtherKeys(CommandSpec assign) {

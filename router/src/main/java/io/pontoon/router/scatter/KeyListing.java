@@ -15,12 +15,12 @@ import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * One KEYS, as scans of all slot ranges at once. What a group no longer serves is asked of its new
- * owner, so each slot is listed exactly once however many slots migrate meanwhile.
+ * One KEYS, as scans of all slot ranges at once. Slots that a group no longer serves are requested
+ * from their new owner, so each slot is listed exactly once however many slots migrate meanwhile.
  */
 @NullMarked
 final class KeyListing {
-  /** Rounds in a row without progress; each waits for a new map or 10 ms. */
+  /** The most consecutive rounds without progress. Each waits for a new map or 10 ms. */
   private static final int STALLS_MAX = 1000;
 
   private final CommandSpec scan;

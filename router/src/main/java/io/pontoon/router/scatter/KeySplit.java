@@ -63,12 +63,12 @@ public final class KeySplit {
     return groups[part];
   }
 
-  /** The part of the first key, of the second, and so on. Must not be modified. */
+  /** The part number of each key, in the order of the keys. Must not be modified. */
   int[] partOfKey() {
     return partOfKey;
   }
 
-  /** Whether this MSETEX has all its pairs, and sets each whatever the other keys hold. */
+  /** Whether this MSETEX has all its pairs, and sets each one regardless of the other keys. */
   boolean hasIndependentPairs() {
     int options = 1 + 2 * partOfKey.length;
     return options <= args.count()
@@ -77,7 +77,7 @@ public final class KeySplit {
             .noneMatch(i -> args.is(i, "NX") || args.is(i, "XX"));
   }
 
-  /** The MSETEX of one part: the number of its pairs, these, and all options. */
+  /** The MSETEX of one part: the number of its pairs, the pairs, and all options. */
   Args pairsOf(int part) {
     Args pairs = argsOf(part);
     List<byte[]> words = new ArrayList<>();
@@ -88,8 +88,8 @@ public final class KeySplit {
   }
 
   /**
-   * The arguments of one part: its keys, each with the values that follow it, and the shared last
-   * ones.
+   * The arguments of one part: its keys, each with the values that follow it, and the trailing
+   * arguments that all parts share.
    */
   Args argsOf(int part) {
     Args some = new Args();
@@ -100,7 +100,7 @@ public final class KeySplit {
         some.add(args.offset(cursor.index() + word), args.length(cursor.index() + word));
       }
     }
-    if (spec.across() == Across.SPLIT) { // as the path of JSON.MGET
+    if (spec.across() == Across.SPLIT) { // such as the path of JSON.MGET
       for (int i = args.count() + spec.lastKey() + 1; spec.lastKey() < 0 && i < args.count(); i++) {
         some.add(args.offset(i), args.length(i));
       }

@@ -28,7 +28,10 @@ public final class MarkedParts implements Submitter {
   private boolean isChanged;
   private long moment;
 
-  /** Sends a read whose changed keys the group marks; returns as {@link Submitter#submit} does. */
+  /**
+   * Sends a read whose changed keys the group marks; the result is that of {@link
+   * Submitter#submit}.
+   */
   @FunctionalInterface
   public interface Sender {
     @Nullable String send(int group, CommandSpec spec, Args args, ReplySink sink);

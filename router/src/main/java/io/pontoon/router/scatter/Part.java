@@ -25,10 +25,10 @@ public final class Part {
   /** The replies to its commands, in an array; empty until the group has answered. */
   public byte[] replies = new byte[0];
 
-  /** Where the reply begins that was not taken yet. */
+  /** The offset of the next unread reply. */
   private int at;
 
-  /** Whether the last command is that for the session of a client that numbers its writes. */
+  /** Whether the last command records a numbered write in its client's session. */
   boolean remembers;
 
   Part(int group) {
@@ -40,7 +40,7 @@ public final class Part {
     remembers = false;
   }
 
-  /** Whether it has the session of a client that numbers its writes. */
+  /** Whether the part's group has the session of a client that numbers its writes. */
   public boolean hasSession() {
     return remembers;
   }

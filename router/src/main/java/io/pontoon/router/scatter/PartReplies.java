@@ -14,12 +14,12 @@ import java.util.TreeMap;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** Makes the replies to a client's commands from those of their {@link Part}s. */
+/** Builds the replies to a client's commands from those of their {@link Part}s. */
 @NullMarked
 public final class PartReplies {
   final List<Shared> commands = new ArrayList<>();
 
-  /** Where in {@code commands} those of each transaction begin. */
+  /** The index in {@code commands} at which each transaction begins. */
   final List<Integer> transactions = new ArrayList<>();
 
   private final Collection<Part> parts;
@@ -46,12 +46,12 @@ public final class PartReplies {
         next < transactions.size() ? transactions.get(next) : commands.size());
   }
 
-  /** Whether the groups have to be heard before there is a reply. */
+  /** Whether the client's reply needs the groups' replies. */
   public boolean areAwaited() {
     return !commands.isEmpty();
   }
 
-  /** Before the first {@link Part#next}. */
+  /** Must be called before the first {@link Part#next}. */
   public void begin() {
     parts.forEach(Part::rewind);
   }

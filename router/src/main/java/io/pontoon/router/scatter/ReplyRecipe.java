@@ -13,8 +13,8 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How the reply to a transaction is made of those of its parts, encoded for a client that asks for
- * the outcome later. A recipe is empty when that cannot be told briefly.
+ * Encodes how the reply to a transaction is built from the replies of its parts, for a client that
+ * asks for the outcome later. A recipe is empty if there is no short description.
  */
 @NullMarked
 public final class ReplyRecipe {

@@ -8,7 +8,9 @@ import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** One call of a client's SCAN: which groups are asked for what, and the page of their replies. */
+/**
+ * One call of a client's SCAN: the requests to the groups, and the page built from their replies.
+ */
 @NullMarked
 interface ScanCall {
   /** A SCAN for one group. */
@@ -30,11 +32,14 @@ interface ScanCall {
         : ScanCursor.of(args, groups, version);
   }
 
-  /** The requests of the next round: {@code most} of them, if that bound suits the cursor. */
+  /**
+   * The requests of the next round: at most {@code most}, if the kind of cursor supports that
+   * limit.
+   */
   List<Request> next(int most);
 
   /**
-   * Takes the replies to the last round, none of which is an error. Returns whether the page has
+   * Handles the replies to the last round, none of which is an error. Returns whether the page has
    * room for another round.
    */
   boolean take(List<byte[]> replies);

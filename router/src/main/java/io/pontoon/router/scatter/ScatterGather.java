@@ -21,7 +21,7 @@ public final class ScatterGather {
   private final List<Part> parts = new ArrayList<>();
   private Runnable finish = () -> {};
 
-  /** One for each part without a reply, and one until {@link #finish} is set. */
+  /** Counts the parts without a reply, plus one until {@link #finish} is set. */
   private final Countdown missing = new Countdown(1, () -> finish.run());
 
   private Consumer<byte[]> observer = reply -> {};
@@ -43,13 +43,16 @@ public final class ScatterGather {
     return this;
   }
 
-  /** No client asks for the outcome of a part; see {@link ReplySink#isForClient}. */
+  /**
+   * Marks the request as internal: no client asks for the outcome of a part; see {@link
+   * ReplySink#isForClient}.
+   */
   public ScatterGather internal() {
     forClient = false;
     return this;
   }
 
-  /** Sends the next part. {@code flags}: of {@code CommandCodec}. */
+  /** Sends the next part, with {@code flags} of {@code CommandCodec}. */
   public void send(Submitter submitter, int group, CommandSpec spec, Args args, int flags) {
     Part part = new Part(submitter, spec.isWrite() ? group : Part.NO_WRITE);
     String refused = submitter.submit(group, spec, args, add(part), flags);
@@ -71,8 +74,8 @@ public final class ScatterGather {
 
   /**
    * When all parts have ended, passes on their replies in the order of sending, or else a failure.
-   * INDETERMINATE comes before all other failures, and is also the result when one write was
-   * executed and another was not.
+   * INDETERMINATE takes precedence over all other failures, and is also the result when one write
+   * was executed and another was not.
    */
   public void gather(Consumer<byte[][]> done, Consumer<Failure> failed) {
     gatherAll(
@@ -89,7 +92,7 @@ public final class ScatterGather {
 
   /**
    * When all parts have ended, passes on their replies in the order of sending, error replies
-   * included. The reply is empty where none has come.
+   * included. The reply is empty for a part without one.
    */
   public void gatherAll(Consumer<byte[][]> done) {
     finish =
@@ -101,11 +104,14 @@ public final class ScatterGather {
     missing.run();
   }
 
-  /** The part's own error would promise that nothing was executed. */
+  /**
+   * The failure of a partly executed write. The part's own error would claim that nothing was
+   * executed.
+   */
   private static Failure inPart(Failure cause) {
     return new Failure(
         Failure.Kind.INDETERMINATE,
-        "INDETERMINATE a part of the command was executed and a part was not: " + cause.text());
+        "INDETERMINATE only a part of the command was executed: " + cause.text());
   }
 
   private final class Part implements ReplySink {
@@ -161,7 +167,8 @@ public final class ScatterGather {
     }
 
     private void failed(Failure cause) {
-      // A part that must be repeated hides no real error, or each try would get a new deadline.
+      // A request to repeat a part must not hide a real error, or each try would get a new
+      // deadline.
       if (failure == null || cause.isIndeterminate() || MarkedParts.mustRepeat(failure)) {
         failure = cause;
       }

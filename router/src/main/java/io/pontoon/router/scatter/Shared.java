@@ -12,9 +12,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * One command of the client, and the parts that share it.
  *
- * @param of the parts that have something of it
+ * @param of the parts that execute some of it
  * @param partOfKey see {@link CombinedReply}; null when one group has all of its keys
- * @param streams those that a command reads, which answers of some of them only; else empty
+ * @param streams the streams that it reads, since its reply may omit some; empty for other commands
  * @param ofAllKeys null when it names its keys
  */
 @NullMarked

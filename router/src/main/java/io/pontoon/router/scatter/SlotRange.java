@@ -13,8 +13,8 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 record SlotRange(int group, ScanRange range) {
   /**
-   * Cuts the positions from {@code from} to before {@code endSlot} where the owner changes, and
-   * returns the first {@code most} ranges that belong to one of {@code groups}.
+   * Splits the positions from {@code from} up to {@code endSlot}, exclusive, wherever the owner
+   * changes. Returns the first {@code most} ranges that belong to one of {@code groups}.
    */
   static List<SlotRange> of(RouteTable table, int[] groups, int from, int endSlot, int most) {
     List<SlotRange> ranges = new ArrayList<>();

@@ -12,20 +12,22 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * A call of SCAN in the order of slots, which no placement changes. The cursor holds a marker bit,
- * the revision of the prefix rules and a {@link ScanRange} position, in at most 14 digits. Other
- * rules put keys in other slots, so a cursor of another revision starts the scan again, as does one
- * from before cluster version 7.
+ * A call of SCAN in the order of slots, which does not depend on placement. The cursor holds a
+ * marker bit, the revision of the prefix rules and a {@link ScanRange} position, in at most 14
+ * digits. Other rules put keys in other slots, so a cursor of another revision starts the scan
+ * again, as does one from before cluster version 7.
  */
 @NullMarked
 final class SlotScan implements ScanCall {
   private static final int POSITION_BITS = 30;
   private static final int REVISION_BITS = 14;
 
-  /** No {@link ScanCursor} has this bit as its highest. */
+  /** Marks a cursor of this kind. No {@link ScanCursor} has this bit as its highest. */
   private static final long MARKER = 1L << 46;
 
-  /** Bounds the work of one call where few keys match and slots are scattered. */
+  /**
+   * The most ranges in one call. This bounds the work when few keys match and slots are scattered.
+   */
   private static final int RANGES_MAX = 4096;
 
   private final RouteTable table;

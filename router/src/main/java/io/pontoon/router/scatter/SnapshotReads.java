@@ -13,8 +13,8 @@ import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Reads over several groups that show one moment without locks, validated by {@link MarkedParts}.
- * When that fails a few times, the read becomes a transaction. One for each loop.
+ * Executes snapshot reads over several groups without locks, validated by {@link MarkedParts}. When
+ * that fails a few times, the read becomes a transaction. One for each loop.
  */
 @NullMarked
 public final class SnapshotReads {
@@ -39,7 +39,7 @@ public final class SnapshotReads {
   }
 
   /**
-   * Runs a read that is to show one moment; {@code command} is kept.
+   * Runs a snapshot read; {@code command} is kept.
    *
    * @return false, and nothing is done, when only a transaction can execute the command
    */

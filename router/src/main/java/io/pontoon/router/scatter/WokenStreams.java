@@ -22,7 +22,7 @@ public final class WokenStreams {
   private WokenStreams() {}
 
   /**
-   * Returns the command with the ids that it has been waiting behind.
+   * Returns the command with the ids that it has been waiting after.
    *
    * @param parts the XREAD of each group, in which the group's answer has replaced {@code $}
    * @param reply the reply of the group that has woken the command
@@ -73,7 +73,7 @@ public final class WokenStreams {
     return UNRESOLVED;
   }
 
-  /** Every entry's id has a predecessor, because no entry has the id 0-0. */
+  /** Returns the previous ID. It always exists, because no entry has the ID 0-0. */
   private static byte[] predecessor(String id) {
     int dash = id.indexOf('-');
     long millis = Long.parseUnsignedLong(id.substring(0, dash));

@@ -52,7 +52,7 @@ public final class ExecRouting {
    *
    * @param exec the arguments of an {@code exec}, which may hold EVAL, FCALL, PUBLISH and TIME as
    *     clients send them
-   * @param scripts what its EVALs and FCALLs run, in their order
+   * @param scripts the scripts that its EVALs and FCALLs run, in their order
    */
   public @Nullable GroupRequest request(
       Args exec, List<Invocation> scripts, ScriptContext context) {
@@ -74,9 +74,10 @@ public final class ExecRouting {
   }
 
   /**
-   * A group without slot 0 returns queued messages to the router. At cluster versions 7 and 8 that
-   * includes a group that loses the slot while the transaction is in flight, yet keeps the channel.
-   * With one group, atomicity matters more than that race, which needs a split in the same moment.
+   * Whether the group may return queued messages to the router, as one without slot 0 does. At
+   * cluster versions 7 and 8 that includes a group that loses the slot while the transaction is in
+   * flight, yet keeps the channel. With one group, atomicity matters more than that race, which
+   * needs a split in the same moment.
    */
   private static boolean mayReturnQueuedMessages(int group, ScriptContext context) {
     int version = context.version();
@@ -103,7 +104,9 @@ public final class ExecRouting {
     return false;
   }
 
-  /** Those of its commands and of its watch; null if a command needs more than one group has. */
+  /**
+   * The keys of the transaction's commands and watch; null if a command needs more than one group.
+   */
   private @Nullable List<byte[]> keys(Args exec) {
     List<byte[]> keys = new ArrayList<>();
     for (int i = compound.firstCommand(exec); i < exec.count(); i++) {

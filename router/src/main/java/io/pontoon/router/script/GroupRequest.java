@@ -18,7 +18,10 @@ public final class GroupRequest {
   private final Args args;
   private final List<Use> scripts;
 
-  /** One of its scripts. {@code source}: {@code STORE} or {@code STORED} of the header, or 0. */
+  /**
+   * One of the request's scripts. {@code source} is the header's {@code STORE} or {@code STORED},
+   * or 0.
+   */
   record Use(ScriptHistory history, int source) {}
 
   GroupRequest(int group, CommandSpec row, Args args, List<Use> scripts) {
@@ -36,12 +39,12 @@ public final class GroupRequest {
     return row;
   }
 
-  /** They belong to this request and stay valid. */
+  /** The arguments, which belong to this request and stay valid. */
   public Args args() {
     return args;
   }
 
-  /** The group has executed it. */
+  /** Reports that the group has executed the request. */
   public void finished() {
     for (Use script : scripts) {
       script.history().finished();
@@ -52,7 +55,7 @@ public final class GroupRequest {
   }
 
   /**
-   * The group has refused it, and nothing was done.
+   * Reports that the group has refused the request without any effect.
    *
    * @param now monotonic nanoseconds
    * @return true if a new request will carry what was missing; false if it must be planned

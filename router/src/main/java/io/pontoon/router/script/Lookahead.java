@@ -16,13 +16,15 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out which calls a script will make, so that their replies come in bulk. A second run of the
- * script, the scout, gets the real replies so far and then guesses: the last reply to the same
- * command. Its calls are prefetched. The real run never sees a guess, so a bad one only costs time.
+ * Finds out which calls a script will make, so that their replies can be fetched in bulk. A second
+ * run of the script, the scout, gets the real replies so far and then guesses: the last reply to
+ * the same command. Its calls are prefetched. The real run never sees a guess, so a bad one only
+ * costs time.
  *
- * <p>The scout stops at a call whose reply it cannot guess, or when its window is full, and goes on
- * when the real run has that reply. If the two never meet, a new scout starts once the round trips
- * have cost as much as it takes to catch up. {@link PageReads} need no scout. Owned by one loop.
+ * <p>The scout stops at a call whose reply it cannot guess, or when its window is full, and
+ * continues when the real run has that reply. If the two never meet, a new scout starts once the
+ * round trips have cost as much as it takes to catch up. {@link PageReads} need no scout. Owned by
+ * one loop.
  */
 @NullMarked
 final class Lookahead {
@@ -34,7 +36,7 @@ final class Lookahead {
   private static final int PATIENCE_MAX = 1024;
   private static final int EARLY_MEETINGS_MAX = 3;
 
-  /** What a replayed call and a round trip cost, in steps of Lua. */
+  /** The cost of a replayed call and of a round trip, in Lua steps. */
   private static final long STEPS_OF_CALL = 100;
 
   private static final long STEPS_OF_ROUND_TRIP = 20_000;
@@ -43,7 +45,7 @@ final class Lookahead {
   /** A longer array for the same key is probably a page of it, and the next one will differ. */
   private static final int PAGE_BYTES = 256;
 
-  /** What a lookahead needs of the real run. */
+  /** The real run, as a lookahead uses it. */
   interface Origin {
     /** Starts the script again, with the same seed. */
     ScriptRun start();
@@ -52,17 +54,17 @@ final class Lookahead {
     byte @Nullable [] add(Prefetch to, CommandSpec spec, Args args, boolean resp3, boolean isUsed);
   }
 
-  /** {@code key}: the first argument, if the reply may be a page. */
+  /** A guessed reply. {@code key} is the first argument if the reply may be a page. */
   @SuppressWarnings("ArrayRecordComponent") // never compared
   private record Guess(byte[] reply, byte @Nullable [] key) {}
 
   private final Planner planner;
   private final Origin origin;
 
-  /** All that the real run has had, up to a bound. */
+  /** The replies that the real run has received, up to a limit. */
   private final ByteWriter replies = new ByteWriter(0);
 
-  /** By the id of the command. */
+  /** The guessed reply for each command ID. */
   private final Map<Integer, Guess> guesses = new HashMap<>();
 
   private final PageReads pageReads = new PageReads();
@@ -72,10 +74,12 @@ final class Lookahead {
   private int window = WINDOW_MIN;
   private int earlyMeetings;
 
-  /** Doubles whenever a scout has not paid for itself. */
+  /**
+   * A factor for the delay before a new scout starts. It doubles whenever a scout has not paid off.
+   */
   private int patience = 1;
 
-  /** The counts of calls and of the planner's trials when the scout last set out. */
+  /** The counts of calls and of the planner's trials when the scout last started. */
   private long callsAtStart;
 
   private long trialsAtStart;
@@ -96,8 +100,8 @@ final class Lookahead {
   }
 
   /**
-   * Takes the reply that the real run is about to get. If it returns true, the run must wait for
-   * {@code then}, which comes in a later turn.
+   * Records the reply that the real run is about to get. If it returns true, the run must wait for
+   * {@code then}, which is called in a later turn.
    */
   boolean replied(ScriptRun run, byte[] reply, Runnable then) {
     boolean wasTried = planner.trials() > trials;
@@ -115,7 +119,7 @@ final class Lookahead {
         && (wasTried || calls - callsAtStart > ahead)
         && scout.command().id() == run.command().id()
         && scout.args().isSameAs(run.args())) {
-      // In a loop of equal calls they also meet at once if the prefetch was of no use.
+      // In a loop of equal calls, the runs also meet immediately if the prefetch was useless.
       earlyMeetings = calls - callsAtStart <= ahead / 8 ? earlyMeetings + 1 : 0;
       if (earlyMeetings < EARLY_MEETINGS_MAX) {
         scout.reply(reply, 0, reply.length);
@@ -150,7 +154,7 @@ final class Lookahead {
     }
   }
 
-  /** {@code replayed}: where the replies begin that the scout has not had. */
+  /** Starts the scout. {@code replayed} is the offset of the first reply that it has not seen. */
   private void setOut(boolean widens, int replayed, Runnable then) {
     window = widens ? Math.min(WINDOW_MAX, 4 * window) : window;
     callsAtStart = calls;
@@ -166,7 +170,7 @@ final class Lookahead {
     private final Runnable then;
     private int replayed;
 
-    /** A guess may have led it into an endless loop. */
+    /** A limit on the scout's steps, because a guess may have led it into an endless loop. */
     private long stepsMax = Long.MAX_VALUE;
 
     Advance(ScriptRun script, int replayed, Runnable then) {

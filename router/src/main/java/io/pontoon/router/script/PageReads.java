@@ -22,7 +22,7 @@ final class PageReads {
   private static final int READS_OF_KEY_MAX = 8;
   private static final int CALLS_MAX = 2048;
 
-  /** The script must have read so many keys before the others are expected. */
+  /** The number of keys that the script must read before the reads of the others are predicted. */
   private static final int KEYS_SEEN = 2;
 
   /** A read of the page's first key, which is the argument at this index. */
@@ -39,13 +39,13 @@ final class PageReads {
   private final KeyCursor cursor = new KeyCursor();
   private final List<Read> reads = new ArrayList<>();
 
-  /** Empty once the script has done anything else. */
+  /** The keys of the last SCAN page; empty once the script has done anything else. */
   private List<ByteBuffer> page = List.of();
 
   private int current;
   private int prefetched;
 
-  /** Takes the reply to each call. Returns whether the next reads should be prefetched. */
+  /** Records the reply to each call. Returns whether the next reads should be prefetched. */
   boolean replied(ScriptRun run, byte[] reply) {
     if (run.command().across() == Across.SCAN && reply[0] == '*') {
       int keys = ReplyScan.after(reply, ReplyScan.afterLine(reply, 0));

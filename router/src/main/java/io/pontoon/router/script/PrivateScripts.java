@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The scripts of private keyspaces. Each keyspace has its sources in a hash that no client can
- * name, so they count against its memory quota and displace nobody else's. A loop trusts what it
- * has read for the time of a lease, and SCRIPT FLUSH replies when all leases have ended.
+ * name, so they count against its memory quota and evict no other user's scripts. A loop trusts
+ * what it has read for the time of a lease, and SCRIPT FLUSH replies when all leases have ended.
  */
 @NullMarked
 final class PrivateScripts {
@@ -31,7 +31,10 @@ final class PrivateScripts {
   private static final long CACHE_BYTES = 16 << 20;
   private static final int LEASES_MAX = 20_000;
 
-  /** A script that came only with EVAL is kept so long, since applications may generate them. */
+  /**
+   * The TTL of a script that was sent only with EVAL. It is limited because applications may
+   * generate scripts.
+   */
   private static final String EVALUATED_SECONDS = "3600";
 
   /** Up to this size SCRIPT LOAD succeeds in a full keyspace, so that clients can start. */
@@ -50,13 +53,13 @@ final class PrivateScripts {
     this.store = store;
   }
 
-  /** The script if it is known at once; else null. */
+  /** The script if it is cached; otherwise null. */
   @Nullable Script cached(ScriptOwner owner, String sha1) {
     Long end = leaseEnds.getIfPresent(new Name(owner.keyspace(), sha1));
     return end != null && end - loop.now() > 0 ? compiled.get(sha1) : null;
   }
 
-  /** Passes on null if there is no such script or its group does not reply. */
+  /** Looks up a script. Passes on null if there is no such script or its group does not reply. */
   void find(ScriptOwner owner, String name, Consumer<@Nullable Script> then) {
     String sha1 = name.toLowerCase(Locale.ROOT);
     Script known = cached(owner, sha1);
@@ -75,7 +78,7 @@ final class PrivateScripts {
         error -> then.accept(null));
   }
 
-  /** Compiles and stores a script. EVAL goes on if it cannot be stored. */
+  /** Compiles and stores a script. EVAL continues if it cannot be stored. */
   void add(
       ScriptOwner owner,
       byte[] source,

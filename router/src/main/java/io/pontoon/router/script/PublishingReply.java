@@ -9,24 +9,24 @@ import java.util.TreeMap;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The reply of a script or a transaction while the router publishes its messages. It takes the
- * reply to each PUBLISH that the transaction has queued, in place of the group's placeholder.
+ * The reply of a script or a transaction while the router publishes its messages. The reply to each
+ * queued PUBLISH replaces the group's placeholder.
  */
 @NullMarked
 public final class PublishingReply {
   private final byte[] reply;
 
-  /** By their place in the array. */
+  /** The replies to PUBLISH, by their position in the array. */
   private final Map<Integer, byte[]> counts = new TreeMap<>();
 
-  /** Copies a group's reply without the {@link Publications} in front of it. */
+  /** Copies a group's reply without the {@link Publications} that precede it. */
   public PublishingReply(byte[] from, int offset, int length) {
     reply =
         Arrays.copyOfRange(
             from, offset + Publications.prefixLength(from, offset, length), offset + length);
   }
 
-  /** A message has been published with this reply, which is kept. */
+  /** Records the reply to a published message. The array is kept, not copied. */
   public void published(Publications.Message message, byte[] result) {
     if (message.place() != Publications.Message.OF_SCRIPT) {
       counts.put(message.place(), result);

@@ -5,7 +5,7 @@ import io.pontoon.router.cluster.group.RouteTable;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * What {@link ScriptRouting} must know about the moment and the client.
+ * What {@link ScriptRouting} must know about the current state and the client.
  *
  * @param now monotonic nanoseconds
  * @param micros the router's Unix time

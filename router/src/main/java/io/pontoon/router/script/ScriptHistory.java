@@ -7,12 +7,15 @@ import org.jspecify.annotations.NullMarked;
 /** How groups have dealt with one script or function, as one loop has seen it. */
 @NullMarked
 final class ScriptHistory {
-  /** With so many strikes a script is kept from groups for {@link #AVOIDED_NANOS}. */
+  /** With this many strikes, a script is not sent to groups for {@link #AVOIDED_NANOS}. */
   private static final int STRIKES_AVOIDED = 8;
 
   private static final int STRIKES_MAX = 2 * STRIKES_AVOIDED;
 
-  /** An exceeded budget wastes milliseconds on every replica; other refusals come early. */
+  /**
+   * The strikes for an exceeded budget. That wastes milliseconds on every replica, while other
+   * refusals are cheap.
+   */
   private static final int STRIKES_OVER_BUDGET = 3;
 
   private static final long AVOIDED_NANOS = 1_000_000_000;
@@ -23,10 +26,10 @@ final class ScriptHistory {
   private boolean hasFinished;
   private boolean hasExceededBudget;
 
-  /** Whether a group has last said that it can run it in slices. */
+  /** Whether a group's last refusal said that it can run the script in slices. */
   private boolean isLong;
 
-  /** Refusals add to it, and each success takes one away. */
+  /** Refusals add strikes, and each success removes one. */
   private int strikes;
 
   private long refusedAt;
@@ -36,7 +39,7 @@ final class ScriptHistory {
     strikes = Math.max(0, strikes - 1);
   }
 
-  /** A lock or a denial says nothing about the next call. */
+  /** Records a refusal. Locks and denials are ignored, since they do not predict the next call. */
   void refused(ScriptRefusal refusal, long now) {
     isLong = refusal == ScriptRefusal.TOO_LONG;
     boolean isOverBudget = isLong || refusal == ScriptRefusal.OVER_BUDGET;

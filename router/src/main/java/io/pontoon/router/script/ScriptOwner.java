@@ -4,7 +4,7 @@ import io.pontoon.router.limit.MemoryQuota;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Whose scripts a command uses.
+ * The owner of the scripts that a command uses.
  *
  * @param keyspace the client's private keyspace; empty for the common one
  */

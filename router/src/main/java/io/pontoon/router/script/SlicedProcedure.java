@@ -18,14 +18,17 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 public final class SlicedProcedure implements Procedure {
-  /** Each has two million steps. */
+  /** The most slices of one script. Each has two million steps. */
   private static final int SLICES_MAX = 1000;
 
-  /** After so many slices that ended at a key of another transaction, it locks all keys first. */
+  /**
+   * After this many slices that stopped at another transaction's key, the script locks all keys
+   * first.
+   */
   private static final int STALLS_MAX = 64;
 
   private static final String LATE =
-      "BUSY the script could not begin again within router.deadline; not executed";
+      "BUSY the script could not be restarted within router.deadline; not executed";
 
   private final Invocation invocation;
   private final int database;

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /** FT.AGGREGATE: gathers the groups' partial results, and finishes them in slices. */
 @NullMarked
 final class AggregateCommand {
-  /** About half a millisecond of work. */
+  /** The budget of one slice, about half a millisecond of work. */
   private static final long SLICE = 50_000;
 
   private final SearchCall call;
@@ -24,7 +24,7 @@ final class AggregateCommand {
   private final AggregateRequest request;
   private final PreparedQuery query;
 
-  /** {@code all}: the index's name and the arguments behind it. */
+  /** {@code all} is the index's name and the arguments after it. */
   AggregateCommand(SearchCall call, List<String> all) {
     this.call = call;
     this.index = call.searchedIndex(all.getFirst());

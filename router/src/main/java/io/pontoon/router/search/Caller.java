@@ -5,7 +5,7 @@ import io.pontoon.router.limit.MemoryQuota;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Who has sent an FT command, and how it is to be answered.
+ * The sender of an FT command, and the protocol of its reply.
  *
  * @param user the user's name
  */

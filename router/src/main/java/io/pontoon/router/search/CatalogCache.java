@@ -32,8 +32,8 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One loop's copy of the search catalog. It may be out of date: each command confirms it, a query
- * in passing at the group that has the {@link SearchKey}.
+ * One loop's copy of the search catalog. It may be out of date: each command confirms it. A query
+ * does so within its request to the group that has the {@link SearchKey}.
  *
  * <p>Groups have copies too, by which all their replicas build the indexes ahead of queries. These
  * are sent after each change, to new groups, and to a group that reports an older one.
@@ -54,12 +54,15 @@ final class CatalogCache {
   /** The groups that may have missed a copy. */
   private final Set<Integer> missed = new TreeSet<>();
 
-  /** By open transaction, its changes as the groups will learn of them. */
+  /** The changes of each open transaction, in the form in which the groups will receive them. */
   private final Map<Long, CatalogWrite> drafts = new TreeMap<>();
 
   private SearchCatalog current = SearchCatalog.EMPTY;
 
-  /** Groups with higher IDs have appeared since the last look; IDs are never reused. */
+  /**
+   * The highest group ID at the last check. Groups with higher IDs are new, since IDs are never
+   * reused.
+   */
   private int newestGroup = Integer.MAX_VALUE;
 
   CatalogCache(CommandTable table, TransactionLoop loop) {
@@ -84,7 +87,7 @@ final class CatalogCache {
         || loop.clusterClient().table().map().effectiveVersion() >= ClusterVersion.CATALOG_LOG;
   }
 
-  /** Notes a change by a transaction or script. Groups get all its changes at its commit. */
+  /** Records a change by a transaction or script. Groups get all its changes at its commit. */
   void draft(Planner planner, CatalogWrite write) {
     long transaction = planner.transaction();
     if (!drafts.containsKey(transaction)) {
@@ -95,7 +98,7 @@ final class CatalogCache {
     drafts.merge(transaction, write, (earlier, later) -> later.after(earlier));
   }
 
-  /** Takes a catalog that is known to be committed. */
+  /** Adopts a catalog that is known to be committed. */
   void adopt(SearchCatalog committed) {
     boolean concernsGroups = !copyOf(committed).hasSameContent(copyOf(current));
     current = committed;
@@ -116,7 +119,7 @@ final class CatalogCache {
   }
 
   /**
-   * Takes a change that this loop has committed; {@code then} runs when the groups have it.
+   * Sends a change that this loop has committed to the groups; {@code then} runs when they have it.
    *
    * @param creates whether it adds an index, and the client's reply waits for {@code then}
    */
@@ -149,7 +152,7 @@ final class CatalogCache {
       Runnable then) {
     byte[] content = difference == null ? copyOf(committed).encode() : difference.content();
     Args args = Args.of(creates ? List.of(content, new byte[0]) : List.of(content));
-    // A query that overtakes the change must not cause a second, whole copy.
+    // A query that overtakes the change must not cause a second, complete copy.
     sentAt.put(group, loop.now());
     if (difference == null) {
       send(group, args, then);
@@ -171,7 +174,10 @@ final class CatalogCache {
         });
   }
 
-  /** Reads the catalog for a command that must also answer during an outage, and then gets none. */
+  /**
+   * Reads the catalog for a command that must also answer during an outage. The result is then
+   * empty.
+   */
   void readSoon(Consumer<Optional<SearchCatalog>> then) {
     AtomicBoolean isAnswered = new AtomicBoolean();
     Consumer<Optional<SearchCatalog>> once =
@@ -202,7 +208,7 @@ final class CatalogCache {
         then);
   }
 
-  /** A group's copy may be older than this one. */
+  /** Sends the catalog to a group whose copy may be older than this one. */
   void refresh(int group) {
     Long last = sentAt.get(group);
     if (current.revision() > 0 && (last == null || loop.now() - last > RESEND_NANOS)) {
@@ -232,7 +238,10 @@ final class CatalogCache {
     }
   }
 
-  /** After a failure it is sent again, or the group would keep the memory of a dropped index. */
+  /**
+   * Sends a copy to a group. A failure is retried, or the group would keep the memory of a dropped
+   * index.
+   */
   private void send(int group, Args copy, Runnable then) {
     missed.remove(group);
     send(

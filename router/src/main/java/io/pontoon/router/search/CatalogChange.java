@@ -44,7 +44,10 @@ final class CatalogChange implements Procedure {
     this.publishesAtCommit = publishesAtCommit;
   }
 
-  /** {@code then} takes OK or an error; outside a transaction, when the groups have the change. */
+  /**
+   * Runs the change. {@code then} gets OK or an error; outside a transaction, only once the groups
+   * have the change.
+   */
   static void run(
       SearchContext context,
       SearchPort port,
@@ -63,7 +66,10 @@ final class CatalogChange implements Procedure {
         });
   }
 
-  /** {@code then} learns whether it has succeeded; if not, the next complete query tries again. */
+  /**
+   * Marks an index as backfilled. {@code then} learns whether that succeeded; if not, the next
+   * complete query tries again.
+   */
   static void markBackfilled(
       SearchContext context, SearchPort port, long id, Consumer<Boolean> then) {
     List<Consumer<Boolean>> waiting = context.marking.get(id);
@@ -160,7 +166,7 @@ final class CatalogChange implements Procedure {
     planner.afterCommit(() -> context.defining.remove(transaction));
   }
 
-  /** {@code result} takes the first error, or else {@code ok}. */
+  /** Executes the calls in order. {@code result} gets the first error, or else {@code ok}. */
   private static void execute(
       Planner planner,
       List<CatalogWrite.Call> calls,
@@ -186,7 +192,7 @@ final class CatalogChange implements Procedure {
         });
   }
 
-  /** Why the catalog may not grow to this, or null. */
+  /** The error if the changed catalog is too large; otherwise null. */
   private @Nullable String refusal(Planner planner, SearchCatalog changed) {
     boolean isLogged = context.catalog.isLogged(changed);
     SearchCatalog copied = isLogged ? changed.forGroups() : changed;

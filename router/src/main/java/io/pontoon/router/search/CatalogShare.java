@@ -13,15 +13,15 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class CatalogShare {
-  /** A private keyspace may have this fraction of what is free. */
+  /** A private keyspace may have 1/n of the free space. */
   private static final int FREE_DIVISOR = 4;
 
-  /** This fraction of the catalog is left to the common keyspace. */
+  /** One n-th of the catalog is reserved for the common keyspace. */
   private static final int RESERVE_DIVISOR = 16;
 
   private CatalogShare() {}
 
-  /** Returns {@code after}, or throws if a user of this keyspace may not add so much. */
+  /** Returns {@code after}, or throws if a user of this keyspace may not add that much. */
   static SearchCatalog checked(SearchCatalog before, SearchCatalog after, String keyspace) {
     if (keyspace.isEmpty()) {
       return after;
@@ -60,7 +60,7 @@ final class CatalogShare {
         && (own > free / FREE_DIVISOR || free < max / RESERVE_DIVISOR);
   }
 
-  /** Measures what some keyspaces have in a catalog. */
+  /** Measures the size of some keyspaces' entries in a catalog. */
   private interface Size {
     long of(SearchCatalog catalog, Predicate<String> keyspaces);
   }

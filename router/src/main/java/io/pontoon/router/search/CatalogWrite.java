@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param catalog the changed catalog
  * @param calls the commands that change the key
- * @param difference brings a group's copy up to date; null if groups need their copy whole
+ * @param difference brings a group's copy up to date; null if groups need a complete copy
  * @param concernsGroups whether the groups' copies change at all
  */
 @NullMarked
@@ -31,7 +31,7 @@ record CatalogWrite(
   @SuppressWarnings("ArrayRecordComponent") // These records are never compared.
   record Difference(CommandSpec spec, byte[] content) {}
 
-  /** {@code next}: with its new revision, and the edits that have led to it. */
+  /** Builds the write. {@code next} has its new revision and the edits that have led to it. */
   static CatalogWrite of(SearchContext context, SearchCatalog before, SearchCatalog next) {
     CommandTable table = context.table;
     if (context.catalog.isLogged(before)) {
@@ -78,7 +78,7 @@ record CatalogWrite(
         SearchCall.keyAnd(SearchCall.bytes(Integer.toString(offset)), bytes));
   }
 
-  /** This write and an earlier one of its transaction, as the groups learn of them. */
+  /** Combines this write with an earlier one of its transaction, for the groups. */
   CatalogWrite after(CatalogWrite earlier) {
     return new CatalogWrite(catalog, calls, null, concernsGroups || earlier.concernsGroups);
   }

@@ -11,12 +11,12 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class ClusterTime {
-  /** The monotonic clock drifts, so an older reading is not trusted. */
+  /** How long a reading is trusted. The monotonic clock drifts. */
   private static final long TRUSTED_NANOS = 60_000_000_000L;
 
   private final TransactionLoop loop;
 
-  /** 0 before the first reading. */
+  /** The last reading of the groups' time; 0 before the first. */
   private long reading;
 
   private long readAt;
@@ -25,18 +25,21 @@ final class ClusterTime {
     this.loop = loop;
   }
 
-  /** Takes the time of a transaction that has read the catalog. */
+  /** Records the time of a transaction that has read the catalog. */
   void read(Planner planner) {
     reading = planner.unixMillis();
     readAt = loop.now();
   }
 
-  /** The present, for a transaction that has been passed to {@link #read}. */
+  /** The current time, for a transaction that has been passed to {@link #read}. */
   long now() {
     return reading + (loop.now() - readAt) / 1_000_000;
   }
 
-  /** The present; without a recent reading it is later than every expiry, to cause a new one. */
+  /**
+   * Estimates the current time. Without a recent reading, the result is later than every expiry,
+   * which causes a new reading.
+   */
   long estimate() {
     return reading == 0 || loop.now() - readAt > TRUSTED_NANOS ? Long.MAX_VALUE / 2 : now();
   }

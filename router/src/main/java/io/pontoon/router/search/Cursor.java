@@ -15,7 +15,7 @@ final class Cursor {
   /** The position of a cursor that was read to its end or deleted. */
   static final ResultRows.Position CLOSED = new ResultRows.Position(Long.MAX_VALUE, 0, 0);
 
-  /** Who may read a cursor: a user of a keyspace, through the index with this qualified name. */
+  /** The user who may read a cursor, with its keyspace and the qualified name of the index. */
   record Owner(String user, String keyspace, String index) {}
 
   final Owner owner;
@@ -65,7 +65,7 @@ final class Cursor {
     return now - usedAt > idleNanos;
   }
 
-  /** Moves on, unless another command has moved the cursor meanwhile. */
+  /** Advances the cursor, unless another command has moved the cursor meanwhile. */
   boolean move(ResultRows.Position from, ResultRows.Position to) {
     return position.compareAndSet(from, to);
   }

@@ -121,7 +121,10 @@ final class CursorCommand {
         });
   }
 
-  /** A transaction can abort and run again; it must then find the cursor where it was. */
+  /**
+   * Moves the cursor, and moves it back if the transaction aborts, because a new attempt must find
+   * it where it was.
+   */
   private void move(ResultRows.Position from, ResultRows.Position to) {
     if (!cursor.move(from, to)) {
       throw notFound(id);

@@ -20,10 +20,10 @@ public final class Cursors {
 
   private static final long SWEEP_NANOS = 1_000_000_000;
 
-  /** One private keyspace may use this fraction of the heap. */
+  /** One private keyspace may use 1/n of the heap. */
   private static final int SHARE_DIVISOR = 4;
 
-  /** One user's cursors may use this fraction of what its aggregations may. */
+  /** One user's cursors may use 1/n of the heap that is allowed for its aggregations. */
   private static final int USER_DIVISOR = 2;
 
   private record User(String name, String keyspace) {}
@@ -129,7 +129,7 @@ public final class Cursors {
     return countByIndex.getOrDefault(indexId, 0);
   }
 
-  /** Every loop calls this often; one of them sweeps in each second. */
+  /** Called frequently by every loop. One of them sweeps each second. */
   void onTimer(long now) {
     long second = now / SWEEP_NANOS;
     boolean isIdle = byId.isEmpty() && shares.isEmpty() && ofUsers.isEmpty();

@@ -103,7 +103,7 @@ final class DocumentCommands {
     }
   }
 
-  /** Passes on those of the keys that the index has, each with its fields if these are loaded. */
+  /** Passes on those keys that are in the index, each with its fields if they were loaded. */
   private static void find(
       SearchCall call,
       KnownIndex index,

@@ -14,7 +14,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** Takes a place in the logs of a query's groups; see {@link StepReply.Status#FENCE}. */
+/** Appends a fence to the logs of a query's groups; see {@link StepReply.Status#FENCE}. */
 @NullMarked
 final class Fence {
   private final SearchCall call;

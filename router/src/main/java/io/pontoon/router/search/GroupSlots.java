@@ -18,7 +18,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The slots that a query asks of one group.
+ * The slots of one group that a query covers.
  *
  * @param slots must not be modified
  * @param isWhole whether they are all its slots and none is moving, so that they need not be sent
@@ -54,7 +54,7 @@ record GroupSlots(int group, BitSet slots, int count, boolean isWhole) {
         .toList();
   }
 
-  /** Collects the groups that one lane can search as one, under a number for that lane. */
+  /** Maps a number for each lane to the groups that it can search together. */
   static Map<Long, List<GroupSlots>> byLane(
       List<GroupSlots> groups, ClusterClient cluster, SearchPort port) {
     ClusterMap map = cluster.table().map();
@@ -72,7 +72,10 @@ record GroupSlots(int group, BitSet slots, int count, boolean isWhole) {
     return lanes;
   }
 
-  /** A hash suffices, because a lane returns the groups that it lacks. */
+  /**
+   * Hashes the group's nodes. A collision is harmless, because a lane returns the groups that it
+   * lacks.
+   */
   private static long nodesOf(GroupInfo group) {
     long hash = 0;
     for (GroupInfo.ReplicaInfo replica : group.replicas()) {
@@ -81,7 +84,7 @@ record GroupSlots(int group, BitSet slots, int count, boolean isWhole) {
     return hash;
   }
 
-  /** Divides its slots into at most so many parts. */
+  /** Divides the slots into at most {@code parts} parts. */
   List<GroupSlots> split(int parts) {
     if (parts == 1) {
       return List.of(this);

@@ -32,7 +32,7 @@ final class HybridCommand {
   private final Map<String, PreparedQuery> subqueries = new TreeMap<>();
   private Consumer<RespWriter> replying;
 
-  /** {@code words}: the index's name and the arguments behind it. */
+  /** {@code words} are the index's name and the arguments after it. */
   HybridCommand(SearchCall call, List<String> words) {
     call.generatesQueries();
     this.replying = call::reply;
@@ -49,7 +49,7 @@ final class HybridCommand {
     new HybridCommand(call, call.words()).start();
   }
 
-  /** Runs it, and passes on its subqueries by their keywords, and its reply. */
+  /** Runs the command, and passes on its subqueries, keyed by keyword, together with its reply. */
   void profile(BiConsumer<Map<String, PreparedQuery>, RespWriter> then) {
     SearchException.refuse(request.cursor() != null, ProfileCommand.NO_CURSOR);
     replying = out -> then.accept(subqueries, out);

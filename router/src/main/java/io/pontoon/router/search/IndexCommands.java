@@ -18,14 +18,17 @@ final class IndexCommands {
   static final String ALIAS_EXISTS = "Alias already exists";
   static final String NO_ALIAS = "Alias does not exist";
 
-  /** For so long after its creation an index that has never been complete may answer partially. */
+  /**
+   * For this long after its creation, an index that has never been complete may return partial
+   * results.
+   */
   private static final long NEW_MILLIS = 15 * 60_000;
 
   private static final byte[] NONE = {};
 
   private IndexCommands() {}
 
-  /** Some libraries send it before every write, so a duplicate costs only one read. */
+  /** FT.CREATE. Some libraries send it before every write, so a duplicate costs only one read. */
   static void create(SearchCall call) {
     if (call.caller().database() != 0) {
       throw new SearchException("Cannot create index on db != 0");
@@ -91,7 +94,7 @@ final class IndexCommands {
         entry(call, definition, old.entry().aliases(), old.entry().partialUntil()), definition);
   }
 
-  /** As in Redis, a TEMPORARY index takes its documents with it. */
+  /** FT.DROPINDEX. As in Redis, dropping a TEMPORARY index deletes its documents too. */
   static void dropIndex(SearchCall call) {
     if (isForcedToKeep(call) || hasOption(call, "DD")) {
       drop(call, !isForcedToKeep(call));
@@ -102,7 +105,10 @@ final class IndexCommands {
     call.whenConfirmed(() -> drop(call, index.definition().idleSeconds() > 0));
   }
 
-  /** A source of an import sends this option to its replicas. */
+  /**
+   * Whether the command has the option that forces keeping the documents. An import's source sends
+   * it to its replicas.
+   */
   private static boolean isForcedToKeep(SearchCall call) {
     return call.words().size() == 2 && call.words().get(1).equalsIgnoreCase("_FORCEKEEPDOCS");
   }

@@ -35,7 +35,7 @@ public final class IndexUses {
   private final Map<Long, Count> byIndex = new ConcurrentHashMap<>();
   private final AtomicLong queries = new AtomicLong();
 
-  /** {@code dialect}: 0 for a command without a query. */
+  /** Counts one use. {@code dialect} is 0 for a command without a query. */
   void add(SearchCatalog catalog, long id, int dialect) {
     byIndex.merge(id, new Count(1, 1 << dialect), Count::plus);
     queries.addAndGet(dialect == 0 ? 0 : 1);

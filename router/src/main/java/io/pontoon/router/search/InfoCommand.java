@@ -18,7 +18,7 @@ import org.jspecify.annotations.NullMarked;
 final class InfoCommand {
   private static final int OWN_PAIRS = 9;
 
-  /** The statistics of dialects and of fields, which release 0.5.0 lacks. */
+  /** The number of entries for the statistics of dialects and fields, which release 0.5.0 lacks. */
   private static final int PAIRS_OF_REDIS_8 = 2;
 
   private static final List<String> COLLECTOR_FIGURES =
@@ -32,7 +32,8 @@ final class InfoCommand {
           "gc_blocks_denied");
 
   /**
-   * A short backfill, as after a slot move or FT.ALTER, is awaited, so that num_docs does not dip.
+   * How long FT.INFO waits for a backfill, so that num_docs does not dip after a slot move or
+   * FT.ALTER.
    */
   private static final long BACKFILL_WAIT_NANOS = 250_000_000;
 

@@ -28,7 +28,10 @@ final class OwnTransactions {
     this.transactions = transactions;
   }
 
-  /** {@code handler} gives the command of each attempt. An error reply cancels the transaction. */
+  /**
+   * Runs a transaction. {@code handler} gives the command of each attempt. An error reply cancels
+   * the transaction.
+   */
   void run(Function<Planner, SearchCommand> handler, ReplySink sink) {
     CommandSpec get = context.table.find("get");
     Procedure procedure =

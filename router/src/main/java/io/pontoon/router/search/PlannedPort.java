@@ -15,7 +15,10 @@ import io.pontoon.router.transaction.plan.Procedure;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 
-/** The way of an FT command in MULTI or a script. A query locks all keys until the commit. */
+/**
+ * The {@link SearchPort} of an FT command in MULTI or a script. A query locks all keys until the
+ * commit.
+ */
 @NullMarked
 public final class PlannedPort implements SearchPort {
   private static final long RETRY_NANOS = 200_000_000;

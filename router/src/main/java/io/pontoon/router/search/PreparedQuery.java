@@ -12,7 +12,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The query of an FT.SEARCH or FT.AGGREGATE, and the rounds that may precede the one for its rows.
+ * The query of an FT.SEARCH or FT.AGGREGATE, and the rounds that may precede the round that fetches
+ * its rows.
  *
  * @param words the command's arguments as groups get them
  */
@@ -20,7 +21,10 @@ import org.jspecify.annotations.NullMarked;
 record PreparedQuery(
     SearchCall call, KnownIndex index, QueryKind kind, List<String> words, Query query) {
 
-  /** Call it once the groups have answered, because the handler may run again until then. */
+  /**
+   * Counts a use of the index. Call it after the groups have answered, because the handler may run
+   * again until then.
+   */
   void countUse() {
     call.context().uses.add(call.catalog(), index.entry().id(), query.dialect());
   }
@@ -42,7 +46,9 @@ record PreparedQuery(
     }
   }
 
-  /** Passes on its words, with the best score of all groups if its scorer needs that. */
+  /**
+   * Passes on the query's arguments, with the best score of all groups if its scorer needs that.
+   */
   void withTopScore(TextStatistics statistics, Consumer<List<String>> then) {
     if (!query.needsTopScore()) {
       then.accept(words);

@@ -43,7 +43,7 @@ final class ProfileCommand {
     }
     words.accept("LIMITED"); // The terms of a pattern are always only counted.
     if (!words.accept("QUERY") || !words.hasNext()) {
-      throw new SearchException("The QUERY keyword is expected, and a query behind it");
+      throw new SearchException("The QUERY keyword is expected, followed by a query");
     }
     arguments.addAll(all.subList(words.position(), all.size()));
     ProfileCommand profile = new ProfileCommand(call);
@@ -71,7 +71,7 @@ final class ProfileCommand {
       PreparedQuery query, Map<String, Object> head, Consumer<Map<String, Object>> then) {
     Map<String, Object> shard = new LinkedHashMap<>(head);
     List<String> late = call.withTimeoutWarning(List.of());
-    call.timeout(0); // TIMEOUT limits the query, and not the counting behind it.
+    call.timeout(0); // TIMEOUT limits only the query, not the counting
     query.withStatistics(
         statistics -> {
           List<String> warnings = new ArrayList<>(late);
@@ -103,7 +103,7 @@ final class ProfileCommand {
     count(query, elapsed(), shard -> finish(out, shard, Map.of()));
   }
 
-  /** Here the profile is one more entry of the reply itself. */
+  /** For FT.HYBRID, the profile is one more entry of the reply itself. */
   private void replyToHybrid(Map<String, PreparedQuery> queries, RespWriter result) {
     RespWriter out = call.writer();
     int size = (int) ReplyScan.number(result.array(), 0) + 1;

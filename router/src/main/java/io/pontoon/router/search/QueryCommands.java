@@ -21,7 +21,10 @@ final class QueryCommands {
     search(call, call.words(), (_, out) -> call.reply(out));
   }
 
-  /** {@code words}: the index's name and the arguments behind it; {@code then} takes the reply. */
+  /**
+   * Runs a search. {@code words} are the index's name and the arguments after it; {@code then} gets
+   * the reply.
+   */
   static void search(
       SearchCall call, List<String> words, BiConsumer<PreparedQuery, RespWriter> then) {
     KnownIndex index = call.searchedIndex(words.getFirst());

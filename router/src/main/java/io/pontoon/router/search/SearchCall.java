@@ -31,7 +31,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * One FT command on its way. Its handler starts on the loop's copy of the catalog. No reply leaves
+ * One running FT command. Its handler starts on the loop's copy of the catalog. No reply is sent
  * before that copy is confirmed, and the handler runs again if it was out of date.
  */
 @NullMarked
@@ -74,7 +74,7 @@ public final class SearchCall {
   /** A group that was unavailable for a while, and so is to blame for a timeout; 0 for none. */
   private int lateGroup;
 
-  /** Whether a part of the command has been executed for good. */
+  /** Whether a part of the command has been executed and cannot be undone. */
   private boolean hasWritten;
 
   /**
@@ -114,7 +114,7 @@ public final class SearchCall {
     }
   }
 
-  /** Adds something to do when this run of the handler has ended, for whatever reason. */
+  /** Adds an action to run when this run of the handler has ended, for whatever reason. */
   public void atEnd(Runnable action) {
     atEnd.add(action);
   }
@@ -137,7 +137,8 @@ public final class SearchCall {
   }
 
   /**
-   * A parsed query is far larger than its text, and stays until the reply. Fails if it lacks room.
+   * Reserves heap for the parsed query, which is far larger than its text and is held until the
+   * reply. Fails the command if there is no room.
    */
   private boolean reserveRequest() {
     long copies = (long) LargeLimits.COPIES * CommandCodec.sizeBound(args);
@@ -211,7 +212,10 @@ public final class SearchCall {
     return !hasGeneratedQueries && context.announcesRedis8();
   }
 
-  /** The command has checked its own arguments, and derives queries that need the lenient rules. */
+  /**
+   * Declares that the command has checked its own arguments, and derives queries that need the
+   * lenient rules.
+   */
   void generatesQueries() {
     hasGeneratedQueries = true;
   }
@@ -227,12 +231,15 @@ public final class SearchCall {
     return SearchSetting.DEFAULT_DIALECT.number(catalog.settings());
   }
 
-  /** Lets queries take so long in all, in place of {@code router.deadline}; 0 for the default. */
+  /**
+   * Sets the total time that queries may take, in place of {@code router.deadline}; 0 for the
+   * default.
+   */
   public void timeout(long millis) {
     long chosen = millis > 0 ? millis : SearchSetting.TIMEOUT.number(catalog.settings());
     timeoutNanos = Math.min(chosen, TIMEOUT_MILLIS_MAX) * 1_000_000;
     if (hasTimeout() && !context.setting(SearchSetting.ON_TIMEOUT, catalog).equals("fail")) {
-      // The client wants rows and no error. A result is never partial, so the query goes on.
+      // The client wants rows and no error. A result is never partial, so the query continues.
       warnAfterNanos = timeoutNanos;
       timeoutNanos = Math.max(timeoutNanos, context.loop.clusterClient().deadline());
     }
@@ -244,15 +251,15 @@ public final class SearchCall {
   }
 
   /**
-   * The same for the commands that return rows. Libraries look for the words of Redis 7 or of Redis
-   * 8, so the error has both.
+   * Like {@link #index}, for the commands that return rows. Libraries look for the error text of
+   * Redis 7 or of Redis 8, so the error has both.
    */
   KnownIndex searchedIndex(String name) {
     String start = context.announcesRedis8() ? "No such index " : "";
     return index(catalog, name, start + name + NO_SUCH_INDEX);
   }
 
-  /** The same for the commands that describe an index. */
+  /** Like {@link #index}, for the commands that describe an index. */
   KnownIndex describedIndex(String name) {
     String end = context.announcesRedis8() ? " " + name + NO_SUCH_INDEX : "";
     return index(catalog, name, UNKNOWN_INDEX + end);
@@ -304,7 +311,7 @@ public final class SearchCall {
     }
   }
 
-  /** Whether the user may know of this index, which is so if it may read all its keys. */
+  /** Whether the user may know of this index, that is, whether it may read all its keys. */
   boolean sees(IndexEntry index) {
     String own = caller.permissions().keyspace();
     return caller.permissions().isUnrestricted()
@@ -326,7 +333,7 @@ public final class SearchCall {
    * Runs a query on all slots. {@code then} takes the partial results, each slot in exactly one; a
    * failure ends the command instead.
    *
-   * @param extra reaches the groups beside the words
+   * @param extra bytes that are sent to the groups in addition to the words
    */
   public void scatter(
       KnownIndex index,
@@ -449,12 +456,12 @@ public final class SearchCall {
     change(change, () -> {});
   }
 
-  /** The same, with an action that runs once the change is committed. */
+  /** Changes the catalog, with an action that runs once the change is committed. */
   void change(UnaryOperator<SearchCatalog> change, Runnable committed) {
     change(change, committed, this::replyOk);
   }
 
-  /** The same, with another reply than OK. */
+  /** Changes the catalog, with a reply other than OK. */
   void change(UnaryOperator<SearchCatalog> change, Runnable committed, Runnable replying) {
     CatalogChange.run(
         context,
@@ -496,14 +503,14 @@ public final class SearchCall {
     guarded(then);
   }
 
-  /** The command has deleted documents; that progress gives it its whole deadline again. */
+  /** Called when the command has deleted documents. That progress restarts its deadline. */
   void onWritten() {
     hasWritten = !isInTransaction();
     release();
     began = context.loop.now();
   }
 
-  /** The time so far was spent waiting for a backfill, and does not count. */
+  /** Restarts the deadline, because time spent waiting for a backfill does not count. */
   void restartDeadline() {
     began = context.loop.now();
   }
@@ -518,7 +525,7 @@ public final class SearchCall {
     }
   }
 
-  /** A group has taken so long for one step. */
+  /** Records how long a group has taken for one step. */
   void answered(int group, long nanos) {
     if (nanos > context.loop.clusterClient().deadline() / 5) {
       lateGroup = group;

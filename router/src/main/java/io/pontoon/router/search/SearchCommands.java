@@ -89,7 +89,7 @@ public final class SearchCommands {
                     : reply));
   }
 
-  /** The same with a handler for a command of another kind. */
+  /** Runs a command of another kind with the given handler. */
   public void run(
       SearchPort port,
       Caller caller,
@@ -127,7 +127,7 @@ public final class SearchCommands {
                     : Map.of("search_number_of_indexes", catalog.get().indexes().size())));
   }
 
-  /** Every 100 ms. */
+  /** Called every 100 ms. */
   public void onTimer() {
     context.onTimer();
   }

@@ -19,7 +19,7 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.NullMarked;
 
-/** What the FT commands of one loop share. */
+/** The state that the FT commands of one loop share. */
 @NullMarked
 public final class SearchContext {
   final CommandTable table;
@@ -33,10 +33,10 @@ public final class SearchContext {
   final ClusterTime clusterTime;
   final CommandSpec step;
 
-  /** Who waits until an index, by its ID, is marked as backfilled. */
+  /** The callbacks that wait until an index is marked as backfilled, by index ID. */
   final Map<Long, List<Consumer<Boolean>>> marking = new TreeMap<>();
 
-  /** By open transaction, the IDs of the indexes that it has created or altered. */
+  /** The IDs of the indexes that each open transaction has created or altered. */
   final Map<Long, Set<Long>> defining = new TreeMap<>();
 
   private final LongSupplier unixMillis;
@@ -115,7 +115,7 @@ public final class SearchContext {
     return unixMillis.getAsLong();
   }
 
-  /** Every 100 ms. */
+  /** Called every 100 ms. */
   public void onTimer() {
     catalog.onTimer();
     temporary.onTimer();

@@ -19,34 +19,44 @@ public interface SearchPort {
   /** Whether nobody waits for the command's reply any more. */
   boolean isOver();
 
-  /** Sets what is done if the command is given up, after which callbacks may not be called. */
+  /**
+   * Sets the action to run if the command is abandoned. Its other callbacks may then never be
+   * called.
+   */
   void onGiveUp(Runnable action);
 
   /** Runs {@code then} when the groups' keys show the client's earlier writes. */
   void beforeQuery(Runnable then);
 
   /**
-   * Sends a step of a query. Returns false if too much waits for the group.
+   * Sends a step of a query. Returns false if the group's queue is full.
    *
    * @param node the replica that has begun the query; 0 for none
    */
   boolean step(int group, int node, CommandSpec spec, Args args, ReplySink sink);
 
-  /** What a step demands of a replica of this group. */
+  /** The read terms that a replica of this group must meet for a step. */
   ReadTerms terms(int group);
 
-  /** A result shows a group's state at this log index, so later reads must be no older. */
+  /**
+   * Records that a result shows a group's state at this log index, so that later reads are no
+   * older.
+   */
   void saw(int group, long index);
 
   /**
-   * Releases the transaction's locks, and runs it again later; {@code late} is for its deadline.
+   * Releases the transaction's locks, and runs it again later; {@code late} is the error if its
+   * deadline passes.
    */
   void retryTransaction(Failure late);
 
   /** Executes a command whose keys are in one group; a failure arrives as an error reply. */
   void call(CommandSpec spec, Args args, Consumer<byte[]> then);
 
-  /** Runs a procedure on the {@link SearchKey} in a transaction; a failure arrives as above. */
+  /**
+   * Runs a procedure on the {@link SearchKey} in a transaction; a failure arrives as an error
+   * reply.
+   */
   void transact(Procedure procedure, Consumer<byte[]> then);
 
   /** Runs an action once the command's transaction has committed; at once if there is none. */
@@ -58,6 +68,6 @@ public interface SearchPort {
   /** Continues in a later turn of the loop. */
   void later(long nanos, Runnable then);
 
-  /** That of the client's command. */
+  /** The timing of the client's command. */
   Timing timing();
 }

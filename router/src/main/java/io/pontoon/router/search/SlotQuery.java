@@ -33,18 +33,18 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Runs one query on every slot exactly once. Each lane answers for the slots that its groups serve
- * and names the others, which are then asked of their new owners. In each round every unfinished
- * lane gives it one slice of time, so a query whose client has left simply stops.
+ * and names the others, which are then requested from their new owners. In each round every
+ * unfinished lane gives it one slice of time, so a query whose client has left simply stops.
  */
 @NullMarked
 final class SlotQuery {
   private static final long PAUSE_NANOS_MIN = 200_000;
   private static final long PAUSE_NANOS_MAX = 20_000_000;
 
-  /** A new index answers with what it has after its backfill was awaited for so long. */
+  /** A new index returns partial results after its backfill has been awaited for this long. */
   private static final long PARTIAL_AFTER_NANOS = 1_000_000_000;
 
-  /** Without a TIMEOUT, a query waits so long for an index that no replica has ready. */
+  /** Without a TIMEOUT, a query waits this long for an index that no replica has ready. */
   private static final long BACKFILL_NANOS_MAX = 600_000_000_000L;
 
   /** A transaction releases its locks if a backfill takes longer. */
@@ -58,7 +58,7 @@ final class SlotQuery {
 
   private static final int SPLIT_PARTS = 16;
 
-  /** Parts are halved up to this number. */
+  /** Parts are split in half until there are this many. */
   private static final int PARTS_MAX = 256;
 
   /** Longer results are reserved in the router's heap. */
@@ -70,13 +70,13 @@ final class SlotQuery {
   private final IndexEntry index;
   private final QueryKind kind;
 
-  /** The arguments of each step behind its slots. */
+  /** The arguments of each step after its slots. */
   private final List<byte[]> body = new ArrayList<>();
 
   private final Consumer<List<byte[]>> then;
   private final List<byte[]> results = new ArrayList<>();
 
-  /** Unfinished; a lane works on its parts one after the other. */
+  /** The unfinished parts. A lane works on its parts one after the other. */
   private final ArrayDeque<Part> parts = new ArrayDeque<>();
 
   /** The slots that have neither a result nor a part. */
@@ -151,7 +151,7 @@ final class SlotQuery {
       return;
     }
     if (routes.map().rules().revision() != rulesRevision) {
-      start(); // the results so far are of other slots
+      start(); // the results so far cover other slots
       return;
     }
     if (!missing.isEmpty()) {
@@ -219,7 +219,9 @@ final class SlotQuery {
         && context.loop.now() - backfillSince > LOCKED_BACKFILL_NANOS;
   }
 
-  /** An index that the transaction itself has defined cannot be built outside it. */
+  /**
+   * Whether the transaction itself has defined the index, which then cannot be built outside it.
+   */
   private boolean isUncommitted() {
     return context.defining.getOrDefault(call.port().transaction(), Set.of()).contains(index.id());
   }
@@ -436,7 +438,7 @@ final class SlotQuery {
       }
     }
 
-    /** A result is on the heap again when it is decoded, and in the reply. */
+    /** Reserves heap for a result. It is copied when it is decoded, and again for the reply. */
     private boolean reserve(int length) {
       long bytes = (long) LargeLimits.COPIES * length;
       if (!cluster.large().take(bytes)) {
@@ -447,7 +449,10 @@ final class SlotQuery {
       return true;
     }
 
-    /** Smaller parts end sooner: before another slot leaves, and so that the index can change. */
+    /**
+     * Splits the part. Smaller parts finish sooner, which avoids further slot moves and lets the
+     * index be updated in between.
+     */
     private void split(int count, boolean isFinal) {
       for (GroupSlots each : groups) {
         each.split(Math.ceilDiv(count, groups.size()))

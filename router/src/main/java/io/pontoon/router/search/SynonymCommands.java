@@ -22,8 +22,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * FT.SYNUPDATE and FT.SYNDUMP. Synonyms expand queries, so a change needs no new index, and groups
- * learn with each query only those that it uses.
+ * FT.SYNUPDATE and FT.SYNDUMP. Synonyms expand queries, so a change needs no new index, and each
+ * query carries only the synonyms that it uses.
  */
 @NullMarked
 final class SynonymCommands {
@@ -120,7 +120,7 @@ final class SynonymCommands {
     return expanded;
   }
 
-  /** The arguments of FT.SEARCH or FT.EXPLAIN behind the index's name, with their synonyms. */
+  /** The arguments of FT.SEARCH or FT.EXPLAIN after the index's name, with their synonyms. */
   static List<String> expandSearch(SearchCall call, KnownIndex index, List<String> words) {
     return expand(
         call,
@@ -129,7 +129,7 @@ final class SynonymCommands {
         all -> Explanation.query(all, index.definition(), call.defaultDialect()));
   }
 
-  /** The same for FT.AGGREGATE. */
+  /** The arguments of FT.AGGREGATE after the index's name, with their synonyms. */
   static List<String> expandAggregate(SearchCall call, KnownIndex index, List<String> words) {
     return expand(
         call,

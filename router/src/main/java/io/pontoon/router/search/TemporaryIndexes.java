@@ -56,7 +56,7 @@ final class TemporaryIndexes {
     }
   }
 
-  /** Every 100 ms. */
+  /** Called every 100 ms. */
   void onTimer() {
     if (isBusy) {
       return;
@@ -94,7 +94,10 @@ final class TemporaryIndexes {
     return catalog;
   }
 
-  /** An import pauses all expiry. That counts as use, because queries still go to its source. */
+  /**
+   * Whether an import has paused all expiry. That time counts as use, because queries still go to
+   * its source.
+   */
   private boolean isPaused() {
     return context.loop.clusterClient().table().map().settings().number("expiry-paused-until")
         > context.unixMillis();
@@ -155,14 +158,14 @@ final class TemporaryIndexes {
     context.own.run(handler, new Outcome());
   }
 
-  /** Another loop may have renewed or dropped the index. */
+  /** Adopts a catalog in which another loop may have renewed or dropped the index. */
   private void learn(SearchCatalog read) {
     if (read.revision() > context.catalog.current().revision()) {
       context.catalog.adopt(read);
     }
   }
 
-  /** After a failure the timer tries again. */
+  /** Receives the result of a step. After a failure the timer tries again. */
   private final class Outcome implements ReplySink {
     @Override
     public void onReply(byte[] from, int offset, int length) {

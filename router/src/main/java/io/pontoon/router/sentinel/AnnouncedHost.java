@@ -31,8 +31,8 @@ record AnnouncedHost(String name, boolean isLocal) {
   }
 
   /**
-   * May wait for a name server. The machine's own name is not used, because many systems resolve it
-   * to a loopback address.
+   * Determines the host, which may wait for a name server. The machine's own name is not used,
+   * because many systems resolve it to a loopback address.
    *
    * @return empty if there is no route to any node now
    */
@@ -64,7 +64,10 @@ record AnnouncedHost(String name, boolean isLocal) {
     return loopback;
   }
 
-  /** Connecting a datagram socket chooses its route, and sends nothing. */
+  /**
+   * The local address for reaching a node. Connecting a datagram socket chooses its route, and
+   * sends nothing.
+   */
   private static Optional<InetAddress> towards(HostPort node) {
     try (DatagramSocket socket = new DatagramSocket()) {
       socket.connect(new InetSocketAddress(node.host(), node.port()));

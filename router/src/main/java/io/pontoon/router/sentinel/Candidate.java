@@ -26,7 +26,10 @@ record Candidate(
   static final Comparator<Candidate> OLDEST_FIRST =
       Comparator.comparingLong(Candidate::startedAt).thenComparing(Candidate::id);
 
-  /** Release 0.4.0 reads only the port of a gossiped client address, so flags can precede it. */
+  /**
+   * A flag before the gossiped client address. Release 0.4.0 reads only the port of that address,
+   * so flags can precede it.
+   */
   private static final String REPORTS = "reports/";
 
   private static final String LOCAL = "local/";
@@ -40,7 +43,7 @@ record Candidate(
     return "%040x".formatted(member);
   }
 
-  /** Empty for a node, and for a router without a Sentinel port. */
+  /** The member as a candidate; empty for a node, and for a router without a Sentinel port. */
   static Optional<Candidate> of(Member member) {
     Member.About about = member.about();
     if (member.role() != Hello.Role.ROUTER || about.peerAddress().isEmpty()) {

@@ -12,12 +12,15 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class CutOff {
-  /** Routers notice a node's death or return at different times, which must not count. */
+  /**
+   * How long a router must reach only a minority to count as cut off. Routers notice a node's death
+   * or return at different times, which must not count.
+   */
   private static final long MINORITY_NANOS = TimeUnit.SECONDS.toNanos(3);
 
   private static final long MAJORITY_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-  /** A router that returns needs this long to hear of a newer master. */
+  /** A router that returns needs this long to learn of a newer master. */
   private static final long RETURN_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   private boolean isCutOff;
@@ -27,7 +30,7 @@ final class CutOff {
     confirmedAt = now;
   }
 
-  /** This process has stood still for so long, and has seen nothing meanwhile. */
+  /** Discounts {@code nanos} for which this process was paused and could observe nothing. */
   void excuse(long nanos) {
     confirmedAt += nanos;
   }
@@ -36,7 +39,7 @@ final class CutOff {
     return isCutOff;
   }
 
-  /** {@code wasAsked}: whether a client has ever asked this Sentinel. */
+  /** Updates the decision. {@code wasAsked} is whether a client has ever queried this Sentinel. */
   void update(Reach own, List<Peer> peers, boolean wasAsked, long now) {
     List<Peer> living = peers.stream().filter(peer -> !peer.isGone).toList();
     // The clients of a single router may know of routers that have started since it was cut off.

@@ -20,13 +20,13 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 final class MasterChoice {
-  /** After the first member list: the time to hear of routers that start at the same moment. */
+  /** The wait after the first member list, to discover routers that start at the same moment. */
   private static final long SETTLE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
   /** How long older routers get to claim the role, and how long a lost master is still named. */
   private static final long VACANCY_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-  /** After a router was cut off or has stood still, gossip needs this long to be right again. */
+  /** After a router was cut off or paused, gossip needs this long to be accurate again. */
   private static final long TRUST_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   private record Claim(Candidate router, long epoch) {}
@@ -60,7 +60,7 @@ final class MasterChoice {
     return peers.all();
   }
 
-  /** A client has asked this Sentinel. */
+  /** Records that a client has queried this Sentinel. */
   void asked() {
     wasAsked = true;
   }
@@ -155,7 +155,10 @@ final class MasterChoice {
         && peers.all().stream().noneMatch(peer -> peer.isAwaited(now));
   }
 
-  /** Gossip runs on a loop that serves clients, so it also shows when only that loop hangs. */
+  /**
+   * Whether the peer can serve. Gossip runs on a loop that serves clients, so it also reveals when
+   * only that loop hangs.
+   */
   private boolean serves(Peer peer) {
     Report report = peer.report(now);
     if (report == null || report.role() == Role.DOWN) {
@@ -176,7 +179,9 @@ final class MasterChoice {
     return new Report(self.id(), role, epoch, isStopping ? 0 : reached);
   }
 
-  /** Null while no master is known. {@code ownPorts}: the Sentinels of this router. */
+  /**
+   * The current view; null while no master is known. {@code ownPorts} are this router's Sentinels.
+   */
   @Nullable SentinelView view(String name, List<Candidate> ownPorts) {
     Candidate named = master;
     if (named == null) {

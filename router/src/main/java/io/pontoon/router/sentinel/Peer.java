@@ -17,7 +17,7 @@ final class Peer {
   final Candidate router;
   Member.State gossip = Member.State.ALIVE;
 
-  /** Whether the cluster has given it up. It is still listed, but no longer contacted. */
+  /** Whether the cluster considers the router gone. It is still listed, but no longer contacted. */
   boolean isGone;
 
   private @Nullable Report report;
@@ -35,7 +35,7 @@ final class Peer {
     hasFailed = false;
   }
 
-  /** Its connection was refused or has ended. */
+  /** Records that the connection was refused or has ended. */
   void failed() {
     hasFailed = true;
   }
@@ -44,7 +44,10 @@ final class Peer {
     return hasFailed;
   }
 
-  /** This process itself has stood still for so long, which is not the peer's silence. */
+  /**
+   * Discounts {@code nanos} for which this process was paused, so that they do not count as the
+   * peer's silence.
+   */
   void excuse(long nanos) {
     heardAt += nanos;
   }
@@ -53,7 +56,7 @@ final class Peer {
     return gossip == Member.State.ALIVE || gossip == Member.State.SUSPECT;
   }
 
-  /** Whether its first report may still come. */
+  /** Whether its first report may still arrive. */
   boolean isAwaited(long now) {
     return report == null && !isSilent(now);
   }
@@ -63,7 +66,7 @@ final class Peer {
         || now - heardAt >= (gossip == Member.State.ALIVE ? SILENCE_MAX_NANOS : DOWN_AFTER_NANOS);
   }
 
-  /** Null unless it answers. */
+  /** The router's latest report; null if it does not answer. */
   @Nullable Report report(long now) {
     return isSilent(now) ? null : report;
   }

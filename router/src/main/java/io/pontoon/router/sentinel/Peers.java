@@ -14,7 +14,10 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class Peers {
-  /** Routers that restart at new addresses, as pods do, must not fill the list. */
+  /**
+   * The most dead routers that are listed. Routers that restart at new addresses, as pods do, must
+   * not fill the list.
+   */
   private static final int GONE_MAX = 16;
 
   private final Candidate self;
@@ -31,9 +34,9 @@ final class Peers {
   }
 
   /**
-   * Takes in what gossip shows.
+   * Updates the list from gossip.
    *
-   * @param trustsGossip false when this router is or was just cut off, and takes all for dead
+   * @param trustsGossip false when this router is or was just cut off, and sees all others as dead
    */
   void follow(List<Member> members, boolean trustsGossip, long now) {
     byId.values().forEach(peer -> peer.gossip = Member.State.DEAD);
@@ -73,7 +76,7 @@ final class Peers {
 
   private boolean isReplaced(Peer peer, List<Peer> known, long now) {
     Candidate old = peer.router;
-    // A router that sends no reports cannot be told from its successor by its connection.
+    // A router that sends no reports cannot be distinguished from its successor by its connection.
     return (peer.isSilent(now) || !old.sendsReports())
         && (replaces(self, old) || known.stream().anyMatch(other -> replaces(other.router, old)));
   }

@@ -17,7 +17,7 @@ record Report(String id, Role role, long epoch, int reached) {
   enum Role {
     MASTER,
     REPLICA,
-    /** It is cut off from the nodes, or it stops. */
+    /** The router is cut off from the nodes, or is stopping. */
     DOWN
   }
 
@@ -26,7 +26,7 @@ record Report(String id, Role role, long epoch, int reached) {
 
   static final int LENGTH_MAX = 256;
 
-  /** Later releases may add fields. */
+  /** The format of a report. Later releases may add fields. */
   private static final Pattern LINE =
       Pattern.compile("(\\w{40}) (MASTER|REPLICA|DOWN) (\\d{1,18}) (\\d{1,9})( .*)?");
 

@@ -124,7 +124,7 @@ final class ReportLink {
     }
     boolean wasIdle = clock.monotonicNanos() - activeAt >= RETRY_NANOS && connected.isSuccess();
     if (!peer.router.sendsReports() && wasIdle) {
-      connect(address); // with TLS, release 0.4.0 closes a connection that says nothing
+      connect(address); // with TLS, release 0.4.0 closes a silent connection
     } else {
       peer.failed();
       loop.execute(changed);

@@ -31,8 +31,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A router as a Sentinel: it feeds {@link MasterChoice}, and tells clients and the router what
- * follows from it. All state belongs to one event loop; the public methods are for other threads.
+ * A router as a Sentinel: it feeds {@link MasterChoice}, and applies its decisions to the clients
+ * and the router. All state belongs to one event loop; the public methods are for other threads.
  */
 @NullMarked
 public final class Sentinel {
@@ -42,13 +42,16 @@ public final class Sentinel {
   /** The time that clients get to move before a former master closes their connections. */
   private static final long HAND_OVER_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /** A client can still arrive at a cut-off router by a stale answer, and must leave again. */
+  /**
+   * The interval at which a cut-off router closes its connections again, because a stale answer can
+   * still lead clients to it.
+   */
   private static final long DISCONNECT_AGAIN_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   /** How long clients wait for a router that has just started, and may be about to get the map. */
   private static final long FIRST_MAP_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /** How long they wait for one that has the map, and is about to know the master. */
+  /** How long clients wait for a router that has the map, and is about to know the master. */
   private static final long FIRST_ANSWER_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   private final RouterConfig config;
@@ -122,7 +125,7 @@ public final class Sentinel {
     return boundPort;
   }
 
-  /** The router joins the gossip when it is ready, and knows its address. */
+  /** Starts the Sentinel, which joins the gossip once the router is ready and knows its address. */
   public void start() {
     var _ = loop.scheduleWithFixedDelay(() -> look(true), 0, TICK_MILLIS, TimeUnit.MILLISECONDS);
     var _ = router.ready().thenRunAsync(this::onReady, loop);
@@ -165,7 +168,7 @@ public final class Sentinel {
             .findFirst()
             .orElse(null);
     if (self == null) {
-      log.error("sentinel.announce-host: '{}' is no host name or IP address", host.name());
+      log.error("sentinel.announce-host: '{}' is not a host name or IP address", host.name());
     } else {
       choice = new MasterChoice(self, clock.monotonicNanos());
     }
@@ -264,7 +267,10 @@ public final class Sentinel {
     hasDisconnected = isCutOff;
   }
 
-  /** Many libraries ask a Sentinel again only when their connection has ended. */
+  /**
+   * Schedules closing the router's clients, because many libraries query a Sentinel again only when
+   * their connection has ended.
+   */
   private void disconnectSoon(boolean atOnce) {
     var _ =
         loop.schedule(

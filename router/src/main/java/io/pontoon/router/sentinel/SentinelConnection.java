@@ -46,7 +46,7 @@ final class SentinelConnection extends SimpleChannelInboundHandler<ByteBuf> {
 
   private static final RespReader.Limits LIMITS = new RespReader.Limits(512, 256, 4096, 128 << 10);
 
-  /** A connection ends after so many wrong passwords, which slows a guesser down. */
+  /** The connection is closed after this many wrong passwords, which slows down guessing. */
   private static final int FAILURES_MAX = 3;
 
   private static final Set<String> BEFORE_LOGIN = Set.of("auth", "hello", "quit");
@@ -100,7 +100,9 @@ final class SentinelConnection extends SimpleChannelInboundHandler<ByteBuf> {
     }
   }
 
-  /** While it is held, the connection is not read after its first commands, and those wait. */
+  /**
+   * Holds or releases the connection. A held one is not read beyond its first commands, which wait.
+   */
   void hold(boolean holds) {
     isHeld = holds;
     if (!holds && !heldInput.isEmpty()) {
@@ -285,7 +287,7 @@ final class SentinelConnection extends SimpleChannelInboundHandler<ByteBuf> {
     }
   }
 
-  /** A client's word, fit for an error line. */
+  /** Makes a client's word safe to quote in an error line. */
   static String shown(String word) {
     return word.substring(0, Math.min(word.length(), 128)).replaceAll("[\r\n]", " ");
   }
@@ -314,7 +316,7 @@ final class SentinelConnection extends SimpleChannelInboundHandler<ByteBuf> {
     }
   }
 
-  /** Writes the error if it fails. */
+  /** Logs the client in, and writes the error if that fails. */
   private boolean logIn(String user, String password, RespWriter to) {
     byte[] digest = PasswordHash.digest(password.getBytes(StandardCharsets.ISO_8859_1));
     if (user.equals("default")

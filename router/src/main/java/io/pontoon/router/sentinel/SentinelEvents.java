@@ -18,7 +18,7 @@ final class SentinelEvents {
 
   private SentinelEvents() {}
 
-  /** {@code before} may be any earlier view. */
+  /** The events between two views. {@code before} may be any earlier view. */
   static List<Event> between(SentinelView before, SentinelView after) {
     List<Event> events = new ArrayList<>();
     Candidate old = before.master().router();

@@ -110,7 +110,7 @@ final class SentinelPort {
     return List.copyOf(clients);
   }
 
-  /** While this holds, the commands of clients wait. Other routers still get reports. */
+  /** Holds or releases the commands of all clients. Other routers still get reports. */
   void holdClients(boolean holds) {
     if (holds != holdsClients) {
       holdsClients = holds;
@@ -134,7 +134,10 @@ final class SentinelPort {
     }
   }
 
-  /** Tells a router that asks for reports from a client, and stays in the pipeline of a router. */
+  /**
+   * Distinguishes a router that asks for reports from a client. It stays in the pipeline only for a
+   * router.
+   */
   private final class FirstByte extends ChannelInboundHandlerAdapter {
     private @Nullable Future<?> timeout;
 

@@ -10,7 +10,7 @@ import java.util.Locale;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * What this router tells as a Sentinel at one moment, and the replies that show it.
+ * The state that this router reports as a Sentinel at one moment, and the replies that show it.
  *
  * @param sentinels all of them, {@code self} included
  * @param epoch grows with each change of the master
@@ -57,7 +57,7 @@ record SentinelView(
   }
 
   /**
-   * Answers {@code SENTINEL} while no master is known. Each reply has the form on which libraries
+   * Answers {@code SENTINEL} while no master is known. Each reply has the form that makes libraries
    * ask the next Sentinel; some give up after an error.
    */
   static void replyWithoutMaster(List<String> words, RespWriter to) {

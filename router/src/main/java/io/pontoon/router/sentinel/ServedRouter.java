@@ -10,7 +10,9 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** What a Sentinel needs of the router that it belongs to. Any thread; no method blocks. */
+/**
+ * A Sentinel's interface to its router. Its methods may be called on any thread, and never block.
+ */
 @NullMarked
 public interface ServedRouter {
   /**

@@ -23,7 +23,10 @@ final class Subscribed {
     return patterns.contains(pattern);
   }
 
-  /** Executes {@code command}, which is one of the four in lower case. */
+  /**
+   * Executes {@code command}, which is SUBSCRIBE, PSUBSCRIBE or one of their opposites, in lower
+   * case.
+   */
   void change(String command, List<String> names, RespWriter to) {
     Set<String> held = command.startsWith("p") ? patterns : channels;
     boolean adds = !command.contains("un");

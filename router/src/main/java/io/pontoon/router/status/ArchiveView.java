@@ -12,7 +12,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** The state of the archive for INFO and the console, from what the nodes have heard. */
+/**
+ * The state of the archive for INFO and the console, based on the archiver's reports to the nodes.
+ */
 @NullMarked
 public final class ArchiveView {
   private static final long BEHIND_MILLIS = 60_000;

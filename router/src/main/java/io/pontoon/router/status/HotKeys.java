@@ -25,7 +25,7 @@ public final class HotKeys {
    *
    * @param count how many keys are reported
    * @param nanos how long the session lasts
-   * @param sampleRatio one command in so many is counted
+   * @param sampleRatio every n-th command is counted
    */
   public record Options(boolean byTime, boolean byBytes, int count, long nanos, long sampleRatio) {}
 
@@ -55,7 +55,7 @@ public final class HotKeys {
   private final AtomicLong micros = new AtomicLong();
   private final AtomicLong bytes = new AtomicLong();
 
-  /** {@code now}: monotonic nanoseconds, as in all methods. */
+  /** {@code now} is in monotonic nanoseconds, as in all methods. */
   public HotKeys(Options options, long now, long wallMillis) {
     this.options = options;
     this.startedNanos = now;

@@ -10,7 +10,10 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public final class IncreasingTime {
-  /** A wall clock that is further behind the last reply has been set back, and is followed. */
+  /**
+   * If the wall clock is further than this behind the last reply, it has been set back, and replies
+   * follow it.
+   */
   private static final long SET_BACK_MICROS = 1_000_000;
 
   private final Clock clock;
@@ -22,7 +25,8 @@ public final class IncreasingTime {
 
   /** Microseconds of Unix time. */
   public long next() {
-    // The clock is read after the last value, so a stalled thread cannot take it for set back.
+    // The clock is read after the last value, so a stalled thread cannot conclude that it was set
+    // back.
     return last.updateAndGet(
         before -> {
           long now = clock.wallMicros();

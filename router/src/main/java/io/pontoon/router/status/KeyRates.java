@@ -19,7 +19,7 @@ public final class KeyRates {
   private static final double SECOND_NANOS = 1e9;
 
   /**
-   * Commands a second on one key.
+   * The commands per second on one key.
    *
    * @param name as nodes know the key, with the prefixes of its database and keyspace
    */
@@ -41,7 +41,7 @@ public final class KeyRates {
 
   private final AtomicReference<Windows> windows;
 
-  /** {@code now}: monotonic nanoseconds, as in all methods. */
+  /** {@code now} is in monotonic nanoseconds, as in all methods. */
   public KeyRates(long now) {
     windows = new AtomicReference<>(new Windows(new Window(now), new Window(now)));
   }
@@ -57,7 +57,7 @@ public final class KeyRates {
     return next.current.since;
   }
 
-  /** Adds a sample that stands for {@code weight} commands on these keys. */
+  /** Adds a sample that represents {@code weight} commands on these keys. */
   public void add(List<byte[]> names, boolean isWrite, long weight) {
     Window window = windows.get().current;
     window.total.add(weight);
@@ -69,13 +69,13 @@ public final class KeyRates {
     }
   }
 
-  /** All commands with keys, a second. */
+  /** The rate per second of all commands with keys. */
   public long total(long now) {
     Windows both = windows.get();
     return both.perSecond(both.previous.total.sum() + both.current.total.sum(), now);
   }
 
-  /** The busiest keys first; none that has less than a command in two seconds. */
+  /** The busiest keys first, without those that get less than one command in two seconds. */
   @SuppressWarnings("ByteBufferBackingArray") // each key wraps a whole array
   public List<Rate> busiest(int count, long now) {
     Windows both = windows.get();

@@ -10,9 +10,9 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * What the nodes have last reported to this router. Sums over the nodes that reply would fall
- * whenever one is paused, dead, restarted or removed, and exporters take that for a reset. It has
- * one entry for each node and group that has ever reported. Thread-safe: the loops' reports come in
- * any order.
+ * whenever one is paused, dead, restarted or removed, and exporters treat that as a reset. It has
+ * one entry for each node and group that has ever reported. Thread-safe: the loops' reports arrive
+ * in any order.
  */
 @NullMarked
 public final class NodeHistory {
@@ -23,7 +23,7 @@ public final class NodeHistory {
 
   /** The offset, and the last sum of totals with the signature of the groups in it. */
   private record Offset(long value, long groups, long sum) {
-    /** Only sums over the same groups can be subtracted. */
+    /** Advances the offset by a new sum. Only sums over the same groups can be subtracted. */
     Offset with(long nextGroups, long nextSum) {
       return nextGroups == groups
           ? new Offset(value + Math.max(0, nextSum - sum), groups, Math.max(sum, nextSum))
@@ -35,7 +35,7 @@ public final class NodeHistory {
     }
   }
 
-  /** Those of one node. */
+  /** The reports of one node. */
   private record Reports(NodeData earlierRuns, long previousRun, NodeData thisRun) {
     static final Reports NONE = new Reports(NodeData.NONE, -1, NodeData.NONE);
 
@@ -78,7 +78,7 @@ public final class NodeHistory {
     return nodes.values().stream().anyMatch(node -> !node.equals(Reports.NONE));
   }
 
-  /** Notes a node's answer; returns its latest data, {@link NodeData#NONE} when it has none. */
+  /** Records a node's answer; returns its latest data, {@link NodeData#NONE} when it has none. */
   public NodeData latest(ClusterStatus.Answer answer) {
     return nodes
         .compute(

@@ -15,12 +15,12 @@ public final class ProtocolSamples {
 
   private ProtocolSamples() {}
 
-  /** Whether these arguments of DEBUG ask for a sample that is one reply. */
+  /** Whether these arguments of DEBUG request a sample that consists of a single reply. */
   public static boolean suitsScripts(Args args) {
     return args.count() == 2 && args.is(0, "PROTOCOL") && !args.is(1, "PUSH");
   }
 
-  /** Scripts do not see attributes. */
+  /** The sample as a script sees it, without attributes. */
   public static byte[] forScript(Args args, boolean resp3) {
     RespWriter to = new RespWriter(64).protocol(resp3 && !args.is(1, "ATTRIB"));
     write(args.text(1), to);

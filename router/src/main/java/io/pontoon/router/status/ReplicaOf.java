@@ -10,6 +10,6 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public record ReplicaOf(String host, int port, boolean isLinkUp) {
-  /** For a router that cannot serve and knows no other that can. */
+  /** The value for a router that cannot serve and knows no other that can. */
   public static final ReplicaOf UNKNOWN = new ReplicaOf("?", 0, false);
 }

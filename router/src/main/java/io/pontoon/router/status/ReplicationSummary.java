@@ -15,7 +15,7 @@ import org.jspecify.annotations.NullMarked;
 /**
  * The state of replication over all groups, from the nodes' totals or from their replicas.
  *
- * @param lags by node, for each one that has a follower
+ * @param lags the lag of each node that has a follower
  * @param lagMax the highest lag among the replicas that reply
  */
 @NullMarked

@@ -8,7 +8,7 @@ import org.jspecify.annotations.NullMarked;
  * #UNKNOWN}, for example because a node of an earlier release executed the command.
  *
  * @param reply from its arrival at the router to its reply
- * @param queue what the other parts leave: the network, and waiting behind other commands
+ * @param queue the remaining time: the network, and waiting behind other commands
  * @param lock waiting for keys that transactions held
  * @param replication waiting for a majority to store a write or to confirm a read
  * @param execution summed over the router and all groups, so it can exceed {@code reply}

@@ -21,13 +21,13 @@ public abstract class Attempt<T extends QueuedTransaction<T>> implements Prepare
   protected final T first;
   protected final PrepareRound round;
 
-  /** Of all commands of the batch. */
+  /** The joint timing of all commands of the batch. */
   final Timing ofMembers;
 
-  /** Monotonic nanoseconds. */
+  /** When the attempt began, in monotonic nanoseconds. */
   protected final long began;
 
-  /** To what the time until the next attempt is lost. */
+  /** The reason to which the time until the next attempt is attributed. */
   private Timing.Wait waitsFor = Timing.Wait.RETRY;
 
   @SuppressWarnings("this-escape") // The round calls its owner only after a part has been sent.
@@ -48,32 +48,32 @@ public abstract class Attempt<T extends QueuedTransaction<T>> implements Prepare
     }
   }
 
-  /** Replies to an attempt that is over say nothing about the next one. */
+  /** The timing for replies. Replies to an attempt that is over say nothing about the next one. */
   @Override
   public final Timing timing() {
     return isOver() ? Timing.NONE : ofMembers;
   }
 
-  /** Another transaction holds some keys of the group's part. */
+  /** Called when another transaction holds some keys of the group's part. */
   protected abstract void conflict(int group);
 
   /** How {@code CLIENT OUTCOME} composes the reply of the batch's command at this place. */
   protected abstract byte[] recipe(T member, int place, boolean isExec);
 
-  /** The group's command with this index does not have the reply that the part expects. */
+  /** Called when the group's command with this index has a reply other than the expected one. */
   protected void stale(int group, int index) {
     refused(group, Refusal.ENDED);
   }
 
-  /** A group has answered with an error, or could not be asked; nothing was done. */
+  /** Called when a group has answered with an error, or could not be asked; nothing was done. */
   protected void failed(Failure failure) {
     fail(failure);
   }
 
-  /** Called when the attempt has been aborted, before the batch goes on. */
+  /** Called when the attempt has been aborted, before the batch continues. */
   protected void aborted() {}
 
-  /** Called for each reply to a request beside the parts. */
+  /** Called for each reply to a request other than the parts. */
   protected void progressed() {}
 
   public final boolean isOver() {
@@ -107,7 +107,7 @@ public abstract class Attempt<T extends QueuedTransaction<T>> implements Prepare
     long refund = context.migrationPauses.aborted(batch.aborts, first.deadline, lost);
     batch.members().forEach(each -> each.deadline += refund);
     retry(
-        PrepareRound.PAUSE_NANOS, late("CLUSTERDOWN The cluster is down: a slot has left", group));
+        PrepareRound.PAUSE_NANOS, late("CLUSTERDOWN The cluster is down: slots kept leaving", group));
   }
 
   /** The error for a cause that has lasted until the deadline. */
@@ -139,7 +139,7 @@ public abstract class Attempt<T extends QueuedTransaction<T>> implements Prepare
         conflict(group);
       }
       case MOVED -> moved(group);
-      case ENDED -> retry(0, late("BUSY the transaction was aborted by", group));
+      case ENDED -> retry(0, late("BUSY the transaction kept being aborted by", group));
       case CHANGED ->
           giveUp(
               () -> {
@@ -168,7 +168,7 @@ public abstract class Attempt<T extends QueuedTransaction<T>> implements Prepare
    * The sink of a trial, an evaluation or a staged piece. No final part is in flight meanwhile, so
    * whatever goes wrong, nothing is done.
    *
-   * @param rejected takes the error with which the group replies
+   * @param rejected receives the error with which the group replies
    */
   protected final ReplySink answer(int group, Consumer<byte[]> then, Consumer<Failure> rejected) {
     return new ReplySink() {
@@ -212,7 +212,7 @@ public abstract class Attempt<T extends QueuedTransaction<T>> implements Prepare
     };
   }
 
-  /** Has any replica of the group run a command on values that were fetched. */
+  /** Runs a command on fetched values, at any replica of the group. */
   public final void evaluate(int group, boolean resp3, Args command, Consumer<byte[]> then) {
     context.evaluate(group, resp3, command, answer(group, then, this::failed));
   }

@@ -26,8 +26,8 @@ final class CommandAttempt extends Attempt<ClientTransaction> implements Endings
   private static final Failure TOO_LARGE =
       new Failure(
           Failure.Kind.TOO_LARGE,
-          "ERR the transaction is larger than 16 MiB in one shard group, the most that one may"
-              + " bring");
+          "ERR the transaction is larger than 16 MiB in one shard group, which is the limit;"
+              + " split it into smaller transactions");
 
   /** How often parts are sent again between two staged pieces. */
   private static final int REPEATS_MAX = 20;

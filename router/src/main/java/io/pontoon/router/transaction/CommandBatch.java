@@ -15,7 +15,7 @@ final class CommandBatch implements Runnable {
   private final Endings endings;
   final TransactionBatch<ClientTransaction> batch;
 
-  /** Whether an attempt has met a lock, so that the groups are asked one at a time. */
+  /** Whether an attempt has encountered a lock, so that the groups are asked one at a time. */
   boolean contended;
 
   private CommandBatch(Endings endings, TransactionBatch<ClientTransaction> batch) {

@@ -11,8 +11,8 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * The timing of commands that travel in one transaction. All of them wait for its locks and its
- * replication. A slow call counts for the command that has caused it, and the rest of the execution
- * is shared equally.
+ * replication. A slow call is charged to the command that has caused it, and the rest of the
+ * execution is shared equally.
  */
 @NullMarked
 record JointTiming(List<Member> members) implements Timing {

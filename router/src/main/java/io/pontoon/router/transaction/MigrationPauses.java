@@ -9,16 +9,18 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * Pauses slot migrations for a transaction that they keep aborting. One that needs many slots, or
- * waits long for its locks, could otherwise meet a new move in every attempt. Owned by one loop.
+ * waits long for its locks, could otherwise encounter a new move in every attempt. Owned by one
+ * loop.
  */
 @NullMarked
 public final class MigrationPauses {
   /**
-   * A transaction asks when it has tried for this long; the leaders' pause lasts four times that.
+   * A transaction requests a pause after trying for this long. The leaders' pause lasts four times
+   * as long.
    */
   private static final long PATIENCE_NANOS = 500_000_000;
 
-  /** What one batch of transactions has met. */
+  /** The aborts that slot moves have caused for one batch of transactions. */
   static final class Aborts {
     private long firstEpoch = -1;
     private boolean needsPause;
@@ -34,11 +36,12 @@ public final class MigrationPauses {
   }
 
   /**
-   * A move has aborted an attempt. One slot that cannot arrive is no reason to stop the others,
-   * unless it has cost a long attempt.
+   * Records that a move has aborted an attempt. One slot that cannot arrive is no reason to stop
+   * the others, unless it has cost a long attempt.
    *
    * @return the time of a long attempt, which should not count against the deadline. The first is
-   *     returned whole, and further ones up to one deadline in all, because a slot may never arrive
+   *     returned in full, and further ones up to one deadline in all, because a slot may never
+   *     arrive
    */
   long aborted(Aborts aborts, long deadline, long attemptNanos) {
     ClusterClient cluster = loop.clusterClient();
@@ -89,7 +92,7 @@ public final class MigrationPauses {
    */
   public static void pauseAll(ClusterClient cluster) {
     for (int group : cluster.table().groups()) {
-      cluster.link(group); // This has the router connect to the group's nodes.
+      cluster.link(group); // makes the router connect to the group's nodes
       for (int node : RouteTable.nodesOf(cluster.table().map().group(group))) {
         cluster
             .admin()

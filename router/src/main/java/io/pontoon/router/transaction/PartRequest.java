@@ -5,7 +5,7 @@ import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * What a {@link PrepareRound} asks of one group.
+ * The request of a {@link PrepareRound} to one group.
  *
  * @param flags of {@code PartHeader}, except WAITS and EXCLUSIVE, which the round sets
  * @param locks keys to lock besides those of the commands

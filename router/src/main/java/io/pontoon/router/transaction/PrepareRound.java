@@ -42,11 +42,14 @@ public final class PrepareRound {
     LOCKING,
     /** All parts so far are granted, and the groups still cannot commit. */
     LOCKED,
-    /** The last parts are in flight. The groups may commit without the router: it cannot abort. */
+    /**
+     * The last parts are in flight. The groups may commit without the router, which therefore
+     * cannot abort.
+     */
     PREPARING,
-    /** All groups have granted their parts, so it must commit. */
+    /** All groups have granted their parts, so the transaction must commit. */
     PREPARED,
-    /** A group has not granted its part and never will, so it must abort. */
+    /** A group has not granted its part and never will, so the transaction must abort. */
     VETOED,
     COMMITTED,
     ABORTED,
@@ -67,18 +70,20 @@ public final class PrepareRound {
 
   /** When the groups are asked, and which of them may make its part wait for locks. */
   public enum Order {
-    /** All at once; only the highest group may wait. */
+    /** All groups in parallel; only the highest may wait. */
     PARALLEL,
     /**
-     * As {@link #PARALLEL}, but groups without a leader come first, so that no other group holds
-     * keys for as long as they have none. So do the largest parts, if they must be uploaded.
+     * Like {@link #PARALLEL}, but groups without a leader are asked first, so that other groups
+     * hold no keys while a leader is missing. The largest parts also come first if they must be
+     * uploaded.
      */
     LEADERLESS_FIRST,
     /** One at a time, ascending; all may wait. */
     ASCENDING,
     /**
-     * All at once, and none may wait. It is the order of every phase after keys were locked: a part
-     * may need more keys, or its group may have released them while the router was unreachable.
+     * All groups in parallel, and none may wait. It is the order of every phase after keys were
+     * locked: a part may need more keys, or its group may have released them while the router was
+     * unreachable.
      */
     NO_WAIT
   }
@@ -91,28 +96,32 @@ public final class PrepareRound {
     /** Called right after the part has joined the group's batch. */
     default void onSent(int group) {}
 
-    /** Is told of the times of the votes. */
+    /** The timing that receives the times of the votes. */
     default Timing timing() {
       return Timing.NONE;
     }
 
-    /** About how long the group's part is. */
+    /** The approximate size of the group's part. */
     default int bytesFor(int group) {
       return 0;
     }
 
-    /** {@code replies}: to the part's commands, in an array. While locking, it may abort. */
+    /**
+     * Called when a group has granted its part. {@code replies} is the array of replies to the
+     * part's commands. While locking, the owner may abort.
+     */
     void onGranted(int group, byte[] replies);
 
-    /** Must call {@link #abort}. */
+    /** Called when a group has vetoed its part. Must call {@link #abort}. */
     void onVeto(int group, Veto veto);
 
     /**
-     * The group's vote is unknown. Must call {@link #resolve} or, while locking, {@link #abort}.
+     * Called when a group's vote is unknown. Must call {@link #resolve} or, while locking, {@link
+     * #abort}.
      */
     void onNoVote(int group, Failure failure);
 
-    /** Whether a part that was turned away because slots have moved is to be sent again. */
+    /** Whether a part that was refused because slots have moved is to be sent again. */
     default boolean repeatsMovedPart() {
       return false;
     }
@@ -130,23 +139,28 @@ public final class PrepareRound {
    */
   private final TreeMap<Integer, Long> known = new TreeMap<>();
 
-  /** The groups that may hold keys for it. */
+  /** The groups that may hold keys for the transaction. */
   private final TreeSet<Integer> asked = new TreeSet<>();
 
-  /** Groups yet to be asked in this phase; each wave when the one before it is granted. */
+  /**
+   * The groups yet to be asked in this phase. Each wave is sent when the previous one is granted.
+   */
   private final ArrayDeque<List<Integer>> waves = new ArrayDeque<>();
 
   private Phase phase = Phase.NEW;
   private Order order = Order.PARALLEL;
   private Runnable allGranted = () -> {};
 
-  /** Votes of the current wave that have not come. */
+  /** The number of outstanding votes in the current wave. */
   private int missing;
 
-  /** By which the groups know it; 0 until the first is asked. */
+  /** The number by which the groups know the transaction; 0 until the first group is asked. */
   private long number;
 
-  /** Whether it began by locking: then a group that vetoes a part may still hold keys. */
+  /**
+   * Whether the round began by locking, in which case a group that vetoes a part may still hold
+   * keys.
+   */
   private boolean hasLocked;
 
   public PrepareRound(Endings endings, Owner owner) {
@@ -174,12 +188,12 @@ public final class PrepareRound {
     return phase == Phase.PREPARING;
   }
 
-  /** Whether any group may hold keys for it. */
+  /** Whether any group may hold keys for the transaction. */
   public boolean holdsKeys() {
     return !asked.isEmpty();
   }
 
-  /** By which the groups know it; 0 until the first is asked. */
+  /** The number by which the groups know the transaction; 0 until the first group is asked. */
   public long number() {
     return number;
   }

@@ -18,7 +18,7 @@ public abstract class QueuedTransaction<T> implements TransactionQueue.Member<T>
   public final ReplySink sink;
   private final Timing timing;
 
-  /** After this it is not attempted again, monotonic nanoseconds. */
+  /** The time after which the transaction is not attempted again, in monotonic nanoseconds. */
   long deadline;
 
   protected QueuedTransaction(Submitter session, ReplySink sink) {
@@ -27,12 +27,15 @@ public abstract class QueuedTransaction<T> implements TransactionQueue.Member<T>
     this.timing = timingOf(session, sink);
   }
 
-  /** That of its client's command. */
+  /** The timing of the client's command. */
   public final Timing timing() {
     return timing;
   }
 
-  /** A command that was sent whole, until its slots moved apart, has it in its sink. */
+  /**
+   * Finds the timing. A command that was sent to one group before its slots moved apart has it in
+   * its sink.
+   */
   static Timing timingOf(Submitter session, ReplySink sink) {
     return (sink.timing().equals(Timing.NONE) ? session.timing() : sink.timing()).keep();
   }
@@ -47,7 +50,7 @@ public abstract class QueuedTransaction<T> implements TransactionQueue.Member<T>
         && keys().containsKey(ByteBuffer.wrap(call.shown().getFirst().start()));
   }
 
-  /** Time in which it has done work of its own does not count against its deadline. */
+  /** Extends the deadline by time in which the transaction has done its own work. */
   public final void extendDeadline(long nanos) {
     deadline += nanos;
   }
@@ -57,7 +60,7 @@ public abstract class QueuedTransaction<T> implements TransactionQueue.Member<T>
     sink.onError(failure);
   }
 
-  /** A watched key has changed, and nothing was done. */
+  /** Called when a watched key has changed. Nothing was executed. */
   void conditionFailed() {
     byte[] nil = nilArray();
     sink.onReply(nil, 0, nil.length);
@@ -68,9 +71,10 @@ public abstract class QueuedTransaction<T> implements TransactionQueue.Member<T>
   }
 
   /**
-   * Its outcome is not known.
+   * Called when the outcome is unknown.
    *
-   * @param errors gives the error of each of its commands in turn, by whether that is a MULTI block
+   * @param errors gives the error of each of its commands in turn, given whether that is a MULTI
+   *     block
    */
   protected void inDoubt(Function<Boolean, Failure> errors) {
     sink.onError(errors.apply(false));

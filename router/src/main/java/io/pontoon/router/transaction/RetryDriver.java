@@ -15,18 +15,18 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public final class RetryDriver<T extends QueuedTransaction<T>> {
-  /** For {@link Policy#turnNanos}: a batch keeps others waiting until it ends. */
+  /** A value of {@link Policy#turnNanos} with which a batch keeps others waiting until it ends. */
   static final long NO_TURN_LIMIT = Long.MAX_VALUE;
 
   /** How often deadlines and turns are checked while transactions wait. */
   private static final long TIMER_NANOS = 50_000_000;
 
   /**
-   * What differs between kinds of transactions.
+   * The behavior that differs between kinds of transactions.
    *
    * @param attempts makes, for a new batch, the action that begins each of its attempts
-   * @param timedOut for a transaction whose deadline passes in the queue
-   * @param turnNanos for so long at most a batch keeps others waiting
+   * @param timedOut the failure for a transaction whose deadline passes in the queue
+   * @param turnNanos the longest time for which a batch keeps others waiting
    * @param deferred whether a batch that follows another begins in a later turn of the loop, as it
    *     must if an attempt can end without leaving the stack
    */
@@ -58,7 +58,9 @@ public final class RetryDriver<T extends QueuedTransaction<T>> {
   }
 
   /**
-   * @param since from when its deadline counts
+   * Runs a transaction.
+   *
+   * @param since the time from which its deadline counts
    * @param queued if not, it neither waits for others in this router nor makes them wait
    */
   void run(T transaction, long since, boolean queued) {
@@ -86,7 +88,7 @@ public final class RetryDriver<T extends QueuedTransaction<T>> {
     return batch;
   }
 
-  /** Those that have waited for the keys of this batch may begin. */
+  /** Releases the keys of this batch, so that the transactions waiting for them may begin. */
   void release(TransactionBatch<T> batch, TransactionQueue.Batch<T> claim) {
     turns.remove(batch);
     start(queue.end(claim));

@@ -8,7 +8,7 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Transactions that are attempted and committed as one, mostly a single one. An attempt that ends
+ * Transactions that are attempted and committed as one, usually a single one. An attempt that ends
  * calls one of {@link #retry}, {@link #fail}, {@link #requeue} or, when it has replied to the
  * clients itself, {@link #release}. Owned by one loop.
  */
@@ -19,7 +19,7 @@ public final class TransactionBatch<T extends QueuedTransaction<T>> {
   private final Runnable attempt;
   private List<T> members;
 
-  /** Its keys in the queue; null when nobody waits for it there. */
+  /** The batch's claim on its keys in the queue; null if nothing can wait for it there. */
   private TransactionQueue.@Nullable Batch<T> claim;
 
   TransactionBatch(
@@ -30,7 +30,7 @@ public final class TransactionBatch<T extends QueuedTransaction<T>> {
     this.attempt = driver.policy.attempts().apply(this);
   }
 
-  /** In the order of their execution. */
+  /** The transactions, in the order of their execution. */
   public List<T> members() {
     return members;
   }
@@ -46,7 +46,7 @@ public final class TransactionBatch<T extends QueuedTransaction<T>> {
 
   /** Begins an attempt, whatever the deadlines. */
   void begin() {
-    driver.endings.sendCommits(); // so that it finds no key held by what was answered before
+    driver.endings.sendCommits(); // releases the keys of transactions that were already answered
     attempt.run();
   }
 
@@ -85,7 +85,10 @@ public final class TransactionBatch<T extends QueuedTransaction<T>> {
     members.forEach(each -> each.deadline = Math.max(each.deadline, deadline));
   }
 
-  /** Nothing was done. Of several members each begins again alone: perhaps only one is to blame. */
+  /**
+   * Handles a failure that had no effect. If there are several members, each starts again alone,
+   * since perhaps only one caused it.
+   */
   public void fail(Failure failure) {
     if (members.size() == 1) {
       first().fail(failure);
@@ -107,7 +110,10 @@ public final class TransactionBatch<T extends QueuedTransaction<T>> {
     release();
   }
 
-  /** Those that wait in this router for the same keys may begin. Does nothing a second time. */
+  /**
+   * Lets the transactions that wait in this router for the same keys begin. Further calls do
+   * nothing.
+   */
   public void release() {
     TransactionQueue.Batch<T> held = claim;
     claim = null;

@@ -19,21 +19,25 @@ public sealed interface Veto {
   /** The group has replied with an error. */
   record Rejected(Failure failure) implements Veto {}
 
-  /** The part was queued for the group, but surely not executed. */
+  /** The part was queued for the group, but certainly not executed. */
   record Failed(Failure failure) implements Veto {}
 
   /** The router's queue for the group is full. */
   record QueueFull() implements Veto {}
 
   /**
-   * Slots have moved since a transaction over all keys began: one could count twice, or not at all.
+   * Slots have moved since a transaction over all keys began: a slot could count twice, or not at
+   * all.
    */
   record Outdated() implements Veto {}
 
   /** The cluster map no longer has the group. */
   record NoGroup() implements Veto {}
 
-  /** Reads a group's reply to a part or a trial; null when it is the replies of its commands. */
+  /**
+   * Reads a group's reply to a part or a trial; returns null if it holds the replies to the
+   * commands.
+   */
   static @Nullable Veto in(byte[] from, int offset, int length) {
     if (Signal.of(from, offset, length) instanceof Refusal refusal) {
       return new Refused(refusal);

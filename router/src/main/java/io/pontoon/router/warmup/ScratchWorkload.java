@@ -30,7 +30,7 @@ public final class ScratchWorkload {
 
   private ScratchWorkload() {}
 
-  /** Returns the number of rounds that were answered until {@code isDone}. */
+  /** Runs the workload until {@code isDone}, and returns the number of answered rounds. */
   public static long run(int port, BooleanSupplier isDone) throws IOException {
     List<Round> rounds = rounds();
     byte[] replies = new byte[4096];

@@ -11,7 +11,7 @@ import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 
-/** A client with queued commands. In replies {@code |} stands for a line's end. */
+/** A client with queued commands. In replies {@code |} represents a line ending. */
 @NullMarked
 class PipelinedClientTest {
   private final RouterWorld world = new RouterWorld();
@@ -54,7 +54,7 @@ class PipelinedClientTest {
     assertEquals(0, context.pushes().bytes());
   }
 
-  /** The replies to a command that fails after twice the deadline, and to one behind it. */
+  /** The replies to a command that fails after twice the deadline, and to the one after it. */
   private String repliesBehindLate(String error) {
     world.internal(
         (group, name, args) -> {

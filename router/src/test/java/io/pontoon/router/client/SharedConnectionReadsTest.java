@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Commands that arrive singly behind a run stay in the socket until they can be sent. */
+/** Commands that arrive one by one during a run stay in the socket until they can be sent. */
 class SharedConnectionReadsTest {
   private static final String INCR = "INCR n\r\n";
   private static final int CALLERS = 10;

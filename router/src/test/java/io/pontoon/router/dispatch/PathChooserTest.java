@@ -122,10 +122,10 @@ class PathChooserTest {
     }
   }
 
-  /** A and B stand for keys of different groups. */
+  /** A and B represent keys of different groups. */
   @ParameterizedTest
   @CsvSource({
-    // block,                          alone,             with a number,  with a spread watch
+    // Columns: block, path alone, path as a numbered write, path with a spread watch
     "set A 1; get A,                   ONE_GROUP,         ONE_GROUP,      OWN_TRANSACTION",
     "set A 1; get B,                   TRANSACTION,       TRANSACTION,    OWN_TRANSACTION",
     "set A 1; dbsize,                  OWN_TRANSACTION,   OWN_TRANSACTION, OWN_TRANSACTION",
@@ -205,7 +205,7 @@ class PathChooserTest {
     return exec;
   }
 
-  /** The session is in the group of A. */
+  /** Returns the path of the command as a numbered write whose session is in the group of A. */
   private String numbered(CommandSpec row, Args args) {
     Args once = new Args();
     byte[] session = TAGS.getFirst().getBytes(ISO_8859_1);

@@ -13,7 +13,10 @@ class RuleSuggestionsTest {
 
   private final RuleSuggestions suggestions = new RuleSuggestions(0);
 
-  /** So many commands, with their number in place of each {@code #} in the keys. */
+  /**
+   * Observes {@code commands} commands, each with its number in place of each {@code #} in the
+   * keys.
+   */
   private void use(int commands, String... keys) {
     for (int i = 0; i < commands; i++) {
       CommonPrefix prefix = new CommonPrefix(RULES);

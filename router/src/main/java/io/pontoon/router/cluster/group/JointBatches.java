@@ -45,7 +45,7 @@ public final class JointBatches {
 
   /**
    * Whether an empty batch has no reply yet. The lane may have refused its round because the
-   * session has expired, and a reservation behind it would not notice that.
+   * session has expired, and a reservation after it would not notice that.
    */
   boolean hasEmptyBatch() {
     for (int i = 0; i < ordered.size(); i++) {
@@ -76,8 +76,8 @@ public final class JointBatches {
   }
 
   /**
-   * The lane has dropped the round. Its batches are resent empty, so that the session has no gap,
-   * and the sinks of their commands are added to {@code notTried}.
+   * Called when the lane has dropped the round. Its batches are resent empty, so that the session
+   * has no gap, and the sinks of their commands are added to {@code notTried}.
    */
   public void refused(long round, List<ReplySink> notTried) {
     for (int i = 0; i < ordered.size(); i++) {

@@ -8,14 +8,14 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * Which commands travel in pieces, and how much of a router's heap large commands and replies may
- * take together. Shared by all loops; any thread.
+ * take together. Shared by all loops, and thread-safe.
  */
 @NullMarked
 public final class LargeLimits {
   /** With this piece size, exactly the commands above {@code ClientBatch.COMMAND_MAX} are split. */
   public static final int PIECE_BYTES = 1 << 20;
 
-  /** How often a command or reply is on the heap at once when it is split up or rewritten. */
+  /** The number of simultaneous heap copies of a command or reply that is split up or rewritten. */
   public static final int COPIES = 4;
 
   private static final int ALLOCATED_AT_ONCE = 48 << 20;
@@ -40,12 +40,14 @@ public final class LargeLimits {
     return CommandCodec.sizeBound(args) > wholeMax;
   }
 
-  /** A client's command or transaction of more bytes may be split, once it has been wrapped. */
+  /**
+   * The size above which a client's command or transaction may be split once it has been wrapped.
+   */
   public int largeFrom() {
     return wholeMax / 4;
   }
 
-  /** Reserves heap; false, and nothing is reserved, when there is not so much. */
+  /** Reserves heap. Returns false and reserves nothing if not enough is free. */
   public boolean take(long bytes) {
     return taken.getAndUpdate(now -> now + bytes <= max ? now + bytes : now) + bytes <= max;
   }
@@ -60,7 +62,7 @@ public final class LargeLimits {
   }
 
   /**
-   * Allocates an array for reserved heap. A long one takes about a millisecond a megabyte, which
+   * Allocates an array for reserved heap. A long one takes about a millisecond per megabyte, which
    * must not hold up a loop, so another thread does that.
    */
   public static CompletableFuture<byte[]> allocate(int length) {
@@ -69,15 +71,15 @@ public final class LargeLimits {
         : CompletableFuture.supplyAsync(() -> new byte[length]);
   }
 
-  /** Whether so much could be reserved if nothing else were. */
+  /** Whether {@code bytes} could be reserved if nothing else were reserved. */
   public boolean couldTake(long bytes) {
     return bytes <= max;
   }
 
-  /** The error for a command or reply for which so many bytes in all could not be reserved. */
+  /** The error for a command or reply for which a total of {@code bytes} could not be reserved. */
   public String refusal(long bytes) {
     return couldTake(bytes)
-        ? "BUSY large commands and replies under way fill the router's heap (-Xmx); not executed,"
+        ? "BUSY large commands and replies in flight fill the router's heap (-Xmx); not executed,"
             + " try again"
         : "OOM the command or its reply needs "
             + bytes

@@ -20,7 +20,10 @@ import org.jspecify.annotations.Nullable;
 final class LockedReads {
   private static final long POLL_NANOS = 50_000_000;
 
-  /** Held replies are not counted against the router's memory, so longer ones are read again. */
+  /**
+   * The longest reply that is held. Held replies do not count against the router's memory, so
+   * longer ones are read again.
+   */
   private static final int HELD_BYTES_MAX = 64 << 10;
 
   private final int group;
@@ -35,8 +38,8 @@ final class LockedReads {
   }
 
   /**
-   * Returns false, and does nothing, if the replicas should be polled again. {@link #flush} must
-   * follow the last read of the batch.
+   * Queues the read for the leader's log. Returns false, and does nothing, if the replicas should
+   * be polled again. {@link #flush} must follow the last read of the batch.
    */
   boolean take(ReadBatch batch, MovedCommand read, long now) {
     if (read.sink() instanceof Queued queued && queued.release()) {

@@ -85,12 +85,12 @@ public record Failure(Kind kind, String text) {
     return of(ReplyScan.text(reply, at));
   }
 
-  /** The router's queue for the group is full. */
+  /** The failure for a group whose queue in the router is full. */
   public static Failure busy(int group) {
     return new Failure(Kind.BUSY, "BUSY group " + group + " is overloaded; not executed");
   }
 
-  /** The group has not replied, and nothing was done. */
+  /** The failure for a group that has not replied. Nothing was executed. */
   public static Failure silent(int group) {
     return of("CLUSTERDOWN The cluster is down: group " + group + " does not answer; not executed");
   }
@@ -126,7 +126,7 @@ public record Failure(Kind kind, String text) {
     };
   }
 
-  /** An EXEC has done nothing, for this reason. */
+  /** The failure of an EXEC that was aborted for this reason. */
   public static Failure execAborted(String reason) {
     return new Failure(Kind.OTHER, ABORTED + reason);
   }

@@ -2,28 +2,28 @@ package io.pontoon.router.cluster.reply;
 
 import org.jspecify.annotations.NullMarked;
 
-/** Learns where the time of a client's command goes. Used on one loop. */
+/** Receives the measured times of a client's command. Used on one loop. */
 @NullMarked
 public interface Timing {
-  /** For requests that belong to no client's command. */
+  /** The timing for requests that belong to no client's command. */
   Timing NONE = new Timing() {};
 
-  /** Why a command gets no further. */
+  /** Why a command is delayed. */
   enum Wait {
     LOCK,
     RETRY
   }
 
-  /** A group has replied to the command or to a part of it. */
+  /** Called when a group has replied to the command or to a part of it. */
   default void replied(ReplyTimes times) {}
 
-  /** The time from its last reply to its next is lost for this reason. */
+  /** Attributes the time between the command's last reply and its next one to this reason. */
   default void waits(Wait reason) {}
 
-  /** As {@link #waits}, and the command begins again. */
+  /** Like {@link #waits}, for a command that starts over. */
   default void restarts(Wait reason) {}
 
-  /** The router has spent so many nanoseconds on the command's execution. */
+  /** Records time that the router has spent executing the command. */
   default void executed(long nanos) {}
 
   /** Runs work of the router that is part of the command's execution. */

@@ -52,7 +52,7 @@ public final class ArchiveCommands {
   private long holdNanos = HOLD_NANOS_MIN;
   private int voidsInRow;
 
-  /** {@code fork}: the value of {@code cluster.fork}. */
+  /** {@code fork} is the value of {@code cluster.fork}. */
   public ArchiveCommands(RouterLoop loop, Clock clock, Randomness randomness, String fork) {
     this.timelinePrefix = timelinePrefix(fork);
     this.loop = loop;
@@ -62,7 +62,7 @@ public final class ArchiveCommands {
 
   /**
    * A fork inherits the original's timeline and run with its data. Its own timelines begin with a
-   * hash of its name, which tells them from inherited ones.
+   * hash of its name, which distinguishes them from inherited ones.
    */
   private static String timelinePrefix(String fork) {
     CRC32C hash = new CRC32C();
@@ -170,8 +170,9 @@ public final class ArchiveCommands {
   }
 
   /**
-   * Slot moves load the leaders and change the map, and either can void a cut. So they pause while
-   * cuts keep failing. They get a turn now and then, since the cuts may fail for another reason.
+   * Pauses slot moves while cuts keep failing. Moves load the leaders and change the map, and
+   * either can invalidate a cut. They still get an occasional turn, since the cuts may fail for
+   * another reason.
    */
   private void yieldMoves(CutRound.Result result) {
     voidsInRow = result.cut().consistent() ? 0 : voidsInRow + 1;
@@ -210,7 +211,7 @@ public final class ArchiveCommands {
     }
   }
 
-  /** Each node gets the report with the marks of its own groups. */
+  /** Sends the archiver's report to the nodes, each with the marks of its own groups. */
   private void stored(Args args, ReplySink sink) {
     ArchiveReport report;
     try {

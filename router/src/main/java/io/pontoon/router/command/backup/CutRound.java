@@ -21,9 +21,9 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One attempt at a cut. A probe finds a leader for every group, so that no write is delayed in
- * vain. Then all leaders hold, and are released when the last has answered. The holds overlap, so
- * the cut contains everything that its writes depend on.
+ * One attempt at a cut. A probe finds a leader for every group, so that no write is delayed
+ * needlessly. Then all leaders hold, and are released when the last has answered. The holds
+ * overlap, so the cut contains everything that its writes depend on.
  */
 @NullMarked
 final class CutRound {
@@ -124,7 +124,7 @@ final class CutRound {
           "the hold has expired without groups ");
     } else if (step == Kind.HOLD) {
       time = nowRoundedUp();
-      ask(Kind.RELEASE, CONFIRM_NANOS, "no confirmation has come from groups ");
+      ask(Kind.RELEASE, CONFIRM_NANOS, "no confirmation was received from groups ");
     } else {
       SortedMap<Integer, Long> indexes = new TreeMap<>();
       held.forEach((group, leader) -> indexes.put(group, leader.index()));

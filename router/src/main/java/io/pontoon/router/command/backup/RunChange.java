@@ -23,7 +23,7 @@ final class RunChange {
   private final ReplySink sink;
   private final long deadline;
 
-  /** {@code timelineAndRun} is asked again if another change came first. */
+  /** {@code timelineAndRun} is called again if another change came first. */
   RunChange(
       RouterLoop loop,
       Function<ClusterSettings, List<String>> timelineAndRun,

@@ -17,7 +17,10 @@ import org.jspecify.annotations.NullMarked;
 final class Await {
   private Await() {}
 
-  /** For each group from which a command takes: the type of the keys, the keys, and the timeout. */
+  /**
+   * Returns the arguments for each group that the command takes from: the key type, the keys and
+   * the timeout.
+   */
   static List<Args> byGroup(CommandSpec spec, Args command, RouteTable table) {
     List<byte[]> sources = new ArrayList<>();
     KeyCursor keys = new KeyCursor();
@@ -38,7 +41,7 @@ final class Await {
     return questions;
   }
 
-  /** Of the keys that groups have named, the one that comes first in the command. */
+  /** Returns the key in {@code found} that comes first in the command. */
   static byte[] first(CommandSpec spec, Args command, List<byte[]> found) {
     KeyCursor keys = new KeyCursor();
     for (keys.reset(spec, command); keys.next(); ) {

@@ -36,48 +36,48 @@ import org.jspecify.annotations.Nullable;
 /**
  * One client's command that may wait for its keys, with one {@link BlockedPart} for each group.
  *
- * <p>A <em>direct</em> command has its keys in one group, which stores and executes it: it only
- * waits and delivers. Any other waits in the queue of each key. A group tells it when it is its
- * turn at a key, and then it takes what is there. If another client was quicker, it keeps its
- * places.
+ * <p>A <em>direct</em> command has its keys in one group, which stores and executes it, so the
+ * router only waits and delivers the reply. Any other command waits in the queue of each key. A
+ * group notifies it when its turn comes at a key, and it then tries to take an element. If another
+ * client was quicker, the command keeps its places in the queues.
  */
 @NullMarked
 final class BlockedCommand implements BlockedClient.Waiting, StartQueue.Starter {
-  private static final long AGAIN_NANOS = 10_000_000;
+  private static final long RECHECK_NANOS = 10_000_000;
   private static final int REFUSALS_MAX = 20;
-  private static final int LOOKS_MAX = 8;
+  private static final int PROBES_MAX = 8;
   private static final long PAUSE_NANOS = 50_000_000;
 
   enum Phase {
     NEW,
-    /** It asks the groups whether a key has an element, or is queued to do so. */
-    LOOK,
-    /** It waits at its groups, or to take or wait again. It takes nothing itself meanwhile. */
+    /** The command is asking the groups whether a key has an element, or is queued to do so. */
+    PROBE,
+    /** The command waits at its groups, or pauses before a retry. It is taking nothing. */
     WAIT,
-    /** It pops one key or runs a transaction, whose result decides: it may have an element. */
+    /** A pop or a transaction is in flight. It may have taken an element, so its result decides. */
     TAKE,
-    /** It holds popped elements until the client's earlier commands have their replies. */
+    /** Popped elements are held until the client's earlier commands have their replies. */
     DELIVER,
     ENDED;
 
     boolean mayBecome(Phase next) {
       return switch (this) {
-        case NEW -> next == LOOK || next == WAIT || next == TAKE;
-        case LOOK -> next != NEW && next != DELIVER;
+        case NEW -> next == PROBE || next == WAIT || next == TAKE;
+        case PROBE -> next != NEW && next != DELIVER;
         case WAIT -> next != NEW && next != WAIT;
-        case TAKE -> next != NEW && next != LOOK;
+        case TAKE -> next != NEW && next != PROBE;
         case DELIVER -> next == DELIVER || next == ENDED;
         case ENDED -> false;
       };
     }
   }
 
-  /** A key at which it is the command's turn; null for all of them together. */
+  /** The command's turn at one key, or at all its keys if the key is null. */
   private static final class Turn {
     final @Nullable BlockedPart at;
     final byte @Nullable [] key;
 
-    /** Whether the keys in front of {@link #key} are tried first, as Redis does. */
+    /** Whether the keys before {@link #key} are tried first, as Redis does. */
     final boolean withEarlier;
 
     Turn(@Nullable BlockedPart at, byte @Nullable [] key, boolean withEarlier) {
@@ -98,18 +98,22 @@ final class BlockedCommand implements BlockedClient.Waiting, StartQueue.Starter 
   private final CommandSpec spec;
   private final Args command;
 
-  /** Carries it out as a numbered write, perhaps with one key alone; null when it is none. */
+  /**
+   * Executes the command as a numbered write, perhaps for one key only; null if it is not numbered.
+   */
   private final @Nullable BiConsumer<Args, ReplySink> numbered;
 
   private final PendingReply pendingReply;
 
-  /** Null unless what it takes must be put back when its client cannot be answered. */
+  /**
+   * How to put back popped elements if the client cannot be answered; null if that is not needed.
+   */
   private final @Nullable PopForm popForm;
 
   private final List<BlockedPart> parts = new ArrayList<>();
   private final ArrayDeque<Turn> turns = new ArrayDeque<>();
 
-  /** The XREAD of each group, in which its part replaces {@code $} by the id that it stood for. */
+  /** The XREAD for each group. Its part replaces {@code $} with the ID that the group resolved. */
   private List<Args> streams;
 
   /** The reply of the group that has woken an XREAD; null until then. */
@@ -118,21 +122,23 @@ final class BlockedCommand implements BlockedClient.Waiting, StartQueue.Starter 
   private Phase phase = Phase.NEW;
   private boolean isDirect;
 
-  /** What it looks for or takes; {@link #FIRST} while it waits. */
+  /** The turn that is being probed or taken; {@link #FIRST} while the command waits. */
   private Turn tried = FIRST;
 
-  /** The attempt to take something that is in flight; null for none. */
-  private @Nullable Taken taking;
+  /** The attempt in flight to take an element; null if there is none. */
+  private @Nullable TakeAttempt taking;
 
-  /** Its place among the commands that take by a transaction; null for none. */
+  /** The command's place in the {@link TakeQueue}; null if it has none. */
   private TakeQueue.@Nullable Place place;
 
-  /** Puts back the elements that it holds in {@link Phase#DELIVER}. */
+  /** Puts back the elements that are held in {@link Phase#DELIVER}. */
   private Runnable putBack = () -> {};
 
   private final ClientTimeout timeout = new ClientTimeout();
 
-  /** The client waits no longer: unless it gets something after all, it gets the error or nil. */
+  /**
+   * Whether the wait is ending. Unless an element still arrives, the client gets the error or nil.
+   */
   private boolean ending;
 
   private @Nullable String endError;
@@ -140,9 +146,9 @@ final class BlockedCommand implements BlockedClient.Waiting, StartQueue.Starter 
   /** A direct command's nil, as its group has encoded it. */
   private byte @Nullable [] nil;
 
-  private int looks;
+  private int probes;
 
-  /** Null unless it is a move that has blocked. */
+  /** The entry in {@link BlockedMoves}; null unless the command is a move that has blocked. */
   private BlockedMoves.@Nullable Move move;
 
   /** Stops counting this client as a use of its keys. */
@@ -151,7 +157,7 @@ final class BlockedCommand implements BlockedClient.Waiting, StartQueue.Starter 
   /** See {@link BlockingCommands#countActivePops}. */
   private boolean active;
 
-  /** How often in a row a group had too much to do. */
+  /** The number of consecutive refusals by overloaded groups. */
   private int refusals;
 
   BlockedCommand(
@@ -181,7 +187,7 @@ final class BlockedCommand implements BlockedClient.Waiting, StartQueue.Starter 
     phase = next;
   }
 
-  /** Whether it has its result, or needs none. */
+  /** Whether the command has its result, or needs none. */
   private boolean isOver() {
     return phase == Phase.DELIVER || phase == Phase.ENDED;
   }
@@ -214,7 +220,7 @@ final class BlockedCommand implements BlockedClient.Waiting, StartQueue.Starter 
     } else if (isStream() || numbered != null || !ElementPlan.isWellFormed(spec, command)) {
       take(FIRST);
     } else {
-      enter(Phase.LOOK);
+      enter(Phase.PROBE);
       blocking.startQueue().add(this);
     }
     client.endWaitIfLeft();
@@ -222,7 +228,7 @@ final class BlockedCommand implements BlockedClient.Waiting, StartQueue.Starter 
 
   @Override
   public void start() {
-    look();
+    probe();
   }
 
   @Override
@@ -233,23 +239,26 @@ final class BlockedCommand implements BlockedClient.Waiting, StartQueue.Starter 
                 + " executed"));
   }
 
-  /** Most find nothing at first, and for that no key need be locked. */
-  private void look() {
-    enter(Phase.LOOK);
-    looks++;
+  /**
+   * Asks the groups whether a key has an element. Most commands find nothing at first, and this
+   * check needs no locks.
+   */
+  private void probe() {
+    enter(Phase.PROBE);
+    probes++;
     setActive(popForm != null);
-    ScatterGather looking = new ScatterGather().observe(this::failIfLate);
+    ScatterGather probing = new ScatterGather().observe(this::failIfLate);
     ClientSession strong = client.session(Consistency.STRONG);
-    for (Args question : questions()) {
+    for (Args awaitArgs : awaitArgsByGroup()) {
       routing.byKeys(
           new Request(
               client,
               strong,
               blocking.await,
-              question,
-              client.partOf(pendingReply, looking.nextPart())));
+              awaitArgs,
+              client.partOf(pendingReply, probing.nextPart())));
     }
-    looking.gatherAll(this::looked);
+    probing.gatherAll(this::onProbed);
   }
 
   private void setActive(boolean now) {
@@ -263,13 +272,15 @@ final class BlockedCommand implements BlockedClient.Waiting, StartQueue.Starter 
     }
   }
 
-  /** The groups have said whether there is anything that is not left to others. */
-  private void looked(byte[][] replies) {
+  /**
+   * Handles the groups' replies on whether a key has an element that no earlier client waits for.
+   */
+  private void onProbed(byte[][] replies) {
     if (isOver()) {
       return;
     }
     List<byte[]> found = new ArrayList<>();
-    boolean failed = false; // then the command will tell, too
+    boolean failed = false; // the command itself will report the error
     for (byte[] reply : replies) {
       if (reply.length == 0 || ReplyScan.isError(reply, 0)) {
         failed = true;
@@ -278,7 +289,7 @@ final class BlockedCommand implements BlockedClient.Waiting, StartQueue.Starter 
       }
     }
     if (failed && isInBurst()) {
-      later(PAUSE_NANOS, this::look);
+      later(PAUSE_NANOS, this::probe);
     } else if (!failed && found.isEmpty()) {
       foundNothing();
     } else if (!failed && popForm != null && pops()) {
@@ -288,14 +299,19 @@ final class BlockedCommand implements BlockedClient.Waiting, StartQueue.Starter 
     }
   }
 
-  /** Until it waits at a group it has the deadline of any command, and from then on its timeout. */
+  /**
+   * Whether the command may still retry. The normal deadline applies until it blocks at a group,
+   * and its own timeout afterwards.
+   */
   private boolean hasTime() {
     return timeout.isRunning()
         || loop.now() - pendingReply.since < loop.clusterClient().deadline()
         || isInBurst();
   }
 
-  /** Whether it is one of very many that start at once: then it retries what has timed out. */
+  /**
+   * Whether the command is one of very many that start together. It then retries after timeouts.
+   */
   private boolean isInBurst() {
     return blocking.startQueue().patienceLeft(pendingReply.since) > 0;
   }
@@ -308,12 +324,15 @@ final class BlockedCommand implements BlockedClient.Waiting, StartQueue.Starter 
     return spec.across() == Across.STREAMS;
   }
 
-  /** Whether it pops from one of its keys, and not from one to another. */
+  /** Whether the command pops from one of its keys, as opposed to moving between two. */
   private boolean pops() {
     return spec.across() == Across.POP;
   }
 
-  /** Leaves out the keys that the turn does not need, so that often one group is enough. */
+  /**
+   * Tries to take an element. Keys that the turn does not need are left out, so one group is often
+   * enough.
+   */
   private void take(Turn turn) {
     enter(Phase.TAKE);
     tried = turn;
@@ -325,7 +344,7 @@ final class BlockedCommand implements BlockedClient.Waiting, StartQueue.Starter 
               ? ElementPlan.upTo(spec, command, key)
               : ElementPlan.only(spec, command, key);
     }
-    taking = new Taken();
+    taking = new TakeAttempt();
     if (numbered != null) {
       numbered.accept(wanted, taking);
     } else if (wokenWith != null) {
@@ -340,8 +359,11 @@ final class BlockedCommand implements BlockedClient.Waiting, StartQueue.Starter 
     }
   }
 
-  /** What it has got, or that there was nothing. A pop is followed until its result is known. */
-  private final class Taken implements PendingReply.Follower {
+  /**
+   * Receives the result of one attempt to take an element. A pop is followed past its deadline
+   * until its result is known.
+   */
+  private final class TakeAttempt implements PendingReply.Follower {
     private final PutBacks.@Nullable Pop pop = blocking.putBacks().track(popForm);
 
     /** The error for a client that stops waiting before the result is known; null if on time. */
@@ -367,7 +389,7 @@ final class BlockedCommand implements BlockedClient.Waiting, StartQueue.Starter 
       }
     }
 
-    /** A client that has been waiting goes on waiting until its own timeout. */
+    /** A client that has been waiting keeps waiting until its own timeout. */
     @Override
     public @Nullable ReplySink onOverdue(Failure failure) {
       if (pop == null) {
@@ -422,7 +444,7 @@ final class BlockedCommand implements BlockedClient.Waiting, StartQueue.Starter 
       } else if (mayRetry && ending) {
         gotNothing();
       } else if (mayRetry && hasTime() && ++refusals <= REFUSALS_MAX) {
-        later(PAUSE_NANOS, () -> take(tried)); // whoever waits has time
+        later(PAUSE_NANOS, () -> take(tried)); // a blocking client can wait
       } else {
         fail(failure);
       }
@@ -468,26 +490,27 @@ final class BlockedCommand implements BlockedClient.Waiting, StartQueue.Starter 
       takeNextTurn();
     } else if (last.withEarlier) {
       take(FIRST); // another client has emptied that key, but perhaps not the later ones
-    } else if (last.at == null && last.key != null && looks < LOOKS_MAX) {
-      look();
+    } else if (last.at == null && last.key != null && probes < PROBES_MAX) {
+      probe();
     } else if (parts.isEmpty()) {
       await();
       if (isStream() && !isRead() && !awaitsGroup()) {
-        // Something may have come before the groups began to watch.
-        later(AGAIN_NANOS, this::wakened);
+        // Entries may have arrived before the groups began to watch.
+        later(RECHECK_NANOS, this::onWoken);
       }
     }
   }
 
-  /** It is the command's turn at a key. */
+  /** Called when a group reports that it is this command's turn at a key. */
   void onTurn(BlockedPart at, byte[] key) {
     if (!parts.contains(at)) {
       at.abandon();
       return;
     }
     if (!at.equals(tried.at) && turns.stream().noneMatch(other -> at.equals(other.at))) {
-      // The look misses the writes of an acknowledged transaction whose commit is in flight. So a
-      // key that it has not waited for may have had elements all along, and earlier keys too.
+      // The probe misses the writes of an acknowledged transaction whose commit is in flight. So a
+      // key on which the command has not blocked, and earlier keys, may have had elements all
+      // along.
       turns.add(new Turn(at, key, pops() && !at.hasBlocked() && !blocking.isCongested()));
     }
     if (phase == Phase.WAIT) {
@@ -503,13 +526,13 @@ final class BlockedCommand implements BlockedClient.Waiting, StartQueue.Starter 
     }
   }
 
-  /** Takes by a transaction, when the commands that were woken before it have done so. */
+  /** Queues the command to take by a transaction, after the commands that were woken before it. */
   private void queueToTake() {
     if (place == null) {
       KeyCursor keys = new KeyCursor();
       keys.reset(spec, command);
       keys.next();
-      place = blocking.takeQueue().place(command.bytes(keys.index()), this::wakened);
+      place = blocking.takeQueue().place(command.bytes(keys.index()), this::onWoken);
       place.enter();
     }
   }
@@ -521,13 +544,13 @@ final class BlockedCommand implements BlockedClient.Waiting, StartQueue.Starter 
     }
   }
 
-  private void wakened() {
+  private void onWoken() {
     if (phase == Phase.WAIT) {
       take(turns.isEmpty() ? FIRST : turns.remove());
     }
   }
 
-  /** Gives a client that waits no longer its nil or its error. */
+  /** Replies with nil or the error when the wait has ended without an element. */
   void gotNothing() {
     RespWriter writer = new RespWriter(64).protocol(client.state().resp3);
     if (endError == null) {
@@ -575,8 +598,8 @@ final class BlockedCommand implements BlockedClient.Waiting, StartQueue.Starter 
   }
 
   /**
-   * Whether it is an XREADGROUP for which the groups can wait; older ones wait for new entries, by
-   * XREAD.
+   * Whether this is an XREADGROUP for which the groups can wait. At older cluster versions it waits
+   * for new entries with XREAD.
    */
   private boolean awaitsGroup() {
     return isStream()
@@ -598,16 +621,16 @@ final class BlockedCommand implements BlockedClient.Waiting, StartQueue.Starter 
               .toList();
       streams.forEach(each -> addPart(blocking.xread, each));
     } else {
-      questions().forEach(each -> addPart(blocking.await, each));
+      awaitArgsByGroup().forEach(each -> addPart(blocking.await, each));
     }
     for (BlockedPart each : List.copyOf(parts)) {
-      if (parts.contains(each)) { // the one before may have been refused
+      if (parts.contains(each)) { // an earlier part may have been refused
         each.send();
       }
     }
   }
 
-  private List<Args> questions() {
+  private List<Args> awaitArgsByGroup() {
     return Await.byGroup(spec, command, loop.clusterClient().table());
   }
 
@@ -615,7 +638,10 @@ final class BlockedCommand implements BlockedClient.Waiting, StartQueue.Starter 
     parts.add(new BlockedPart(blocking, this, request.with(row, args)));
   }
 
-  /** A group's reply that is no turn: that of a direct command or of XREAD, or an error. */
+  /**
+   * Handles a group's reply other than a turn: the result of a direct command or XREAD, or an
+   * error.
+   */
   void onReply(PutBacks.@Nullable Pop pop, byte[] from, int offset, int length) {
     boolean failed = ReplyScan.isError(from, offset);
     boolean isBusy = failed && Failure.ofReply(from, offset).is(Failure.Kind.BUSY);
@@ -625,10 +651,10 @@ final class BlockedCommand implements BlockedClient.Waiting, StartQueue.Starter 
       abandonParts(); // The attempt in flight cannot be undone, so its result is the reply.
     } else if (failed && !isStream() && isInBurst()) {
       abandonParts();
-      later(PAUSE_NANOS, this::lookAgain);
+      later(PAUSE_NANOS, this::probeAgain);
     } else if (isBusy && hasTime() && ++refusals <= REFUSALS_MAX) {
       abandonParts();
-      later(PAUSE_NANOS, isRead() ? this::await : this::wakened);
+      later(PAUSE_NANOS, isRead() ? this::await : this::onWoken);
     } else if (failed) {
       deliver(null, from, offset, length);
     } else if (isRead()) {
@@ -643,9 +669,9 @@ final class BlockedCommand implements BlockedClient.Waiting, StartQueue.Starter 
     }
   }
 
-  private void lookAgain() {
+  private void probeAgain() {
     if (phase == Phase.WAIT && parts.isEmpty()) {
-      look();
+      probe();
     }
   }
 
@@ -674,8 +700,8 @@ final class BlockedCommand implements BlockedClient.Waiting, StartQueue.Starter 
     }
   }
 
-  /** A group has stored a part, and has parsed the client's timeout; 0 is none. */
-  void onBlocked(long timeoutMillis, byte[] itsNil) {
+  /** Called when a group has stored a part and parsed the client's timeout, where 0 means none. */
+  void onBlocked(long timeoutMillis, byte[] encodedNil) {
     if (!timeout.hasStarted() && timeoutMillis > 0) {
       blocking.afterTimeout(pendingReply.since, timeoutMillis, () -> !isOver(), this::onTimeout);
     }
@@ -688,7 +714,7 @@ final class BlockedCommand implements BlockedClient.Waiting, StartQueue.Starter 
     timeout.start();
     client.blocked().foundNothing(true);
     if (isDirect) {
-      nil = itsNil;
+      nil = encodedNil;
       if (ending) {
         client.endWaitIfLeft();
       }
@@ -702,7 +728,7 @@ final class BlockedCommand implements BlockedClient.Waiting, StartQueue.Starter 
 
   private void onTimeout() {
     boolean isOverdue = taking != null && taking.overdue != null;
-    if (looks == 0 || isOverdue || !timeout.defer()) {
+    if (probes == 0 || isOverdue || !timeout.defer()) {
       end(null);
     }
   }
@@ -714,7 +740,10 @@ final class BlockedCommand implements BlockedClient.Waiting, StartQueue.Starter 
     }
   }
 
-  /** Whoever may have an element for it decides: its group if it is direct, or else its attempt. */
+  /**
+   * Ends the wait. The reply comes from whatever may hold an element: the group of a direct
+   * command, or else the attempt in flight.
+   */
   @Override
   public void end(@Nullable String text) {
     if (isOver() || (isDirect && ending)) {
@@ -749,7 +778,7 @@ final class BlockedCommand implements BlockedClient.Waiting, StartQueue.Starter 
     }
   }
 
-  /** Enters one of the last two phases, and gives up all that it has at groups and in queues. */
+  /** Enters one of the last two phases, and releases the command's waits and places in queues. */
   private void finish(Phase next) {
     boolean wasOver = isOver();
     enter(next);

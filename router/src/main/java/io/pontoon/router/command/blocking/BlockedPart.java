@@ -14,9 +14,9 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one group has of a {@link BlockedCommand}: all of it, or a wait for that group's keys. It
- * has a new {@link GroupWait} each time it is sent, and is sent again when the group has forgotten
- * it.
+ * One group's part of a {@link BlockedCommand}: the entire command, or a wait for that group's
+ * keys. It has a new {@link GroupWait} each time it is sent, and is sent again when the group has
+ * forgotten it.
  */
 @NullMarked
 final class BlockedPart implements GroupWait.Owner {
@@ -27,7 +27,7 @@ final class BlockedPart implements GroupWait.Owner {
   private final BlockedCommand owner;
   private final Request request;
 
-  /** Null until it is sent. */
+  /** The current wait; null until the part is sent. */
   private @Nullable GroupWait wait;
 
   private boolean hasBlocked;
@@ -55,12 +55,12 @@ final class BlockedPart implements GroupWait.Owner {
     blocking.send(request, wait);
   }
 
-  /** Another client has taken the element of this one's turn. */
+  /** Resumes waiting after another client has taken the element of this part's turn. */
   void waitOn() {
     if (wait != null && wait.isOpen()) {
       wait.waitOn();
     } else {
-      send(); // it had no place yet
+      send(); // it was not queued yet
     }
   }
 
@@ -70,7 +70,7 @@ final class BlockedPart implements GroupWait.Owner {
     Objects.requireNonNull(wait).end();
   }
 
-  /** Cancels the wait; the owner hears nothing more. */
+  /** Cancels the wait; the owner gets no further calls. */
   void abandon() {
     if (wait != null) {
       wait.abandon();
@@ -88,7 +88,7 @@ final class BlockedPart implements GroupWait.Owner {
     retryIfClaiming();
   }
 
-  /** No write announces that a pending entry has become idle, so XREADGROUP CLAIM asks again. */
+  /** No write announces that a pending entry has become idle, so XREADGROUP CLAIM is retried. */
   private void retryIfClaiming() {
     CommandSpec spec = request.spec();
     boolean readsStreams = spec.across() == Across.STREAMS || spec.equals(blocking.awaitGroup);

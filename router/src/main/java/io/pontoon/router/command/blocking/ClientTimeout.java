@@ -5,8 +5,8 @@ import org.jspecify.annotations.NullMarked;
 /**
  * The state of a blocking command's timeout, which runs from the first group's answer.
  *
- * <p>A look at the keys misses an acknowledged transaction whose commit is in flight. So a command
- * that has only looked must not return nil until every group has stored its part.
+ * <p>A probe of the keys misses an acknowledged transaction whose commit is in flight. So a command
+ * that has only probed must not return nil until every group has stored its part.
  */
 @NullMarked
 final class ClientTimeout {

@@ -12,9 +12,9 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One command that may wait at one group, until the group has no wait for it.
+ * Tracks a command that may block at one group, until that group no longer holds its wait.
  *
- * <p>It outlives its client's interest. Once it is {@linkplain #abandon abandoned} it follows the
+ * <p>The object can outlive the client. Once it is {@linkplain #abandon abandoned} it follows the
  * command past any deadline, cancels the wait, retries the cancellation until the group has applied
  * it, and has popped elements put back.
  */
@@ -24,36 +24,47 @@ final class GroupWait implements PendingReply.Follower, LateCommands.Receiver {
 
   /** What the command does when it is served. */
   enum Effect {
-    /** It reports at which key it is the client's turn and goes on waiting, unless it fails. */
+    /**
+     * The command reports the key at which it is the client's turn, and keeps waiting unless it
+     * fails.
+     */
     TURN,
-    /** It only reads. */
+    /** The command only reads. */
     NONE,
-    /** It removes elements, which are put back if the client cannot get them. */
+    /** The command removes elements, which are put back if the client cannot get them. */
     POP,
-    /** It has an effect that stays: BLMOVE, XREADGROUP. */
+    /** The command has an effect that is not undone: BLMOVE, XREADGROUP. */
     LASTING
   }
 
-  /** Acts for the client. After {@link #finished}, {@link #ended} or {@link #failed} it is done. */
+  /**
+   * Receives the wait's events for the client. No call follows {@link #finished}, {@link #ended} or
+   * {@link #failed}.
+   */
   interface Owner {
-    /** The command waits at its group. */
+    /** Called when the command has blocked at its group. */
     default void blocked(Signal.Blocked signal) {}
 
     /** See {@link Effect#TURN}. */
     default void turn(byte[] from, int offset, int length) {}
 
-    /** The command's reply, or {@link Signal.Resend} if it must be sent again. */
+    /** Receives the command's reply, or {@link Signal.Resend} if it must be sent again. */
     void finished(byte[] from, int offset, int length);
 
-    /** After {@link #end}: the group has cancelled the wait without executing the command. */
+    /**
+     * Called after {@link #end} if the group has cancelled the wait without executing the command.
+     */
     void ended();
 
-    /** After {@link #end}: the group has no record of the wait, or is gone. */
+    /** Called after {@link #end} if the group has no record of the wait, or is gone. */
     default void forgotten() {
       ended();
     }
 
-    /** The group does not respond. The wait is abandoned, unless the owner {@link #follows} it. */
+    /**
+     * Called when the group does not respond. The wait is abandoned, unless the owner {@link
+     * #follows} it.
+     */
     void failed(Failure failure);
 
     /** Whether the owner still wants the result after {@link #failed}, which may then repeat. */
@@ -74,10 +85,10 @@ final class GroupWait implements PendingReply.Follower, LateCommands.Receiver {
   private final Effect effect;
   private final PutBacks.@Nullable Pop pop;
 
-  /** Null once it is abandoned. */
+  /** Null once the wait is abandoned. */
   private @Nullable Owner owner;
 
-  /** Where it waits; 0 until the group has said that it does. */
+  /** The group at which the command waits; 0 until that group has confirmed it. */
   private int group;
 
   private boolean ending;
@@ -134,7 +145,7 @@ final class GroupWait implements PendingReply.Follower, LateCommands.Receiver {
     cancel();
   }
 
-  /** Cancels the wait; the owner hears nothing more. */
+  /** Cancels the wait; the owner gets no further calls. */
   void abandon() {
     if (isOpen()) {
       owner = null;
@@ -145,7 +156,7 @@ final class GroupWait implements PendingReply.Follower, LateCommands.Receiver {
     }
   }
 
-  /** Another client has taken the element of this one's turn: it goes on waiting. */
+  /** Resumes waiting after another client has taken the element of this command's turn. */
   void waitOn() {
     // The turn may have overtaken the reply that names the group.
     if (isOpen() && !(isBlocked() && late.waitOn(group, id, new WaitOn()))) {
@@ -153,7 +164,10 @@ final class GroupWait implements PendingReply.Follower, LateCommands.Receiver {
     }
   }
 
-  /** Does nothing while the command is in flight: its reply leads here again. */
+  /**
+   * Cancels the wait at its group. Does nothing while the command is in flight, because its reply
+   * calls this again.
+   */
   private void cancel() {
     if (done || !isBlocked()) {
       return;
@@ -194,7 +208,7 @@ final class GroupWait implements PendingReply.Follower, LateCommands.Receiver {
     }
     group = loop.clusterClient().replySource().group();
     if (done) {
-      release(); // its late reply has overtaken this one
+      release(); // the result arrived before this reply
       return;
     }
     late.waits(group, id);
@@ -208,9 +222,9 @@ final class GroupWait implements PendingReply.Follower, LateCommands.Receiver {
 
   @Override
   public boolean onLate(byte[] from, int offset, int length) {
-    boolean again = Signal.of(from, offset, length) instanceof Signal.Resend;
-    if (again && unblockInFlight) {
-      return false; // the group may have removed it with an element, which that reply brings
+    boolean mustResend = Signal.of(from, offset, length) instanceof Signal.Resend;
+    if (mustResend && unblockInFlight) {
+      return false; // the reply to the cancellation may bring an element
     }
     if (effect == Effect.TURN && ReplyScan.isString(from, offset)) {
       if (owner != null) {
@@ -234,10 +248,10 @@ final class GroupWait implements PendingReply.Follower, LateCommands.Receiver {
     }
   }
 
-  private void cancelled(Consumer<Owner> tell) {
+  private void cancelled(Consumer<Owner> callback) {
     close();
     if (owner != null) {
-      tell.accept(owner);
+      callback.accept(owner);
     } else if (pop != null) {
       pop.end();
     }
@@ -249,7 +263,7 @@ final class GroupWait implements PendingReply.Follower, LateCommands.Receiver {
     return this;
   }
 
-  /** The command was not executed, or it was abandoned and its reply is lost. */
+  /** Called if the command was not executed, or it was abandoned and its reply is lost. */
   @Override
   public void onError(Failure failure) {
     if (failure.token() instanceof OutcomeToken.OfCommand token) {
@@ -257,7 +271,7 @@ final class GroupWait implements PendingReply.Follower, LateCommands.Receiver {
       if (pop != null && !done) {
         pop.lost(failure.text());
       }
-      group = token.group(); // it may wait there
+      group = token.group(); // it may be blocked there
       cancel();
     } else {
       byte[] line = failure.reply();
@@ -270,14 +284,17 @@ final class GroupWait implements PendingReply.Follower, LateCommands.Receiver {
     return effect == Effect.LASTING && (owner == null || owner.isForClient());
   }
 
-  /** {@code unblocking}: whether the cause is an error for the cancellation. */
+  /**
+   * Reports a failure to the owner. {@code unblocking} is true if it was the cancellation that
+   * failed.
+   */
   private void fail(Failure cause, boolean unblocking) {
-    Owner told = owner;
-    if (done || told == null) {
+    Owner currentOwner = owner;
+    if (done || currentOwner == null) {
       return;
     }
-    if (told.follows()) {
-      told.failed(cause);
+    if (currentOwner.follows()) {
+      currentOwner.failed(cause);
       return;
     }
     int at = cause.token() instanceof OutcomeToken.OfCommand sent ? sent.group() : group;
@@ -293,7 +310,7 @@ final class GroupWait implements PendingReply.Follower, LateCommands.Receiver {
                         + " command may or may not be executed before that")
             : late.cancelledError(at, resp3);
     abandon();
-    told.failed(error);
+    currentOwner.failed(error);
   }
 
   /** The group's reply to the cancellation. */
@@ -344,7 +361,7 @@ final class GroupWait implements PendingReply.Follower, LateCommands.Receiver {
   private final class WaitOn implements ReplySink {
     @Override
     public void onReply(byte[] from, int offset, int length) {
-      // it keeps its place
+      // The command keeps its place in the queue.
     }
 
     @Override

@@ -66,7 +66,7 @@ final class KeptOutcomes {
       if (outcome == null || length > REPLY_BYTES_MAX) {
         late.mayForget(group, id);
       } else if (outcome != Outcome.FORGOTTEN) {
-        // While this loop asks about the result, the group does not take the router for gone.
+        // While this loop asks about the result, the group does not treat the router as gone.
         late.expect(id, this);
         late.waits(group, id);
         kept.add(this);

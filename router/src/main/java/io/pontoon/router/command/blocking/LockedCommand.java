@@ -50,7 +50,7 @@ final class LockedCommand implements GroupWait.Owner {
     return command.deadline();
   }
 
-  /** The deadline has passed. */
+  /** Called when the deadline has passed. */
   void giveUp() {
     wait.end();
   }

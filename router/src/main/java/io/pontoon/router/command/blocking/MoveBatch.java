@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Executes a pipeline of identical blocking moves (BLMOVE, BRPOPLPUSH) in one log entry, without
- * blocking. The copies behind the first stay in the client's input, and get their replies when they
+ * blocking. The copies after the first stay in the client's input, and get their replies when they
  * are dispatched. A copy that has found nothing has had no effect, so it is dispatched as usual.
  * Pops are not batched, because their elements must be put back when the client leaves.
  */
@@ -33,7 +33,9 @@ final class MoveBatch implements BlockedClient.Waiting {
   private final ClientContext client;
   private final GroupLink link;
 
-  /** By position, since long replies arrive late; null for a command that has had no effect. */
+  /**
+   * The replies by position, since long ones arrive late; null for a command that had no effect.
+   */
   private final byte[][] results;
 
   private int answered;
@@ -63,7 +65,10 @@ final class MoveBatch implements BlockedClient.Waiting {
     return link != null;
   }
 
-  /** Copies bypass the gate, and a router that stops should begin no more work than it must. */
+  /**
+   * Whether a batch may begin. Copies bypass the gate, and a stopping router should start no more
+   * work than it must.
+   */
   private static boolean mayBegin(Request request) {
     ClientContext client = request.client();
     RouterLoop loop = client.loop();

@@ -39,7 +39,7 @@ public final class MoveChains {
   /** Further replies are not delayed, so that a long pipeline of pushes causes few reads. */
   private static final int DELAYED_MAX = 64;
 
-  /** A list, and the clients that were blocked on it when the write came. */
+  /** A list, and the clients that were blocked on it when the write arrived. */
   private record Link(ByteBuffer key, List<BlockedMoves.Move> moves) {}
 
   private final RouterLoop loop;

@@ -25,10 +25,13 @@ record PopForm(String push, boolean counted, int database) {
   private static final String ZADD = "zadd";
   private static final byte[] NX = "NX".getBytes(StandardCharsets.US_ASCII);
 
-  /** Larger replies are undone by several commands. */
+  /** The maximum size of one put-back command. Larger replies are undone by several commands. */
   private static final int COMMAND_BYTES = 256 << 10;
 
-  /** Null for commands that remove nothing (XREAD), or that keep a copy (BLMOVE, XREADGROUP). */
+  /**
+   * Returns null for commands that remove nothing (XREAD), or that keep a copy (BLMOVE,
+   * XREADGROUP).
+   */
   static @Nullable PopForm of(CommandSpec spec, Args args, int database) {
     if (spec.across() != Across.POP || !spec.has(CommandSpec.Flag.BLOCKING)) {
       return null;

@@ -76,7 +76,9 @@ public final class PutBacks {
       this.order = order;
     }
 
-    /** Its client will not get the result, for which {@link #undo} or {@link #end} must follow. */
+    /**
+     * Called when the client will not get the result. {@link #undo} or {@link #end} must follow.
+     */
     void abandon() {
       unresolved += abandoned ? 0 : 1;
       abandoned = true;
@@ -94,13 +96,13 @@ public final class PutBacks {
       end();
     }
 
-    /** Its result will never be known. */
+    /** Called when the pop's result will never be known. */
     void lost(String error) {
       log.warn("a cancelled blocking pop may have removed an element: {}", error);
       end();
     }
 
-    /** It has popped nothing. */
+    /** Called when nothing was popped. */
     void end() {
       unresolved -= abandoned ? 1 : 0;
       abandoned = false;
@@ -114,7 +116,7 @@ public final class PutBacks {
     loop.wake();
   }
 
-  /** The router stops. */
+  /** Called when the router stops. */
   public void stop() {
     if (unresolved + unfinished > 0) {
       log.warn(
@@ -123,7 +125,7 @@ public final class PutBacks {
     }
   }
 
-  /** At the end of each tick. */
+  /** Sends the put-backs that are due. Called at the end of each tick. */
   public void flush() {
     if (!due.isEmpty() && (unresolved == 0 || loop.now() - dueSince >= GATHER_NANOS)) {
       List<PutBack> all = due;
@@ -154,14 +156,14 @@ public final class PutBacks {
     void becomeDue() {
       if (due.isEmpty()) {
         dueSince = loop.now();
-        loop.later(GATHER_NANOS, () -> {}); // for the tick that follows
+        loop.later(GATHER_NANOS, () -> {}); // schedules another tick
       }
       due.add(this);
     }
 
     /**
-     * Only a command within a transaction can be exempt from the memory limit. One that is too
-     * large for that goes alone, and is retried while memory is full.
+     * Sends the put-back in a transaction, because only there can a command be exempt from the
+     * memory limit. One that is too large for that is sent alone, and retried while memory is full.
      */
     void send() {
       int flags = form.database() << CommandCodec.DATABASE_SHIFT;

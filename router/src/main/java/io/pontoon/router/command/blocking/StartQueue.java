@@ -20,17 +20,19 @@ final class StartQueue {
   private static final int BURST_DEADLINES = 4;
   private static final long POLL_NANOS = 10_000_000;
 
-  /** A command that is to start. */
+  /** A command that is waiting to start. */
   interface Starter {
     void start();
 
-    /** It has been queued for too long. */
+    /** Called when the command has been queued for too long. */
     void refuse();
   }
 
   private final RouterLoop loop;
 
-  /** Both with the time at which each entered, oldest first. */
+  /**
+   * The starting and the waiting commands, each with the time at which it entered, oldest first.
+   */
   private final LinkedHashMap<Starter, Long> starting = new LinkedHashMap<>();
 
   private final LinkedHashMap<Starter, Long> queued = new LinkedHashMap<>();
@@ -64,7 +66,7 @@ final class StartQueue {
     return BURST_DEADLINES * loop.clusterClient().deadline();
   }
 
-  /** The command has blocked at all its groups, or has ended. */
+  /** Called when the command has blocked at all its groups, or has ended. */
   void remove(Starter command) {
     starting.remove(command);
     queued.remove(command);

@@ -20,7 +20,7 @@ final class TakeQueue {
 
   private final RouterLoop loop;
 
-  /** By key; the first of each queue is taking. */
+  /** The queue of each key. Its first command is the one that is taking. */
   private final Map<ByteBuffer, ArrayDeque<Place>> queues = new HashMap<>();
 
   TakeQueue(RouterLoop loop) {
@@ -52,7 +52,7 @@ final class TakeQueue {
       take.run();
     }
 
-    /** The command has its result, or needs none. */
+    /** Leaves the queue when the command has its result, or needs none. */
     void end() {
       ArrayDeque<Place> queue = queues.get(key);
       if (!ended && queue != null && equals(queue.peek())) {

@@ -34,7 +34,7 @@ final class ClusterMasters {
       return zone.isEmpty() ? Map.of() : Map.of(ConfigOption.AVAILABILITY_ZONE, zone);
     }
 
-    /** As CLUSTER NODES has it: {@code ::1:6379@7001}. */
+    /** The address in the format of CLUSTER NODES: {@code ::1:6379@7001}. */
     String address() {
       return host + ":" + port + "@" + clusterPort;
     }
@@ -45,7 +45,7 @@ final class ClusterMasters {
   private final Map<Integer, Master> byGroup = new HashMap<>();
   private final Master self;
 
-  /** {@code reached}: the address to which the client has connected, as {@code host:port}. */
+  /** {@code reached} is the address to which the client has connected, as {@code host:port}. */
   ClusterMasters(Topology cluster, RouterFacts facts, String reached) {
     ClusterMap map = cluster.map();
     if (facts.isNodePort() || map.nodes().stream().noneMatch(node -> node.clients().isNone())) {
@@ -88,7 +88,7 @@ final class ClusterMasters {
     }
   }
 
-  /** Redis writes IPv6 addresses without brackets here. */
+  /** Creates a master from an address. Redis writes IPv6 addresses without brackets here. */
   static Master at(String id, String address, String zone) {
     int colon = address.lastIndexOf(':');
     String host = address.substring(0, Math.max(0, colon)).replaceAll("[\\[\\]]", "");
@@ -105,7 +105,7 @@ final class ClusterMasters {
     return self;
   }
 
-  /** Null when no node has a replica of the group. */
+  /** The group's master; null if no node has a replica of the group. */
   @Nullable Master of(int group) {
     return byGroup.get(group);
   }

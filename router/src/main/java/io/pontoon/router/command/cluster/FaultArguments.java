@@ -14,7 +14,7 @@ final class FaultArguments {
   private FaultArguments() {}
 
   /**
-   * {@code args} begin with the subcommand, and at least one follows.
+   * Parses a fault. {@code args} are the subcommand and at least one more argument.
    *
    * @throws IllegalArgumentException with the cause and the remedy
    */

@@ -146,7 +146,10 @@ final class FaultCommand {
     return status.replies().values().stream().anyMatch(FaultReply::enabled);
   }
 
-  /** Every node lists every fault, but a partition lasts only while its own node has it. */
+  /**
+   * Returns the faults in force. Every node lists every fault, but a partition lasts only while its
+   * own node has it.
+   */
   private static Collection<LinkFault> active(Result status) {
     Map<String, LinkFault> faults = new TreeMap<>();
     status

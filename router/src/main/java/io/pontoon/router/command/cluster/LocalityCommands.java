@@ -19,7 +19,9 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
-/** LOCALITY: what keeps keys in one group, according to this loop's map. */
+/**
+ * LOCALITY: reports the rules and pins that keep keys in one group, according to this loop's map.
+ */
 @NullMarked
 final class LocalityCommands {
   private LocalityCommands() {}
@@ -60,7 +62,7 @@ final class LocalityCommands {
     return suggestions;
   }
 
-  /** The change in progress, or the latest one if it was refused; else nothing. */
+  /** The change in progress, or the latest one if it was refused; otherwise an empty map. */
   private static Map<String, Object> ruleChange(ClusterMap map) {
     RuleChange change = map.rules().change();
     Map<String, Object> fields = ReplyValue.map();

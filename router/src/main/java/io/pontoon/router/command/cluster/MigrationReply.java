@@ -81,7 +81,7 @@ public record MigrationReply(List<Map<String, Object>> active, Map<String, Objec
     return all;
   }
 
-  /** Without the list of slots. */
+  /** The fields without the list of slots. */
   public Map<String, Object> summary() {
     Map<String, Object> all = ReplyValue.map();
     all.put("active_migrations", active.size());

@@ -58,7 +58,10 @@ public final class RaftCommands {
         .run(args, client, to, sink);
   }
 
-  /** Of this node's replica; else of the leader; else of the replica with the highest term. */
+  /**
+   * Writes the status of this node's replica, or else the leader's, or else that of the replica
+   * with the highest term.
+   */
   private void status(ClusterStatus cluster, int id, RespWriter to) {
     if (cluster.map() == null || cluster.map().group(id) == null) {
       to.error(cluster.map() == null ? Routing.NO_MAP : "ERR no such group; SHARDS lists them");

@@ -13,7 +13,7 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * One {@code LOCALITY ADD} or {@code LOCALITY REMOVE}. The router only asks the meta group and
- * watches the map for the outcome: the change goes on if the router dies. Used on one loop.
+ * watches the map for the outcome: the change continues if the router dies. Used on one loop.
  */
 @NullMarked
 final class RuleRequest {
@@ -23,7 +23,7 @@ final class RuleRequest {
       "INDETERMINATE the meta group has not confirmed the change; check LOCALITY LIST, or repeat"
           + " the command";
 
-  /** Long enough for another client's change and then this one. */
+  /** How long a request waits: long enough for another client's change and then this one. */
   private static final long PATIENCE_NANOS =
       TimeUnit.MILLISECONDS.toNanos(2 * (RuleChange.SURVEY_MILLIS + RuleChange.COPY_MILLIS));
 
@@ -35,7 +35,7 @@ final class RuleRequest {
   private final ClusterRules atStart;
   private final long deadline;
 
-  /** After the commit the reply waits for all groups to switch, but no longer than until this. */
+  /** The deadline for all groups to switch after the commit. The reply waits no longer. */
   private long switchedBy;
 
   RuleRequest(boolean adds, String pattern, ClusterClient cluster, Clock clock, ReplySink sink) {
@@ -76,7 +76,7 @@ final class RuleRequest {
             });
   }
 
-  /** {@code latest}: the meta group's latest change when it replied. */
+  /** Waits for the outcome. {@code latest} is the meta group's latest change when it replied. */
   private void await(long found, long latest) {
     ClusterRules rules = rules();
     RuleChange change = rules.change();

@@ -11,8 +11,8 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * {@code UPGRADE STATUS} and {@code UPGRADE FINISH}. The leader of the meta group executes them,
- * but one of an earlier release compares the members with its own build, and so takes a half-done
- * upgrade for a finished one. The router therefore checks first what the leader knows.
+ * but one of an earlier release compares the members with its own build, and so mistakes a
+ * half-done upgrade for a finished one. The router therefore checks first what the leader knows.
  */
 @NullMarked
 final class UpgradeRequests {

@@ -42,7 +42,10 @@ public final class CommandPlanner {
     this.planned = planned;
   }
 
-  /** The client must have nothing else in flight. {@code sink} gets the reply. */
+  /**
+   * Plans and runs a request. The client must have nothing else in flight. {@code sink} gets the
+   * reply.
+   */
   public void plan(Request own, ReplySink sink) {
     ScriptResult result = scripts.result(own, sink);
     NumberedWrite numbered =
@@ -66,7 +69,10 @@ public final class CommandPlanner {
     }
   }
 
-  /** {@code then} follows later if the source of a script must be fetched. */
+  /**
+   * Builds the procedure of a MULTI block. {@code then} is called later if the source of a script
+   * must be fetched.
+   */
   private void ofBlock(Args block, ScriptResult result, Consumer<Procedure> then) {
     int first = compound.firstCommand(block);
     Procedure[] steps = new Procedure[block.count() - first];
@@ -129,7 +135,10 @@ public final class CommandPlanner {
     return (result.resp3() ? CommandCodec.RESP3 : 0) | (database << CommandCodec.DATABASE_SHIFT);
   }
 
-  /** An error of the cluster ends the whole transaction; any other is this command's reply. */
+  /**
+   * Returns a procedure that fails. An error of the cluster ends the whole transaction; any other
+   * is this command's reply.
+   */
   private static Procedure failing(String error) {
     RespWriter to = new RespWriter(64);
     to.error(error);

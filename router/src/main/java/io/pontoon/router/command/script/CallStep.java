@@ -13,7 +13,10 @@ import org.jspecify.annotations.Nullable;
 /** One EVAL or FCALL outside a transaction. */
 @NullMarked
 final class CallStep extends ScriptStep {
-  /** A short source travels with the call; the request's header takes the rest. */
+  /**
+   * The longest source that is sent with the call. The rest of the limit is left for the request's
+   * header.
+   */
   private static final int SOURCE_BYTES_MAX = 4 << 10;
 
   private static final int HEADER_BYTES = 128;

@@ -16,10 +16,10 @@ import org.jspecify.annotations.Nullable;
 /** A MULTI block that its group must be able to undo, or that has PUBLISH. */
 @NullMarked
 final class ExecStep extends ScriptStep {
-  /** What its EVALs and FCALLs run; null until the router has all their sources. */
+  /** The scripts that its EVALs and FCALLs run; null until the router has all their sources. */
   private @Nullable List<Invocation> invocations;
 
-  /** For the table {@link #routedBy}; null when no group can run it. */
+  /** The request for the table {@link #routedBy}; null if no group can run the block. */
   private @Nullable GroupRequest routed;
 
   private @Nullable RouteTable routedBy;
@@ -53,7 +53,7 @@ final class ExecStep extends ScriptStep {
 
   @Override
   GroupRequest groupRequest(boolean reserved) {
-    routedBy = null; // a second attempt may have to bring sources
+    routedBy = null; // a second attempt may have to send sources
     return routed();
   }
 
@@ -89,7 +89,10 @@ final class ExecStep extends ScriptStep {
     return CommandCodec.sizeBound(routed().args());
   }
 
-  /** The group of the channels would publish at once, perhaps before earlier writes are done. */
+  /**
+   * False for a block that publishes in the channels' group, which would deliver the message
+   * immediately, perhaps before earlier writes are done.
+   */
   @Override
   protected boolean isCertain() {
     return routedBy != null
@@ -98,7 +101,10 @@ final class ExecStep extends ScriptStep {
             || !scripts.execRouting().mayPublish(request.args()));
   }
 
-  /** A group without slot 0 returns an SPUBLISH, but would post that of a later step at once. */
+  /**
+   * A block with SPUBLISH ends its run. A group without slot 0 returns that message to the router,
+   * but would publish a later step's message immediately.
+   */
   @Override
   protected boolean endsRun() {
     return routedBy != null

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A script, or a MULTI block with scripts or PUBLISH, as a step of a pipeline. It goes to a group
- * if one can run it. If that refuses for good, the router plans it.
+ * if one can run it. If the group's refusal is final, the router plans it.
  */
 @NullMarked
 abstract class ScriptStep extends Step {
@@ -31,7 +31,7 @@ abstract class ScriptStep extends Step {
 
   private @Nullable GroupRequest sent;
 
-  /** Whether the steps behind {@link #sent} are executed even if the group refuses it. */
+  /** Whether the steps after {@link #sent} are executed even if the group refuses it. */
   private boolean mayBeOvertaken;
 
   /** The group's reply, while its messages have yet to be published. */
@@ -47,7 +47,7 @@ abstract class ScriptStep extends Step {
   /** Returns its group, or {@link #ALONE}. */
   abstract int group(ScriptContext context);
 
-  /** Returns what the group gets; {@code reserved}: see {@link #command}. */
+  /** Returns the request for the group. For {@code reserved}, see {@link #command}. */
   abstract GroupRequest groupRequest(boolean reserved);
 
   final ScriptContext context(RouteTable routes) {
@@ -75,7 +75,7 @@ abstract class ScriptStep extends Step {
     ClientContext client = request.client();
     client.loop().counters().scriptSent();
     if (client.isSubscribed()) {
-      client.pushes().awaitReply(request.reply()); // its own messages come behind the reply
+      client.pushes().awaitReply(request.reply()); // its own messages follow the reply
     }
     return request.with(its.row(), its.args());
   }

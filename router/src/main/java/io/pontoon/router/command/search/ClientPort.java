@@ -23,7 +23,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 
-/** The way of an FT command that a client has sent on its own. */
+/** The {@link SearchPort} of an FT command that a client has sent outside MULTI and scripts. */
 @NullMarked
 final class ClientPort implements SearchPort {
   private final Request request;
@@ -56,7 +56,7 @@ final class ClientPort implements SearchPort {
     return QueryStep.NO_TRANSACTION;
   }
 
-  /** A write goes on, as it would in Redis. */
+  /** A write continues after its client has left, as it would in Redis. */
   @Override
   public boolean isOver() {
     return (client.isClosed() || client.transport().hasGivenUp()) && !request.spec().isWrite();
@@ -64,7 +64,7 @@ final class ClientPort implements SearchPort {
 
   @Override
   public void onGiveUp(Runnable action) {
-    // Each of its callbacks is called.
+    // This port never drops a callback.
   }
 
   @Override
@@ -138,7 +138,7 @@ final class ClientPort implements SearchPort {
     }
   }
 
-  /** Shows each reply's log index to the session, so that its later reads are no older. */
+  /** Reports each reply's log index to the session, so that its later reads are no older. */
   private record Observed(ClientSession session, ReplySink sink) implements ReplySink {
     @Override
     public void onReply(byte[] from, int offset, int length) {

@@ -82,7 +82,7 @@ public final class SearchHandlers {
         row -> request -> request.afterEarlier(this::run));
   }
 
-  /** The client's later commands wait, so a query never sees a write that was sent behind it. */
+  /** The client's later commands wait, so a query never sees a write that was sent after it. */
   private void run(Request own) {
     ReplySink sink = own.holdUntilReply();
     ClientSession session = own.session();
@@ -227,7 +227,7 @@ public final class SearchHandlers {
         resp3);
   }
 
-  /** Every 100 ms. */
+  /** Called every 100 ms. */
   public void onTimer() {
     commands.onTimer();
   }

@@ -19,9 +19,7 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 
-/**
- * One {@link LabelQuery} on its way: asks the groups, checks the user's keys, and merges by key.
- */
+/** Executes one {@link LabelQuery}: asks the groups, checks the user's keys, and merges by key. */
 @NullMarked
 final class LabelCall {
   private static final String DENIED =

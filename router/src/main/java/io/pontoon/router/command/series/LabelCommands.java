@@ -24,7 +24,10 @@ import org.jspecify.annotations.NullMarked;
 /** Runs TS.QUERYINDEX, TS.MGET, TS.MRANGE and TS.MREVRANGE. One for each loop. */
 @NullMarked
 public final class LabelCommands {
-  /** After so many rounds that met moving slots, the query locks all keys, which stops them. */
+  /**
+   * After this many rounds that encountered moving slots, the query locks all keys, which stops the
+   * moves.
+   */
   private static final int TRIES_MAX = 20;
 
   private final CommandSpec part;

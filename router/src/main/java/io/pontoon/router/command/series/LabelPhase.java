@@ -23,17 +23,20 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 final class LabelPhase {
-  /** The router holds the groups' replies and their merged copy. */
+  /**
+   * The limit on a phase's results. The router holds both the groups' replies and their merged
+   * copy.
+   */
   private static final long BYTES_MAX = Math.min(512 << 20, Runtime.getRuntime().maxMemory() / 8);
 
-  /** What the framing of one series takes in a reply, at least. */
+  /** The minimum overhead of one series in a reply. */
   private static final int ENTRY_BYTES = 18;
 
   private static final String TOO_LARGE =
       "ERR TSDB: the result is too large for the router's heap; use COUNT, AGGREGATION or narrower"
           + " filters";
 
-  /** A slice takes at most so many payloads of the phase before. */
+  /** The maximum number of payloads of the previous phase in one slice. */
   private static final int SLICE_INPUTS = 4096;
 
   private final LabelCall.Groups groups;
@@ -84,7 +87,10 @@ final class LabelPhase {
     groups.ask(Args.of(all), replies -> merge(replies, lastKey));
   }
 
-  /** {@code lastInput} is the last key that the slice had a payload for, unless it had all. */
+  /**
+   * Merges the groups' replies to a slice. {@code lastInput} is the key of the slice's last
+   * payload, unless the slice included all remaining ones.
+   */
   private void merge(byte[][] replies, @Nullable String lastInput) {
     if (ReplyScan.isError(replies[0], 0)) {
       failed.accept(replies[0]);

@@ -19,7 +19,7 @@ import org.jspecify.annotations.NullMarked;
 /** GROUPBY and REDUCE: merges the series that share a label's value, a slice at a time. */
 @NullMarked
 final class Reduction {
-  /** About a millisecond of a router's loop. */
+  /** The samples in one slice, about a millisecond of work. */
   private static final int SLICE_SAMPLES = 5_000;
 
   private static final int SAMPLE_BYTES = 2 * Long.BYTES;
@@ -85,7 +85,7 @@ final class Reduction {
     return false;
   }
 
-  /** Returns the number of its series. */
+  /** Begins the next group, and returns its number of series. */
   private int beginGroup() {
     Map.Entry<String, List<Found>> group = groups.pollFirstEntry();
     List<String> sources = group.getValue().stream().map(Found::key).toList();
@@ -109,7 +109,7 @@ final class Reduction {
     return sources.size();
   }
 
-  /** Returns the number of its samples. */
+  /** Writes the next row, and returns the number of samples that it combines. */
   private int writeRow() {
     long time = cursors.element().time();
     Aggregate aggregate = new Aggregate(grouping.reducer());

@@ -17,11 +17,15 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 record FetchedInfo(CommandTable table, SearchHandlers search, ScriptCommands scripts) {
-  /** INFO must answer during an outage too, and then leaves out the counts of functions. */
+  /**
+   * How long INFO waits for the counts of functions. It must answer during an outage too, and then
+   * leaves them out.
+   */
   private static final long PATIENCE_NANOS = 250_000_000;
 
   /**
-   * Those of the sections that have such fields. A private keyspace learns nothing of others' data.
+   * Returns those of the sections that have such fields. A private keyspace learns nothing about
+   * others' data.
    */
   static List<String> among(Set<String> sections, ClientContext client) {
     List<String> all =

@@ -29,7 +29,10 @@ record HealthInfo(ClusterStatus cluster, Verdict verdict) {
     return fields;
   }
 
-  /** redis_exporter exports every field that begins with {@code cluster_}. */
+  /**
+   * The fields about the cluster's state. redis_exporter exports every field that begins with
+   * {@code cluster_}.
+   */
   Map<String, Object> clusterState() {
     Map<String, Object> fields = ReplyValue.map();
     fields.put("cluster_state", verdict.level() == Verdict.Level.DOWN ? "fail" : "ok");
@@ -37,7 +40,10 @@ record HealthInfo(ClusterStatus cluster, Verdict verdict) {
     return fields;
   }
 
-  /** Backups stand for Redis's dump file, and the WAL for its append-only file. */
+  /**
+   * The persistence fields. Backups take the place of Redis's dump file, and the WAL that of its
+   * append-only file.
+   */
   Map<String, Object> persistence(long nowMillis) {
     boolean logFails =
         verdict.findings().stream()

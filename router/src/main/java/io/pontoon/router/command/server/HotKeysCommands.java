@@ -49,7 +49,7 @@ final class HotKeysCommands {
     }
   }
 
-  /** Throws {@link IllegalArgumentException} with the error reply. */
+  /** Parses the options. Throws {@link IllegalArgumentException} with the error reply. */
   private static HotKeys.Options options(Args args) {
     require(args.count() > 2 && args.is(1, "METRICS"), "ERR METRICS parameter is required");
     int end = 3 + (int) number(args, 2, 2, "ERR METRICS count must be > 0 and <= 2");

@@ -30,7 +30,7 @@ record InfoCommand(RouterFacts facts, InfoReply info, FanOut fanOut, FetchedInfo
       "CLUSTERDOWN the keys cannot be counted, because a group does not answer; INFO health tells"
           + " why";
 
-  /** Takes what has come from the nodes; null stands for what is unknown or was not needed. */
+  /** Receives the data from the nodes. Null means unknown or not needed. */
   private interface Collected {
     void accept(long @Nullable [] keys, @Nullable ClusterStatus cluster);
   }
@@ -144,9 +144,10 @@ record InfoCommand(RouterFacts facts, InfoReply info, FanOut fanOut, FetchedInfo
   }
 
   /**
-   * Monitoring takes a missing count of keys for zero, so INFO fails without one. But some
-   * libraries send a plain INFO on each new connection, and must get through while other groups
-   * serve. redis_exporter sends that only after its INFO ALL has failed, and is refused again.
+   * Whether this INFO is a library's handshake. Monitoring reads a missing key count as zero, so
+   * INFO normally fails without one. But some libraries send a plain INFO on each new connection,
+   * and must succeed while other groups serve. redis_exporter sends a plain INFO only after its
+   * INFO ALL has failed, and is refused again.
    */
   private static boolean isHandshake(Set<String> sections, @Nullable ClusterStatus cluster) {
     if (!InfoReply.areDefault(sections) || cluster == null || cluster.map() == null) {
@@ -174,7 +175,7 @@ record InfoCommand(RouterFacts facts, InfoReply info, FanOut fanOut, FetchedInfo
 
   /**
    * Passes on, for each database, how many keys it has in all groups and how many of them expire;
-   * null when a group did not reply, and for a private keyspace, since most keys are of others.
+   * null when a group did not reply, and for a private keyspace, since most keys belong to others.
    */
   private void keyspace(ClientContext client, Consumer<long @Nullable []> then) {
     if (client.clusterClient().table() == null || client.state().keyspace() != null) {

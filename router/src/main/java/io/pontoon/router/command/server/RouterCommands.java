@@ -46,7 +46,10 @@ public final class RouterCommands {
     this.fanOut = fanOut;
   }
 
-  /** Call it after the other handlers: it takes the containers and cluster rows that are left. */
+  /**
+   * Registers these commands. Call it after the other handlers, because it binds all remaining
+   * container and cluster rows.
+   */
   public void register(Handlers handlers, SearchHandlers search, ScriptCommands scripts) {
     LocalCommands local = new LocalCommands(handlers);
     ConfigParameters config = new ConfigParameters(facts);
@@ -84,7 +87,7 @@ public final class RouterCommands {
   /** PING without an argument is answered without a copy; a subscriber in RESP2 gets an array. */
   private void ping(Request request) {
     if (loop.clusterClient().table() == null) {
-      request.fail(NOT_READY); // scripts that wait for PONG would go on too early
+      request.fail(NOT_READY); // scripts that wait for PONG would continue too early
       return;
     }
     Args args = request.args();

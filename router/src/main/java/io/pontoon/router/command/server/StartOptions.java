@@ -33,14 +33,16 @@ public final class StartOptions {
   private static final Logger log = LoggerFactory.getLogger(StartOptions.class);
   private static final long RETRY_NANOS = 400_000_000;
 
-  /** An option takes four words of a request to the meta group, which has at most 512. */
+  /**
+   * The most options in one request to the meta group. Each takes four of its at most 512 words.
+   */
   private static final int BATCH_MAX = 100;
 
   private final RouterFacts facts;
   private final RouterLoop loop;
   private final SearchHandlers search;
 
-  /** Those of the cluster that have not been found among its remembered start values yet. */
+  /** The cluster-wide options that do not match the cluster's remembered start values yet. */
   private final SortedMap<String, String> pending = new TreeMap<>();
 
   private Runnable serveClients = () -> {};

@@ -72,7 +72,7 @@ final class StatsReply {
     admission.describe(client, to);
   }
 
-  /** Empty while the router has no map. */
+  /** The fields of the section {@code node}; empty while the router has no map. */
   Map<String, Object> node(ClusterStatus cluster) {
     Map<String, Object> fields = ReplyValue.map();
     if (cluster.map() != null) {
@@ -105,7 +105,7 @@ final class StatsReply {
     return fields;
   }
 
-  /** Null if it is unknown. */
+  /** The number of keys; null if it is unknown. */
   private static @Nullable Long keys(ClusterStatus cluster) {
     return cluster.map() == null
         ? null

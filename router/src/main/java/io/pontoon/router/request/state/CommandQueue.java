@@ -5,15 +5,17 @@ import org.jspecify.annotations.NullMarked;
 /** A client's accepted commands that wait for their turn at the groups. */
 @NullMarked
 public interface CommandQueue {
-  /** Whether it holds so many bytes that the client's next command must wait. */
+  /** Whether the queue is so large that the client's next command must wait. */
   boolean isFull();
 
   /** Bytes of the commands that it holds. */
   long bytes();
 
-  /** A command has got its reply. {@code timedOut}: an error of the cluster, after a long time. */
+  /**
+   * Called when a command has its reply. {@code timedOut} means a cluster error after a long wait.
+   */
   void answered(boolean timedOut);
 
-  /** The client has been disconnected: its unsent commands are dropped. */
+  /** Drops the unsent commands of a disconnected client. */
   void close();
 }

@@ -12,14 +12,14 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where the time of one command has gone, in nanoseconds. Each reply of a group accounts for the
+ * The breakdown of one command's time, in nanoseconds. Each reply of a group accounts for the
  * interval since the one before, so that parts which wait in parallel count once.
  */
 @NullMarked
 public final class CommandTiming implements Timing {
   private final Stopwatch stopwatch;
 
-  /** The time before this is accounted for; monotonic. */
+  /** The monotonic time up to which the command's time is accounted for. */
   private long mark;
 
   private long execution;
@@ -121,17 +121,22 @@ public final class CommandTiming implements Timing {
     mark += nanos;
   }
 
-  /** The cluster has failed the command, so parts of its time may never have been reported. */
+  /**
+   * Called when the cluster has failed the command, so parts of its time may never have been
+   * reported.
+   */
   public void failed() {
     isIncomplete = true;
   }
 
-  /** The router has executed one of the commands of its transaction. */
+  /** Records that the router has executed one of the commands of its transaction. */
   void called(Calls call, List<SlowCall> slow) {
     inner().addOwn(call, slow);
   }
 
-  /** For EXEC: the rows that its client has named, by the IDs of those that stand in for them. */
+  /**
+   * For EXEC, maps the row IDs of the queued commands to those of the rows that the client named.
+   */
   public void namedRows(Map<Integer, Integer> byQueuedId) {
     namedRows = byQueuedId;
   }
@@ -159,7 +164,7 @@ public final class CommandTiming implements Timing {
     return isMeasured;
   }
 
-  /** Whether {@link #execution} is all of it. */
+  /** Whether {@link #execution} covers the entire execution. */
   boolean isComplete() {
     return isMeasured && !isIncomplete;
   }
@@ -168,7 +173,9 @@ public final class CommandTiming implements Timing {
     return inner;
   }
 
-  /** The result for a command that got its reply at {@code now}, after so long. */
+  /**
+   * The breakdown for a command that got its reply at {@code now}, after {@code took} nanoseconds.
+   */
   TimeSpent spent(long took, long now) {
     waited(Math.max(0, now - mark));
     boolean isComplete = isComplete();

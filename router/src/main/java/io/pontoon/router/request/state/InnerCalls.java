@@ -38,7 +38,7 @@ final class InnerCalls {
   private final Tally read = new Tally();
   private final Tally logged = new Tally();
 
-  /** What the router has executed, beside either of the others. */
+  /** The calls that the router has executed itself, in addition to the logged or read ones. */
   private final Tally own = new Tally();
 
   void add(boolean isLogged, List<Calls> calls, List<SlowCall> slow) {

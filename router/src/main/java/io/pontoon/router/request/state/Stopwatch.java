@@ -6,7 +6,7 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Times the work that one loop does for commands. Work for one command may start that for another,
+ * Times the work that one loop does for commands. Work for one command may start work for another,
  * whose time is then not counted twice.
  */
 @NullMarked

@@ -27,7 +27,10 @@ final class BackupPreparation {
   interface Listener {
     void ready();
 
-    /** Another check may succeed; {@code error} is for the client if there is no time for one. */
+    /**
+     * Called if the check failed but another may succeed. The client gets {@code error} if there is
+     * no time for one.
+     */
     void notYet(String error);
 
     void failed(String error);

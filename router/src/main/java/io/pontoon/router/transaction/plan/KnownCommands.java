@@ -18,7 +18,7 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public record KnownCommands(List<Command> commands, Procedure procedure) implements Procedure {
-  /** After so many rounds, each call that is still unknown takes a trial of its own. */
+  /** After this many rounds, each call that is still unknown takes a trial of its own. */
   private static final int ROUNDS_MAX = 32;
 
   private static final byte[] OK = "+OK\r\n".getBytes(StandardCharsets.US_ASCII);

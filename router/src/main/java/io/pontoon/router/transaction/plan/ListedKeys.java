@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 final class ListedKeys {
   private static final byte[] ONE = ":1\r\n".getBytes(StandardCharsets.US_ASCII);
 
-  /** A larger page is not worth its heap. */
+  /** The largest page that is remembered, to bound the heap. */
   private static final int PAGE_BYTES_MAX = 1 << 20;
 
   private final CommandTable table;
@@ -34,7 +34,7 @@ final class ListedKeys {
     this.table = table;
   }
 
-  /** Takes the reply to a command on all keys; {@code flags}: of {@link CommandCodec}. */
+  /** Records the reply to a command on all keys, with {@code flags} of {@link CommandCodec}. */
   void replied(CommandSpec spec, int flags, byte[] reply) {
     if (spec.across() == Across.SCAN
         && !ReplyScan.isError(reply, 0)
@@ -57,7 +57,7 @@ final class ListedKeys {
         : null;
   }
 
-  /** Must be told every write of the plan. */
+  /** Must be called for every write of the plan. */
   void written(Call call) {
     if (call.spec.isOfAllKeys()) {
       keys = Set.of();

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /** Answers a read of what the plan has just written, such as GET after SET, without a trial. */
 @NullMarked
 final class OwnWrites {
-  /** By the id of a read: the write with the same arguments, and the value behind them. */
+  /** Maps a read's ID to the write that takes the same arguments followed by the value. */
   private final Map<Integer, CommandSpec> writes;
 
   OwnWrites(CommandTable table) {
@@ -23,7 +23,10 @@ final class OwnWrites {
             table.find("get").id(), table.find("set"), table.find("hget").id(), table.find("hset"));
   }
 
-  /** {@code last}: the last write to the read's key. Null if that does not tell the reply. */
+  /**
+   * Derives a read's reply from {@code last}, the last write to its key. Returns null if that is
+   * not possible.
+   */
   byte @Nullable [] reply(Call read, Call last) {
     Args written = last.args;
     int value = read.args.count();

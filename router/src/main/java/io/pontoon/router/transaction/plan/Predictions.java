@@ -19,13 +19,16 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 final class Predictions {
-  /** So many expected reads may be left out in a row. */
+  /** The most consecutive expected reads that the procedure may skip. */
   private static final int SKIPPED_MAX = 8;
 
-  /** By key, in their order. */
+  /** The expected calls of each key, in their order. */
   private final Map<ByteBuffer, ArrayDeque<Call>> expected = new HashMap<>();
 
-  /** Returns the call, or the one before it if it is a read that only repeats that. */
+  /**
+   * Adds a call and returns it. For a read that only repeats the previous call, returns that one
+   * instead.
+   */
   Call add(Call call) {
     ArrayDeque<Call> first = expected.get(call.keys.getFirst());
     if (!call.spec.isWrite()
@@ -40,7 +43,10 @@ final class Predictions {
     return call;
   }
 
-  /** Must be told every call that the procedure makes. Returns the expected one, if it is one. */
+  /**
+   * Must be called for every call that the procedure makes. Returns the matching prediction, if
+   * any.
+   */
   @Nullable Call take(Call call) {
     if (expected.isEmpty()) {
       return null;
@@ -67,7 +73,7 @@ final class Predictions {
     return call.keys.size() == 1 ? call.keys : new LinkedHashSet<>(call.keys);
   }
 
-  /** The same call, if it is next at all its keys. */
+  /** The equal expected call, if it is next for all its keys. */
   private @Nullable Call find(Call call) {
     Call found = next(call.keys.getFirst(), call::isSameAs);
     for (int i = 1; found != null && i < call.keys.size(); i++) {

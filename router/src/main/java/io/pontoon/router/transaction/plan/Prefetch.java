@@ -60,7 +60,7 @@ public final class Prefetch {
     return call != null ? add(call, isTried) : addInParts(spec, flags, args, isTried);
   }
 
-  /** Adds the calls into which the planner will take a command apart. */
+  /** Adds the calls into which the planner will split a command. */
   private byte @Nullable [] addInParts(CommandSpec spec, int flags, Args args, boolean isTried) {
     if (!spec.hasKeys() || spec.across() == Across.PATTERNS || !spec.hasWholeKeys(args.count())) {
       return null;
@@ -124,7 +124,7 @@ public final class Prefetch {
     return added.reply;
   }
 
-  /** Whether some call needs a reply that the previous prefetch has not brought. */
+  /** Whether some call needs a reply that the previous prefetch has not fetched. */
   boolean hasQuestions() {
     return hasQuestions;
   }
@@ -133,7 +133,7 @@ public final class Prefetch {
     return bytes > BYTES_MAX;
   }
 
-  /** Runs the trials; {@code then} follows in a later turn. */
+  /** Runs the trials; {@code then} is called in a later turn. */
   public void send(Runnable then) {
     Runnable replied =
         new Countdown(
@@ -176,7 +176,7 @@ public final class Prefetch {
         });
   }
 
-  /** The group may have left out the last replies, or all. */
+  /** Records a group's replies to these calls. It may have left out the last ones, or all. */
   private void take(List<Call> its, byte[] replies) {
     int at = 0;
     for (Call call : its) {

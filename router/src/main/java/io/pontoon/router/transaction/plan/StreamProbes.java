@@ -13,7 +13,7 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * Checks that each stream of an XREADGROUP over several groups has the consumer group, before any
- * stream is read. A plan cannot take back the calls of the other groups when one has failed.
+ * stream is read. A plan cannot undo the calls of the other groups when one has failed.
  */
 @NullMarked
 final class StreamProbes {
@@ -21,7 +21,7 @@ final class StreamProbes {
   private static final byte[] LAST = "+".getBytes(US_ASCII);
   private static final byte[] NONE = "0".getBytes(US_ASCII);
 
-  /** So many probes run on one stack at most; those that need no trial answer at once. */
+  /** The most probes that run on one stack. Those that need no trial answer synchronously. */
   private static final int DEPTH = 32;
 
   private final Planner planner;

@@ -25,7 +25,7 @@ final class FetchPlan implements Transfer {
 
   /**
    * @param unnamed keys to fetch that the command does not name; it adds those that it finds
-   * @param smallOnly whether the groups are to refuse values that had better be staged
+   * @param smallOnly whether the groups are to refuse values that should be staged
    */
   FetchPlan(
       TransferRows rows,

@@ -21,16 +21,16 @@ import org.jspecify.annotations.NullMarked;
 /**
  * One attempt of a {@link LongMerge}. While the groups hold the keys, each round exports a slice of
  * the sources, and the destination's group folds the slice before it into the result. So no lane
- * works for long, and the router has one slice at a time.
+ * works for a long time, and the router has one slice at a time.
  */
 @NullMarked
 final class MergePlan implements Transfer {
-  /** About ten milliseconds of a lane. */
+  /** The work in one slice, about ten milliseconds of a lane. */
   private static final long SLICE_STEPS = 8_000_000;
 
   private static final int SLICE_SOURCES_MAX = 2048;
 
-  /** A round's states, one from each group, must fit into a part. */
+  /** The limit on a round's states, one from each group, which must fit in a part. */
   private static final long STATES_BYTES_MAX = 8 << 20;
 
   private final TransferRows rows;
@@ -42,7 +42,7 @@ final class MergePlan implements Transfer {
   private final byte[] destination;
   private final Part home;
 
-  /** 0 until the sources have been inspected. */
+  /** The number of sources in a slice; 0 until they have been inspected. */
   private int sliceSources;
 
   /** The sources that the groups are exporting. */
@@ -68,7 +68,7 @@ final class MergePlan implements Transfer {
     home = parts.partOf(destination);
   }
 
-  /** The first round names all keys, which locks them. */
+  /** Sends the first round, which names all keys and so locks them. */
   @Override
   public void ask() {
     parts.clearCommands();
@@ -152,7 +152,7 @@ final class MergePlan implements Transfer {
     return export();
   }
 
-  /** The keys and words of some sources. */
+  /** The keys and words of a range of sources, by part. */
   private Map<Part, List<byte[]>> byPart(int first, int end) {
     Map<Part, List<byte[]>> pairs = new LinkedHashMap<>();
     for (int source = first; source < end; source++) {

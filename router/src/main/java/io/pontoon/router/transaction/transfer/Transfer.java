@@ -5,7 +5,7 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One way to execute a command that needs in one group what another holds, for one attempt. It
+ * One way to execute a command that needs data of one group in another, for one attempt. It
  * rewrites the commands of the transaction's parts and reads their replies, but sends nothing: the
  * caller does what each {@link Step} says. {@link TransferChooser} picks the way.
  */
@@ -41,10 +41,10 @@ public interface Transfer {
    */
   void ask();
 
-  /** The parts have their replies. */
+  /** Returns the next step, once the parts have their replies. */
   Step next();
 
-  /** Takes the reply to an {@link Evaluate} or a {@link Stage}. */
+  /** Handles the reply to an {@link Evaluate} or a {@link Stage}. */
   default Step resume(byte[] reply) {
     throw new IllegalStateException("no reply is awaited");
   }

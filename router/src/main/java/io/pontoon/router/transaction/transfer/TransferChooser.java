@@ -18,12 +18,14 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 public final class TransferChooser {
   /**
-   * So often a transaction begins again because it needs keys that its commands do not name (SORT
-   * with BY and GET); then it locks all keys.
+   * How often a transaction may restart because it needs keys that its commands do not name (SORT
+   * with BY and GET). After that it locks all keys.
    */
   private static final int ENLARGEMENTS_MAX = 4;
 
-  /** For so many attempts the time in which pieces of values travel does not count. */
+  /**
+   * For this many attempts, the time spent transferring pieces does not count against the deadline.
+   */
   private static final int STAGINGS_MAX = 4;
 
   private final TransferRows rows;

@@ -16,16 +16,17 @@ const code = (text, title = text) => html("code", { class: "cut", title }, text)
 const quoted = (word) => (/^[^\s"]+$/.test(word) ? word : `"${word.replaceAll('"', '\\"')}"`);
 const shortened = (text, length) => (text.length > length ? `${text.slice(0, length)}…` : text);
 
-// A script's body is shortened, so that the keys behind it stay visible.
+// A script's body is shortened, so that the keys after it stay visible.
 function commandCell(words) {
   const shown = /^eval(_ro)?$/i.test(words[0]) && words.length > 1 ? words.with(1, shortened(words[1], SCRIPT_CHARACTERS)) : words;
   return code(shown.map(quoted).join(" "), words.map(quoted).join(" "));
 }
 
-// A router that listens on all addresses announces none that tells it apart.
+// A router that listens on all addresses announces no distinctive one, so its name is shown.
 const label = ({ router, address }) => (router.startsWith("node") || /^(0\.0\.0\.0:|\[?::\]?:|$)/.test(address) ? router : address);
 
-// `describe` returns the table's headings and rows, a sentence about them, and perhaps a hint, which is returned.
+// Draws one view. `describe` gives the table's headings and rows, a sentence about them, and an
+// optional hint, which this function returns.
 function drawView(id, view, describe) {
   const { unavailable, missing = [], answered = [] } = view;
   const routers = new Map(answered.map((each) => [each.router, label(each)]));
@@ -39,7 +40,7 @@ function drawView(id, view, describe) {
 
 const timeIn = (part, entries) => sum(entries.map((entry) => entry[`${part}-us`] ?? 0));
 
-// Undefined if no part was measured.
+// The part of an entry that took longest; undefined if no part was measured.
 const largestPart = (entry) => PARTS.filter((part) => entry[`${part}-us`]).toSorted((a, b) => timeIn(b, [entry]) - timeIn(a, [entry]))[0];
 
 function partCells(entry, marked) {

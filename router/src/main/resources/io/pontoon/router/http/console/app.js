@@ -12,7 +12,7 @@ const PLOT = { left: 56, right: 432, top: 10, bottom: 168 };
 
 const colour = (group) => `oklch(68% 0.13 ${(110 + group * 137.5) % 360})`;
 
-// A node that does not answer, or is too old to report a figure, has none.
+// A figure is missing if the node does not answer, or is too old to report it.
 function resourceCells({ memoryUsed, memoryLimit, diskFree, diskSize, syncMillis, version }) {
   const cell = (figure, text) => (figure === undefined ? styled("muted", "missing") : text());
   return [
@@ -69,7 +69,7 @@ function drawGroups({ groups, moves }) {
   drawTable("groups", ["Group", "Leader", "Followers (lag)", "Slots", "Moving", "Keys", "Memory"], shown.map((group) => groupRow(group, moves)));
 }
 
-// Two halves, because an arc whose ends coincide is not drawn.
+// Draws an arc in two halves, because an arc whose ends coincide is not drawn.
 function arc(radius, first, end) {
   const point = (slot) => [Math.sin, (angle) => -Math.cos(angle)].map((f) => (radius * f((2 * Math.PI * slot) / SLOTS)).toFixed(2));
   return `M${point(first)}` + [(first + end) / 2, end].map((slot) => `A${radius},${radius} 0 0 1 ${point(slot)}`).join("");

@@ -18,7 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What the sinks of reads hear when a leader marks the changed keys of their batch. */
+/** Tests what the sinks of reads receive when a leader marks the changed keys of their batch. */
 class BatchMarksTest implements Batch.NotDone {
   private static final byte[] OK = {'+', 'O', 'K', '\r', '\n'};
 

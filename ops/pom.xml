@@ -98,7 +98,7 @@
 
   <profiles>
     <profile>
-      <!-- What a release is made of, for those who look for known faults in it: target/pontoon.cdx.json, which ops/docker/build puts into the image, too. -->
+      <!-- The bill of materials for vulnerability scanners: target/pontoon.cdx.json, which ops/docker/build puts into the image, too. -->
       <id>release</id>
       <build>
         <plugins>

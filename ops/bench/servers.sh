@@ -55,7 +55,8 @@ start_redis() {
     --repl-diskless-sync-delay 0 --logfile log &
   redis_pid=$!
   redis_pids+=("$redis_pid")
-  # Its own log, not a PING: another server may have that port.
+  # Wait for this server's log line instead of a PING reply, because another server may have that
+  # port.
   until grep -q 'Ready to accept connections' "$home/log" 2>/dev/null; do
     kill -0 "$redis_pid" || { cat "$home/log" >&2; exit 1; }
     sleep 0.1

@@ -3,7 +3,7 @@
 ARG BASE=debian:bookworm-slim
 FROM $BASE AS system
 
-# Nothing is installed in a container: what installs, and what makes users and file systems, would only be more to keep safe.
+# Remove the tools that install packages and create users or file systems. A container never needs them, and they add attack surface.
 RUN dpkg --purge --force-depends --force-remove-essential --force-remove-protected \
       apt libapt-pkg6.0 gpgv debian-archive-keyring adduser passwd login e2fsprogs libext2fs2 libss2 logsave mount util-linux util-linux-extra \
       libgnutls30 libp11-kit0 libunistring2 libidn2-0 libhogweed6 libnettle8 libgcrypt20 libgpg-error0 libtasn1-6 libffi8 libgmp10 \
@@ -13,16 +13,16 @@ RUN dpkg --purge --force-depends --force-remove-essential --force-remove-protect
     mkdir -m 2775 /data && chown 1001:0 /data
 
 COPY pontoon /opt/pontoon
-# Quick starts: classes as the JVM had them in memory. A container could not write them later.
+# Create the JVM's class archive for quick starts now, because a running container could not write it.
 RUN cd /opt/pontoon && jvm/archive $PWD/pontoon.jsa java/bin/java @jvm/libraries.options @jvm/node.options @jvm/container.options \
       -cp $PWD/pontoon.jar && ln -s /opt/pontoon/bin/pontoon /usr/local/bin/pontoon
 
-# One layer, without what was deleted.
+# Flatten the image into one layer, so that deleted files are really gone.
 FROM scratch
 COPY --from=system / /
 
 # A container's ports are published on purpose, and no client comes from its loopback: so protected mode is off, and without a password
-# whoever reaches a port reads and writes all keys.
+# anyone who reaches a port can read and write all keys.
 ENV PATH=/usr/local/bin:/usr/bin:/bin \
     PONTOON_DATA_DIR=/data \
     PONTOON_NODE_BIND=0.0.0.0 \

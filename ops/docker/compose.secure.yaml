@@ -1,4 +1,4 @@
-# Users, a peer secret and TLS for compose.yaml, by a test authority that is made at the first start. PONTOON_USERS is a directory with a file users.acl:
+# Users, a peer secret and TLS for compose.yaml, with a test CA that is created at the first start. PONTOON_USERS is a directory with a file users.acl:
 #   export PONTOON_USERS=$PWD/users COMPOSE_FILE=ops/docker/compose.yaml:ops/docker/compose.secure.yaml
 #   docker compose up --detach
 #   docker compose cp router1:/tls/ca.crt .
@@ -7,7 +7,7 @@
 
 x-peers: &peers
   PONTOON_ACLFILE: /users/users.acl
-  PONTOON_METRICS_AUTH: "off" # only the Prometheus beside them reaches that port
+  PONTOON_METRICS_AUTH: "off" # only this file's Prometheus reaches that port
   PONTOON_CLUSTER_SECRET_FILE: /tls/peer.secret
   PONTOON_TLS_PEERS_CERT_FILE: /tls/peer.crt
   PONTOON_TLS_PEERS_KEY_FILE: /tls/peer.key

@@ -1,4 +1,4 @@
-# Three nodes, two routers, and who watches them. First: ops/docker/build
+# Three nodes, two routers, and their monitoring. First: ops/docker/build
 #   docker compose -f ops/docker/compose.yaml up --detach
 #   redis-cli -p 6379 ping
 # It has no password and no TLS, and is published on loopback only; compose.secure.yaml adds both.
@@ -62,7 +62,7 @@ services:
       - ../prometheus:/etc/pontoon:ro
   grafana:
     image: grafana/grafana:12.3.0
-    # On this machine only, and nothing in it is secret.
+    # Published on loopback only, and it holds no secrets.
     environment: {GF_AUTH_ANONYMOUS_ENABLED: "true", GF_AUTH_ANONYMOUS_ORG_ROLE: Viewer}
     ports: ["127.0.0.1:3000:3000"]
     volumes:

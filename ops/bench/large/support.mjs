@@ -1,4 +1,4 @@
-// What the cases of large.sh that are written in JavaScript share.
+// Shared helpers of the JavaScript cases of large.sh.
 import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -34,7 +34,10 @@ export function cpuMillis() {
   return pids.map(fields).reduce((sum, each) => sum + 10 * (Number(each[11]) + Number(each[12])), 0);
 }
 
-/** Resident memory of the largest server, in MB; with a role, of those that were started in it, if any. */
+/**
+ * Resident memory of the largest server, in MB. If a role is given and some servers have it, only
+ * those are considered.
+ */
 export function residentMegabytes(role) {
   const inRole = pids.filter((pid) => readFileSync(`/proc/${pid}/cmdline`, "latin1").split("\0").includes(role));
   const resident = (pid) => /VmRSS:\s*(\d+)/.exec(readFileSync(`/proc/${pid}/status`, "latin1"))[1] / 1000;

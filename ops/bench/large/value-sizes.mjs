@@ -8,12 +8,12 @@ const MB = 1 << 20;
 const client = connect();
 const socket = createConnection(address);
 
-/** Sends the buffers, and resolves when a reply of the expected length has come, or an error. */
+/** Sends the buffers, and resolves when an error or a reply of the expected length has arrived. */
 function exchange(buffers, expected) {
   return new Promise((resolve, reject) => {
     let received = 0;
     socket.removeAllListeners("data").on("data", (bytes) => {
-      const error = bytes.indexOf("-"); // no value has one
+      const error = bytes.indexOf("-"); // no value contains "-"
       received += bytes.length;
       if (error >= 0) reject(new Error(bytes.toString("latin1", error, error + 300)));
       else if (received >= expected) resolve(expect(received, expected));

@@ -1,4 +1,4 @@
-# Every node and router by itself; the rules are those of ops/prometheus.
+# Scrapes each node and router separately. The rules come from ops/prometheus.
 global: {scrape_interval: 5s, evaluation_interval: 5s}
 rule_files: [/etc/pontoon/*.yaml]
 scrape_configs:

@@ -6,7 +6,7 @@ import java.io.IOException;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** An archive cannot do what was asked. The message names the cause and the remedy. */
+/** An archive operation has failed. The message names the cause and the remedy. */
 @NullMarked
 public final class ArchiveException extends IOException {
   private static final long serialVersionUID = 1;
@@ -23,7 +23,7 @@ public final class ArchiveException extends IOException {
     return new ArchiveException(message, false, null);
   }
 
-  /** {@code what} names an object and its fault. */
+  /** The error for a damaged object. {@code what} names the object and its fault. */
   public static ArchiveException damaged(String what) {
     return damaged(what, null);
   }
@@ -50,7 +50,9 @@ public final class ArchiveException extends IOException {
                 || store.kind() == StoreException.Kind.INVALID));
   }
 
-  /** {@code what} names the branches and the remedy. */
+  /**
+   * The error for a timeline with a {@link Branch}. {@code what} names the branches and the remedy.
+   */
   static ArchiveException branched(String what) {
     return new ArchiveException(what, true, null);
   }

@@ -8,7 +8,7 @@ import org.jspecify.annotations.NullMarked;
 /** A snapshot of every group, all from one instant. Later points are replayed from it. */
 @NullMarked
 public record Base(BaseName name, Manifest manifest) {
-  /** The point that the base is by itself. */
+  /** The point that this base restores without replaying any log. */
   public Cut cut() {
     return new Cut(
         name.time(),
@@ -17,8 +17,8 @@ public record Base(BaseName name, Manifest manifest) {
   }
 
   /**
-   * Whether the cut can be replayed from here. IDs only grow, so a group that the base lacks had
-   * been removed if the base has a higher one.
+   * Whether the cut can be replayed from this base. Group IDs only grow, so a group that the base
+   * lacks was already removed if the base has a group with a higher ID.
    */
   public boolean precedes(Cut later) {
     SortedMap<Integer, Long> indexes = cut().indexes();

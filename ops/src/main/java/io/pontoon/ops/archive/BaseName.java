@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The directory of a base within its timeline: {@code base/SEQUENCE-TIME-RUN/}.
  *
- * @param sequence of its anchor, the last log object that was stored before the base was taken
+ * @param sequence the sequence number of its anchor, the last log object that was stored before the
+ *     base was taken
  * @param time no write that was sent later is in the base
  */
 @NullMarked
@@ -33,7 +34,7 @@ public record BaseName(long sequence, long time, String run) {
     }
   }
 
-  /** The log's order decides, because times stand still or fall after a clock was set back. */
+  /** Compares by log order, because times can repeat or decrease after a clock was set back. */
   boolean isBefore(BaseName other) {
     return sequence == other.sequence ? time < other.time : sequence < other.sequence;
   }

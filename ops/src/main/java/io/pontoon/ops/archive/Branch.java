@@ -17,11 +17,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The place where two clusters continued one timeline, as clones of the same volumes can. A
- * replaced archiver's late upload also shares its number with another object, but tells the same
- * history.
+ * replaced archiver's late upload also shares its number with another object, but belongs to the
+ * same history.
  *
  * @param first the first object of one branch
- * @param second that of the other
+ * @param second the first object of the other branch
  */
 @NullMarked
 public record Branch(LogName first, LogName second) {
@@ -50,7 +50,9 @@ public record Branch(LogName first, LogName second) {
     return null;
   }
 
-  /** The first objects of one run from a shared sequence number on. */
+  /**
+   * The first log objects of one archiver run, starting at a sequence number that two runs share.
+   */
   private static final class Side {
     private final Map<LogMark, Long> checksums = new HashMap<>();
     private final List<Cut> cuts = new ArrayList<>();
@@ -89,7 +91,10 @@ public record Branch(LogName first, LogName second) {
       }
     }
 
-    /** Long branches in different ranges count too, since they have no entries to compare. */
+    /**
+     * Whether the two sides have different histories. Long branches in different ranges count as
+     * different, since they have no entries to compare.
+     */
     boolean contradicts(Side other) {
       return (Math.min(objects, other.objects) == OBJECTS_COMPARED && !ranges.equals(other.ranges))
           || checksums.entrySet().stream()

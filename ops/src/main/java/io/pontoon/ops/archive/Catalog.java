@@ -21,13 +21,16 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a timeline holds, from its names and manifests. An archiver may be writing and pruning it.
+ * The contents of a timeline, derived from its object names and manifests. An archiver may be
+ * writing and pruning it at the same time.
  */
 @NullMarked
 public final class Catalog {
   private static final int TRIES = 5;
 
-  /** Only larger sizes are kept, because a week has 600,000 log objects. */
+  /**
+   * Object sizes are remembered only above this threshold, because a week has 600,000 log objects.
+   */
   private static final long SMALL_BYTES = 256 << 10;
 
   private final Timeline timeline;
@@ -108,8 +111,8 @@ public final class Catalog {
   }
 
   /**
-   * The bases were listed before the log, and their manifests are read after it. So each base's log
-   * had been stored, and had not been pruned, when it was listed.
+   * Reads the manifests of these bases. The bases were listed before the log, and their manifests
+   * are read after it, so the listing contains the log that each readable base needs.
    */
   private void read(List<BaseName> names, String after) throws IOException {
     timeline.entries(after).forEachOrdered(this::add);
@@ -125,7 +128,7 @@ public final class Catalog {
     separateUnreachedBases();
   }
 
-  /** If a gap began before the log had reached a base, that base is a point by itself. */
+  /** Gives a base its own range if a gap began before the log had reached the base's position. */
   private void separateUnreachedBases() {
     for (int i = ranges.size() - 2; i >= 0; i--) {
       Range range = ranges.get(i);
@@ -149,7 +152,10 @@ public final class Catalog {
     }
   }
 
-  /** A run stores one object under each number, so the marker's has no other name. */
+  /**
+   * Whether a log object has the number and run of the marker's object, but another name. A run
+   * stores only one object under each number.
+   */
   private boolean isRenamed(LogName log) {
     return marked != null
         && log.sequence() == marked.sequence()
@@ -187,7 +193,10 @@ public final class Catalog {
     }
   }
 
-  /** Pruning says what it deletes, unless the store is full. Then its result shows it. */
+  /**
+   * Whether a missing base was pruned. Pruning records its deletions in a marker; if a full store
+   * prevented that, they are inferred from the remaining objects.
+   */
   private boolean wasPruned(BaseName missing) throws IOException {
     return !marker.bases().contains(missing)
         || logs.stream().noneMatch(log -> log.sequence() <= missing.sequence())
@@ -227,7 +236,7 @@ public final class Catalog {
     return timeline;
   }
 
-  /** The oldest first. Those without a base cannot be restored. */
+  /** The ranges, oldest first. A range without a base cannot be restored. */
   public List<Range> ranges() {
     return ranges;
   }
@@ -242,7 +251,7 @@ public final class Catalog {
     return List.copyOf(unusableBases.values());
   }
 
-  /** The same, by base. */
+  /** The errors of {@link #unusableBases}, by base name. */
   public Map<BaseName, IOException> unusableByName() {
     return unusableBases;
   }
@@ -260,12 +269,12 @@ public final class Catalog {
     return marker;
   }
 
-  /** Null unless two clusters have continued this timeline. */
+  /** The place where two clusters continued this timeline, or null if there is none. */
   public @Nullable Branch branch() {
     return branch;
   }
 
-  /** Null unless the end of the log is missing. */
+  /** The error to report if the end of the log is missing, otherwise null. */
   public @Nullable ArchiveException missingEnd() {
     if (marked == null || ranges.isEmpty() || marked.sequence() <= lastSequence()) {
       return null;
@@ -275,7 +284,7 @@ public final class Catalog {
             .formatted(timeline.url(marked), Times.shown(ranges.getLast().end())));
   }
 
-  /** What is wrong, as far as names, markers and manifests show it. */
+  /** The problems that names, markers and manifests reveal. */
   public List<IOException> problems() {
     List<IOException> problems = new ArrayList<>(unusableBases.values());
     Stream.of(branch == null ? null : branch.failure(timeline), missingEnd(), markerDamage)
@@ -290,8 +299,8 @@ public final class Catalog {
   }
 
   /**
-   * The pauses of a range that has a base, the oldest first. The marker has the newest ones. Others
-   * are looked for where the names show a restart or a long time.
+   * The pauses of a range that has a base, the oldest first. The marker has the newest ones. Older
+   * ones are searched for where the log's names show a restart or a long interval.
    */
   public List<Pause> pauses(Range range) throws IOException {
     Set<Pause> pauses = new HashSet<>(marker.pausesOf(range));

@@ -20,7 +20,7 @@ public final class Listing {
     this.problems = new ArrayList<>(catalog.problems());
   }
 
-  /** Prints a timeline, and returns what is wrong with the objects that it has read. */
+  /** Prints a timeline, and returns the problems of the objects that it has read. */
   public static List<IOException> print(Catalog catalog, Consumer<String> out) throws IOException {
     Listing listing = new Listing(catalog, out);
     listing.print();

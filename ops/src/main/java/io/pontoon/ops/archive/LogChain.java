@@ -6,7 +6,9 @@ import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** The log objects of a timeline that count, from a listing that may have too many or too few. */
+/**
+ * Determines a timeline's valid log objects from a listing that may have extra or missing names.
+ */
 @NullMarked
 final class LogChain {
   private final Timeline timeline;
@@ -46,7 +48,9 @@ final class LogChain {
     return chain.newestFirst.reversed();
   }
 
-  /** Each object names its predecessor, so one that a listing has left out can still be found. */
+  /**
+   * Adds the objects that the listing omitted, by following each object's link to its predecessor.
+   */
   private void addUnlisted(long downTo) throws IOException {
     if (newestFirst.isEmpty() || newestFirst.getLast().sequence() <= downTo) {
       return;
@@ -61,8 +65,8 @@ final class LogChain {
   }
 
   /**
-   * A replaced archiver's late upload shares its number with another object; the successor names
-   * the one that counts.
+   * Adds the valid one of several objects with the same number, which a replaced archiver's late
+   * upload can cause. The successor names the valid one.
    */
   private void addOneOf(List<LogName> rivals) throws IOException {
     LogObject successor =
@@ -71,7 +75,10 @@ final class LogChain {
     newestFirst.add(named != null && rivals.contains(named) ? named : rivals.getLast());
   }
 
-  /** Null if the object cannot be used. Whoever needs it gets that error later. */
+  /**
+   * Returns null if the object cannot be used. The error is reported later, if the object is
+   * needed.
+   */
   private @Nullable LogObject read(@Nullable LogName name) throws IOException {
     try {
       return name == null ? null : timeline.log(name);

@@ -6,7 +6,7 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** A whole entry of a group's log. The payload of one of Raft's own is empty. */
+/** A complete entry of a group's log. Raft's internal entries have an empty payload. */
 @NullMarked
 @SuppressWarnings("ArrayRecordComponent") // These records are never compared.
 public record LogEntry(int group, long index, long term, byte[] payload) {
@@ -17,7 +17,7 @@ public record LogEntry(int group, long index, long term, byte[] payload) {
     return term << Integer.SIZE | crc.getValue();
   }
 
-  /** Joins the fragments of one entry after the other. */
+  /** Reassembles consecutive entries from their fragments. */
   public static final class Assembler {
     private @Nullable LogEntry partial;
     private int filled;
@@ -28,8 +28,8 @@ public record LogEntry(int group, long index, long term, byte[] payload) {
     }
 
     /**
-     * Passes on the entry that this fragment completes, if any. One that begins an entry replaces
-     * an unfinished one, which an archiver leaves behind when it stops.
+     * Passes on the entry that this fragment completes, if any. A fragment that begins an entry
+     * replaces an unfinished one, which an archiver leaves behind when it stops.
      *
      * @throws IllegalArgumentException if it neither begins nor continues an entry
      */

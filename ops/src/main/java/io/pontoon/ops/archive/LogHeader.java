@@ -6,18 +6,18 @@ import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * What a log object says besides its entries. It is durable: components may only be added, at the
- * end.
+ * The metadata of a log object. It is durable: components may only be added, at the end.
  *
  * @param previous the name of the object before it; empty in the first of a timeline
  * @param previousHash the SHA-256 of that object's content; empty if it could not be read
- * @param loggedBytes of all entries of the timeline so far
- * @param positions the last whole entry of each group, up to the end of this object
- * @param cuts whose entries are all in this object or before it, the oldest first
+ * @param loggedBytes the size of all entries of the timeline so far
+ * @param positions the last complete entry of each group, up to the end of this object
+ * @param cuts the cuts whose entries are all in this object or before it, the oldest first
  * @param pending lets another archiver continue the index of flushes
  * @param recordsPauses false in the objects of release 0.5.0
- * @param pauses those that end at one of the cuts
- * @param options those in force at its beginning, and each change; none before release 0.7.0
+ * @param pauses the pauses that end at one of the cuts
+ * @param options the options in force at the object's beginning, and each change; none before
+ *     release 0.7.0
  */
 @NullMarked
 @SuppressWarnings("ArrayRecordComponent") // These records are never compared.
@@ -35,7 +35,7 @@ public record LogHeader(
   /** The CONFIG options that the router knew from the cut with this time on. */
   public record Options(long time, ClusterSettings settings) {}
 
-  /** The last consistent cut; one without marks, at the given time, if this object has none. */
+  /** The last consistent cut. If this object has none, returns an empty cut at the given time. */
   public Cut lastPoint(long time) {
     return cuts.reversed().stream()
         .filter(Cut::consistent)

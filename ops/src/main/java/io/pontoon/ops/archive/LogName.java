@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
  * The name of a log object within its timeline: {@code log/SEQUENCE-TIME-RUN-RANGE[-flush]}. Names
  * alone give the ranges and gaps, and tell which objects index a flush.
  *
- * @param time of the last consistent cut in this object or before it
- * @param run of the archiver that wrote it, so that a late upload overwrites nothing
+ * @param time the time of the last consistent cut in this object or before it
+ * @param run the run ID of the archiver that wrote it, so that a late upload overwrites nothing
  * @param range 1 at first, and one more after each gap
  */
 @NullMarked

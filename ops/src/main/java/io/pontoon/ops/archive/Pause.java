@@ -12,7 +12,9 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public record Pause(long from, long to) {
-  /** Even an idle cluster has points more often, so a longer time may be the step of a clock. */
+  /**
+   * The longest normal interval between points, even when idle. A longer one may be a clock jump.
+   */
   public static final long LONGEST_IDLE_MILLIS = 150_000;
 
   public boolean contains(long time) {

@@ -10,8 +10,8 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Deletes what lies before the newest base that is older than the retention. Manifests go first, so
- * a base never lacks an object, wherever this is interrupted.
+ * Deletes the objects before the newest base that is older than the retention period. Manifests are
+ * deleted first, so an interruption never leaves a base with missing objects.
  */
 @NullMarked
 public final class Pruning {
@@ -51,7 +51,7 @@ public final class Pruning {
     return run(timeline, retention, true, progress).objects();
   }
 
-  /** Without {@code deletes}, it only counts. */
+  /** Prunes the timeline, or only counts the objects if {@code deletes} is false. */
   public static Result run(
       Timeline timeline, Retention retention, boolean deletes, Consumer<String> progress)
       throws IOException {
@@ -94,7 +94,9 @@ public final class Pruning {
     }
   }
 
-  /** Tells readers that the manifests before this one are not lost. */
+  /**
+   * Records that the manifests before this base are pruned, so that readers do not report a loss.
+   */
   private void announce(BaseName oldest) {
     try {
       if (deletes) {
@@ -118,8 +120,8 @@ public final class Pruning {
   }
 
   /**
-   * An archiver takes one base at a time, so these will never be finished. A listing may have left
-   * out a manifest, so each is asked for.
+   * Deletes the unfinished bases before this one. An archiver takes one base at a time, so they
+   * will never finish. Each manifest is requested first, because a listing may omit it.
    */
   private void deleteUnfinishedBefore(BaseName later) throws IOException {
     for (Map.Entry<BaseName, List<String>> base : objects.entrySet()) {
@@ -147,7 +149,10 @@ public final class Pruning {
     return !finishedBefore(kept).isEmpty() || !logsBefore(kept, "").isEmpty();
   }
 
-  /** Reads a base before it becomes the oldest: the ones before it may be the last good ones. */
+  /**
+   * Checks a base before it becomes the oldest, because the older bases may be the last intact
+   * ones.
+   */
   private boolean isIntact(Base base) throws IOException {
     progress.accept("checking the base of " + Times.shown(base.name().time()));
     // A replaced archiver's late upload shares its number, and the log may continue from either.

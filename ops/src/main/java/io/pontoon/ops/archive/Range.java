@@ -8,7 +8,7 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * Log objects that follow one another without a gap or a missing one, and the bases among them.
- * Every cut from the first base on can be restored. Its times never fall.
+ * Every cut from the first base on can be restored. Its times never decrease.
  *
  * @param logs at least one
  * @param bases the oldest first
@@ -21,7 +21,7 @@ public record Range(List<LogName> logs, List<Base> bases) {
     return bases.isEmpty() ? logged : Math.max(logged, bases.getLast().name().time());
   }
 
-  /** Whether the log objects around a time are further apart than an archiver leaves them. */
+  /** Whether the log objects around a time are further apart than in normal operation. */
   public boolean leapsOver(long time) {
     for (int i = 1; i < logs.size(); i++) {
       Pause between = new Pause(logs.get(i - 1).time(), logs.get(i).time());

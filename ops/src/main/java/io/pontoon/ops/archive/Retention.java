@@ -8,8 +8,7 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * How much history pruning keeps. A base must be old enough by the clock, and also by the log that
- * follows it. A long time without log objects may be the step of a wrong clock, so it does not
- * count.
+ * follows it. A long time without log objects may be a clock jump, so it does not count.
  *
  * @param millis the period that stays restorable
  * @param now the time by the caller's clock
@@ -24,7 +23,7 @@ public record Retention(long millis, long now, long measuredMillis) {
     return now - millis;
   }
 
-  /** Those of the bases, which are in the log's order, that are older than the period. */
+  /** The bases that are older than the period. {@code bases} must be in log order. */
   List<BaseName> expired(Timeline timeline, List<BaseName> bases) throws StoreException {
     List<BaseName> old = bases.stream().filter(base -> base.time() <= keptFrom()).toList();
     if (old.isEmpty() || millis == 0) {

@@ -35,12 +35,15 @@ public record Timeline(ObjectStore store, Sealer sealer, String id) {
   private static final int FORMAT = 1;
   private static final String ROOT = "v" + FORMAT + "/";
 
-  /** Markers lie outside their timelines, where release 0.5.0 would report them as foreign. */
+  /**
+   * The prefix of markers. They are stored outside their timelines, because release 0.5.0 would
+   * report them as foreign objects there.
+   */
   private static final String MARKERS = "markers/";
 
   private static final String PRUNED = "-pruned";
 
-  /** The size of the pieces of a snapshot, but for the last. */
+  /** The size of each piece of a snapshot, except the last. */
   public static final int PIECE_BYTES = 8 << 20;
 
   private static final int PREFIX_BYTES = 3 * Integer.BYTES;
@@ -48,7 +51,8 @@ public record Timeline(ObjectStore store, Sealer sealer, String id) {
   /** All timelines in the store, in the order of their IDs. */
   public static List<Timeline> all(ObjectStore store, Sealer sealer) throws IOException {
     Set<String> ids = new TreeSet<>(store.directories(ROOT));
-    // If a listing left one out, another cluster's timeline would pass for the only one.
+    // Include the markers: if the listing omitted a timeline, another cluster's could appear to be
+    // the only one.
     for (ObjectStore.Entry marker : store.listAll(MARKERS)) {
       String id = marker.name().substring(MARKERS.length());
       if (!id.endsWith(PRUNED)
@@ -83,7 +87,7 @@ public record Timeline(ObjectStore store, Sealer sealer, String id) {
     return found;
   }
 
-  /** As {@link #named}, where several are not allowed. */
+  /** Returns the single result of {@link #named}, and fails if there are several. */
   public static Timeline only(List<Timeline> found) throws ArchiveException {
     if (found.size() > 1) {
       throw ArchiveException.refused(
@@ -173,7 +177,7 @@ public record Timeline(ObjectStore store, Sealer sealer, String id) {
     return BaseName.finished(baseObjects());
   }
 
-  /** {@link Marker#NONE} if there is none. */
+  /** Returns the timeline's marker, or {@link Marker#NONE} if there is none. */
   public Marker marker() throws IOException {
     return readMarker(MARKERS + id);
   }
@@ -238,7 +242,7 @@ public record Timeline(ObjectStore store, Sealer sealer, String id) {
         .array();
   }
 
-  /** Returns the header's bytes, and leaves {@code content} behind them. */
+  /** Returns the header's bytes, and positions {@code content} after them. */
   private ByteBuffer header(String name, ByteBuffer content) throws ArchiveException {
     if (content.remaining() < PREFIX_BYTES) {
       throw ArchiveException.damaged(url(name) + " is not an object of an archive");

@@ -7,7 +7,7 @@ import java.time.format.DateTimeFormatter;
 import java.util.Locale;
 import org.jspecify.annotations.NullMarked;
 
-/** The forms of a time, which is ms since 1970, in names and for people. */
+/** Formats and parses times (ms since 1970), for object names and for users. */
 @NullMarked
 public final class Times {
   static final String IN_NAME = "\\d{8}T\\d{6}\\.\\d{3}Z";
@@ -20,7 +20,7 @@ public final class Times {
 
   private Times() {}
 
-  /** In the form that {@code --at} takes. */
+  /** Formats a time in the form that {@code --at} accepts. */
   public static String shown(long time) {
     return SHOWN.format(Instant.ofEpochMilli(time));
   }
@@ -28,7 +28,7 @@ public final class Times {
   /**
    * Reads a time with a zone, as ISO 8601, {@code date} and most logs write it.
    *
-   * @throws java.time.format.DateTimeParseException if the text is none
+   * @throws java.time.format.DateTimeParseException if the text is not a time
    */
   public static long parse(String text) {
     String iso =

@@ -66,7 +66,7 @@ public final class BackupFile {
     @Override
     public String toString() {
       return String.format(
-          "%s keys of %d groups in %s bytes, read again and whole; clients waited %.1f ms",
+          "%s keys of %d groups in %s bytes, read back and verified; clients waited %.1f ms",
           TransferReport.shown(keys), groups, TransferReport.shown(bytes), heldMicros / 1_000.0);
     }
   }

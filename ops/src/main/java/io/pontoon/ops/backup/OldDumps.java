@@ -36,7 +36,7 @@ final class OldDumps {
       return !onJson.isEmpty()
           && onJson.stream().noneMatch(each -> each.has(IndexDefinition.Option._STRICT_ARRAYS));
     } catch (IllegalArgumentException | SearchException damaged) {
-      return false; // The restore reports it when it creates the indexes.
+      return false; // The restore reports this error when it creates the indexes.
     }
   }
 }

@@ -28,7 +28,8 @@ public final class OptionRestore {
   private static final int TRIES = 3;
 
   /**
-   * Indexes are still being built after a restore, so a limit that is nearly reached gets a note.
+   * The share of a memory limit above which a note is printed, because indexes are still being
+   * built after a restore.
    */
   private static final double NEARLY_FULL = 0.9;
 
@@ -43,8 +44,9 @@ public final class OptionRestore {
   }
 
   /**
-   * The announced version and the encoding limits decide how indexes and keys are stored. All other
-   * options wait, because they could refuse, evict, expire or announce the restored keys.
+   * Whether an option must be set before the keys are restored. The announced version and the
+   * encoding limits decide how indexes and keys are stored. Other options are set afterwards,
+   * because they could refuse, evict, expire or announce the restored keys.
    */
   private static boolean shapesKeys(String name) {
     return name.equals(RedisVersion.OPTION) || name.matches(".*-max-(listpack|intset)-.*");
@@ -54,7 +56,10 @@ public final class OptionRestore {
     apply(OptionRestore::shapesKeys);
   }
 
-  /** After an incomplete restore the options stay unset, so that they cannot harm the next one. */
+  /**
+   * Sets the remaining options, unless the restore was incomplete: they could then harm the next
+   * attempt.
+   */
   public void afterKeys(boolean isComplete) {
     if (isComplete) {
       apply(name -> !shapesKeys(name));
@@ -99,7 +104,10 @@ public final class OptionRestore {
     }
   }
 
-  /** {@code chosen}: the list in {@code INFO options}; null before release 0.7.0. */
+  /**
+   * Whether the cluster has set this option itself. {@code chosen} is the list in {@code INFO
+   * options}, or null before release 0.7.0.
+   */
   private static boolean isChosen(String name, String current, @Nullable String chosen) {
     return chosen == null
         ? !name.equals(RedisVersion.OPTION)

@@ -42,7 +42,7 @@ public final class S3Dump implements AutoCloseable {
     return files.store().url(name);
   }
 
-  /** Whether the URL names an object. That of an archive names only a prefix. */
+  /** Whether the URL names an object. An archive's URL names only a prefix. */
   public boolean exists() throws StoreException {
     return !name.isEmpty() && files.exists(name);
   }
@@ -76,7 +76,7 @@ public final class S3Dump implements AutoCloseable {
     }
   }
 
-  /** How far a copy is, for people. Any thread. */
+  /** The progress of the copy, as text for users. Thread-safe. */
   public String progress() {
     return progress;
   }

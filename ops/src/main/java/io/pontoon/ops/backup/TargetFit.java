@@ -35,8 +35,8 @@ import java.util.UUID;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Refuses a cluster that would take only a part of a dump, before a restore changes it. What the
- * user may not ask the cluster is not checked.
+ * Refuses a cluster that could hold only part of a dump, before the restore changes anything.
+ * Checks that the user lacks the permission for are skipped.
  */
 @NullMarked
 public final class TargetFit implements Snapshots.Keys {
@@ -84,7 +84,10 @@ public final class TargetFit implements Snapshots.Keys {
     }
   }
 
-  /** Only writes depend on the cluster version, so this one deletes a key that does not exist. */
+  /**
+   * Whether the cluster is below this version. Only writes depend on the version, so it probes by
+   * deleting a key that does not exist.
+   */
   private static boolean lacksVersion(Endpoint target, int version) {
     try (SourceServer server = new SourceServer(target)) {
       String key = "pontoon:restore:" + UUID.randomUUID();
@@ -96,7 +99,10 @@ public final class TargetFit implements Snapshots.Keys {
     }
   }
 
-  /** A small cluster has fewer replicas than its replication factor, and a moving group more. */
+  /**
+   * The number of replicas of each key. A small cluster has fewer replicas than its replication
+   * factor, and a moving group more.
+   */
   private static long replicas(SourceServer server) {
     Reply cluster = server.call("REPLICAS");
     Reply group = server.call("REPLICAS", "pontoon:restore");
@@ -163,7 +169,7 @@ public final class TargetFit implements Snapshots.Keys {
             });
   }
 
-  /** The names that a library occupies. Those of functions ignore case. */
+  /** The names that a library occupies. Function names ignore case. */
   private static Set<String> names(byte[] code) {
     try {
       Script library = Script.library(code);

@@ -84,8 +84,8 @@ final class ArchiveCommand implements Runnable {
   }
 
   /**
-   * Exit code 1 if an intact archive lacks what was asked for or its store stays away, and 10 if it
-   * cannot be read.
+   * Converts a failure to exit code 1 if an intact archive lacks what was requested or its store
+   * stays unavailable, and to 10 if the archive cannot be read.
    */
   static StartupException failure(String verb, IOException failed) {
     String message = verb + ": " + ErrorText.of(failed);
@@ -424,7 +424,10 @@ final class ArchiveCommand implements Runnable {
           out, isDryRun, Pruning.deleteTimeline(doomed, !isDryRun, this::progress), doomed);
     }
 
-    /** The others are read first, so that a timeline that is being written has the latest point. */
+    /**
+     * Whether another timeline has a later point. The others are read first, so that a timeline
+     * that is still being written has the latest point.
+     */
     private static boolean isSuperseded(Timeline doomed) throws IOException {
       long latest = 0;
       for (Timeline other : Timeline.all(doomed.store(), doomed.sealer())) {

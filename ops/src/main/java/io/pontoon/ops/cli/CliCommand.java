@@ -49,10 +49,16 @@ import picocli.CommandLine.Parameters;
 final class CliCommand implements Callable<Integer> {
   private static final Pattern HTTP = Pattern.compile("(?i)^\\s*https?://");
 
-  /** Before the first word, a mistyped option must be reported. */
+  /**
+   * Matches an option before the command's first word, broadly enough that a mistyped one is
+   * reported.
+   */
   private static final Pattern OPTION = Pattern.compile("(?s)-[^0-9.].*");
 
-  /** After the first word, only a long option or a short one with its value attached is one. */
+  /**
+   * Matches an option after the first word: only a long option, or a short one with its value
+   * attached.
+   */
   private static final Pattern LATER_OPTION =
       Pattern.compile("(?s)--.+|-[pn][0-9]+|-[pna]=.*|-H.+");
 
@@ -213,7 +219,7 @@ final class CliCommand implements Callable<Integer> {
     }
   }
 
-  /** {@code -a} and {@code -n} win over the URL. */
+  /** Applies {@code -a} and {@code -n}, which override the URL. */
   private ServerUrl withLogin(ServerUrl url) {
     if (password != null && !noAuthWarning) {
       errors.println(

@@ -17,7 +17,7 @@ import picocli.CommandLine.Model.CommandSpec;
  */
 @NullMarked
 final class SettingFlags {
-  /** These differ from process to process, and the verbs set them themselves. */
+  /** The settings that differ between processes, which the verbs set themselves. */
   private static final Set<String> OWN =
       Set.of("node.id", "node.port", "data-dir", "router.port", "cluster.nodes");
 
@@ -55,7 +55,7 @@ final class SettingFlags {
     return Set.of("dev", "start").contains(verb.name());
   }
 
-  /** Why {@link #rewrite} has left the flag of a setting alone; empty if it names none. */
+  /** Why {@link #rewrite} did not accept a setting's flag; empty if the flag is not a setting. */
   static String problem(String flag) {
     Setting<?> setting = find(flag.substring(2));
     if (setting == null) {

@@ -7,7 +7,7 @@ import org.jspecify.annotations.NullMarked;
 /**
  * A router's verdict on the cluster, from its reply to {@code INFO health}.
  *
- * @param level empty if the router gives no verdict, as those before 0.7.0
+ * @param level empty if the router gives no verdict, as before release 0.7.0
  */
 @NullMarked
 public record HealthReport(String level, String summary, List<String> problems) {

@@ -10,7 +10,7 @@ import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** Parses RESP2 and RESP3 from a blocking stream, and never reads ahead. One thread. */
+/** Parses RESP2 and RESP3 from a blocking stream, and never reads ahead. Not thread-safe. */
 @NullMarked
 public final class ReplyParser {
   private static final int LINE_MAX = 1 << 20;
@@ -28,7 +28,7 @@ public final class ReplyParser {
     this.skipsNewlines = skipsNewlines;
   }
 
-  /** For what a Redis sends to a replica, where bare newlines are keepalives. */
+  /** A parser for a Redis replication stream, in which bare newlines are keepalives. */
   public static ReplyParser ofReplication(InputStream in) {
     return new ReplyParser(in, true);
   }
@@ -47,7 +47,7 @@ public final class ReplyParser {
     };
   }
 
-  /** Returns the bytes of the next reply as they came. */
+  /** Returns the raw bytes of the next reply. */
   byte[] readRaw() throws IOException {
     ByteArrayOutputStream raw = new ByteArrayOutputStream();
     recording = raw;
@@ -59,7 +59,9 @@ public final class ReplyParser {
     }
   }
 
-  /** Returns the next line without its CRLF, one character a byte. It is not empty. */
+  /**
+   * Returns the next line, which is never empty, without its CRLF and with one character per byte.
+   */
   public String line() throws IOException {
     StringBuilder text = new StringBuilder();
     for (int b = in.read(); b != '\n' || (skipsNewlines && text.isEmpty()); b = in.read()) {

@@ -78,7 +78,7 @@ public record ServerUrl(
     return part.isEmpty() ? null : URLDecoder.decode(part.replace("+", "%2B"), UTF_8);
   }
 
-  /** Without the login. */
+  /** The URL without the user and password. */
   @Override
   public String toString() {
     return place.toString();

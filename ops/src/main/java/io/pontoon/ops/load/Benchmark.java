@@ -133,7 +133,7 @@ public final class Benchmark {
     }
   }
 
-  /** What the clients of one run share. */
+  /** The state shared by the clients of one run. */
   private static final class Phase {
     final Operation operation;
     final long end;

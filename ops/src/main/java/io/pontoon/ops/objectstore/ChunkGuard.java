@@ -20,7 +20,10 @@ import org.jspecify.annotations.Nullable;
 final class ChunkGuard {
   private static final int TAG_BITS = 128;
 
-  /** The JVM uses the processor's AES instructions only in methods that are called often. */
+  /**
+   * The size of each cipher call. It is small because the JVM uses the processor's AES instructions
+   * only in methods that are called often.
+   */
   private static final int PIECE_BYTES = 2048;
 
   private static final int NONCE_BYTES = 12;
@@ -51,7 +54,7 @@ final class ChunkGuard {
     }
   }
 
-  /** Returns the chunk, or null if it is not as it was written. */
+  /** Returns the chunk, or null if it fails the integrity check. */
   byte @Nullable [] check(byte flags, ByteBuffer stored) {
     byte[] nonce = nextNonce(flags);
     int length = stored.remaining() - (key == null ? Integer.BYTES : TAG_BITS / Byte.SIZE);
@@ -85,7 +88,7 @@ final class ChunkGuard {
     int at = input.arrayOffset() + input.position();
     int end = at + input.remaining();
     if (mode == Cipher.DECRYPT_MODE) {
-      return cipher.doFinal(input.array(), at, end - at); // It would buffer pieces until the tag.
+      return cipher.doFinal(input.array(), at, end - at); // The cipher buffers until the tag.
     }
     byte[] output = new byte[cipher.getOutputSize(end - at)];
     int written = 0;

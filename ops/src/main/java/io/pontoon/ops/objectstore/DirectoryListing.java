@@ -32,8 +32,8 @@ final class DirectoryListing {
   }
 
   /**
-   * A scan of a directory can miss a new file and see a newer one, which would look like a lost log
-   * object. A second scan therefore fills in the names below the greatest.
+   * Reads the listing. A scan of a directory can miss a new file and see a newer one, which would
+   * look like a lost log object. A second scan therefore fills in the names below the greatest.
    */
   List<Entry> read() throws IOException {
     String directory = prefix.substring(0, prefix.lastIndexOf('/') + 1);

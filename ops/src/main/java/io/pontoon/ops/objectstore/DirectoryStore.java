@@ -31,7 +31,10 @@ import org.jspecify.annotations.NullMarked;
 public final class DirectoryStore implements ObjectStore {
   private static final String UNFINISHED_PREFIX = ".unfinished-";
 
-  /** The JDK copies each write through a direct buffer of its size, which the thread keeps. */
+  /**
+   * The maximum size of one write. The JDK copies each write through a direct buffer of the same
+   * size, which the thread keeps.
+   */
   private static final int WRITE_BYTES = 1 << 20;
 
   private final Path root;
@@ -144,7 +147,10 @@ public final class DirectoryStore implements ObjectStore {
     }
   }
 
-  /** Synced, because pruning relies on the order of its deletions. */
+  /**
+   * Deletes an object and syncs its directory, because pruning relies on the order of its
+   * deletions.
+   */
   @Override
   public void delete(String name) throws StoreException {
     Path file = file(name);
@@ -168,7 +174,10 @@ public final class DirectoryStore implements ObjectStore {
     return "file://" + root + (name.isEmpty() ? "" : "/" + name);
   }
 
-  /** Names also come from stored objects, so one must not lead out of the directory. */
+  /**
+   * The file of an object. Rejects a name that leads out of the directory, because names also come
+   * from stored objects.
+   */
   private Path file(String name) throws StoreException {
     if (name.indexOf('\0') >= 0
         || List.of(name.split("/", -1)).stream()
@@ -185,7 +194,7 @@ public final class DirectoryStore implements ObjectStore {
     String text = reason.toLowerCase(Locale.ROOT);
     if (cause instanceof AccessDeniedException || text.contains("read-only file system")) {
       return new StoreException(
-          Kind.DENIED, start + "give this user the right to " + verb + " there", cause);
+          Kind.DENIED, start + "give this user permission to " + verb + " there", cause);
     }
     if (text.contains("no space left") || text.contains("quota exceeded")) {
       return new StoreException(

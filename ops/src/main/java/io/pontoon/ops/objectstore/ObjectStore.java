@@ -15,7 +15,7 @@ public interface ObjectStore extends AutoCloseable {
   /** The largest object that {@link #get} returns: the largest sealed one, rounded up. */
   int OBJECT_BYTES_MAX = Sealer.CONTENT_BYTES_MAX + (1 << 20);
 
-  /** The most entries of a page, as in S3. */
+  /** The maximum number of entries in a page, as in S3. */
   int PAGE_ENTRIES_MAX = 1000;
 
   /** An object's name, and its size in bytes. */
@@ -74,7 +74,7 @@ public interface ObjectStore extends AutoCloseable {
 
   /** The objects that {@link #getAll} was asked for. Used by one thread. */
   interface Reads extends AutoCloseable {
-    /** The next object. After a failure, the next call returns the one behind it. */
+    /** The next object. After a failure, the next call returns the following object. */
     byte[] next() throws StoreException;
 
     @Override

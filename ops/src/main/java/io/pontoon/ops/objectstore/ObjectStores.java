@@ -20,7 +20,10 @@ public final class ObjectStores {
   private static final Logger log = LoggerFactory.getLogger(ObjectStores.class);
   private static final Pattern URL = Pattern.compile("[A-Za-z][A-Za-z0-9+]*://.*", Pattern.DOTALL);
 
-  /** A known scheme with wrong punctuation, a URL behind stray characters, or a store's host. */
+  /**
+   * Matches a mistyped URL: a known scheme with wrong punctuation, stray characters before a URL,
+   * or a store's host name.
+   */
   private static final Pattern ALMOST_URL =
       Pattern.compile(
           "[\\s'\"<]*(s3[an]?|gcs|gs|https?|file|arn|minio)\\s*(:|;|//|\\\\).*|[^/]*:/.*"
@@ -69,7 +72,10 @@ public final class ObjectStores {
     return new DirectoryStore(directory);
   }
 
-  /** Taking such a text for a path would put the backup on the local disk, and report success. */
+  /**
+   * The error for a mistyped URL. Treating it as a path would put the backup on the local disk and
+   * report success.
+   */
   private static StartupException mistyped(String url) {
     return StartupException.configuration(
         "'%s' looks like a mistyped URL; write s3://bucket/prefix or file:///absolute/path, or begin a relative path with ./"

@@ -11,7 +11,10 @@ import org.jspecify.annotations.Nullable;
 /** Fetches the next objects of a list in parallel, so that a store's latency is paid rarely. */
 @NullMarked
 final class ReadAhead implements ObjectStore.Reads {
-  /** With 50 ms a request, so many fetch the 86,400 log objects of a day in 90 seconds. */
+  /**
+   * The maximum number of parallel requests. At 50 ms each, they fetch a day's 86,400 log objects
+   * in 90 seconds.
+   */
   static final int REQUESTS_MAX = 48;
 
   /** The bound on the objects that are in flight or waiting. A larger one is fetched alone. */

@@ -107,7 +107,7 @@ final class S3Clients {
 
   /**
    * Where a web identity token is exchanged; null for Amazon's service. A compatible store has its
-   * own at its endpoint, and a token that is meant for it must not reach Amazon.
+   * own token service at its endpoint, and a token that is meant for it must not reach Amazon.
    */
   @Nullable URI stsEndpoint() throws StartupException {
     String own = variable("AWS_ENDPOINT_URL_STS");

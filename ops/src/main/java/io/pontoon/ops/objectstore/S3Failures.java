@@ -20,7 +20,7 @@ record S3Failures(String bucket, String address) {
   private static final int QUOTE_MAX = 600;
   private static final Pattern RIGHT = Pattern.compile("\\b(kms|s3|s3express|sts):[A-Z]\\w+");
 
-  /** A kind of request, and the right that it needs. */
+  /** A kind of request, and the permission that it needs. */
   enum Action {
     READ("read", "s3:GetObject"),
     WRITE("write", "s3:PutObject"),
@@ -107,7 +107,10 @@ record S3Failures(String bucket, String address) {
         : ": \"" + line.substring(0, Math.min(QUOTE_MAX, line.length())) + '"';
   }
 
-  /** A request can need more rights than its own, so one that the store names comes first. */
+  /**
+   * The remedy for a denied request. A permission that the store names is preferred, because a
+   * request can need additional ones.
+   */
   private static String remedyOfDenial(Action action, String message) {
     Matcher named = RIGHT.matcher(message);
     String right = named.find() ? named.group() : action.right;

@@ -28,7 +28,7 @@ public final class S3Files implements AutoCloseable {
   private static final int PART_BYTES = 8 << 20;
   private static final int PARTS_MAX = 10_000;
 
-  /** Is told how far a copy is. */
+  /** Receives the progress of a copy. */
   @FunctionalInterface
   public interface Progress {
     void copied(long bytes, long total);
@@ -50,12 +50,15 @@ public final class S3Files implements AutoCloseable {
     return store;
   }
 
-  /** Lists instead of sending HEAD, whose reply does not tell a missing bucket from an object. */
+  /**
+   * Whether an object exists. Uses a listing, because the reply to HEAD does not distinguish a
+   * missing bucket from a missing object.
+   */
   public boolean exists(String name) throws StoreException {
     return store.list(name, "").entries().stream().anyMatch(entry -> entry.name().equals(name));
   }
 
-  /** The object appears only when all of it is stored. */
+  /** Uploads a file. The object appears only when it is complete. */
   public void upload(Path file, String name, Progress progress) throws IOException {
     long total = Files.size(file);
     if (total <= PART_BYTES) {
@@ -125,12 +128,12 @@ public final class S3Files implements AutoCloseable {
     return parts;
   }
 
-  /** Parts grow beyond 80 GB, because S3 limits their number. */
+  /** The part size. It grows for files above 80 GB, because S3 limits the number of parts. */
   static int partBytes(long total) {
     return Math.toIntExact(Math.max(PART_BYTES, Math.ceilDiv(total, PARTS_MAX)));
   }
 
-  /** The parts of an unfinished upload are invisible, but are billed until it is aborted. */
+  /** Aborts an unfinished upload, whose parts are invisible but billed until then. */
   private void abort(String key, String id) {
     try {
       client.abortMultipartUpload(abort -> abort.bucket(location.bucket()).key(key).uploadId(id));

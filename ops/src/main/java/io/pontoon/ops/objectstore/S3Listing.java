@@ -11,12 +11,12 @@ import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
 
 /**
  * The pages of one listing. The SDK's paginator ends silently at a truncated page that has no
- * continuation token, which some compatible stores send. This one continues behind the last key
+ * continuation token, which some compatible stores send. This class continues after the last key
  * instead, and fails if that brings nothing new.
  */
 @NullMarked
 final class S3Listing {
-  /** A store that sends so many pages without a new key is going in circles. */
+  /** The number of pages without a new key after which the store is assumed to be looping. */
   private static final int FRUITLESS_MAX = 10_000;
 
   private final S3Store store;
@@ -27,7 +27,7 @@ final class S3Listing {
   private String greatest;
   private @Nullable String resumedAfter;
 
-  /** {@code name}: the prefix, for messages. */
+  /** {@code name} is the prefix, for messages. */
   S3Listing(S3Store store, String name, ListObjectsV2Request first) {
     this.store = store;
     this.name = name;
@@ -46,7 +46,7 @@ final class S3Listing {
         store.call(Action.LIST, name, () -> store.client().listObjectsV2(request));
     String before = greatest;
     page.contents().forEach(object -> reach(object.key()));
-    // '0' follows '/', so this passes all keys of the directory.
+    // '0' follows '/', so this skips all keys of the directory.
     page.commonPrefixes().forEach(each -> reach(each.prefix().replaceFirst("/$", "0")));
     boolean hasAdvanced = !greatest.equals(before);
     if (hasAdvanced) {

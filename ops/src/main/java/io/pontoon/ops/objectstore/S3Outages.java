@@ -14,7 +14,7 @@ import software.amazon.awssdk.awscore.exception.AwsServiceException;
 final class S3Outages {
   private static final long PATIENCE_MILLIS = 180_000;
 
-  /** A store that has never answered is more likely a wrong endpoint. */
+  /** How long to retry a store that has never answered, which probably means a wrong endpoint. */
   private static final long FIRST_CONTACT_MILLIS = 10_000;
 
   private static final long PAUSE_MILLIS_MIN = 250;

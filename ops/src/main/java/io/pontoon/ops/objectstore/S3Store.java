@@ -48,7 +48,10 @@ final class S3Store implements ObjectStore {
 
   private final S3Encryption encryption;
 
-  /** A directory bucket lists in no order, and takes only prefixes that end with a slash. */
+  /**
+   * Whether the store is a directory bucket, which lists in no order and accepts only prefixes that
+   * end with a slash.
+   */
   private volatile boolean listsWholeDirectories;
 
   private volatile @Nullable S3Outages outages;
@@ -111,7 +114,10 @@ final class S3Store implements ObjectStore {
     return get(name, null);
   }
 
-  /** {@code range}: the value of HTTP's Range header; null for the whole object. */
+  /**
+   * Reads an object. {@code range} is the value of HTTP's Range header, or null for the entire
+   * object.
+   */
   byte[] get(String name, @Nullable String range) throws StoreException {
     return call(
         Action.READ,
@@ -177,7 +183,10 @@ final class S3Store implements ObjectStore {
     }
   }
 
-  /** The names are filtered and sorted here, because stores repeat pages or ignore parameters. */
+  /**
+   * Lists objects. The names are filtered and sorted here, because stores repeat pages or ignore
+   * parameters.
+   */
   private Page find(String prefix, String after, int limit, boolean wholeDirectory)
       throws StoreException {
     ListObjectsV2Request.Builder request =

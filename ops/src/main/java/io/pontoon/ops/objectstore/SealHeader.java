@@ -94,7 +94,10 @@ record SealHeader(
     return object.slice(MAGIC.length + 2, end - MAGIC.length - 2);
   }
 
-  /** Takes the magic as it should be, so that an object with a damaged one is still recognized. */
+  /**
+   * The header's checksum. It uses the expected magic number, so that an object with a damaged one
+   * is still recognized.
+   */
   private static int checksum(ByteBuffer header, int end) {
     CRC32C crc = new CRC32C();
     crc.update(MAGIC);

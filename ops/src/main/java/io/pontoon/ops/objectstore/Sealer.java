@@ -50,7 +50,10 @@ public final class Sealer {
     return new Sealer(null, null);
   }
 
-  /** This one refuses unencrypted objects, which anybody who can write to the store could forge. */
+  /**
+   * Returns a sealer that encrypts. It refuses unencrypted objects, which anyone with write access
+   * to the store could forge.
+   */
   public static Sealer encrypting(MasterKeys keys, Randomness randomness) {
     return new Sealer(keys, randomness);
   }

@@ -15,8 +15,8 @@ import java.nio.file.Path;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The two files of the audit log. Each is rotated by itself, so that no number of logins displaces
- * a change. Logback's appenders are not used, because they discard lines when a write fails.
+ * The two files of the audit log. Each is rotated separately, so that login records never displace
+ * change records. Logback's appenders are not used, because they discard lines when a write fails.
  */
 @NullMarked
 final class AuditFiles implements AuditLog.Output {
@@ -34,7 +34,7 @@ final class AuditFiles implements AuditLog.Output {
   /** The file is opened for each line, so other tools may move or remove it or its directory. */
   @Override
   public void append(boolean isChange, String line) throws IOException {
-    if (!Files.isDirectory(dir)) { // One that exists may have been opened to a log collector.
+    if (!Files.isDirectory(dir)) { // An existing one may be shared with a log collector.
       PrivateFiles.createDirectory(dir);
     }
     Path file = dir.resolve(isChange ? "changes.log" : "access.log");

@@ -32,7 +32,7 @@ final class AuditWriter implements AutoCloseable {
   private volatile boolean closed;
   private boolean isFailing;
 
-  /** {@code output}: null while auditing is off. */
+  /** {@code output} is null while auditing is off. */
   AuditWriter(AuditLog.@Nullable Output output) {
     thread =
         output == null ? null : Thread.ofPlatform().name("audit").daemon().start(() -> run(output));
@@ -51,7 +51,7 @@ final class AuditWriter implements AutoCloseable {
     }
   }
 
-  /** The JDK's own stream for it would hide a failed write. */
+  /** Writes to standard output directly, because {@code System.out} would hide a failed write. */
   private static AuditLog.Output standardOutput() {
     OutputStream out = new FileOutputStream(FileDescriptor.out);
     return (_, line) -> out.write(line.getBytes(StandardCharsets.US_ASCII));
@@ -75,7 +75,7 @@ final class AuditWriter implements AutoCloseable {
         source.drain(output, isLast);
       }
       if (isFailing) {
-        log.warn("the audit log is written again, including the records that have waited");
+        log.warn("the audit log is writable again, and the buffered records were written");
       }
       isFailing = false;
     } catch (IOException e) {

@@ -35,7 +35,7 @@ public final class ClusterLogLevel {
     String wanted = settings.find("loglevel").orElse(applied);
     if (!wanted.equals(applied)) {
       applied = wanted;
-      // Whatever the old and the new level are, the log says why it changes.
+      // Log the change at INFO, so that it appears whatever the old and new levels are.
       Logging.level(LogLevel.INFO);
       LoggerFactory.getLogger(ClusterLogLevel.class)
           .info("log level is {}, by CONFIG SET loglevel", wanted);

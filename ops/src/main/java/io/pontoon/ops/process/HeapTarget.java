@@ -17,10 +17,10 @@ import org.jspecify.annotations.NullMarked;
 final class HeapTarget {
   private static final String OPTION = "SoftMaxHeapSize";
 
-  /** Room for short-lived objects. */
+  /** The heap headroom for short-lived objects. */
   private static final long YOUNG_BYTES = 96 << 20;
 
-  /** More room while a node loads its data, which allocates gigabytes a second. */
+  /** Extra headroom while a node loads its data, which allocates gigabytes per second. */
   private static final long LOADING_BYTES = 100 << 20;
 
   private final HotSpotDiagnosticMXBean vm =

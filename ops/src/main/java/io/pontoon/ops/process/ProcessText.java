@@ -32,14 +32,17 @@ public final class ProcessText {
     return variables;
   }
 
-  /** {@code decoded}: the arguments of {@code main}. */
+  /** Returns the arguments as UTF-8. {@code decoded} are the arguments of {@code main}. */
   public static String[] arguments(String[] decoded) {
     return List.of(decoded).stream().allMatch(ProcessText::isAscii)
         ? decoded
         : arguments(decoded, read("cmdline"));
   }
 
-  /** Keeps {@code decoded} unless it ends the command line; it may come from an argument file. */
+  /**
+   * Returns {@code decoded} unchanged if it does not match the end of the command line, as when it
+   * comes from an argument file.
+   */
   public static String[] arguments(String[] decoded, List<String> commandLine) {
     int first = commandLine.size() - decoded.length;
     if (first < 0) {

@@ -16,7 +16,9 @@ import org.slf4j.LoggerFactory;
 final class RolloutRepair {
   private static final Logger log = LoggerFactory.getLogger(RolloutRepair.class);
 
-  /** Longer than a normal start, which should not pay for an HTTPS client. */
+  /**
+   * The delay before the first check. It exceeds a normal start, which then needs no HTTPS client.
+   */
   private static final int FIRST_CHECK_MILLIS = 10_000;
 
   private static final int CHECK_MILLIS = 3_000;

@@ -54,7 +54,10 @@ final class NodeTable {
         .collect(Collectors.joining("\n"));
   }
 
-  /** A node that is loading or behind shows its progress; older routers do not tell it. */
+  /**
+   * The node's state, with its progress if it is loading or behind. Older routers report no
+   * progress.
+   */
   private static String state(Row node) {
     String progress = node.titles().contains("PROGRESS") ? node.get("PROGRESS") : "-";
     return progress.equals("-") ? node.get("STATE") : node.get("STATE") + "," + progress;
@@ -66,7 +69,7 @@ final class NodeTable {
   }
 
   private record Row(List<String> titles, List<String> cells) {
-    /** The first line has the titles. */
+    /** Parses a table whose first line has the column titles. */
     static List<Row> all(List<String> lines) {
       List<String> titles = List.of(lines.getFirst().replace("NODE ID", "NODE").split(" +", -1));
       return lines.stream()

@@ -24,7 +24,7 @@ public final class OneShot {
   /** A verb, with the bounds on its number of arguments. */
   public record Verb(String arguments, int least, int most, String description) {}
 
-  /** By name, in the order of the help. */
+  /** The verbs by name, in the order of the help. */
   public static final Map<String, Verb> VERBS = verbs();
 
   private final CommandTarget session;
@@ -149,7 +149,9 @@ public final class OneShot {
     print(status, text + "leader=" + status.get("leader") + " term=" + status.get("term"));
   }
 
-  /** Keys are hashed, so the first ones in byte order are known only after a full scan. */
+  /**
+   * Lists the first keys with a prefix in byte order. Keys are hashed, so this needs a full scan.
+   */
   private void scan(String prefix, int limit, PrintStream errors) throws StartupException {
     String pattern = prefix.replaceAll("[*?\\[\\]\\\\]", "\\\\$0") + "*";
     TreeSet<String> keys = new TreeSet<>();

@@ -112,7 +112,10 @@ public final class RestSession implements CommandTarget, AutoCloseable {
         ':', isMissingKey(response) ? "0" : field(response, "success_count").getAsString(), null);
   }
 
-  /** {@code pattern} is an escaped prefix and a star. The API lists only strings. */
+  /**
+   * Lists keys. {@code pattern} is an escaped prefix followed by a star. The API lists only string
+   * keys.
+   */
   private Reply scan(String cursor, String pattern) throws StartupException {
     String prefix = pattern.substring(0, pattern.length() - 1).replaceAll("(?s)\\\\(.)", "$1");
     String next = cursor.equals("0") ? "" : "&cursor=" + encoded(cursor);
@@ -185,7 +188,7 @@ public final class RestSession implements CommandTarget, AutoCloseable {
     }
   }
 
-  /** A server without the API answers 404 too. */
+  /** Whether a 404 means a missing key. A server without the API also answers 404. */
   private boolean isMissingKey(HttpResponse<byte[]> response) throws StartupException {
     if (response.statusCode() == 404
         && !field(response, "error").getAsString().startsWith("Key not found")) {

@@ -35,7 +35,7 @@ public final class Shell {
           "fault|list",
           "ratelimit");
 
-  /** What became of a line. */
+  /** The result of executing a line. */
   enum Outcome {
     DONE,
     FAILED,
@@ -85,7 +85,10 @@ public final class Shell {
     return script.readLine();
   }
 
-  /** A cluster with {@code seed-compat} gets another prompt, which scripts show too. */
+  /**
+   * Chooses the prompt. A cluster with {@code seed-compat} gets a different one, which is also
+   * printed for scripts.
+   */
   void chooseStyle() {
     seedStyle = !json && session.asksForSeedStyle();
   }

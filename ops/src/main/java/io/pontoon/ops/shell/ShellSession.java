@@ -29,7 +29,10 @@ public final class ShellSession implements CommandTarget, AutoCloseable {
   private static final Set<String> LEVELS =
       Set.of("strong", "quorum", "all", "session", "any", "one");
 
-  /** In the order of restoring: the login is first, because the others need it. */
+  /**
+   * The commands to repeat after a reconnect, in order. The login is first, because the others need
+   * it.
+   */
   private static final List<String> RESTORED = List.of("auth", "hello", "select", "consistency");
 
   private final int timeoutMillis;
@@ -64,8 +67,8 @@ public final class ShellSession implements CommandTarget, AutoCloseable {
   }
 
   /**
-   * Whether the server has {@code seed-compat}. One that cannot be asked has not; the next command
-   * reports why.
+   * Whether the server has {@code seed-compat}. Returns false if the query fails; the next command
+   * then reports why.
    */
   boolean asksForSeedStyle() {
     try {
@@ -129,7 +132,7 @@ public final class ShellSession implements CommandTarget, AutoCloseable {
     }
   }
 
-  /** Ends a call that waits, by closing the connection. Any thread. */
+  /** Ends a blocked call by closing the connection. Thread-safe. */
   void interrupt() {
     interrupted = true;
     RespConnection open = connection;
@@ -163,7 +166,10 @@ public final class ShellSession implements CommandTarget, AutoCloseable {
     }
   }
 
-  /** The rest of a lost transaction must not execute on its own, on a new connection. */
+  /**
+   * Handles a command of a transaction whose connection was lost. Such a command must not execute
+   * on its own on a new connection.
+   */
   private Reply withoutTransaction(String name) throws StartupException {
     if (name.equals("exec") || name.equals("discard")) {
       inMulti = false;

@@ -22,7 +22,7 @@ public record ClusterNodes(List<Node> nodes, boolean isMigrating) {
   /**
    * One node.
    *
-   * @param masterId of the node that it replicates; its own if it is a master
+   * @param masterId the ID of the node that it replicates, or its own ID if it is a master
    */
   public record Node(String id, HostPort place, String masterId, boolean hasFailed, BitSet slots) {
     public boolean isMaster() {
@@ -53,7 +53,7 @@ public record ClusterNodes(List<Node> nodes, boolean isMigrating) {
     return new ClusterNodes(List.copyOf(nodes), text.contains("->-") || text.contains("-<-"));
   }
 
-  /** Of {@code ip:port@bus-port[,hostname[,key=value]...]}. */
+  /** Parses an address of the form {@code ip:port@bus-port[,hostname[,key=value]...]}. */
   private static HostPort place(String address, HostPort asked, boolean byName) {
     String[] parts = address.split(",", -1);
     String own = parts[0].replaceFirst("@.*", "");
@@ -75,7 +75,10 @@ public record ClusterNodes(List<Node> nodes, boolean isMigrating) {
     return slots;
   }
 
-  /** The masters that may hold keys: also one without slots, which may be receiving its first. */
+  /**
+   * The masters that may hold keys. This includes masters without slots, which may be receiving
+   * their first slot.
+   */
   public List<Node> masters() {
     return nodes.stream()
         .filter(node -> node.isMaster() && !(node.hasFailed && node.slots.isEmpty()))

@@ -14,7 +14,7 @@ public final class CommandReader {
   /**
    * Returns the next command's name and arguments; none for an empty line or an annotation.
    *
-   * @throws RdbException if the bytes are no command, or end inside one
+   * @throws RdbException if the bytes are not a command, or end inside one
    */
   public static List<byte[]> next(RdbInput in) {
     int first = in.readByte();

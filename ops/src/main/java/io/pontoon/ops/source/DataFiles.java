@@ -35,7 +35,10 @@ public final class DataFiles implements AutoCloseable {
     this.piped = piped;
   }
 
-  /** {@code path}: a file, a manifest, an AOF directory, or the directory around that. */
+  /**
+   * Opens {@code path}, which is a file, a manifest, an AOF directory, or the parent of an AOF
+   * directory.
+   */
   public static DataFiles at(Path path, Path tempDirectory) {
     try {
       if (Files.isDirectory(path)) {
@@ -90,7 +93,10 @@ public final class DataFiles implements AutoCloseable {
     return found.getFirst();
   }
 
-  /** One part alone would silently lose the writes in the others. */
+  /**
+   * Refuses a single part of a multi-part AOF, which would silently lose the writes in the other
+   * parts.
+   */
   private static void refusePartOfAof(Path file) throws IOException {
     Path whole = file.toAbsolutePath().normalize();
     String name = file.getFileName().toString();

@@ -27,14 +27,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Lists and reads the keys of a {@link Source} with ordinary commands. It follows a cluster's
- * redirections and repeats what a broken connection has interrupted. One thread.
+ * redirections and repeats what a broken connection has interrupted. Not thread-safe.
  */
 @NullMarked
 public final class KeyReader implements AutoCloseable {
   private static final int TIMEOUT_MILLIS = 60_000;
   private static final int RETRY_MILLIS = 100;
 
-  /** Keys that are asked for together; the server buffers their values. */
+  /** The number of keys requested at a time. The server buffers their values. */
   private static final int BATCH = 250;
 
   /** Fewer keys are asked for if the last batch's replies suggest more bytes than this. */
@@ -72,7 +72,7 @@ public final class KeyReader implements AutoCloseable {
   /** How many values the next batch asks for; it starts small, since their sizes are unknown. */
   private int dumpBatch = 8;
 
-  /** {@code patienceMillis}: how long a server may stay unavailable. */
+  /** {@code patienceMillis} is how long a server may stay unavailable. */
   public KeyReader(Source source, long patienceMillis) {
     this.source = source.copy();
     this.patienceMillis = patienceMillis;
@@ -120,7 +120,7 @@ public final class KeyReader implements AutoCloseable {
     }
   }
 
-  /** Also visits a master that takes over meanwhile. */
+  /** Visits every master, including one that is promoted during the visits. */
   private void forEachMaster(Consumer<HostPort> visit) {
     refreshNodes();
     Set<HostPort> visited = new HashSet<>();
@@ -152,7 +152,7 @@ public final class KeyReader implements AutoCloseable {
     }
   }
 
-  /** Passes all keys of a database to {@code pages}; a key may come twice. */
+  /** Passes all keys of a database to {@code pages}; a key may be passed twice. */
   public void scan(int database, Consumer<List<byte[]>> pages) {
     forEachMaster(place -> scan(place, database, pages));
   }
@@ -176,7 +176,7 @@ public final class KeyReader implements AutoCloseable {
 
   /**
    * Sends a command that is safe to repeat to the only server, or to any master of a cluster.
-   * Returns the reply, also an error.
+   * Returns the reply, even if it is an error.
    */
   public Reply call(int database, String... command) {
     Reply reply = null;
@@ -186,7 +186,7 @@ public final class KeyReader implements AutoCloseable {
     return reply;
   }
 
-  /** Null if the node has failed and is no longer a master. */
+  /** Sends a command to one node. Returns null if the node has failed and is no longer a master. */
   private @Nullable Reply call(HostPort place, int database, String... command) {
     Timer down = new Timer();
     for (int round = 0; ; round++, Timer.pause(RETRY_MILLIS)) {
@@ -222,7 +222,10 @@ public final class KeyReader implements AutoCloseable {
     return List.of(types);
   }
 
-  /** The reply to one read for each key, also an error. {@code rest} follows the key. */
+  /**
+   * Sends one read for each key and returns the replies, including errors. {@code rest} are the
+   * arguments after the key.
+   */
   public List<Reply> each(int database, List<byte[]> keys, String command, String... rest) {
     Reply[] all = new Reply[keys.size()];
     Read read = new Read(command, List.of(rest), true);
@@ -393,8 +396,8 @@ public final class KeyReader implements AutoCloseable {
   }
 
   /**
-   * Whether the caller can go on: without PEXPIRETIME, with a value too large for DUMP, or without
-   * a key that has just changed.
+   * Whether the caller can continue after this error: PEXPIRETIME is unknown, the value is too
+   * large for DUMP, or the key has just changed.
    */
   private static boolean isTolerated(Read command, String error) {
     return command.returnsErrors
@@ -413,7 +416,10 @@ public final class KeyReader implements AutoCloseable {
             .formatted(place, command, reply.utf8().strip()));
   }
 
-  /** The time for retries begins at the first failure, which may itself be a long timeout. */
+  /**
+   * Throws once retries have lasted too long. The time counts from the first failure, which may
+   * itself be a long timeout.
+   */
   private void giveUpAfter(Timer stuck, int round, String why) {
     if (round == 0) {
       stuck.reset();

@@ -18,7 +18,10 @@ import org.jspecify.annotations.Nullable;
 public final class ReplicaFeed implements AutoCloseable {
   private static final int RETRY_MILLIS = 200;
 
-  /** After a diskless snapshot the source waits for an acknowledgement, and may miss the first. */
+  /**
+   * The interval between acknowledgements. After a diskless snapshot the source waits for one, and
+   * may miss the first.
+   */
   private static final int ACKNOWLEDGE_MILLIS = 200;
 
   private static final String NO_HISTORY = "?";
@@ -117,7 +120,10 @@ public final class ReplicaFeed implements AutoCloseable {
     }
   }
 
-  /** A new snapshot replaces the imported keys, which may be the only copy that is left. */
+  /**
+   * Fails if the source's replication history has changed. A new snapshot replaces the imported
+   * keys, which may be the only copy that is left.
+   */
   private void requireSameHistory(String newId) {
     try (SourceServer server = new SourceServer(from)) {
       if (!newId.equals(id) && !id.equals(server.info("replication").get("master_replid2"))) {
@@ -164,7 +170,8 @@ public final class ReplicaFeed implements AutoCloseable {
   private void acknowledge(ReplicaLink source) {
     try {
       while (!isClosed) {
-        // FAILOVER promotes the first replica that has acknowledged everything, so one byte is not.
+        // Acknowledge one byte less, because FAILOVER promotes the first replica that has
+        // acknowledged everything.
         source.acknowledge(Math.max(0, applied.getAsLong() - 1));
         Timer.pause(ACKNOWLEDGE_MILLIS);
       }
@@ -173,7 +180,7 @@ public final class ReplicaFeed implements AutoCloseable {
     }
   }
 
-  /** The newest sync, once; the caller closes it. Null if there is no new one. */
+  /** Hands over the newest sync, which the caller closes. Returns null if there is no new one. */
   public @Nullable Sync take() {
     return untaken.getAndSet(null);
   }
@@ -213,17 +220,20 @@ public final class ReplicaFeed implements AutoCloseable {
     return file == null ? 0 : file.length();
   }
 
-  /** Why the link is down; null if it is not, or a new snapshot is arriving. */
+  /** Why the link is down. Returns null if it is up or a new snapshot is arriving. */
   public @Nullable String trouble() {
     return download == null ? trouble : null;
   }
 
-  /** Why the source has never allowed replication; null if it has, or has not answered yet. */
+  /**
+   * The source's reason for refusing replication. Returns null if it has ever allowed it, or has
+   * not answered yet.
+   */
   public @Nullable String refusal() {
     return refusal;
   }
 
-  /** Why it has given up; null if it has not. */
+  /** The failure that ended the feed, or null. */
   public @Nullable Throwable failure() {
     return failure;
   }

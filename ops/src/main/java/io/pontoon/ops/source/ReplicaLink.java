@@ -15,13 +15,19 @@ import org.jspecify.annotations.NullMarked;
 /** One connection on which the source treats the importer as a replica. */
 @NullMarked
 final class ReplicaLink implements AutoCloseable {
-  /** Redis's default repl-timeout. A master sends a PING or a newline far more often. */
+  /**
+   * The read timeout, equal to Redis's default repl-timeout. A master sends a PING or a newline far
+   * more often.
+   */
   private static final int READ_TIMEOUT_MILLIS = 60_000;
 
   private static final int MARK = 40;
   private static final int BUFFER = 64 << 10;
 
-  /** Valkey sends expiring hash fields only to a replica that announces version 9. */
+  /**
+   * The version that the importer announces. Valkey sends expiring hash fields only to a replica
+   * that announces version 9.
+   */
   private static final String VALKEY_VERSION = "9.1.0";
 
   /** Errors of a server that is starting or busy, or of a replica without its master. */
@@ -40,7 +46,7 @@ final class ReplicaLink implements AutoCloseable {
   /**
    * The answer to PSYNC.
    *
-   * @param offset of the snapshot that follows; -1 if the source continues without one
+   * @param offset the offset of the snapshot that follows; -1 if the source continues without one
    */
   record Start(String id, long offset) {}
 
@@ -82,14 +88,14 @@ final class ReplicaLink implements AutoCloseable {
     throw new RefusedException(message);
   }
 
-  /** Receives the snapshot, which has either its length in front or a mark at its end. */
+  /** Receives the snapshot, which either begins with its length or ends with a mark. */
   void download(SpoolFile to) throws IOException {
     String head = replies.line();
     if (head.startsWith("$EOF:") && head.length() == "$EOF:".length() + MARK) {
       downloadUntil(head.substring("$EOF:".length()).getBytes(StandardCharsets.ISO_8859_1), to);
       return;
     } else if (!head.matches("\\$[0-9]{1,18}")) {
-      throw new IOException("it sends no snapshot but: " + head);
+      throw new IOException("expected a snapshot, but received: " + head);
     }
     byte[] buffer = new byte[BUFFER];
     for (long left = Long.parseLong(head.substring(1)); left > 0; ) {
@@ -99,7 +105,10 @@ final class ReplicaLink implements AutoCloseable {
     }
   }
 
-  /** Nothing follows the mark until the replica has acknowledged it. */
+  /**
+   * Receives a snapshot up to its end mark. The source sends nothing more until the replica
+   * acknowledges it.
+   */
   private void downloadUntil(byte[] mark, SpoolFile to) throws IOException {
     byte[] buffer = new byte[BUFFER];
     int held = 0;
@@ -122,7 +131,7 @@ final class ReplicaLink implements AutoCloseable {
     return count;
   }
 
-  /** May be called while another thread reads. */
+  /** Acknowledges an offset to the source. May be called while another thread reads. */
   void acknowledge(long offset) {
     connection.send("REPLCONF", "ACK", Long.toString(offset));
   }

@@ -20,7 +20,9 @@ public final class SentinelLookup {
 
   private final Endpoint firstMaster;
 
-  /** The Sentinel that the user has named, then those that it knew; empty for another source. */
+  /**
+   * The Sentinel that the user named, followed by its peers. Empty if the source is not a Sentinel.
+   */
   private final List<Endpoint> sentinels;
 
   private final String name;
@@ -34,7 +36,7 @@ public final class SentinelLookup {
     this.password = password;
   }
 
-  /** For a source that is no Sentinel. */
+  /** A lookup for a source that is not a Sentinel. */
   public static SentinelLookup none(Endpoint server) {
     return new SentinelLookup(server, List.of(), "", null);
   }
@@ -42,8 +44,8 @@ public final class SentinelLookup {
   /**
    * Finds out whether the source is a Sentinel, and which master it names.
    *
-   * @param name of the master; null if the Sentinel has only one
-   * @param password of the Sentinel; null if it has none, or the master's
+   * @param name the master's name; null if the Sentinel has only one
+   * @param password the Sentinel's password; null if it has none or uses the master's
    */
   public static SentinelLookup resolve(
       Endpoint source, @Nullable String name, @Nullable String password) {
@@ -75,7 +77,10 @@ public final class SentinelLookup {
     return new SentinelLookup(new Endpoint(place, source.access()), sentinels, chosen, password);
   }
 
-  /** The master at the start with the source's login, or the source if it is no Sentinel. */
+  /**
+   * The master at startup, with the source's login. If the source is not a Sentinel, this is the
+   * source itself.
+   */
   public Endpoint firstMaster() {
     return firstMaster;
   }
@@ -147,7 +152,7 @@ public final class SentinelLookup {
     try (SourceServer server = new SourceServer(endpoint)) {
       return server.isSentinel()
           ? server.call(command)
-          : new Reply('-', "it is no Sentinel, or needs a login", null);
+          : new Reply('-', "it is not a Sentinel, or needs a login", null);
     }
   }
 }

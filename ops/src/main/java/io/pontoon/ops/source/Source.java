@@ -14,7 +14,7 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * A single server, the master behind a Sentinel, or a whole Redis Cluster that was found through
- * one node. One thread may refresh it; any may ask for what is known.
+ * one node. One thread may refresh it; any thread may read its state.
  */
 @NullMarked
 public final class Source implements AutoCloseable {
@@ -24,7 +24,7 @@ public final class Source implements AutoCloseable {
   private SourceServer asked;
   private volatile ClusterNodes nodes;
 
-  /** The id of the node that the user has named: it is reached at that address. */
+  /** The id of the node that the user named. That node is always reached at the user's address. */
   private volatile String seedId = "";
 
   private Source(SentinelLookup lookup, SourceServer asked, boolean isCluster) {
@@ -73,7 +73,9 @@ public final class Source implements AutoCloseable {
     return isCluster;
   }
 
-  /** As of the last {@link #refresh}. A single server is one master with all slots. */
+  /**
+   * The nodes as of the last {@link #refresh}. A single server counts as one master with all slots.
+   */
   public ClusterNodes nodes() {
     return nodes;
   }
@@ -129,8 +131,9 @@ public final class Source implements AutoCloseable {
   }
 
   /**
-   * The cluster as each of its reachable masters sees it; empty for another source. A node shows
-   * only its own migrations, and one that is cut off does not know that it has been replaced.
+   * The cluster as each of its reachable masters sees it; empty if the source is not a cluster. A
+   * node shows only its own migrations, and one that is cut off does not know that it has been
+   * replaced.
    */
   List<ClusterNodes> viewsOfMasters() {
     List<ClusterNodes> views = new ArrayList<>();
@@ -142,7 +145,7 @@ public final class Source implements AutoCloseable {
           views.add(view);
         }
       } catch (ServerException unreachable) {
-        // Reading its keys fails too, unless it has none.
+        // If this master has keys, reading them will report the failure.
       }
     }
     return views;

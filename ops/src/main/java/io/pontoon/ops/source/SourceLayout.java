@@ -51,7 +51,10 @@ public record SourceLayout(
     }
   }
 
-  /** By node ID, because nodes may know each other under different addresses. */
+  /**
+   * The slots of each master, keyed by node ID because nodes may know each other under different
+   * addresses.
+   */
   private static Map<String, BitSet> owners(ClusterNodes view) {
     return view.masters().stream()
         .filter(master -> !master.slots().isEmpty())

@@ -11,13 +11,15 @@ import java.util.Objects;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** Asks one server about itself, on a connection that is reopened when it breaks. One thread. */
+/**
+ * Asks one server about itself, on a connection that is reopened when it breaks. Not thread-safe.
+ */
 @NullMarked
 public final class SourceServer implements AutoCloseable {
   private static final int TIMEOUT_MILLIS = 5_000;
 
   /**
-   * How far a server's replication stream has come.
+   * The position of a server's replication stream.
    *
    * @param hasLostMaster whether it is a replica that receives nothing
    */
@@ -34,7 +36,7 @@ public final class SourceServer implements AutoCloseable {
     return endpoint;
   }
 
-  /** Returns the reply, also an error. The command must be safe to repeat. */
+  /** Returns the reply, even if it is an error. The command must be safe to repeat. */
   public Reply call(String... command) {
     for (int attempt = 1; ; attempt++) {
       try {
@@ -110,7 +112,10 @@ public final class SourceServer implements AutoCloseable {
     return null;
   }
 
-  /** Every user may send HELLO; servers without it have no users who may not send INFO. */
+  /**
+   * The server's mode, from HELLO or else INFO. Every user may send HELLO, and servers without it
+   * have no ACLs that could forbid INFO.
+   */
   private String mode() {
     String mode = hello("mode");
     return mode != null ? mode : info("server").getOrDefault("redis_mode", "standalone");
@@ -132,7 +137,7 @@ public final class SourceServer implements AutoCloseable {
     return fields;
   }
 
-  /** Null if the server does not allow INFO. */
+  /** The replication position, or null if the server does not allow INFO. */
   public @Nullable Position position() {
     Reply reply = call("INFO", "replication");
     if (reply.isError() && reply.utf8().matches("(?s)(BUSY|LOADING) .*")) {

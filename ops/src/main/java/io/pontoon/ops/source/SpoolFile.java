@@ -86,7 +86,7 @@ public final class SpoolFile implements AutoCloseable {
     try {
       channel.close();
     } catch (IOException e) {
-      // Nobody needs its content any more.
+      // The content is no longer needed, so the failure does not matter.
     }
   }
 }

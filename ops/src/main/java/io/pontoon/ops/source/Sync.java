@@ -15,7 +15,7 @@ import org.jspecify.annotations.NullMarked;
 public final class Sync implements AutoCloseable {
   private static final long SEGMENT_BYTES = 64 << 20;
 
-  /** With so many unread segments (8 GiB) the source has to wait. */
+  /** The maximum number of unread segments (8 GiB). Beyond it, the source has to wait. */
   private static final int SEGMENTS_MAX = 128;
 
   private final Path directory;
@@ -39,7 +39,7 @@ public final class Sync implements AutoCloseable {
     this.received = new AtomicLong(start);
   }
 
-  /** The reader closes it when it is loaded. */
+  /** The snapshot's file. The reader closes it after loading it. */
   public SpoolFile snapshot() {
     return snapshot;
   }
@@ -54,7 +54,7 @@ public final class Sync implements AutoCloseable {
     return received.get();
   }
 
-  /** Whether the source can no longer continue it. */
+  /** Whether the source can no longer continue this sync. */
   public boolean isSuperseded() {
     return isSuperseded;
   }

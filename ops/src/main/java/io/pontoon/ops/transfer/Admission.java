@@ -23,7 +23,7 @@ final class Admission {
   private volatile boolean isOpen;
   private volatile boolean isExclusive;
 
-  /** Expiry should be paused, so that the keys that are counted now stay. */
+  /** The caller should pause expiry first, so that the counted keys do not disappear. */
   Admission(ImportRun run) {
     this.run = run;
     this.keysBefore = run.has(ImportOptions.Flag.FLUSH) ? 0 : run.state().keys();

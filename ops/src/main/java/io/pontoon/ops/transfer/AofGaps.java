@@ -13,14 +13,15 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Finds what an AOF does not record of its writes, in the first pass over it. No server is there to
- * copy such keys from, so lost data is refused, and results that may differ are named.
+ * Finds the effects of writes that an AOF does not record, during the first pass over it. There is
+ * no server to copy such keys from, so a file with lost data is refused, and results that may
+ * differ are reported.
  */
 @NullMarked
 final class AofGaps implements Consumer<SourceCommand> {
   private static final String REMEDY = "run BGREWRITEAOF first, or import from the server";
 
-  /** So many are enough to refuse the file. */
+  /** The maximum size of {@code headers}. This many are enough to refuse the file. */
   private static final int HEADERS_MAX = 1_000;
 
   private final TransferReport report;
@@ -28,7 +29,7 @@ final class AofGaps implements Consumer<SourceCommand> {
   private final Set<Replay> replayed = EnumSet.noneOf(Replay.class);
   private final Set<String> gaps = new TreeSet<>();
 
-  /** The cuckoo filters whose header no data has followed; a rewritten AOF has both. */
+  /** The cuckoo filters that have a header but no data yet. A rewritten AOF has both. */
   private final Set<Key> headers = new HashSet<>();
 
   AofGaps(ImportOptions options, TransferReport report) {

@@ -20,14 +20,14 @@ import org.jspecify.annotations.NullMarked;
  * The options that change the effect of replicated writes, on both sides. An import never changes
  * Pontoon's, because the cluster may have other users.
  *
- * @param atSource those of each master
+ * @param atSource the options of each master
  */
 @NullMarked
 record Defaults(List<Values> atSource, Values inPontoon) {
   private static final List<String> NAMES =
       Arrays.stream(Replay.values()).flatMap(replay -> replay.defaults().stream()).toList();
 
-  /** Redis before 7.0 takes one pattern at a time. */
+  /** The patterns for CONFIG GET. Redis before 7.0 accepts only one at a time. */
   private static final List<String> PATTERNS =
       NAMES.stream().map(name -> name.replaceFirst("-.*", "-*")).distinct().toList();
 
@@ -91,14 +91,14 @@ record Defaults(List<Values> atSource, Values inPontoon) {
                 : "Pontoon cannot apply it to keys created after the switch");
   }
 
-  /** Why these commands may have another effect in Pontoon. */
+  /** Why these commands may have a different effect in Pontoon. */
   Optional<String> gap(Replay replay) {
     for (String name : replay.defaults()) {
       if (!inPontoon.byName.containsKey(name)
           || !atSource.stream().allMatch(master -> master.byName.containsKey(name))) {
         return Optional.of(name + " and similar defaults cannot be compared");
       } else if (otherValue(name).isPresent()) {
-        return Optional.of("the source has another " + name);
+        return Optional.of("the source has a different " + name);
       }
     }
     return Optional.empty();
@@ -112,7 +112,7 @@ record Defaults(List<Values> atSource, Values inPontoon) {
         .findFirst();
   }
 
-  /** Redis pads some decimals with zeros. */
+  /** Compares two option values, ignoring the zeros with which Redis pads some decimals. */
   private static boolean isSame(String one, String other) {
     try {
       return Double.parseDouble(one) == Double.parseDouble(other);

@@ -39,7 +39,10 @@ final class ExpiryLease implements AutoCloseable {
   /** Whether another import has a lease too, which must not be ended. */
   private boolean isShared;
 
-  /** The value that was found at first; it is put back until another import had time to renew. */
+  /**
+   * The option's value before this lease. It is restored on close if it may belong to another
+   * import that has not had time to renew it.
+   */
   private long earlier;
 
   private volatile boolean isClosed;
@@ -143,7 +146,7 @@ final class ExpiryLease implements AutoCloseable {
     return target.call("CONFIG", "GET", OPTION).lines().stream().skip(1).findFirst().orElse("");
   }
 
-  /** Lets keys expire again; if Pontoon cannot be reached, the lease runs out. Any thread. */
+  /** Lets keys expire again; if Pontoon cannot be reached, the lease runs out. Thread-safe. */
   @Override
   public void close() {
     isClosed = true;

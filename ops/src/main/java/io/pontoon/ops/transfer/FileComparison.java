@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Compares a file with Pontoon, in both directions. The file does not hold the final value of a key
- * that an AOF's commands change, so such a key is only known to belong there.
+ * that an AOF's commands change, so such a key is allowed in Pontoon, but its value is not
+ * compared.
  */
 @NullMarked
 final class FileComparison implements Snapshots.Keys {
@@ -38,7 +39,10 @@ final class FileComparison implements Snapshots.Keys {
 
   /** Collects the keys of one snapshot that are copied again. */
   private record Repairs(StaleKeys stale, KeySet keys) {
-    /** Links are not compared with a snapshot, so every key that has any is taken. */
+    /**
+     * Whether to copy the key again. Every key with links is copied, because links cannot be
+     * compared with a snapshot.
+     */
     boolean takes(Key key, Comparison.Seen theirs, Comparison.Seen ours, boolean isAlike) {
       boolean isStale =
           !theirs.value().linked().isEmpty() || (!isAlike && stale.explains(theirs, ours));
@@ -64,10 +68,10 @@ final class FileComparison implements Snapshots.Keys {
   private boolean isAlone;
   private Predicate<Key> isWanted = _ -> true;
 
-  /** Null while every difference is a failure. */
+  /** Collects the keys to copy again. Null if every difference is reported as a failure. */
   private @Nullable Repairs repairs;
 
-  /** An AOF's commands may have changed the function libraries of its dump. */
+  /** Whether the file has commands, which may have changed the function libraries of its dump. */
   private boolean hasCommands;
 
   private boolean deletesDocuments;
@@ -80,7 +84,10 @@ final class FileComparison implements Snapshots.Keys {
     this.messages = messages;
   }
 
-  /** No import has executed the file's commands, so what cannot be compared is a failure. */
+  /**
+   * Makes this a comparison without a preceding import, in which anything that cannot be compared
+   * is a failure.
+   */
   FileComparison alone() {
     isAlone = true;
     return this;

@@ -20,7 +20,10 @@ import org.jspecify.annotations.Nullable;
 final class FileContent {
   private static final String FIX = "; redis-check-aof --fix cuts a copy of it to its valid part";
 
-  /** {@code redis-cli --rdb -} cannot cut off the mark that ends a diskless transfer. */
+  /**
+   * The length of the mark that ends a diskless transfer. {@code redis-cli --rdb -} leaves it in
+   * its output.
+   */
   private static final int MARK_BYTES = 40;
 
   private final DataFiles files;
@@ -33,7 +36,7 @@ final class FileContent {
     this.size = files.files().stream().mapToLong(files::size).sum();
   }
 
-  /** How much of the current pass is done; for the reading thread. */
+  /** The progress of the current pass in percent. Only the reading thread may call this. */
   long percent() {
     return size == 0 || reading == null ? 0 : 100 * (readBefore + reading.position()) / size;
   }

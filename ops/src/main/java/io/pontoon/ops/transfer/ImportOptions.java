@@ -28,7 +28,7 @@ public record ImportOptions(Set<Flag> flags, Path tempDirectory, long retryMilli
 
   public static final int RETRY_SECONDS = 60;
 
-  /** With the system's directory for temporary files, and the default patience. */
+  /** Options with the system's temporary directory and the default retry time. */
   public static ImportOptions of(Flag... flags) {
     Path temp = Path.of(System.getProperty("java.io.tmpdir"));
     return new ImportOptions(Set.of(flags), temp, RETRY_SECONDS * 1000L);

@@ -17,7 +17,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 
-/** What the threads of one live import share. */
+/** The state shared by the threads of one live import. */
 @NullMarked
 record ImportRun(
     Source source,
@@ -30,7 +30,7 @@ record ImportRun(
   private static final int RETRY_MILLIS = 1_000;
 
   static final String SAFE =
-      "Every write so far is there: safe to switch. Stop the writers, %s, then press Ctrl-C.";
+      "All writes so far are copied: safe to switch. Stop the writers, %s, then press Ctrl-C.";
 
   static final String EXISTING =
       "nothing was imported, because Pontoon already has %s of the source's keys (for example %s);"
@@ -48,7 +48,9 @@ record ImportRun(
     return new KeyReader(Source.single(target.place()), options.retryMillis());
   }
 
-  /** Existing keys were refused beforehand unless they may be overwritten. */
+  /**
+   * Creates a key writer. Existing keys have already been refused unless they may be overwritten.
+   */
   KeyWriter writer(TransferReport counting) {
     return new KeyWriter(target, true, options.tempDirectory(), counting)
         .replacingFunctions(options.overwrites());

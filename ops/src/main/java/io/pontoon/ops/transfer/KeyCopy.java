@@ -19,7 +19,7 @@ final class KeyCopy {
   /** Receives the keys that were written without all their state. */
   interface Partial {
     /**
-     * {@code what} continues a number.
+     * {@code what} is the text that follows a count in the report.
      *
      * @param isRefused whether the source has refused to show it, so that no comparison sees it
      */
@@ -44,7 +44,10 @@ final class KeyCopy {
         names, types, (keys, command, rest) -> server.each(database, keys, command, rest));
   }
 
-  /** Makes the keys what they are at the source now, and deletes those that it does not have. */
+  /**
+   * Copies the keys' current values from the source, and deletes the keys that the source does not
+   * have.
+   */
   void copy(KeyWriter to, int database, List<byte[]> names) {
     Map<Integer, KeyLinks> links = links(source, database, names, source.types(database, names));
     source.dump(

@@ -23,7 +23,10 @@ final class KeyRefresher {
   private final MovedSlots moved;
   private final BooleanSupplier isClosed;
 
-  /** Receives failures; its count of keys would repeat those that were taken before. */
+  /**
+   * Receives failures but does not count keys, which were already counted when they were first
+   * copied.
+   */
   private final TransferReport failures;
 
   private @Nullable KeyWriter writer;

@@ -47,7 +47,7 @@ final class KeyRepair {
       if (stale.partialCount() > 0) {
         copyFromSnapshots(writer);
       }
-      // Writes that Redis does not replicate are noticed only by looking again a little later.
+      // Compare again after a pause, to notice changes that Redis does not replicate.
       Timer.pause(run.has(ImportOptions.Flag.UNTIL_CAUGHT_UP) ? 0 : ReplicaImport.WATCH_MILLIS);
       forEachStale((database, names) -> verify(writer, database, names));
     }
@@ -85,7 +85,10 @@ final class KeyRepair {
     writer.finish();
   }
 
-  /** One more copy tells a key that has changed at the source from one that cannot be copied. */
+  /**
+   * Compares the keys. Copying a differing key once more shows whether it changed at the source or
+   * cannot be copied.
+   */
   private void verify(KeyWriter writer, int database, List<byte[]> names) {
     long cutoff = Comparison.cutoff();
     Seen[] theirs = Comparison.lookWithLinks(source, database, names, cutoff);
@@ -102,7 +105,7 @@ final class KeyRepair {
       Key key = new Key(database, left.get(i));
       boolean isEqual = now[i].isAlike(copied[i], cutoff);
       if (isEqual && (now[i].value().isAbsent() || now[i].value().isAlike(held.value()))) {
-        continue; // Deletions and renewals of TTLs go on after the writers have stopped.
+        continue; // Deletions and renewals of TTLs continue after the writers have stopped.
       }
       boolean hasNewContent =
           now[i].value().hasSameContent(copied[i].value())

@@ -11,8 +11,8 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * Redis before 7.0 replicates TTLs as durations, so a command that is replayed late gives its key
- * too late a deadline. This remembers such keys and reads their TTLs from the source. One thread,
- * but {@link #isEmpty} may be called by any.
+ * too late a deadline. This remembers such keys and reads their TTLs from the source. Only {@link
+ * #isEmpty} is thread-safe.
  */
 @NullMarked
 final class LateTtls implements AutoCloseable {
@@ -30,7 +30,10 @@ final class LateTtls implements AutoCloseable {
     this.source = run.sourceReader();
   }
 
-  /** {@code isLate}: whether the source may have executed the command a while ago. */
+  /**
+   * Records a command's effect on TTLs. {@code isLate} is true if the source may have executed it a
+   * while ago.
+   */
   void note(SourceCommand command, long database, boolean isLate) {
     boolean carriesTtl = !isEmpty && command.name().matches("RENAME(NX)?|COPY|MOVE");
     if (!carriesTtl && !(isLate && command.hasRelativeTtl())) {
@@ -38,7 +41,7 @@ final class LateTtls implements AutoCloseable {
     } else if (isRefused || keys.size() >= KEYS_MAX) {
       run.report()
           .note(
-              "this source replicates relative TTLs, so some keys expire later than there, by the"
+              "this source replicates relative TTLs, so some keys expire later in Pontoon, by the"
                   + " delay of their last write");
       return;
     }
@@ -50,7 +53,7 @@ final class LateTtls implements AutoCloseable {
     return isEmpty;
   }
 
-  /** Passes on the deadlines of some keys. Commands that are still to come override them. */
+  /** Passes on the deadlines of some keys. Later commands override them. */
   void correct(BiConsumer<Key, Long> deadline, Runnable await) {
     List<Key> batch = keys.stream().limit(BATCH).toList();
     batch.forEach(keys::remove);

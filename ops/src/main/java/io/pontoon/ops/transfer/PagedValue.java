@@ -26,7 +26,7 @@ final class PagedValue {
   private static final int PAGE = 500;
   private static final int STRING_PAGE = 4 << 20;
 
-  /** The unsigned number behind the highest index of an array. */
+  /** The unsigned number after the highest index of an array. */
   private static final long NO_INDEX = -1;
 
   private final KeyReader reader;
@@ -168,7 +168,7 @@ final class PagedValue {
     }
   }
 
-  /** Goes through a range whose elements begin with their id. */
+  /** Pages through a range of elements that each begin with their id. */
   private static void pages(Function<String, Reply> range, BiConsumer<long[], List<Reply>> to) {
     for (String from = "-"; ; ) {
       List<Reply> page = range.apply(from).parts();

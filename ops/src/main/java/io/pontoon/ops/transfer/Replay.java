@@ -37,7 +37,7 @@ enum Replay {
       ft.dictadd ft.dictdel\
       """),
 
-  /** Exact too, but these may delete keys that they do not name. */
+  /** Like {@link #EXACT}, but these commands may delete keys that they do not name. */
   DELETES_DOCUMENTS("", "ft.dropindex ft.drop ft._dropindexifx ft._dropifx ft.del"),
 
   /** An XADD with IDMP or IDMPAUTO. */
@@ -88,7 +88,10 @@ enum Replay {
   static final String VECTOR_UPDATES =
       "Redis does not replicate a VADD that changes an existing element";
 
-  /** Redis replicates a write although it has answered it, or one of its items, with these. */
+  /**
+   * The errors after which Redis still replicates a write, whether they concern the command or one
+   * of its items.
+   */
   private static final Pattern REPLICATED_ERRORS =
       Pattern.compile(
           "ERR non scaling filter is full|CMS: INCRBY overflow|TopK: increment must be .*");
@@ -108,7 +111,9 @@ enum Replay {
     this.defaults = String.join(" ", defaults);
   }
 
-  /** Commands that are no writes, such as EVAL and PFCOUNT, count as exact. */
+  /**
+   * Classifies a command. Commands that are not writes, such as EVAL and PFCOUNT, count as exact.
+   */
   static Replay of(SourceCommand command) {
     return command.isIdempotentAdd() ? IDEMPOTENT_ADD : BY_NAME.getOrDefault(command.name(), EXACT);
   }

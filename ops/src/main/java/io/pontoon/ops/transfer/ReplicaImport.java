@@ -16,7 +16,7 @@ final class ReplicaImport {
   private static final int POLL_MILLIS = 200;
   private static final int MEASURE_MILLIS = 1_000;
 
-  /** At the end it waits so long for the lag to fall further. */
+  /** How long the final drain waits for the lag to decrease further. */
   private static final int DRAIN_MILLIS = 10_000;
 
   /** After the signal, a write within this time shows that writers are still running. */
@@ -32,7 +32,10 @@ final class ReplicaImport {
   private final ExpiryLease lease;
   private @Nullable String unpaused;
 
-  /** Why the source's keys cannot be read, so that a second snapshot is compared; else null. */
+  /**
+   * Why the source's keys cannot be read, or null if they can. If set, a second snapshot is
+   * compared instead.
+   */
   private @Nullable String unreadable;
 
   private Shards.Lag lag = new Shards.Lag(0, "");
@@ -129,7 +132,10 @@ final class ReplicaImport {
     }
   }
 
-  /** Even {@code --skip-compare} compares the types in which differences are expected. */
+  /**
+   * Compares both sides at the switch. Even with {@code --skip-compare}, it compares the types in
+   * which differences are expected.
+   */
   private void compareAtSwitch(
       Shards shards,
       Comparison comparison,
@@ -175,7 +181,7 @@ final class ReplicaImport {
 
   private void followUntilStopped(Shards shards) {
     boolean wasSafe = false;
-    // A comparison may have come between the last measurement and now.
+    // Poll first, because a comparison may have run since the last measurement.
     for (poll(shards, 0); !isStopped.getAsBoolean(); poll(shards, POLL_MILLIS)) {
       if (!wasSafe && lag.isZero() && report.isWhole()) {
         run.state().reportEvictions(report);
@@ -198,7 +204,7 @@ final class ReplicaImport {
   /** Returns whether everything that the source has executed is in Pontoon. */
   private boolean finish(Shards shards) {
     if (!shards.areReplaying()) {
-      report.incomplete("stopped before all keys were there; import again with --flush");
+      report.incomplete("stopped before all keys were copied; import again with --flush");
       return false;
     }
     shards.distrustSilence();

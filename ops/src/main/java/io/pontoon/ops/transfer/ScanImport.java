@@ -33,7 +33,7 @@ final class ScanImport {
   private static final Set<String> TYPES =
       Set.of("none", "string", "list", "set", "zset", "hash", "stream", "array");
 
-  /** When it is to end, it makes at most so many passes to find one without a difference. */
+  /** The maximum number of final passes that try to find no difference. */
   private static final int LAST_PASSES = 3;
 
   private static final int BETWEEN_PASSES_MILLIS = 1_000;
@@ -122,7 +122,7 @@ final class ScanImport {
 
   private void survey(int database, List<byte[]> page) {
     if (seen == 0) {
-      source.dump(database, page.subList(0, 1), (i, dump, expireAt) -> {}); // is it allowed?
+      source.dump(database, page.subList(0, 1), (i, dump, expireAt) -> {}); // checks the permission
     }
     List<String> types = source.types(database, page);
     for (int i = 0; i < page.size(); i++) {
@@ -146,7 +146,7 @@ final class ScanImport {
             page -> {
               if (isStopped.getAsBoolean()) {
                 throw new TransferException(
-                    "stopped before all keys were there; import again with --flush");
+                    "stopped before all keys were copied; import again with --flush");
               }
               copy.copy(writer, database, page);
               run.messages().progressIfDue(() -> TransferReport.shown(report.keys()) + " keys");
@@ -156,7 +156,10 @@ final class ScanImport {
     }
   }
 
-  /** What a comparison sees keeps the passes going until it can be copied. */
+  /**
+   * Records a key that was copied incompletely. If the comparison can see what is missing, passes
+   * continue until it is copied.
+   */
   private void partial(Key key, String what, boolean isRefused) {
     if (isRefused) {
       lateUnsupported(key, what);
@@ -168,7 +171,10 @@ final class ScanImport {
     }
   }
 
-  /** The survey misses new keys, and values that TYPE does not tell apart from supported ones. */
+  /**
+   * Reports an unsupported key that the survey missed: a new key, or one whose TYPE looks like a
+   * supported one.
+   */
   private void lateUnsupported(Key key, String what) {
     if (reported.add(key.database(), key.name())) {
       run.unsupported(key, what);

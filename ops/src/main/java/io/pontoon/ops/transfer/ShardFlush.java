@@ -13,7 +13,10 @@ import org.jspecify.annotations.NullMarked;
 final class ShardFlush {
   private ShardFlush() {}
 
-  /** The shard's own writes must all be answered. Keys of moved slots are read again instead. */
+  /**
+   * Deletes the shard's keys. All of the shard's writes must have been answered. Keys of moved
+   * slots are read again instead.
+   */
   static void run(ImportRun run, MovedSlots moved, int shard, IntPredicate databases) {
     try (KeyReader target = run.targetReader();
         KeyWriter writer = run.writer(run.report()).sharedWith(moved)) {

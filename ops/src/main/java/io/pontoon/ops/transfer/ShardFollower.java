@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 final class ShardFollower {
   private static final int POLL_MILLIS = 20;
 
-  /** It gives up after starting over so often without catching up. */
+  /** The follower gives up after this many restarts without catching up. */
   private static final int RESTARTS_MAX = 5;
 
   private final ImportRun run;
@@ -184,13 +184,17 @@ final class ShardFollower {
     return moved.replays(shard, List.of(key));
   }
 
-  /** Keys that the source has deleted meanwhile are in no snapshot and no stream. */
+  /**
+   * Deletes the keys imported so far, because keys that the source has deleted meanwhile appear in
+   * neither the new snapshot nor the stream.
+   */
   private void removeEarlierKeys(long newKeys) {
     if (!admission.isExclusive()) {
       throw new TransferException(
           place()
-              + " must be read again, and its deleted keys cannot be told from Pontoon's own; raise"
-              + " the source's repl-backlog-size, remove the imported keys and import again");
+              + " must be read again, but keys deleted there cannot be distinguished from keys"
+              + " that Pontoon already had; raise the source's repl-backlog-size, remove the"
+              + " imported keys and import again");
     } else if (run.source().isCluster()) {
       ShardFlush.run(run, moved, shard, database -> true);
       return;
@@ -208,7 +212,7 @@ final class ShardFollower {
     return current == null ? 0 : current.applied();
   }
 
-  /** Null while a snapshot is awaited or loaded. */
+  /** The running replay, or null while a snapshot is awaited or being loaded. */
   @Nullable StreamReplay replay() {
     StreamReplay current = replay;
     return current == null || current.sync().isSuperseded() ? null : current;

@@ -8,10 +8,10 @@ import io.pontoon.ops.transfer.key.TransferReport;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** Measures how far one {@link ShardFollower} is behind its source. One thread. */
+/** Measures how far one {@link ShardFollower} is behind its source. Not thread-safe. */
 @NullMarked
 final class ShardLag implements AutoCloseable {
-  /** A link on which nothing arrives for so long, though the source has more, is replaced. */
+  /** A link is replaced if nothing arrives for this long although the source has more writes. */
   private static final int STALLED_MILLIS = 5_000;
 
   /** Without INFO, the stream counts as complete after this long without a write of data. */
@@ -34,7 +34,7 @@ final class ShardLag implements AutoCloseable {
     this.server = new SourceServer(follower.feed().server());
   }
 
-  /** Notes how far the source is now. Returns null, or why that is not known. */
+  /** Records the source's current offset. Returns null, or why the offset is unknown. */
   @Nullable String mark() {
     ReplicaFeed feed = follower.feed();
     StreamReplay current = follower.replay();
@@ -110,7 +110,10 @@ final class ShardLag implements AutoCloseable {
     return marked.hasLateTtls() ? 1 : 0;
   }
 
-  /** Without offsets, only a new link shows that the old one has not silently stalled. */
+  /**
+   * Reconnects a silent link. Without offsets, only a new link shows that the old one has not
+   * stalled.
+   */
   void distrustSilence() {
     if (!hasOffsets) {
       follower.feed().reconnect();

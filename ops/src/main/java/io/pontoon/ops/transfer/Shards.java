@@ -25,7 +25,7 @@ final class Shards implements AutoCloseable {
   /**
    * How far Pontoon is behind.
    *
-   * @param unknown why that cannot be said, which may be empty; null if it can
+   * @param unknown why the lag is unknown (possibly an empty text), or null if it is known
    */
   record Lag(long bytes, @Nullable String unknown) {
     boolean isZero() {
@@ -86,7 +86,7 @@ final class Shards implements AutoCloseable {
     shards.add(shard);
   }
 
-  /** Throws what has stopped one of the threads. */
+  /** Throws the exception that stopped one of the threads, if any. */
   void check() {
     shards.forEach(shard -> failure.compareAndSet(null, shard.follower.feed().failure()));
     switch (failure.get()) {
@@ -132,7 +132,10 @@ final class Shards implements AutoCloseable {
     shards.forEach(shard -> shard.lag.distrustSilence());
   }
 
-  /** What the source has executed by now and is not in Pontoon {@code millis} later. */
+  /**
+   * Measures how much of what the source has executed by now is still missing in Pontoon {@code
+   * millis} later.
+   */
   Lag measure(long millis) {
     check();
     String unknown = followTopology();
@@ -183,7 +186,10 @@ final class Shards implements AutoCloseable {
     return retired.isEmpty() ? null : "a shard has left the cluster";
   }
 
-  /** A wrong match is safe: that master answers with a new snapshot. */
+  /**
+   * Matches the cluster's masters to the followers. A wrong match is safe: that master answers with
+   * a new snapshot.
+   */
   private void assign(ClusterNodes nodes) {
     List<ClusterNodes.Node> free = new ArrayList<>(nodes.masters());
     List<Shard> orphans = new ArrayList<>(shards);

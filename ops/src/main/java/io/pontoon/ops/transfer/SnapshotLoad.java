@@ -23,7 +23,10 @@ final class SnapshotLoad implements Snapshots.Keys {
     this.isWanted = isWanted;
   }
 
-  /** The database that the following commands use: a replica's stream repeats no SELECT. */
+  /**
+   * The database of the commands that follow the snapshot. A replica's stream does not repeat
+   * SELECT.
+   */
   long streamDatabase() {
     return streamDatabase;
   }
@@ -42,7 +45,7 @@ final class SnapshotLoad implements Snapshots.Keys {
     write = null;
   }
 
-  /** The {@link Survey} has reported it. */
+  /** Ignores the key, which the {@link Survey} has already reported. */
   @Override
   public void unsupported(Key key, String what) {
     if (write != null) {

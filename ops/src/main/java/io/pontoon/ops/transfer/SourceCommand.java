@@ -29,7 +29,10 @@ final class SourceCommand {
   /** Longer arguments are values, which are not copied to find the keys. */
   private static final int KEY_SEARCH_MAX = 1 << 20;
 
-  /** These store nothing. A transaction's commands are executed one by one. */
+  /**
+   * Commands that store nothing. MULTI and EXEC are among them, because a transaction's commands
+   * are executed one by one.
+   */
   private static final Set<String> IGNORED =
       Set.of("PING", "REPLCONF", "MULTI", "EXEC", "PUBLISH", "SPUBLISH", "BLESS");
 
@@ -41,7 +44,10 @@ final class SourceCommand {
   /** Commands of Redis 8.4 and Valkey 9 that move or empty whole slots. */
   private static final Set<String> OF_SLOTS = Set.of("TRIMSLOTS", "SFLUSH", "CLUSTER");
 
-  /** What expiry and its renewal send; these go on after an application has stopped writing. */
+  /**
+   * The commands that expiry and TTL renewal send. They continue after an application has stopped
+   * writing.
+   */
   private static final Set<String> OF_EXPIRY =
       Set.of("DEL", "UNLINK", "HDEL", "EXPIRE", "PEXPIRE", "EXPIREAT", "PEXPIREAT", "HPEXPIREAT");
 
@@ -65,7 +71,7 @@ final class SourceCommand {
   /** What a RESTORE's payload holds, if Pontoon has no such type. */
   private @Nullable String unsupportedValue;
 
-  /** Takes over the list. */
+  /** Takes ownership of the list. */
   SourceCommand(List<byte[]> words) {
     this.name = Words.keyword(words.getFirst());
     this.words = words;
@@ -109,7 +115,10 @@ final class SourceCommand {
     }
   }
 
-  /** A damaged payload stays as it is, so that Pontoon's refusal is reported. */
+  /**
+   * Converts the payload in word {@code i}. A damaged one stays unchanged, so that Pontoon's error
+   * is reported.
+   */
   private void convertPayload(int i) {
     if (i >= words.size() || !ImportedPayload.needsConversion(words.get(i))) {
       return;
@@ -125,8 +134,8 @@ final class SourceCommand {
   }
 
   /**
-   * A source replicates an approximate trim as an exact one but keeps its LIMIT, which replicas
-   * ignore. XADD's options end at the entry's id.
+   * Adapts the options of XADD and XTRIM for the replay. A source replicates an approximate trim as
+   * an exact one but keeps its LIMIT, which replicas ignore. XADD's options end at the entry's id.
    */
   private void adaptStreamOptions() {
     boolean isExact = true;
@@ -155,7 +164,7 @@ final class SourceCommand {
     }
   }
 
-  /** Valkey accepts later deadlines than Redis and Pontoon. */
+  /** Caps a field's deadline, because Valkey accepts later ones than Redis and Pontoon. */
   private void limitFieldDeadline(int i) {
     if (i < words.size()
         && words.get(i).length > 13
@@ -175,7 +184,7 @@ final class SourceCommand {
     return IntStream.range(from, words.size()).filter(i -> is(i, keyword)).findFirst().orElse(-1);
   }
 
-  /** Word {@code i} as a number; -1 if it is none. */
+  /** Word {@code i} as a number; -1 if it is not a number. */
   long number(int i) {
     try {
       return i < words.size() ? Long.parseLong(Words.keyword(words.get(i))) : -1;
@@ -184,7 +193,7 @@ final class SourceCommand {
     }
   }
 
-  /** In upper case, as the source sent it. */
+  /** The command's name as the source sent it, converted to upper case. */
   String name() {
     return name;
   }
@@ -193,7 +202,7 @@ final class SourceCommand {
     return words;
   }
 
-  /** Null if Pontoon does not have the command. */
+  /** The command's spec, or null if Pontoon does not have the command. */
   @Nullable CommandSpec spec() {
     return spec;
   }
@@ -210,7 +219,7 @@ final class SourceCommand {
     return setsNoEvictMark;
   }
 
-  /** Whether its first key has another value or none afterwards, even if it is skipped. */
+  /** Whether the command replaces or removes its first key, even if the command is skipped. */
   boolean removesFirstKey() {
     return name.equals("MOVE") || unsupportedValue != null;
   }
@@ -231,7 +240,10 @@ final class SourceCommand {
     return OF_EXPIRY.contains(name);
   }
 
-  /** Why Pontoon cannot hold its effect, continuing a number; null if it can. */
+  /**
+   * Why Pontoon cannot hold the command's result, as text that follows a count in the report. Null
+   * if it can.
+   */
   @Nullable String unsupported(long database) {
     if (spec == null && OF_UNSUPPORTED_TYPE.matcher(name).matches()) {
       return name + " commands, whose data type Pontoon does not have";
@@ -245,7 +257,10 @@ final class SourceCommand {
     return highest < Database.COUNT ? null : "commands for databases above " + (Database.COUNT - 1);
   }
 
-  /** False if it brings keys into a database that Pontoon has from one that it does not have. */
+  /**
+   * Whether the command can be skipped. It cannot if it brings keys from a database that Pontoon
+   * lacks into one that Pontoon has.
+   */
   boolean isSkippable(long database) {
     boolean swaps = name.equals("SWAPDB");
     long from = swaps ? Math.max(number(1), number(2)) : database;
@@ -253,7 +268,7 @@ final class SourceCommand {
     return from < Database.COUNT || into < 0 || into >= Database.COUNT;
   }
 
-  /** Whether its last key gets the value of its first. */
+  /** Whether the command gives its last key the value of its first key. */
   boolean copiesKey() {
     return words.size() > 2 && (name.startsWith("RENAME") || name.equals("COPY"));
   }
@@ -268,7 +283,7 @@ final class SourceCommand {
     return name.equals("MOVE") ? number(2) : -1;
   }
 
-  /** Whether it may give a key or a field a deadline. */
+  /** Whether the command may give a key or a field a deadline. */
   boolean setsDeadline() {
     return name.contains("EXPIRE")
         || name.matches("P?SETEX|[MH]SETEX|H?GETEX|INCREX")
@@ -276,7 +291,7 @@ final class SourceCommand {
         || (name.startsWith("RESTORE") && number(2) > 0);
   }
 
-  /** Whether its TTL counts from its execution, as Redis replicated it before 7.0. */
+  /** Whether the command's TTL is relative to its execution, as Redis replicated it before 7.0. */
   boolean hasRelativeTtl() {
     return switch (name) {
       case "EXPIRE", "PEXPIRE", "SETEX", "PSETEX" -> true;
@@ -293,7 +308,7 @@ final class SourceCommand {
     return Args.of(words.subList(1, words.size()));
   }
 
-  /** The keys that it names; none if Pontoon does not know the command. */
+  /** The keys that the command names; empty if Pontoon does not know it. */
   List<Key> keys(long database) {
     if (spec == null) {
       return List.of();

@@ -30,12 +30,14 @@ final class StaleKeys {
   /** The types in which a difference is repaired. */
   private final Set<String> repairable = ConcurrentHashMap.newKeySet();
 
-  /** Those of them in which a difference is expected, so that they must be compared. */
+  /**
+   * The repairable types in which a difference is expected, and which must therefore be compared.
+   */
   private final Set<String> suspected = ConcurrentHashMap.newKeySet();
 
   private final KeySet keys = new KeySet();
 
-  /** The stale keys that only a snapshot has whole. */
+  /** The stale keys whose complete state is available only from a snapshot. */
   private final KeySet partial = new KeySet();
 
   StaleKeys(Defaults defaults, Messages messages) {

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.NullMarked;
 
-/** Replays the writes that follow one snapshot. One thread runs it; others ask how far it is. */
+/** Replays the writes that follow one snapshot. One thread runs it; others read its progress. */
 @NullMarked
 final class StreamReplay implements AutoCloseable {
   private static final int POLL_MILLIS = 50;
@@ -31,7 +31,7 @@ final class StreamReplay implements AutoCloseable {
   private final LateTtls lateTtls;
   private final AtomicLong dataWrites = new AtomicLong();
 
-  /** Since the source was last known to have no writes that are not replayed. */
+  /** The time since the replay was last known to have caught up with the source. */
   private final Timer sinceLevel = new Timer();
 
   private volatile boolean wasLevel;
@@ -138,7 +138,7 @@ final class StreamReplay implements AutoCloseable {
     writes.execute(command, () -> !moved.handOver(keys), () -> answeredTo = end);
   }
 
-  /** A command without keys concerns only the shard that sent it. */
+  /** Replays a command of one shard. A command without keys affects only that shard's keys. */
   private void replayForShard(SourceCommand command) {
     writes.pipeline().await();
     switch (command.name()) {
@@ -152,7 +152,7 @@ final class StreamReplay implements AutoCloseable {
     run.report().executed();
   }
 
-  /** Of CLUSTER FLUSHSLOT slot, SFLUSH first last ..., or TRIMSLOTS RANGES count first last .... */
+  /** The slots named by {@code CLUSTER FLUSHSLOT}, {@code SFLUSH} or {@code TRIMSLOTS RANGES}. */
   private static BitSet slots(SourceCommand command) {
     BitSet slots = new BitSet();
     if (command.name().equals("CLUSTER")) {
@@ -171,7 +171,9 @@ final class StreamReplay implements AutoCloseable {
     return writes.pipeline().isIdle() ? sent : answeredTo;
   }
 
-  /** Everything that the source had executed when {@code measured} began is applied. */
+  /**
+   * Records that everything the source had executed when {@code measured} began has been applied.
+   */
   void wasLevelAt(Timer measured) {
     sinceLevel.resetTo(measured);
     wasLevel = true;
@@ -185,7 +187,7 @@ final class StreamReplay implements AutoCloseable {
     return hasDeadlines;
   }
 
-  /** How many commands have come that are neither deletions nor changes of a TTL. */
+  /** How many commands have arrived that are neither deletions nor changes of a TTL. */
   long dataWrites() {
     return dataWrites.get();
   }

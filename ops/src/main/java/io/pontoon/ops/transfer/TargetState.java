@@ -31,7 +31,7 @@ final class TargetState {
   private final boolean acceptsAnyKeys;
 
   /**
-   * Looks at the cluster.
+   * Reads the cluster's state.
    *
    * @throws ServerException if it cannot be reached, or does not know DUMP yet
    */
@@ -39,7 +39,7 @@ final class TargetState {
     this.place = place;
     try (Pipeline to = new Pipeline(place)) {
       Reply dump = to.insist(Words.of("DUMP", "pontoon:import"), true);
-      if (dump.isError()) { // it may not know it until an upgrade is finished
+      if (dump.isError()) { // DUMP may be unknown until an upgrade is finished
         throw new TransferException(
             place.place() + " answers DUMP with: " + ServerException.withRemedy(dump.utf8()));
       }
@@ -71,7 +71,10 @@ final class TargetState {
     return keys;
   }
 
-  /** For a user who may not count: 0 if the database is empty, else at least 1. */
+  /**
+   * Estimates the number of keys for a user who may not count them: 0 if the database is empty,
+   * otherwise at least 1.
+   */
   private static long firstKeys(Pipeline to) {
     String cursor = "0";
     do {
@@ -118,12 +121,15 @@ final class TargetState {
       if (value.size() == 2 ? !value.getLast().equals("0") : addsExpiry(connection)) {
         throw new TransferException(
             "the cluster's default-expiry would give imported strings a TTL that they do not have;"
-                + " run CONFIG SET default-expiry 0 for the time of the import");
+                + " run CONFIG SET default-expiry 0 during the import");
       }
     }
   }
 
-  /** For a user without {@code CONFIG}: tries a write, and undoes it in the same transaction. */
+  /**
+   * Whether the cluster adds an expiry time to new keys. For a user without {@code CONFIG}, this
+   * tries a write and undoes it in the same transaction.
+   */
   private static boolean addsExpiry(RespConnection connection) {
     String key = "pontoon:import:" + UUID.randomUUID();
     connection.call("MULTI");
@@ -149,7 +155,7 @@ final class TargetState {
     }
   }
 
-  /** Empty if it is no Pontoon, or does not tell. */
+  /** The server's cluster ID. Empty if the server is not Pontoon or does not report it. */
   private static String clusterId(Endpoint endpoint) {
     try (SourceServer server = new SourceServer(endpoint)) {
       return server.call("CLUSTER", "INFO").lines().stream()
@@ -181,16 +187,18 @@ final class TargetState {
     return number(info, "maxmemory") > 0 && !"noeviction".equals(info.get("maxmemory_policy"));
   }
 
-  /** A check during the import, which tolerates a cluster that is briefly unreachable. */
+  /** Reports evictions during the import. Tolerates a cluster that is briefly unreachable. */
   void reportEvictions(TransferReport report) {
     try {
       reportEvictions(info(), report);
     } catch (ServerException e) {
-      // The last check fails if this lasts.
+      // The final check reports this if it persists.
     }
   }
 
-  /** The check after the last write. Eviction runs in the background, so it is given time. */
+  /**
+   * Reports evictions after the last write. Waits first, because eviction runs in the background.
+   */
   void reportLastEvictions(TransferReport report) {
     Map<String, String> info = info();
     if (mayEvict(info)) {

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** A listing is whole or fails, whichever of its pages a compatible store gets wrong. */
+/** A listing is complete or fails, whichever pages a compatible store gets wrong. */
 final class S3ListingTest {
   private static final int PAGE = 2;
   private static final List<String> NAMES =
@@ -36,9 +36,9 @@ final class S3ListingTest {
     NO_TOKEN_AND_NO_FLAG,
     STALE_TOKEN,
     EMPTY_PAGE,
-    /** It has neither tokens nor start-after, so no listing can be whole. */
+    /** The store supports neither tokens nor start-after, so no listing can be complete. */
     STUCK,
-    /** It takes only prefixes with a slash, has no start-after, and lists in no order. */
+    /** The store accepts only prefixes with a slash, has no start-after, and lists in no order. */
     DIRECTORY_BUCKET
   }
 

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class ProcessTextTest {
-  /** A locale belongs to a process, so this needs a JVM of its own. */
+  /** The child process of the test, which is needed because a locale applies to an entire JVM. */
   static final class Child {
     private Child() {}
 

@@ -26,7 +26,10 @@ final class LogReader {
   private String previous;
   private byte[] previousHash;
 
-  /** False while an entry continues that began in the first object; the base has that entry. */
+  /**
+   * False while skipping the rest of an entry that began in the first object. The base already has
+   * that entry.
+   */
   private boolean hasBegun;
 
   /** Begins after an object that has been read. */
@@ -44,7 +47,7 @@ final class LogReader {
     }
   }
 
-  /** Takes the next object, and passes on its whole entries. */
+  /** Reads the next object, and passes on its complete entries. */
   void read(LogObject object, Consumer<LogEntry> entries) throws IOException {
     LogName name = object.name();
     if (!object.header().previous().equals(previous)) {

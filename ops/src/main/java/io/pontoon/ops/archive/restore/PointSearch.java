@@ -11,7 +11,7 @@ import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** Decides by a catalog alone which range has a time, or why none has. */
+/** Finds the range that contains a time, or the reason why none does, using only the catalog. */
 @NullMarked
 final class PointSearch {
   private final Catalog catalog;
@@ -22,7 +22,10 @@ final class PointSearch {
     this.time = time;
   }
 
-  /** Ranges overlap after a clock was corrected, and the later one with points then is believed. */
+  /**
+   * Returns the range that contains the time. Ranges can overlap after a clock correction; the
+   * later one with points is then preferred.
+   */
   Range range() throws IOException {
     catalog.checkHasBase();
     List<Range> ranges = catalog.ranges();
@@ -59,7 +62,9 @@ final class PointSearch {
     return begun;
   }
 
-  /** A base that cannot be read may have been the point, or the beginning of its range. */
+  /**
+   * Fails if an unreadable base may have been the requested point or the beginning of its range.
+   */
   private void checkNoBaseIsLost(@Nullable Range before) throws IOException {
     for (Map.Entry<BaseName, IOException> lost : catalog.unusableByName().entrySet()) {
       BaseName base = lost.getKey();

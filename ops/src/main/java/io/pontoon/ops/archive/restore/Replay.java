@@ -45,7 +45,7 @@ public final class Replay implements AutoCloseable {
   private @Nullable RecoveryPlan plan;
   private @Nullable OfflineReplica kept;
 
-  /** {@code flush}: the one that the cut precedes, if any. */
+  /** {@code flush} is the flush that follows the cut, or null. */
   Replay(Spool spool, Cut cut, @Nullable Flush flush, Consumer<String> progress) {
     this.spool = spool;
     this.cut = cut;
@@ -118,7 +118,7 @@ public final class Replay implements AutoCloseable {
     return keys;
   }
 
-  /** One group at its mark. The caller closes it. */
+  /** Replays one group up to its mark. The caller closes the replica. */
   OfflineReplica load(LogMark mark, String verb) throws IOException {
     GroupInfo info = map.group(mark.group());
     OfflineReplica replica =

@@ -37,7 +37,10 @@ public final class Restore {
   /** The time of {@code --at latest}. */
   public static final long LATEST = Long.MAX_VALUE;
 
-  /** Release 0.5.0 recorded no pauses; cuts that failed for this long show one. */
+  /**
+   * The duration of failed cuts that counts as a pause in archives of release 0.5.0, which recorded
+   * no pauses.
+   */
   private static final long VOID_MILLIS = 3_000;
 
   private final Catalog catalog;
@@ -59,10 +62,10 @@ public final class Restore {
   }
 
   /**
-   * The last cut up to a time.
+   * Returns the replay of the last cut up to a time.
    *
-   * @param acceptsLoss whether a point will do that may lack writes before that time. It then goes
-   *     on to the ends of the logs, where no later cut could be taken
+   * @param acceptsLoss whether to accept a point that may lack writes before that time. If no later
+   *     cut could be taken, the replay then continues to the ends of the logs
    */
   public Replay at(long time, boolean acceptsLoss) throws IOException {
     if (time == LATEST) {
@@ -94,7 +97,7 @@ public final class Restore {
         });
     String doubt = time == LATEST || time == choice.cut.time() ? "" : doubt(range, choice, pauses);
     if (!doubt.isEmpty() && !acceptsLoss) {
-      throw ArchiveException.refused(doubt + "; --accept-loss restores what there is before it");
+      throw ArchiveException.refused(doubt + "; --accept-loss restores the last point before it");
     } else if (!doubt.isEmpty()) {
       notes.add(doubt);
     }
@@ -139,7 +142,8 @@ public final class Restore {
   /**
    * Downloads the first of these bases that can be read.
    *
-   * @param logged a base from after this time is a point that an older one and the log do not reach
+   * @param logged the time that the log reaches; an older base cannot replace one from after this
+   *     time
    */
   private Spool firstReadable(List<Base> bases, long logged) throws IOException {
     IOException first = null;
@@ -260,7 +264,10 @@ public final class Restore {
     return new Replay(spool, earlier.cut, null, progress);
   }
 
-  /** A cut that lacks a group of the flush may be from after that group's removal. */
+  /**
+   * Whether the cut precedes the flush. A cut that lacks one of the flush's groups may be from
+   * after that group's removal.
+   */
   private static boolean isBefore(Cut cut, Flush flush) {
     SortedMap<Integer, Long> indexes = cut.indexes();
     return flush.cut().marks().stream()
@@ -290,7 +297,7 @@ public final class Restore {
     return new Replay(spool, Cut.of(next.name().time(), false, wanted), null, progress);
   }
 
-  /** Spools the objects after the first, which is the anchor, while {@code goesOn} says so. */
+  /** Spools the objects after the first, which is the anchor, while {@code goesOn} returns true. */
   private void download(Spool spool, List<LogName> logs, BiPredicate<LogObject, LogObject> goesOn)
       throws IOException {
     try (Reads reads = catalog.download(logs)) {
@@ -313,7 +320,10 @@ public final class Restore {
     }
   }
 
-  /** Behind a branch, nothing tells which of the two clusters was meant. */
+  /**
+   * Reads a log object. Fails after a branch, because it is unknown which of the two clusters the
+   * user means.
+   */
   private LogObject read(LogName name, Reads reads) throws IOException {
     Branch branch = catalog.branch();
     if (branch != null && name.sequence() >= branch.sequence()) {

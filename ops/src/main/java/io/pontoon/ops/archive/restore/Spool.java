@@ -88,7 +88,7 @@ final class Spool {
     }
   }
 
-  /** The directory of this name, without its files. */
+  /** Returns the directory of this name after deleting its files. */
   static Disk emptied(Disk scratch, String name) throws IOException {
     Disk directory = scratch.directory(name);
     for (String file : directory.list()) {

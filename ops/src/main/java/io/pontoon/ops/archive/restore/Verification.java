@@ -45,7 +45,7 @@ public final class Verification {
     this.progress = progress;
   }
 
-  /** The first things that are wrong; each names an object or a group, and the remedy. */
+  /** The first problems found. Each names an object or a group, and the remedy. */
   public List<String> problems() {
     return problems;
   }
@@ -70,8 +70,8 @@ public final class Verification {
   }
 
   /**
-   * Records what is wrong with objects that a base needs, unless that base has been pruned
-   * meanwhile. An unreachable store ends the verification.
+   * Runs a check and records the problems of objects that a base needs, unless that base has been
+   * pruned meanwhile. An unreachable store ends the verification.
    */
   private boolean passes(@Nullable Base needing, Check check) throws IOException {
     try {

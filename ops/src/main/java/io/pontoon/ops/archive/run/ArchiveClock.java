@@ -7,32 +7,38 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The time by which points are dated. It follows the router's clock, but believes a reading only if
+ * The time by which points are dated. It follows the router's clock, but trusts a reading only if
  * the monotonic clock agrees with it. The archiver's own wall clock decides which of the two is
  * right when they differ. Only the cutter passes readings to it; any task may ask for the time.
  */
 @NullMarked
 final class ArchiveClock {
-  /** Clocks that differ by less agree. */
+  /** Two clocks agree if they differ by less than this. */
   static final long TOLERANCE_MILLIS = 1_000;
 
   /** For how long a new run waits for two wall clocks that differ to agree again. */
   private static final long START_MILLIS = 5_000;
 
-  /** A wall clock that keeps a step for this long was set on purpose, or the machine has slept. */
+  /**
+   * A clock jump is accepted if it persists this long: the clock was set on purpose, or the machine
+   * slept.
+   */
   private static final long SETTLE_MILLIS = 60_000;
 
   /** A larger difference between the two wall clocks is reported. */
   private static final long SKEW_MILLIS = 60_000;
 
-  /** How far a wall clock is ahead of the monotonic one, and since when that has held. */
+  /** A wall clock's offset from the monotonic clock, and since when that offset has been stable. */
   private static final class Witness {
     private long offset;
     private long since;
     private boolean isKnown;
     private boolean hasStepped;
 
-    /** The reading was taken between these two monotonic times. */
+    /**
+     * Records a reading that was taken between the monotonic times {@code asked} and {@code
+     * returned}.
+     */
     void see(long reading, long asked, long returned) {
       long nearest = Math.clamp(offset, reading - returned, reading - asked);
       if (!isKnown || !agree(nearest, offset)) {
@@ -54,7 +60,7 @@ final class ArchiveClock {
   private long confirmed;
   private String trouble = "";
 
-  /** {@code onStep} is told the times that were given out before a step forward was believed. */
+  /** {@code onStep} receives the pause that results when a forward clock jump is accepted. */
   ArchiveClock(Clock clock, Consumer<Pause> onStep) {
     this.clock = clock;
     this.onStep = onStep;
@@ -64,19 +70,21 @@ final class ArchiveClock {
     return clock.monotonicNanos() / 1_000_000;
   }
 
-  /** Until a reading has been believed, this is the archiver's own wall clock. */
+  /**
+   * The current time. Until a router reading is accepted, this is the archiver's own wall clock.
+   */
   long now() {
     return isSet ? monotonicMillis() + offset : clock.wallMillis();
   }
 
-  /** What is wrong with the clocks; empty if nothing is. */
+  /** Describes the current problem with the clocks; empty if there is none. */
   String trouble() {
     return trouble;
   }
 
   /**
-   * Takes a reading of the router that was asked for at a monotonic time, and has just arrived.
-   * Returns the time to use for it; empty while no time is known.
+   * Processes a router clock reading that has just arrived and was requested at the monotonic time
+   * {@code asked}. Returns the time to use for it; empty while no time is known.
    */
   OptionalLong take(long reading, long asked) {
     long returned = monotonicMillis();
@@ -118,7 +126,9 @@ final class ArchiveClock {
         || (now - router.since >= SETTLE_MILLIS && !agree(own.offset, offset));
   }
 
-  /** The time for a reading that need not be followed: itself, if it is plausible. */
+  /**
+   * Returns the reading if it is plausible, otherwise this clock's time. Does not adjust the clock.
+   */
   long checked(long reading, long asked) {
     long returned = monotonicMillis();
     return agree(Math.clamp(offset, reading - returned, reading - asked), offset)

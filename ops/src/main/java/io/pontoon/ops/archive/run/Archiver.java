@@ -34,7 +34,9 @@ public final class Archiver {
   private static final long CLUSTER_RETRY_MILLIS = 250;
   private static final long STORE_RETRY_MILLIS = 1_000;
 
-  /** A router that has not heard of the run for this long belongs to another cluster. */
+  /**
+   * If the router does not know the run for this long, it is assumed to belong to another cluster.
+   */
   private static final long UNKNOWN_MILLIS = 10_000;
 
   /** The bounds on the cuts that wait for the store, and on their marks. The oldest are dropped. */
@@ -43,7 +45,7 @@ public final class Archiver {
   private static final int MARKS_MAX = 500_000;
 
   /**
-   * The archiver's world.
+   * The archiver's external dependencies.
    *
    * @param cluster opens a connection
    * @param events takes lines for the operator, from any task
@@ -58,15 +60,15 @@ public final class Archiver {
 
   /** Why a run has ended. */
   public enum Reason {
-    /** By {@code ARCHIVE STOP}. */
+    /** Stopped by {@code ARCHIVE STOP}. */
     STOPPED,
-    /** By another archiver. */
+    /** Replaced by another archiver. */
     REPLACED,
     /** The cluster does not know the run; another one can begin. */
     FORGOTTEN,
     /** The cluster has another history; a run on a new timeline can begin. */
     DIVERGED,
-    /** The run lacks a right that it needs for its first point, or has a fault of its own. */
+    /** The run lacks a permission that it needs for its first point, or had an internal error. */
     FAILED
   }
 
@@ -138,7 +140,10 @@ public final class Archiver {
     }
   }
 
-  /** Null in an empty timeline. A damaged head has no positions, so a new range follows it. */
+  /**
+   * The newest log object, or null in an empty timeline. A damaged one has no positions, so a new
+   * range follows it.
+   */
   private static RunState.@Nullable Head head(Catalog catalog) throws IOException {
     if (catalog.ranges().isEmpty()) {
       return null;
@@ -212,13 +217,13 @@ public final class Archiver {
     return state.timeline;
   }
 
-  /** Whether the newest log object that this run has stored can be restored. Any thread. */
+  /** Whether the newest log object that this run has stored can be restored. Thread-safe. */
   public boolean isRestorable() {
     RunState.Head head = state.head;
     return head != null && head.name().run().equals(state.run) && state.isRestorable();
   }
 
-  /** Null while the run goes on. Any thread. */
+  /** How the run ended, or null while it is running. Thread-safe. */
   public @Nullable Ending ending() {
     return ending;
   }
@@ -234,7 +239,7 @@ public final class Archiver {
     return List.of(new Guarded("cut", cutter), new Guarded("log", log), new Guarded("base", bases));
   }
 
-  /** Stores the writes up to now; after the first two tasks have stopped. */
+  /** Stores the writes up to now. The first two tasks must have stopped. */
   public void drain() throws IOException {
     log.keepNextCut();
     cutter.cut();
@@ -244,7 +249,7 @@ public final class Archiver {
     log.finish();
   }
 
-  /** Stores what is left after {@code ARCHIVE STOP}; after the first two tasks have stopped. */
+  /** Stores what is left after {@code ARCHIVE STOP}. The first two tasks must have stopped. */
   void finish() throws IOException {
     log.finish();
   }

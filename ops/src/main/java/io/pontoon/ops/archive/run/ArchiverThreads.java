@@ -32,7 +32,7 @@ public final class ArchiverThreads {
     this.onEnd = onEnd;
   }
 
-  /** {@code onEnd} is told if the archiver ends before {@link #close}. */
+  /** Starts the archiver. {@code onEnd} is called if it ends before {@link #close}. */
   public static ArchiverThreads start(Archiver.Ports ports, Consumer<Archiver.Ending> onEnd)
       throws IOException {
     ArchiverThreads threads = new ArchiverThreads(ports, first(ports), onEnd);
@@ -55,7 +55,8 @@ public final class ArchiverThreads {
   }
 
   /**
-   * A store that does not answer is more likely a wrong setting, unless archiving is on already.
+   * Whether a failure is a temporary outage. Unless archiving is already on, an unreachable store
+   * more likely means a wrong setting.
    */
   private static boolean isOutage(Exception failure, Archiver.Ports ports) {
     if (failure instanceof ServerException cluster) {

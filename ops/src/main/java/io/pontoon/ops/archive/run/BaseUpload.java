@@ -23,7 +23,10 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 final class BaseUpload {
 
-  /** Nodes forget snapshots that nobody has asked for in two minutes. */
+  /**
+   * The interval of keep-alive requests, because nodes drop snapshots that are unread for two
+   * minutes.
+   */
   private static final long STILL_WANTED_MILLIS = 20_000;
 
   private final RunState state;
@@ -44,7 +47,7 @@ final class BaseUpload {
   private long wantedAt;
 
   /**
-   * {@code previous}: the last base that this run has begun, whose objects must not be replaced.
+   * {@code previous} is the last base that this run began, whose objects must not be overwritten.
    */
   BaseUpload(
       RunState state, ClusterPort cluster, RunState.Head anchor, @Nullable BaseName previous) {
@@ -150,7 +153,10 @@ final class BaseUpload {
     }
   }
 
-  /** Nil while the snapshot is being written; the router waits a second before it says so. */
+  /**
+   * Reads from a snapshot. Returns nil, after a wait of one second in the router, while the
+   * snapshot is still being written.
+   */
   private Reply read(BackupPart part, long at) {
     return cluster.ask(
         "BACKUP", "READ", backup, part.group() + "@" + part.node(), Long.toString(at));

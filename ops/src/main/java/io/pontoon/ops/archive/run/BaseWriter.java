@@ -23,10 +23,13 @@ final class BaseWriter implements Task {
   private static final long POLL_MILLIS = 50;
   private static final long HOUR_MILLIS = 3_600_000;
 
-  /** A base is taken early when replaying the log would read so many times its size. */
+  /** A base is taken early when replaying the log would read this many times its size. */
   private static final int LOG_PER_BASE = 4;
 
-  /** Each attempt delays clients briefly, so failed ones are repeated ever more slowly. */
+  /**
+   * The first delay before a failed base is retried. It grows, because each attempt delays clients
+   * briefly.
+   */
   private static final long RETRY_MILLIS_MIN = 500;
 
   private static final long RETRY_MILLIS_MAX = 60_000;
@@ -44,13 +47,13 @@ final class BaseWriter implements Task {
   private final StoreCheck check;
   private long checkAt;
 
-  /** A loss stays on display until then, even if a new base has made up for it. */
+  /** A loss is reported until this time, even if a new base has repaired it. */
   private long lossShownUntil;
 
-  /** Whether a base is given up when a gap begins. */
+  /** Whether the current base is abandoned when a gap begins. */
   private boolean mayGiveUp = true;
 
-  /** Whether the upload's last step failed. If the store is full, only pruning lets it go on. */
+  /** Whether the upload's last step failed. If the store is full, only pruning lets it continue. */
   private boolean isStalled;
 
   BaseWriter(RunState state, ClusterPort cluster) {
@@ -140,8 +143,8 @@ final class BaseWriter implements Task {
   }
 
   /**
-   * A run takes a base only behind an object of its own, which shows that the history is one, and
-   * after a consistent cut, which brings the settings for a replay.
+   * Whether to take a base now. The run must first have stored a log object, which proves that the
+   * histories match, and taken a consistent cut, which provides the replay settings.
    */
   private boolean isDue(RunState.Head head) {
     Base newest = state.base;
@@ -160,9 +163,9 @@ final class BaseWriter implements Task {
   }
 
   /**
-   * Before cluster version 9 a replay uses the session settings of its base, so a change needs a
-   * new one. The caller waits a minute between such bases, because nodes disagree in a rolling
-   * restart.
+   * Whether the session settings have changed since the base. Before cluster version 9 a replay
+   * uses the session settings of its base, so a change needs a new one. The caller waits a minute
+   * between such bases, because nodes disagree in a rolling restart.
    */
   private boolean hasOtherSessionSettings(ReplaySettings ofBase) {
     ReplaySettings now = state.facts.settings();
@@ -172,7 +175,8 @@ final class BaseWriter implements Task {
   }
 
   private void proceed(BaseUpload current, RunState.Head head) throws IOException {
-    // Every second base is finished all the same, so that a series of gaps leaves some points.
+    // Every second base is finished despite a gap, so that a series of gaps still leaves some
+    // points.
     if (current.range() != head.name().range() && mayGiveUp) {
       upload = null;
       mayGiveUp = false;

@@ -18,7 +18,9 @@ final class Cutter implements Task {
   private static final long AFTER_VOID_MILLIS = 250;
   private static final long REPORT_MILLIS = 1_000;
 
-  /** A failover voids cuts for a shorter time than this, and is no error. */
+  /**
+   * How long cuts must fail before an error is reported. A failover interrupts them for less time.
+   */
   private static final long TROUBLE_MILLIS = 5_000;
 
   private static final String TROUBLE = "cuts";

@@ -36,7 +36,7 @@ final class FlushIndex {
   /** The bound on the groups of all flushes between two cuts. Further ones are not indexed. */
   private static final int MARKS_MAX = 50_000;
 
-  /** Transactions that have not ended after this time were aborted unseen. */
+  /** A transaction that has not ended after this long is assumed to have been aborted. */
   private static final long PENDING_MILLIS = 3_600_000;
 
   private final CommandTable table = CommandTable.standard();
@@ -101,7 +101,7 @@ final class FlushIndex {
     return new Transactions.Id(id.getLong(), id.getLong());
   }
 
-  /** The text of the first flush that a command is or holds; null if there is none. */
+  /** The text of the first flush that a command is or contains; null if there is none. */
   private @Nullable String flushIn(@Nullable CommandSpec spec, int flags, Args of) {
     if (flushAll.equals(spec)) {
       return "FLUSHALL";
@@ -124,12 +124,15 @@ final class FlushIndex {
     return command;
   }
 
-  /** An entry is not older than the cut before it, even if its leader's clock is behind. */
+  /**
+   * The time of the current entry. It is never before the previous cut, even if the leader's clock
+   * is behind.
+   */
   private long time() {
     return Math.max(lastCutTime, reader.stamp() + reader.unixAhead());
   }
 
-  /** The only group of a cluster executes a flush without a transaction. */
+  /** Records a flush that was executed without a transaction, as in a cluster with one group. */
   private void onDirect(LogEntry entry, int at, String command) {
     if (found.size() < MARKS_MAX) {
       Cut before = new Cut(time(), true, List.of(new LogMark(entry.group(), entry.index() - 1)));
@@ -181,8 +184,8 @@ final class FlushIndex {
   }
 
   /**
-   * All entries up to this consistent cut were scanned. A group that has not committed a flush
-   * which another has still holds its lock, so its index in the cut will do.
+   * Called when all entries up to this consistent cut have been scanned. If a flush has committed
+   * in only some groups, the others still hold its lock, so their indexes in the cut precede it.
    */
   void onCut(Cut cut) {
     lastCutTime = cut.time();

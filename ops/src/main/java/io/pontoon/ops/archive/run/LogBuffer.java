@@ -25,13 +25,17 @@ import org.jspecify.annotations.Nullable;
 final class LogBuffer {
   private static final int ENTRY_BYTES_MAX = 8 << 20;
 
-  /** Keeps a header far below the limit of a message. */
+  /**
+   * The maximum number of marks in a header, which keeps it far below the size limit of a message.
+   */
   private static final int MARKS_MAX = 30_000;
 
-  /** Bounds the copies of the options in a header, for the same reason. */
+  /** The maximum number of option changes in a header, which also bounds its size. */
   private static final int OPTION_CHANGES_MAX = 16;
 
-  /** A cut that is later than this beyond two intervals ends a pause. */
+  /**
+   * A cut ends a pause if it follows the previous cut by more than two intervals plus this margin.
+   */
   private static final long PAUSE_MILLIS = 1_000;
 
   /** A finished object that is not known to be stored. */
@@ -57,7 +61,7 @@ final class LogBuffer {
   /** The newest consistent cut, even if it was not added because nothing had changed. */
   private Cut point = new Cut(0, true, List.of());
 
-  /** Whether that cut is of an earlier run. */
+  /** Whether {@code point} comes from an earlier run. */
   private boolean isResumed;
 
   /** Continues after the head, if the timeline has one. */
@@ -130,7 +134,10 @@ final class LogBuffer {
     positions.clear();
   }
 
-  /** A group that was added since the range began is archived from its first entry. */
+  /**
+   * The last archived entry of a group. A group that was added during the range is archived from
+   * its first entry.
+   */
   Position position(int group) {
     return positions.getOrDefault(group, new Position(group, 0, 0));
   }

@@ -27,7 +27,10 @@ final class LogWriter implements Task {
   private static final long POLL_MILLIS = 20;
   private static final long IDLE_MILLIS = 60_000;
 
-  /** A replica that was briefly unreachable may still have the entries, so a gap is confirmed. */
+  /**
+   * How many reads must fail before a gap is declared, because a briefly unreachable replica may
+   * still have the entries.
+   */
   private static final int GONE_TRIES = 3;
 
   private final RunState state;
@@ -103,7 +106,10 @@ final class LogWriter implements Task {
     return 0;
   }
 
-  /** An object that is stored anyway reaches the newest cut, unless entries have followed it. */
+  /**
+   * Finishes the current object, and adds the newest skipped cut to it unless entries have followed
+   * that cut.
+   */
   private void finishObject() {
     if (skipped != null && buffer.isAt(skipped)) {
       buffer.add(skipped);
@@ -114,7 +120,10 @@ final class LogWriter implements Task {
     }
   }
 
-  /** Until a run has stored an object, its cluster may have another history than the timeline. */
+  /**
+   * The head, or null until this run has stored an object. Before that, the cluster's history may
+   * differ from the timeline's.
+   */
   private @Nullable LogName ownHead() {
     RunState.Head head = state.head;
     return head != null && head.name().run().equals(state.run) ? head.name() : null;
@@ -144,7 +153,10 @@ final class LogWriter implements Task {
     }
   }
 
-  /** Returns whether it has done with the cut; otherwise an object must be stored first. */
+  /**
+   * Reads the entries up to a cut. Returns false if an object must be stored before the cut is
+   * complete.
+   */
   private boolean follow(Cut cut) throws DivergedException {
     if (!buffer.hasRange()) {
       if (cut.consistent()) {
@@ -189,14 +201,20 @@ final class LogWriter implements Task {
     return buffer.time() - cut.time() > 2 * ArchiveClock.TOLERANCE_MILLIS;
   }
 
-  /** Times do not fall for a small correction of a clock. A large one begins a new range. */
+  /**
+   * Keeps a cut's time from decreasing after a small clock correction. A large one begins a new
+   * range.
+   */
   private Cut clamped(Cut cut) {
     return cut.consistent() && isSetBack(cut)
         ? cut
         : new Cut(Math.max(cut.time(), buffer.time()), cut.consistent(), cut.marks());
   }
 
-  /** Of equal cuts it keeps the first two, which show where the writes ended, then one a minute. */
+  /**
+   * Records a cut. Of identical cuts it keeps the first two, which show where the writes ended, and
+   * then one per minute.
+   */
   private void record(Cut cut) {
     Cut last = idleCut;
     if (!cut.consistent()) {
@@ -252,7 +270,7 @@ final class LogWriter implements Task {
     unverified.remove(mark.group());
   }
 
-  /** At least the first of these entries. */
+  /** Reads entries from {@code first} to {@code last}. Returns at least the first one. */
   private List<LogEntry> read(int group, long first, long last) {
     LogEntry.Assembler assembler = new LogEntry.Assembler();
     List<LogEntry> entries = new ArrayList<>();

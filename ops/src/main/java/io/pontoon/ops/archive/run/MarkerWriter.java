@@ -19,10 +19,16 @@ import org.jspecify.annotations.NullMarked;
 final class MarkerWriter {
   private static final int LISTED_MAX = 1_000;
 
-  /** Some stores take one write a second for a name. */
+  /**
+   * The minimum interval between marker writes, because some stores allow one write per second for
+   * a name.
+   */
   private static final long IDLE_MILLIS = 1_000;
 
-  /** Each write is billed, so a busy archive names only every few log objects. */
+  /**
+   * The interval between marker writes while the archive is busy. It is longer because each write
+   * is billed.
+   */
   private static final long BUSY_MILLIS = 5_000;
 
   private final Timeline timeline;
@@ -50,12 +56,12 @@ final class MarkerWriter {
     }
   }
 
-  /** Readers look for each base that is named, so those that pruning has deleted are dropped. */
+  /** Removes pruned bases from the marker, because readers look for each base that it names. */
   void forgetBefore(BaseName oldest) {
     manifests.removeIf(manifest -> manifest.compareTo(oldest.manifest()) < 0);
   }
 
-  /** Has the marker stored again, because the store may have lost it. */
+  /** Forces the marker to be stored again, because the store may have lost it. */
   void invalidate() {
     stored = Marker.NONE;
   }
@@ -64,7 +70,7 @@ final class MarkerWriter {
     return new Marker(head.toString(), List.copyOf(manifests), List.copyOf(pauses));
   }
 
-  /** {@code now} is monotonic. */
+  /** Stores the marker if it is due. {@code now} is monotonic time. */
   void storeIfDue(LogName head, long now, boolean isIdle) throws StoreException {
     if (stored.equals(Marker.NONE) || now - storedAt >= (isIdle ? IDLE_MILLIS : BUSY_MILLIS)) {
       store(head, now);

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 public final class RouterPort implements ClusterPort {
   private static final int REPLY_MILLIS = 15_000;
 
-  /** {@code BACKUP BEGIN} waits up to a minute for slot migrations. */
+  /** The timeout of {@code BACKUP BEGIN}, which waits up to a minute for slot migrations. */
   private static final int BACKUP_MILLIS = 90_000;
 
   private final Endpoint router;

@@ -23,10 +23,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** What the tasks of one run share. Each mutable field has one writer, or is atomic. */
+/** The state shared by the tasks of one run. Each mutable field has one writer, or is atomic. */
 @NullMarked
 final class RunState {
-  /** No time is known. */
+  /** The value of a time field while no time is known. */
   static final long NEVER = 0;
 
   private static final int ERROR_LENGTH_MAX = 500;
@@ -35,7 +35,7 @@ final class RunState {
   @SuppressWarnings("ArrayRecordComponent") // These records are never compared.
   record Head(LogName name, byte[] hash, LogHeader header) {}
 
-  /** What the latest cut has told about the cluster. */
+  /** The cluster's version and settings, as reported with the latest cut. */
   record Facts(int clusterVersion, ReplaySettings settings) {}
 
   /** A cut, and the options that the router knew then. */
@@ -59,7 +59,7 @@ final class RunState {
   final AtomicLong storeErrors = new AtomicLong();
   final AtomicLong voidCuts = new AtomicLong();
 
-  /** The failure that persists, by task. */
+  /** The current error of each failing task. */
   final Map<String, String> errors = new ConcurrentSkipListMap<>();
 
   volatile Facts facts = new Facts(ClusterVersion.ARCHIVE, ReplaySettings.NONE);
@@ -73,10 +73,10 @@ final class RunState {
 
   volatile int rangeWithBase;
 
-  /** A new base must begin behind the log object with this number, which the store may lack. */
+  /** A new base must begin after the log object with this number, which the store may lack. */
   volatile long lostUpTo;
 
-  /** When the head was stored, or else when the run began; monotonic. */
+  /** The monotonic time at which the head was stored, or else at which the run began. */
   volatile long storedAt;
 
   private final AtomicLong pointTime = new AtomicLong(NEVER);
@@ -95,7 +95,7 @@ final class RunState {
     this.storedAt = reportedAt;
   }
 
-  /** Monotonic. */
+  /** The monotonic time in ms. */
   long millis() {
     return clock.monotonicMillis();
   }
@@ -109,12 +109,15 @@ final class RunState {
     pointTime.updateAndGet(known -> isAhead(known) ? time : Math.max(known, time));
   }
 
-  /** Whether a time lies in the future, because a wrong clock has given it. */
+  /** Whether a time is in the future, which means that it came from a wrong clock. */
   private boolean isAhead(long time) {
     return time - clusterTime() > schedule.interval() + ArchiveClock.TOLERANCE_MILLIS;
   }
 
-  /** The store has lost an object of the newest point, so only a new base makes a point again. */
+  /**
+   * Called when the store has lost an object of the newest point. Only a new base makes the archive
+   * restorable again.
+   */
   void onLoss(long sequence) {
     lostUpTo = sequence;
     rangeWithBase = 0;
@@ -140,7 +143,8 @@ final class RunState {
   }
 
   /**
-   * Tells the nodes what they may truncate, and how the archive stands. Returns the router's time.
+   * Tells the nodes which entries they may truncate, and the archive's status. Returns the router's
+   * time.
    */
   long report(ClusterPort cluster) {
     long logged = loggedTime; // Read first, so that it is not of a later range than the head.

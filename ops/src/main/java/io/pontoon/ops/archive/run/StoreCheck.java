@@ -25,7 +25,7 @@ final class StoreCheck {
   private static final int PAGES_MAX = 10;
   private static final int READS_MAX = 100;
 
-  /** The average for a round, because downloads are billed. */
+  /** The average number of bytes read in a round. It is small because downloads are billed. */
   private static final long READ_BYTES = 2 << 20;
 
   private final Timeline timeline;
@@ -92,7 +92,7 @@ final class StoreCheck {
     }
   }
 
-  /** A listing may only lag, so the objects that it lacks are asked for by their names. */
+  /** Requests the objects that a listing lacks by name, because the listing may merely be stale. */
   private void checkUnlisted(LogName after, long listed) throws IOException {
     LogName name = after;
     for (int reads = 0; name != null && name.sequence() > listed && reads < READS_MAX; reads++) {

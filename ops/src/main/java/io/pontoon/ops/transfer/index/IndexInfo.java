@@ -48,7 +48,10 @@ public final class IndexInfo {
           Map.entry("training_threshold", "TRAINING_THRESHOLD"),
           Map.entry("reduced_dim", "REDUCE"));
 
-  /** Identifier, alias and type come first, each behind its name. */
+  /**
+   * The number of leading words in a field's description: identifier, alias and type, each after
+   * its label.
+   */
   private static final int FIELD_HEAD = 6;
 
   private final Map<String, Reply> entries;
@@ -78,7 +81,7 @@ public final class IndexInfo {
     return parts(array).stream().map(IndexInfo::text).toList();
   }
 
-  /** Redis does not list them; Pontoon does. */
+  /** The index's aliases. Pontoon lists them, but Redis does not. */
   public List<String> aliases() {
     return texts(entries.get("aliases"));
   }

@@ -31,7 +31,7 @@ public final class IndexWriter {
   private final boolean replaces;
   private final boolean skipsUnsupported;
 
-  /** {@code replaces}: whether another index with the same name is dropped. */
+  /** If {@code replaces} is true, an existing index with the same name is dropped. */
   public IndexWriter(
       Pipeline to, TransferReport report, boolean replaces, boolean skipsUnsupported) {
     this.to = to;
@@ -40,7 +40,7 @@ public final class IndexWriter {
     this.skipsUnsupported = skipsUnsupported;
   }
 
-  /** Takes the value of a dump's field {@link RdbWriter#SEARCH_CATALOG}. */
+  /** Creates the indexes from the value of a dump's field {@link RdbWriter#SEARCH_CATALOG}. */
   public void restore(String encoded) {
     SearchCatalog catalog = decode(encoded);
     to.select(0);
@@ -82,7 +82,7 @@ public final class IndexWriter {
         .findFirst();
   }
 
-  /** Takes the value of {@link SpellingDictionaries#ABOUT}. */
+  /** Creates a dictionary from the value of {@link SpellingDictionaries#ABOUT}. */
   public void addDictionary(String nameAndWords) {
     List<String> words = List.of(nameAndWords.split("\0", -1));
     addWords(WordListCommands.dictionary(words.getFirst(), words.subList(1, words.size())));
@@ -125,7 +125,7 @@ public final class IndexWriter {
    * Copies the indexes that a server lists.
    *
    * @param source executes a command there
-   * @param failed the names that were reported already; gets further ones
+   * @param failed the names that were reported already; new failures are added
    */
   public void copy(Function<String[], Reply> source, Set<String> failed) {
     Reply list = source.apply(new String[] {"FT._LIST"});
@@ -180,7 +180,10 @@ public final class IndexWriter {
     return true;
   }
 
-  /** {@code isExact}: whether the words have all options, also those that FT.INFO lacks. */
+  /**
+   * Creates an index. {@code isExact} is true if the words have all options, including those that
+   * FT.INFO omits.
+   */
   private boolean create(List<String> given, List<String> aliases, boolean isExact) {
     String name = given.getFirst();
     List<String> words = withScan(given);
@@ -202,7 +205,10 @@ public final class IndexWriter {
     return !reply.isError();
   }
 
-  /** Keys may arrive before their index, which must then find them. */
+  /**
+   * Returns the definition with the initial scan enabled, because keys may arrive before their
+   * index.
+   */
   private static List<String> withScan(List<String> words) {
     try {
       IndexDefinition definition = IndexDefinition.parse(words);
@@ -222,7 +228,10 @@ public final class IndexWriter {
     }
   }
 
-  /** The word could also be a prefix, a stop word or a field's name. */
+  /**
+   * Whether the word at this position is an option, and not a prefix, a stop word or a field's
+   * name.
+   */
   private static boolean isOption(List<String> words, int position) {
     List<String> without = new ArrayList<>(words);
     without.remove(position);

@@ -32,7 +32,7 @@ final class WordListCommands {
     return batches(List.of("FT.DICTADD", name), words);
   }
 
-  /** From a reply to FT.SYNDUMP in RESP2. */
+  /** The commands that recreate the synonyms in a RESP2 reply to FT.SYNDUMP. */
   static List<List<String>> ofSynonymDump(String index, Reply dump) {
     List<Reply> parts = Objects.requireNonNullElse(dump.parts(), List.of());
     List<Synonyms.Member> members = new ArrayList<>();
@@ -53,7 +53,8 @@ final class WordListCommands {
     members.forEach(
         each -> groups.computeIfAbsent(each.group(), _ -> new ArrayList<>()).add(each.term()));
     List<List<String>> commands = new ArrayList<>();
-    // The option has no effect here, but keeps a term with its name from being taken for it.
+    // The option has no effect here, but prevents a term with the same name from being parsed as
+    // the option.
     groups.forEach(
         (group, terms) ->
             commands.addAll(

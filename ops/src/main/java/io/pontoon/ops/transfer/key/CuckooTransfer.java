@@ -38,7 +38,10 @@ final class CuckooTransfer extends ModuleTransfer {
     add(CuckooHeader.read(fields, layers), layers, content);
   }
 
-  /** The header comes from CF.INFO, because CF.SCANDUMP returns nothing for an empty filter. */
+  /**
+   * Digests a filter that is too large for DUMP. The header comes from CF.INFO, because CF.SCANDUMP
+   * returns nothing for an empty filter.
+   */
   @Override
   void summarizeLarge(KeyCalls key, Digest content) {
     List<Reply> info = key.ask("CF.INFO").parts();

@@ -9,7 +9,7 @@ import org.jspecify.annotations.NullMarked;
 /** A 128-bit digest of items whose order does not matter. It is valid only within one process. */
 @NullMarked
 final class Digest {
-  /** The seed is random, so no stored data collides in every run. */
+  /** The hash function. Its seed is random, so that no stored data collides in every run. */
   static final Hasher128 HASHER = Hashing.xxh3_128(Randomness.system().nextLong());
 
   private long count;

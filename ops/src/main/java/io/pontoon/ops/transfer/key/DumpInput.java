@@ -8,7 +8,7 @@ import org.jspecify.annotations.NullMarked;
 /** Opens a file or a connection for reading in the RDB format. */
 @NullMarked
 public final class DumpInput {
-  /** Redis's limit. Longer strings are skipped. */
+  /** The maximum length of a string, as in Redis. Longer strings are skipped. */
   public static final int STRING_MAX = 512 << 20;
 
   private DumpInput() {}

@@ -8,7 +8,7 @@ import org.jspecify.annotations.NullMarked;
 /**
  * The times of a value's elements, such as the deadlines of hash fields. Each may differ by a
  * second between two servers, because the cluster has a clock of its own, so they cannot be hashed.
- * Of a value with too many to keep, all times must differ by the same amount.
+ * If a value has too many times to store, they must all differ by the same amount.
  */
 @NullMarked
 final class ElementTimes {
@@ -22,7 +22,7 @@ final class ElementTimes {
   private long idSum;
   private long weightedSum;
 
-  /** {@code element}: the parts that identify it. */
+  /** Adds the time of one element. {@code element} are the parts that identify it. */
   void add(long millis, Object... element) {
     long id = Digest.hash(element).getAsLong() | 1;
     if (count < KEPT_MAX) {

@@ -32,7 +32,8 @@ final class FilterChunks {
   }
 
   /**
-   * LOADCHUNK cannot replace a key, so the caller first restores a tiny value to settle who has it.
+   * Sends a filter in chunks. LOADCHUNK cannot replace a key, so the caller first restores a tiny
+   * value to claim it.
    */
   static void load(
       String command, byte[] key, byte[] header, List<byte[]> layers, ValuePieces.Sink sink) {

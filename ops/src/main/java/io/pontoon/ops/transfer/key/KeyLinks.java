@@ -5,16 +5,19 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 
-/** What a server shows of one key's links to other keys. DUMP omits them. */
+/** One key's links to other keys, as a server reports them. DUMP omits them. */
 @NullMarked
 public interface KeyLinks {
   /** Sends one read for each key, as a pipeline. */
   interface Reads {
-    /** {@code rest} follows the key. Errors are returned like other replies. */
+    /**
+     * Sends {@code command} for each key, with {@code rest} after the key. Errors are returned like
+     * other replies.
+     */
     List<Reply> each(List<byte[]> keys, String command, String... rest);
   }
 
-  /** False if the server has refused to show the links. They are then alike to any. */
+  /** False if the server has refused to show the links. They then compare as equal to any links. */
   boolean isKnown();
 
   boolean isAlike(KeyLinks other);
@@ -22,7 +25,8 @@ public interface KeyLinks {
   /**
    * Returns the key's DUMP payload with these links.
    *
-   * @param missing is told what the payload still lacks, in words that continue a number
+   * @param missing receives what the payload still lacks, as text that follows a count in the
+   *     report
    */
   byte[] addTo(byte[] payload, Consumer<String> missing);
 }

@@ -5,7 +5,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 
-/** Where an import tells the user how far it is. Thread-safe. */
+/** Prints an import's progress for the user. Thread-safe. */
 @NullMarked
 public final class Messages {
   private static final int PROGRESS_MILLIS = 1_000;
@@ -29,7 +29,7 @@ public final class Messages {
     out.accept(line + report.problems());
   }
 
-  /** The same, at most once a second. */
+  /** Prints a progress line at most once per second. */
   public void progressIfDue(Supplier<String> line) {
     if (isProgressDue()) {
       progress(line.get());

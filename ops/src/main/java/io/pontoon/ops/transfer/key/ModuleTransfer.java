@@ -14,7 +14,8 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * How imports and restores send and compare the values of one module type. This class suits a type
- * whose values fit one RESTORE and are dumped alike by Redis and Pontoon; other types extend it.
+ * whose values fit one RESTORE and have the same dump format in Redis and Pontoon; other types
+ * extend it.
  */
 @NullMarked
 public class ModuleTransfer {

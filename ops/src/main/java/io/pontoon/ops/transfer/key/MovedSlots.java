@@ -17,8 +17,9 @@ import org.jspecify.annotations.NullMarked;
 /**
  * Orders the streams of a Redis Cluster's shards. Each stream is ordered, but nothing orders two of
  * them, and a key that migrates appears in both. So a slot's writes are replayed only while its
- * first owner alone has touched it. After that the slot has <em>moved</em>: a write to it only
- * marks its keys as stale, and the {@link KeyRefresher} reads them from whichever node holds them.
+ * first owner alone has touched it. After that the slot counts as <em>moved</em>: a write to it
+ * only marks its keys as stale, and the {@link KeyRefresher} reads them from whichever node holds
+ * them.
  *
  * <p>A replayed write that is answered after its slot has moved may have overwritten a refreshed
  * value, so its keys are marked too. Thread-safe.
@@ -31,7 +32,7 @@ public final class MovedSlots {
   /** The number of the shard whose writes are replayed, or {@link #MOVED}. */
   private final AtomicIntegerArray owners = new AtomicIntegerArray(Slots.COUNT);
 
-  /** Stands in the queue for all keys that Pontoon has in moved slots. */
+  /** A placeholder in the queue for all keys that Pontoon has in moved slots. */
   public static final Key SWEEP = new Key(-1, new byte[0]);
 
   /** Stale keys, oldest first; the map keeps each from being queued twice. */
@@ -63,7 +64,10 @@ public final class MovedSlots {
     return !isCluster || owners.get(Slots.plain(key.name())) == shard;
   }
 
-  /** A shard writes these keys. Returns whether to replay that; if not, they are marked. */
+  /**
+   * Called when a shard writes these keys. Returns whether to replay the write; if not, the keys
+   * are marked as stale.
+   */
   public boolean replays(int shard, List<Key> keys) {
     if (keys.stream().allMatch(key -> isReplayedFrom(shard, key))) {
       return true;
@@ -73,7 +77,10 @@ public final class MovedSlots {
     return false;
   }
 
-  /** A replayed write is answered. Marks its keys and returns true if their slot has moved. */
+  /**
+   * Called when a replayed write is answered. If its slot has moved, marks its keys as stale and
+   * returns true.
+   */
   public boolean handOver(List<Key> keys) {
     boolean hasMoved = isCluster && keys.stream().anyMatch(this::hasMoved);
     if (hasMoved) {
@@ -98,18 +105,18 @@ public final class MovedSlots {
     return stale.size() >= STALE_MAX;
   }
 
-  /** Ends the replay of some slots, of which any key in Pontoon may be stale. */
+  /** Stops replaying these slots. Any of their keys in Pontoon may be stale. */
   public void move(IntPredicate slots) {
     IntStream.range(0, Slots.COUNT).filter(slots).forEach(slot -> owners.set(slot, MOVED));
     requestSweep();
   }
 
-  /** The same for all slots of a shard. */
+  /** Stops replaying all slots of a shard. */
   public void moveAllOf(int shard) {
     move(slot -> owners.get(slot) == shard);
   }
 
-  /** Writes were missed: any key that Pontoon has in a moved slot may be stale. */
+  /** Marks all keys that Pontoon has in moved slots as stale, because writes were missed. */
   public void requestSweep() {
     mark(List.of(SWEEP));
   }
@@ -128,7 +135,7 @@ public final class MovedSlots {
     refreshed.addAndGet(taken.size());
   }
 
-  /** Stands for all work that has been requested so far. */
+  /** Returns a ticket that represents all work requested so far. */
   public long ticket() {
     return queued.get();
   }

@@ -74,7 +74,7 @@ record SeriesLinks(
     return new SeriesLinks(source.isNil() ? null : text(source), rules, lastTime, refusal);
   }
 
-  /** Old servers show no alignment, and refuse LATEST. */
+  /** Parses one rule. Old servers show no alignment, and refuse LATEST. */
   private static ShownRule rule(List<Reply> parts, @Nullable Reply result, long lastTime) {
     long duration = Math.max(1, parts.get(1).number());
     Buckets buckets = new Buckets(duration, parts.size() > 3 ? parts.get(3).number() : 0);
@@ -130,7 +130,7 @@ record SeriesLinks(
         .orElse(payload);
   }
 
-  /** Empty if the dump has the links already, as those of old servers do. */
+  /** Adds the links to a dump. Returns empty if it has them already, as dumps of old servers do. */
   private Optional<SeriesDump> recover(ModuleInput fields, Consumer<String> missing) {
     SeriesDump dump = SeriesTransfer.read(fields);
     if (!dump.linkedNames().isEmpty()) {
@@ -152,7 +152,7 @@ record SeriesLinks(
     return ValuePieces.finish(writer);
   }
 
-  /** Empty if the key has got another type meanwhile. */
+  /** Reads the payload as a series. Returns empty if the key's type has changed meanwhile. */
   private static <T> Optional<T> ifSeries(byte[] payload, Function<ModuleInput, Optional<T>> read) {
     List<T> result = new ArrayList<>(1);
     new ImportedPayload(payload)

@@ -121,7 +121,8 @@ final class SeriesTransfer extends ModuleTransfer {
   }
 
   /**
-   * Leaves out the rules, which DUMP omits, and the expired samples, which go with their chunks.
+   * Digests a series without its rules, which DUMP omits, and without expired samples, which are
+   * removed only with their chunks.
    */
   @Override
   List<byte[]> summarizeLinked(ModuleInput fields, Digest content) {

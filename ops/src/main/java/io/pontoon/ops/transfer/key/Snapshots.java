@@ -18,14 +18,16 @@ public final class Snapshots {
 
   /** Receives what a dump holds. */
   public interface Keys {
-    /** Returns what takes the value. {@link #end} or {@link #unsupported} follows. */
+    /** Returns the visitor for the key's value. {@link #end} or {@link #unsupported} follows. */
     default ValueVisitor begin(Key key, long expireAt) {
       return IgnoredValue.INSTANCE;
     }
 
     default void end(Key key) {}
 
-    /** {@code what} continues a number, as in "3 keys of ...". */
+    /**
+     * Receives a key that Pontoon cannot hold. {@code what} follows a count, as in "3 keys of ...".
+     */
     default void unsupported(Key key, String what) {}
 
     default void function(byte[] code) {}

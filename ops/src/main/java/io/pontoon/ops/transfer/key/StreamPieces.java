@@ -24,7 +24,10 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 public final class StreamPieces implements StreamVisitor {
-  /** Further pending entries are created by XCLAIM, since RESTORE limits its elements. */
+  /**
+   * The maximum number of pending entries in the RESTORE payload, which limits its elements. XCLAIM
+   * creates the rest.
+   */
   private static final int PENDING_MAX = 200_000;
 
   /** Redis's default for the duration and the size of idempotent producers' ids. */
@@ -74,7 +77,7 @@ public final class StreamPieces implements StreamVisitor {
   private Id deleted = ZERO;
   private long added;
 
-  /** Whether it has state that only the format of Redis 8.8 holds. */
+  /** Whether the stream has state that only the format of Redis 8.8 holds. */
   private boolean isExtended;
 
   StreamPieces(byte[] key, ValuePieces.Sink sink, Path tempDirectory) {
@@ -92,7 +95,10 @@ public final class StreamPieces implements StreamVisitor {
     }
   }
 
-  /** A stream needs a temporary file when its entries together exceed {@link ValuePieces#PIECE}. */
+  /**
+   * The size of an entry. A stream needs a temporary file when its entries together exceed {@link
+   * ValuePieces#PIECE}.
+   */
   public static long entryBytes(List<byte[]> content) {
     return content.stream().mapToLong(string -> string.length + 8).sum();
   }
@@ -203,7 +209,7 @@ public final class StreamPieces implements StreamVisitor {
 
   private byte[] payload(Id lastId, Id deletedId, long entriesAdded) {
     ValueWriter value = new ValueWriter(256);
-    // Redis 7.2's form is the oldest that holds when a consumer was last active.
+    // Redis 7.2's form is the oldest that records when a consumer was last active.
     StreamWriter to =
         new StreamWriter(
             value, isExtended ? ValueForm.STREAM_LISTPACKS_5 : ValueForm.STREAM_LISTPACKS_3);

@@ -16,12 +16,15 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns one value into commands. A small value is one RESTORE payload. Of a large one that is the
- * first piece, and ordinary commands add the others, so that no collection is in memory as a whole.
+ * Turns one value into commands. A small value is one RESTORE payload. A large one begins with such
+ * a payload, and ordinary commands add the remaining pieces, so that no collection is entirely in
+ * memory.
  */
 @NullMarked
 public final class ValuePieces implements ValueVisitor {
-  /** A piece is sent when it is so long: short enough that other clients need not wait for it. */
+  /**
+   * The size at which a piece is sent. It is small enough that other clients need not wait for it.
+   */
   public static final int PIECE = 128 << 10;
 
   /** The latest deadline of a hash field in Redis and Pontoon, in the year 4199. */
@@ -45,8 +48,8 @@ public final class ValuePieces implements ValueVisitor {
   }
 
   /**
-   * {@code content}: of a field; {@code number}: a field's deadline, an index, or the bits of a
-   * score.
+   * One element of a collection. {@code content} is a field's value. {@code number} is a field's
+   * deadline, an index, or the bits of a score.
    */
   @SuppressWarnings("ArrayRecordComponent")
   private record Element(byte[] name, byte[] content, long number) {}
@@ -73,7 +76,7 @@ public final class ValuePieces implements ValueVisitor {
     this.tempDirectory = tempDirectory;
   }
 
-  /** As TYPE names it; empty if the value had no elements. */
+  /** The value's type as TYPE names it; empty if the value had no elements. */
   public String type() {
     return type;
   }
@@ -153,7 +156,7 @@ public final class ValuePieces implements ValueVisitor {
     bytes += length;
   }
 
-  /** The value has ended: sends what is left of it. */
+  /** Called at the end of the value, to send the remaining elements. */
   public void end() {
     if (string != null) {
       sendString(string);

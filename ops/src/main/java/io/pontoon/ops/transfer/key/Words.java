@@ -14,7 +14,7 @@ public final class Words {
 
   private Words() {}
 
-  /** Each word is a byte array, or anything whose text is meant. The list may be changed. */
+  /** Builds a mutable command. A word that is not a byte array is converted to its text. */
   public static List<byte[]> of(Object... words) {
     List<byte[]> bytes = new ArrayList<>(words.length + 1);
     for (Object word : words) {

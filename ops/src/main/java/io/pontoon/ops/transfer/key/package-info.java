@@ -1,2 +1,2 @@
-/** Keys and values on their way between servers and files, and the report about them. */
+/** Transfers keys and values between servers and files, and reports the result. */
 package io.pontoon.ops.transfer.key;

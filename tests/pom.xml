@@ -32,7 +32,7 @@
   </dependencies>
 
   <build>
-    <!-- The simulator and the checker are for users too: ops/pontoon puts this jar behind its own. -->
+    <!-- The simulator and the checker are for users too: ops/pontoon puts this jar after its own on the class path. -->
     <finalName>pontoon-tests</finalName>
     <plugins>
       <plugin>
@@ -45,7 +45,7 @@
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
           <execution>
-            <!-- The simulated disk lies beside this module's jar, whose manifest names it. -->
+            <!-- The simulated disk's jar is copied next to this module's jar, whose manifest names it. -->
             <id>sim</id>
             <phase>prepare-package</phase>
             <goals><goal>copy-dependencies</goal></goals>
@@ -104,7 +104,7 @@
         <artifactId>exec-maven-plugin</artifactId>
         <executions>
           <execution>
-            <!-- ops/target/pontoon-VERSION.tar.gz. Runs here because the archive includes this module's jar, for simulate and verify. -->
+            <!-- ops/target/pontoon-VERSION.tar.gz. Runs here because the tarball includes this module's jar, for simulate and verify. -->
             <id>archive</id>
             <phase>package</phase>
             <goals><goal>exec</goal></goals>

@@ -14,7 +14,7 @@ const jobs = Number(process.env.JOBS);
 const redis = new Redis(url);
 const done = (app, number) => redis.hincrby(`done:${app}`, number, 1);
 
-// Each of these sets an application up, and returns what sends it a job.
+// Each of these functions sets up an application, and returns a function that sends it a job.
 
 async function bullmq() {
   const connection = new Redis(url, { maxRetriesPerRequest: null });

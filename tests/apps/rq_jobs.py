@@ -16,6 +16,6 @@ if __name__ == "__main__":
     queues = [Queue(name, connection=redis) for name in ("high", "default", "low")]
     job = None
     for number in range(int(os.environ["JOBS"])):
-        # RQ keeps dependencies by WATCH and MULTI.
+        # RQ manages job dependencies with WATCH and MULTI.
         job = queues[number % 3].enqueue("rq_jobs.count", number, depends_on=job if number % 5 == 4 else None)
         time.sleep(0.1)

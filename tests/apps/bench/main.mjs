@@ -11,9 +11,9 @@ const COLD_SECONDS = 15;
 const WARM_UP_SLICE_SECONDS = 3;
 const COLOCATION_SECONDS = 20;
 const SPLIT_SECONDS_MAX = 180;
-/** The compilers rest when they use less than this share of the cluster's CPU time. */
+/** The JIT compilers count as idle when they use less than this share of the cluster's CPU time. */
 const RESTING_SHARE = 0.05;
-/** Their geometric mean is the figure for applications. */
+/** The workloads whose geometric mean is reported as the figure for applications. */
 const APPLICATIONS = ["bullmq", "bull", "bee-queue", "multi-brpop", "redlock", "rate-limiter", "mixed"];
 
 const text = (fallback) => ({ type: "string", default: fallback });
@@ -72,7 +72,10 @@ async function run(name, server, overrides) {
   }
 }
 
-/** Runs the workloads in turn, each until the compilers rest during its slice, and all until the time limit. */
+/**
+ * Runs the workloads in turn, each until the JIT compilers are idle during its slice or the overall
+ * time limit is reached.
+ */
 async function warmUp(server, limitSeconds) {
   const deadline = Date.now() + 1000 * limitSeconds;
   const slice = { seconds: Math.min(WARM_UP_SLICE_SECONDS, warmUpSeconds), commands: Math.min(commands, 100_000), settle: async () => {} };
@@ -87,7 +90,7 @@ async function warmUp(server, limitSeconds) {
   if (busy.length > 0 && warmUpSeconds > 0) notes.push(`The warm-up ended before the compilers rested for: ${busy.join(", ")}.`);
 }
 
-/** Keeps the load running until one group holds the workload's fixed keys, or the time for that is over. */
+/** Keeps the load running until one group holds the workload's fixed keys, or a timeout expires. */
 async function awaitColocation(name, server) {
   const deadline = Date.now() + 1000 * Math.min(COLOCATION_SECONDS, warmUpSeconds);
   const colocated = () => server.colocated(WORKLOADS[name].keys ?? []);
@@ -180,7 +183,10 @@ function withRange(ratios) {
   return median(ratios, Number).toFixed(2) + (ratios.length > 1 ? range : "");
 }
 
-/** `ratios`: those of each round, for the cluster and then for the other servers. */
+/**
+ * Prints one result. `ratios` has each round's ratio, first for the cluster and then for the other
+ * servers.
+ */
 function printResult(label, ours, theirs, ratios = [[ours.rate / theirs.rate]]) {
   printRow([
     ...[label, Math.round(ours.rate), Math.round(theirs.rate), withRange(ratios[0])],
@@ -210,7 +216,8 @@ function printComparisons(results) {
   }
 }
 
-// The first workload meets processes that have just started, and the second one code that was compiled for the first.
+// The first workload runs on processes that have just started, and the second on code that was
+// compiled for the first.
 const coldSeconds = Math.min(COLD_SECONDS, warmUpSeconds);
 const cold = [];
 for (const name of options.cold && coldSeconds > 0 ? [...names].slice(0, 2) : []) {

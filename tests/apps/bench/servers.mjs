@@ -31,7 +31,7 @@ class Server {
 }
 
 export class RedisServer extends Server {
-  /** `pids`: the master's, and those of its replicas. */
+  /** `pids` are the process IDs of the master and its replicas. */
   constructor(port, ...pids) {
     super(port);
     this.name = pids.length > 1 ? "replicated redis" : "redis";
@@ -49,7 +49,8 @@ export class RedisServer extends Server {
 
 export class Cluster extends Server {
   name = "Pontoon";
-  // By thread, because the JVM ends idle compiler threads and their time would vanish from a sum.
+  // // Kept for each thread, because the JVM ends idle compiler threads and their time would vanish
+  // from a sum.
   #compilerMicros = new Map();
 
   constructor(port, dir) {

@@ -33,7 +33,7 @@ export class Trial {
 
   count = () => void this.#operations++;
 
-  /** Counts an operation that took so many milliseconds. */
+  /** Counts an operation that took `millis` milliseconds. */
   countTimed(millis) {
     this.#operations++;
     this.#latencies.push(millis);

@@ -9,7 +9,7 @@ import { createClient } from "redis";
 
 const url = process.env.REDIS_URL;
 
-// The library logs some failures and goes on, so its log must stay empty.
+// The library logs some failures and continues, so its log must stay empty.
 console.error = (...words) => assert.fail(words.join(" "));
 
 const State = Annotation.Root({ log: Annotation({ reducer: (all, more) => all.concat(more), default: () => [] }) });

@@ -3,7 +3,7 @@ import { deepStrictEqual as same } from "node:assert";
 import { createClient } from "redis";
 
 const [port, RESP] = process.argv.slice(2).map(Number);
-// Without unstableResp3 it refuses XREADGROUP in RESP3.
+// Without unstableResp3, the client refuses XREADGROUP in RESP3.
 const redis = await createClient({ url: `redis://127.0.0.1:${port}/3`, RESP, unstableResp3: true }).connect();
 
 same(await redis.multi().set("string", "1").incr("counter").exec(), ["OK", 1]);

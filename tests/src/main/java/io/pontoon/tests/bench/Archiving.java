@@ -16,8 +16,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The workloads of continuous backup. The archive is encrypted, and lies in the run's directory
- * unless {@code PONTOON_ARCHIVE_URL} names a store.
+ * The workloads of continuous backup. The archive is encrypted, and is stored in the run's
+ * directory unless {@code PONTOON_ARCHIVE_URL} names a store.
  */
 @NullMarked
 final class Archiving implements AutoCloseable {

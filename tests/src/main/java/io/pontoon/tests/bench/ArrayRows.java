@@ -13,15 +13,18 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The rows of {@link NewerTypes} for arrays: their rate over a durable Redis's, beside that of
- * lists.
+ * The rows of {@link NewerTypes} for arrays: their rate relative to a durable Redis, compared with
+ * the same ratio for lists.
  */
 @NullMarked
 final class ArrayRows {
-  /** Ratios vary by about a fifth between runs. */
+  /** The minimum ratio, which allows for a variation of about a fifth between runs. */
   private static final double LEAST = 0.8;
 
-  /** The benchmark pads its random numbers with zeros, so they can name keys but no list index. */
+  /**
+   * The options of redis-benchmark. It pads its random numbers with zeros, so they can name keys
+   * but not list indexes.
+   */
   private static final String OPTIONS = NewerTypes.PIPELINED + " -r 100";
 
   private static final int KEYS = 100;

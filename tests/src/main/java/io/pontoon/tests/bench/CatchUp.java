@@ -9,7 +9,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class CatchUp {
   private static final int KEYS = 100_000;
-  private static final int GROUPS = 7; // The meta group counts.
+  private static final int GROUPS = 7; // including the meta group
   private static final int VICTIM = 3;
   private static final double RATE = 10e6;
   private static final int LIMIT_SECONDS = 300;

@@ -19,8 +19,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The workload {@code detection}. An instance reads what the others log after something happens to
- * one node.
+ * The workload {@code detection}. An instance reads what the other nodes log after a fault on one
+ * node.
  */
 @NullMarked
 final class Detection {

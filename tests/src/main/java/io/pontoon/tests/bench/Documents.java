@@ -117,7 +117,10 @@ final class Documents {
     }
   }
 
-  /** Each call runs about {@code --seconds}, judging by the rate of the call before. */
+  /**
+   * One side of a comparison. Each call runs for about {@code --seconds}, estimated from the
+   * previous call's rate.
+   */
   private Callable<Double> side(Cluster on, Shape shape, int keys, String... command) {
     double[] rate = {2000};
     return () -> {

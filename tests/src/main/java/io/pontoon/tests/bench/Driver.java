@@ -33,7 +33,7 @@ public final class Driver {
     System.exit(commandLine(args[0], Path.of(args[1]), List.of(words)).execute(words));
   }
 
-  /** Which options exist depends on the workloads that {@code words} name. */
+  /** Builds the parser, whose options depend on the workloads that {@code words} name. */
   static CommandLine commandLine(String launcher, Path directory, List<String> words) {
     boolean suite = words.contains(SIZE_SUITE);
     List<Workload> known = suite ? Workloads.SIZE : Workloads.ALL;

@@ -173,7 +173,7 @@ final class Elastic {
         .noneMatch(cells -> cells[0].equals(node) && !cells[5].equals("0"));
   }
 
-  /** Whether every group has three voters that answer, and no change of members is under way. */
+  /** Whether every group has three voters that answer, and no membership change is running. */
   private boolean isWhole() {
     Map<String, Map<String, String>> raft = new HashMap<>();
     for (String line : cluster.call("INFO", "raft")) {

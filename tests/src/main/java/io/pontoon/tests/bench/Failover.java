@@ -31,7 +31,7 @@ final class Failover {
           """,
           Failover::measure);
 
-  /** With so many keys, a group without any is rare. */
+  /** Enough keys that a group without any is rare. */
   private static final int KEYS_PER_GROUP = 4;
 
   private static final int GIVE_UP_SECONDS = 30;
@@ -87,7 +87,8 @@ final class Failover {
             }
           }
         };
-    // A connection whose key has recovered rests, so that it does not slow the other elections.
+    // A connection whose key has recovered stops sending, so that it does not slow the other
+    // elections.
     Load.Source sets =
         request -> {
           if (recovered.containsKey(request.connection)) {

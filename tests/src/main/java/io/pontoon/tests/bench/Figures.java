@@ -77,7 +77,7 @@ final class Figures {
     return commands;
   }
 
-  /** Writes two different keys, whose groups are so far apart in the list. */
+  /** Writes two different keys, whose groups are {@code distance} apart in the list. */
   private static void mset(Load.Request request, List<List<String>> groups, int distance) {
     int group = request.random.nextInt(groups.size());
     List<String> first = groups.get(group);

@@ -50,7 +50,7 @@ final class Fragmentation implements AutoCloseable {
   private final Run run;
   private final int port;
 
-  /** 0 if the server's process is not known. */
+  /** The server's process ID, or 0 if it is unknown. */
   private final long pid;
 
   private final RespConnection control;
@@ -267,7 +267,7 @@ final class Fragmentation implements AutoCloseable {
     }
   }
 
-  /** The targets are Pontoon's alone. */
+  /** Reports a result. The target applies only if the server is Pontoon. */
   private void report(String name, String measure, String result, String target, boolean isMet) {
     if (name.equals("Pontoon") && !target.isEmpty()) {
       run.report(name + ": " + measure, result, target, isMet);

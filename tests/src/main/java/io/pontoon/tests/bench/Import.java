@@ -29,7 +29,7 @@ final class Import {
           """,
           Import::measure);
 
-  /** Most of them leave another value if they are executed twice. */
+  /** The write commands. Most leave a different value if they are executed twice. */
   private static final List<String> WRITES =
       List.of(
           "SET key:%d %d",

@@ -40,7 +40,7 @@ final class LaneStops {
   private static final String FILLER = "{06S}filler";
   private static final int BATCH = 100;
 
-  /** The first answers are slow because the client is cold. */
+  /** The number of initial replies that are ignored, because the client is still cold. */
   private static final int WARM_UP = 100;
 
   private interface Step {
@@ -220,7 +220,8 @@ final class LaneStops {
         if (i >= WARM_UP) {
           answers.add(took);
           undisturbed = Math.max(undisturbed, took - ownWait - (after.waited - before.waited));
-          // While this client waits for a processor the lane may have answered, and gone on.
+          // While this client waited for a processor, the lane may have answered and done other
+          // work.
           processor = Math.max(processor, after.ran - before.ran - ownWait);
         }
         Run.pause(1);

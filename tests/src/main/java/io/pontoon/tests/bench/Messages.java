@@ -38,7 +38,7 @@ final class Messages {
     try (Cluster cluster = new Cluster(run, "", "--shards", "" + groups)) {
       messages(cluster, "set");
       double set = messages(cluster, "set");
-      Run.pause(5_000); // the groups' last messages for those writes are not the reads'
+      Run.pause(5_000); // Keeps the last messages of the writes out of the count for reads.
       double get = messages(cluster, "get");
       try (RespConnection connection = RespConnection.open(cluster.port)) {
         long before = receivedByRouter(cluster);
@@ -56,7 +56,7 @@ final class Messages {
     return (double) (cluster.sum(3, "raft_messages_total") - before) / COMMANDS;
   }
 
-  /** As the kernel counts them, over all of the router's connections. */
+  /** The bytes that the router has received on all its connections, as the kernel counts them. */
   private static long receivedByRouter(Cluster cluster) throws Exception {
     String owner = "pid=" + cluster.pid("router1") + ",";
     return Processes.output("ss", "-tipOH")

@@ -31,10 +31,10 @@ final class NewerTypes {
   static final String RANDOM = "__rand_int__";
   static final String PIPELINED = "-c 50 -P 16";
 
-  /** A new cluster warms up for so many times {@code --warm-up} before its first row. */
+  /** A new cluster warms up for this many times {@code --warm-up} before its first row. */
   private static final int FIRST_WARM_UPS = 4;
 
-  /** The rate of a short run is unreliable, so the next run is at most so many times longer. */
+  /** The rate of a short run is unreliable, so the next run is at most this many times longer. */
   private static final int GROWTH_MAX = 30;
 
   private interface Row {
@@ -81,7 +81,9 @@ final class NewerTypes {
     }
   }
 
-  /** Measures a rate. Each call runs about {@code --seconds}, judging by the call before. */
+  /**
+   * Measures a rate. Each call runs for about {@code --seconds}, estimated from the previous call.
+   */
   static Callable<Double> side(Run run, RedisBenchmark client, String options, String... command) {
     double[] requests = {100};
     return () -> {

@@ -129,7 +129,7 @@ final class PlainCommands {
     }
   }
 
-  /** A router that has just started has verified no password yet. */
+  /** Measures logins on a router that has just started and has not verified any password yet. */
   private static void logins(Run run, Cluster cluster) throws Exception {
     cluster.command("kill", "router1");
     cluster.command("restart", "router1");

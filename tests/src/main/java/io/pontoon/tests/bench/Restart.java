@@ -10,8 +10,9 @@ import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The time from a killed node's start until it has loaded its data, beside that of a redis-server
- * with a dump of the same data. Both read from the page cache; each is the median of three.
+ * The time from a killed node's start until it has loaded its data, compared with that of a
+ * redis-server with a dump of the same data. Both read from the page cache; each is the median of
+ * three.
  */
 @NullMarked
 final class Restart {

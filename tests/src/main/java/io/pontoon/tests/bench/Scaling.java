@@ -39,7 +39,10 @@ final class Scaling {
         "placement.leaders=spread");
   }
 
-  /** The nodes share the processors and cannot fill a lane, so the groups are asked for. */
+  /**
+   * Requests two groups for each node. The nodes share the processors and cannot fill a lane, so no
+   * group would be added automatically.
+   */
   private static void keepTwoGroupsForEach(Cluster cluster, int nodes) {
     cluster.call("CONFIG", "SET", "auto-shards", "yes", "min-shards", "" + 2 * nodes);
   }
@@ -98,7 +101,7 @@ final class Scaling {
     return Arrays.stream(values).average().orElseThrow();
   }
 
-  /** How far the node that is furthest from the mean is from it, in percent. */
+  /** The largest deviation of a node from the mean, in percent. */
   private static double deviation(Cluster cluster, int nodes, String metric) throws Exception {
     double[] values = average(cluster, nodes, metric);
     cluster.run.log("%s by node: %s".formatted(metric, Arrays.toString(values)));
@@ -117,7 +120,10 @@ final class Scaling {
     return sums;
   }
 
-  /** The changes are compared with the same load on nine nodes, which share the processors too. */
+  /**
+   * Measures the cluster while nodes are added and removed. The baseline is the same load on nine
+   * nodes, which also share the processors.
+   */
   static void nodes(Run run) throws Exception {
     try (Cluster cluster = start(run, 3, 6)) {
       Writer.fill(run, cluster.port, run.scaled(50_000), 1_000);
@@ -218,7 +224,10 @@ final class Scaling {
     }
   }
 
-  /** Work is counted, and taken relative to the load that the cluster has served meanwhile. */
+  /**
+   * Measures the busiest lane by counted work, relative to the load that the cluster served
+   * meanwhile.
+   */
   static void busiestLane(Run run) throws Exception {
     try (Cluster cluster = start(run, 3, 6)) {
       double[] work = new double[3];

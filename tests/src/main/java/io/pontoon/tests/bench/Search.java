@@ -242,7 +242,10 @@ final class Search {
     }
   }
 
-  /** {@code counts}: whether it returns the number of all matches with the first rows. */
+  /**
+   * The pgbench script of the query. If {@code counts} is true, it also returns the number of all
+   * matches.
+   */
   private static String pgbenchScript(boolean counts) {
     String matches = "FROM docs WHERE tag = 't' || :tag::int AND price BETWEEN :low AND :high";
     return """

@@ -94,7 +94,7 @@ final class SnapshotPause {
   private static void writeAndWatch(Run run, Cluster cluster) throws IOException {
     Sample without = new Sample();
     Sample during = new Sample();
-    // The last moment of a snapshot, or the greatest long while one is being written.
+    // The last time that a snapshot was seen, or Long.MAX_VALUE while one is being written.
     AtomicLong lastSnapshot = new AtomicLong(Long.MIN_VALUE);
     Set<Path> seen = new HashSet<>();
     int looks = 0;

@@ -13,7 +13,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class ValueShapes {
   /**
-   * @param keys how many of them one request writes
+   * @param keys how many keys one request writes
    * @param writer adds the commands that create a key
    */
   record Shape(String name, int keys, BiConsumer<Request, String> writer) {}

@@ -14,7 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
-/** The workload {@code vector-filters}: VSIM with filters beside Redis. */
+/** The workload {@code vector-filters}: VSIM with filters compared with Redis. */
 @NullMarked
 final class VectorFilters {
   static final Workload WORKLOAD =
@@ -84,7 +84,7 @@ final class VectorFilters {
         recall);
   }
 
-  /** {@code oneIn}: of the documents that pass; 0 if none does. */
+  /** Measures a filter that passes one in {@code oneIn} documents, or none if that is 0. */
   private void withDefaults(String name, int oneIn, String... options) throws Exception {
     List<Tuned> sides = new ArrayList<>();
     for (int port : List.of(cluster.port, redis.port)) {

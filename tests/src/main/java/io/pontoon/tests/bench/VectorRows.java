@@ -30,7 +30,7 @@ final class VectorRows {
   private static final int EF_MAX = 1000;
   private static final int BATCH = 10;
 
-  /** A server with the least ef that reaches {@link #RECALL}. */
+  /** A server with the lowest ef that reaches {@link #RECALL}. */
   record Tuned(VectorServer server, int ef, double recall) {
     @Override
     public String toString() {
@@ -38,7 +38,10 @@ final class VectorRows {
     }
   }
 
-  /** {@code least}: the target for our rate over the peer's, by the number of groups. */
+  /**
+   * A server to compare with. {@code least} gives the minimum ratio of our rate to the peer's, by
+   * the number of groups.
+   */
   private record Peer(String name, IntToDoubleFunction least, Future<Tuned> built) {}
 
   private final Run run;
@@ -282,7 +285,8 @@ final class VectorRows {
   }
 
   /**
-   * Reports the recall at the ef of the plain queries, and if it is short, the ef that it takes.
+   * Reports the recall at the ef of the plain queries, and, if it is too low, the ef that is
+   * needed.
    */
   private void recall(String row, VectorServer server, Neighbors expected, int oneIn, int ef)
       throws Exception {

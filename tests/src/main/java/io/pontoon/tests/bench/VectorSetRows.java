@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.NullMarked;
 
-/** The rows of {@link NewerTypes} for vector sets: VSIM beside Redis at equal recall. */
+/** The rows of {@link NewerTypes} for vector sets: VSIM compared with Redis at equal recall. */
 @NullMarked
 final class VectorSetRows {
   private static final int DIMENSION = 384;

@@ -144,7 +144,9 @@ final class ModelNode implements NodeMessageHandler, PeerHandler {
     hosted.forEach(this::elect);
   }
 
-  /** As in an election, routers hear first that there is no leader and then of the new one. */
+  /**
+   * Simulates an election: routers first learn that there is no leader, and then learn the new one.
+   */
   private void elect(GroupInfo group) {
     LeaderInfo known = leaders.get(group.id());
     int leader = cluster.leader(group);
@@ -245,7 +247,9 @@ final class ModelNode implements NodeMessageHandler, PeerHandler {
     }
   }
 
-  /** A copy of the map for each of a thousand nodes would take gigabytes, so most share one. */
+  /**
+   * Applies a map patch. Most nodes share one map, because a thousand copies would take gigabytes.
+   */
   private void onPatch(PeerChannel from, ByteBuf body) {
     MapPatch patch = Frame.message(MapPatch.class, body.duplicate());
     if (id > PATCHING_NODES

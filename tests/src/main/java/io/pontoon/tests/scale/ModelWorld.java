@@ -45,7 +45,7 @@ final class ModelWorld implements Clock {
   private final PriorityQueue<Event> timers =
       new PriorityQueue<>(Comparator.comparingLong(Event::at).thenComparingLong(Event::order));
 
-  /** Frames all take the same time, so they need no sorting. */
+  /** The frames in flight. All have the same latency, so they need no sorting. */
   private final ArrayDeque<Event> inFlight = new ArrayDeque<>();
 
   private final Map<Integer, Host> listening = new HashMap<>();
@@ -99,7 +99,7 @@ final class ModelWorld implements Clock {
     private @Nullable Consumer<End> acceptor;
     private boolean dead;
 
-    /** {@code node}: an ID, or {@link Traffic#ROUTER}. */
+    /** {@code node} is a node ID, or {@link Traffic#ROUTER}. */
     Host(int node) {
       this.node = node;
     }
@@ -144,7 +144,7 @@ final class ModelWorld implements Clock {
           firstNanos);
     }
 
-    /** A link does not reconnect, because no node of the model comes back. */
+    /** Opens a link. A link does not reconnect, because no node of the model comes back. */
     @Override
     public PeerLink connect(Scheduler loop, PeerTarget target, Hello self, PeerHandler handler) {
       End near = new End(this, self, handler);

@@ -14,7 +14,7 @@ public interface ScaleCluster extends AutoCloseable {
   int GROUPS_PER_NODE = 10;
   int ZONES = 3;
 
-  /** Node IDs start at 1, and zones take turns. */
+  /** The zone of a node. Node IDs start at 1, and zones are assigned round-robin. */
   static String zoneOf(int node) {
     return "zone" + (node - 1) % ZONES;
   }
@@ -41,7 +41,7 @@ public interface ScaleCluster extends AutoCloseable {
   /** Starts one more node, which joins. */
   void addNode();
 
-  /** Stops a node for good. */
+  /** Stops a node permanently. */
   void kill(int node);
 
   /** Turns the periodic traffic on or off. A cluster that cannot save that work ignores it. */

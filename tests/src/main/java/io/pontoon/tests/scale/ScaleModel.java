@@ -66,7 +66,7 @@ public final class ScaleModel implements ScaleCluster {
 
   private long indexedEpoch;
 
-  /** {@code size}: the number of nodes, at least {@link #ZONES}. */
+  /** {@code size} is the number of nodes, at least {@link #ZONES}. */
   public ScaleModel(int size, long seed) {
     this.random = new SplittableRandom(seed);
     this.map = firstMap(size, random);
@@ -92,8 +92,8 @@ public final class ScaleModel implements ScaleCluster {
   }
 
   /**
-   * Followers are scattered over the other zones at random. That gives each node the most
-   * neighbors, as a long history of moves does.
+   * Builds the initial map. Followers are scattered over the other zones at random. That gives each
+   * node the most neighbors, as a long history of moves does.
    */
   private static ClusterMap firstMap(int size, SplittableRandom random) {
     List<NodeInfo> nodes = IntStream.rangeClosed(1, size).mapToObj(ScaleModel::info).toList();
@@ -231,7 +231,7 @@ public final class ScaleModel implements ScaleCluster {
     world.after(CONTROLLER_TICK_NANOS, this::tickController);
   }
 
-  /** A node has a new map. */
+  /** Called when a node has a new map. */
   void onMap(int node, ClusterMap changed) {
     if (node == controllerNode) {
       controller.onMap(changed);
@@ -242,7 +242,7 @@ public final class ScaleModel implements ScaleCluster {
     controller.onReport(node, report);
   }
 
-  /** 0 when no voter runs. */
+  /** The group's leader, or 0 if no voter is running. */
   int leader(GroupInfo group) {
     for (GroupInfo.ReplicaInfo replica : group.replicas()) {
       if (replica.role() != GroupInfo.Role.JOINING && isAlive(replica.node())) {

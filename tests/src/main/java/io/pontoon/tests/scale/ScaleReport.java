@@ -64,7 +64,7 @@ public final class ScaleReport {
     row(out, name + ": seconds to converge", result -> step.apply(result).nanos() / 1e9);
   }
 
-  /** A negative figure does not apply to its run. */
+  /** Prints one row. A negative figure means that it does not apply to that run. */
   private void row(PrintWriter out, String name, ToDoubleFunction<ScaleRun.Result> figure) {
     out.printf("%-46s", name);
     for (ScaleRun.Result result : runs.values()) {

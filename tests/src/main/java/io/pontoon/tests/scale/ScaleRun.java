@@ -31,11 +31,11 @@ public final class ScaleRun {
   public record Use(double messages, double bytes, double sockets) {}
 
   /**
-   * The use of an idle cluster.
+   * The resource use of an idle cluster.
    *
-   * @param mean over the nodes without a replica of the meta group
-   * @param max the largest of each figure among those nodes
-   * @param meta the same among the meta group's nodes
+   * @param mean the mean over the nodes without a replica of the meta group
+   * @param max the maximum of each figure among those nodes
+   * @param meta the maximum among the meta group's nodes
    */
   public record Idle(Use mean, Use max, Use meta) {}
 
@@ -70,7 +70,7 @@ public final class ScaleRun {
   }
 
   private Idle idle() {
-    cluster.run(25 * SECOND); // links of the start and of earlier moves close
+    cluster.run(25 * SECOND); // lets the links from startup and earlier moves close
     cluster.periodicTraffic(true);
     cluster.run(3 * SECOND);
     Traffic traffic = new Traffic();
@@ -100,7 +100,10 @@ public final class ScaleRun {
         figure.applyAsDouble(uses.stream().mapToDouble(Use::sockets).summaryStatistics()));
   }
 
-  /** An operator's move, because the controller would undo its own. */
+  /**
+   * Measures a leader move. It is requested as an operator's move, because the controller would
+   * undo one of its own.
+   */
   private LeaderMove leaderMove() {
     cluster.useEveryGroup();
     cluster.run(SECOND);
@@ -146,7 +149,10 @@ public final class ScaleRun {
     return nodes;
   }
 
-  /** The time begins when a replica is created, so the wait for a dead node does not count. */
+  /**
+   * Runs until the map meets the goal. The time begins when a replica is created, so the wait for a
+   * dead node does not count.
+   */
   private Convergence converge(String what, Predicate<ClusterMap> goal) {
     long began = cluster.now();
     OptionalInt roundsBefore = cluster.rounds();

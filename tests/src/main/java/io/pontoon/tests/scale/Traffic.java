@@ -7,14 +7,14 @@ import org.jspecify.annotations.NullMarked;
 /** Counts the frames that each node sends and receives, and the bytes that router loops receive. */
 @NullMarked
 public final class Traffic {
-  /** Stands for a router in place of a node's ID. */
+  /** The value that represents a router in place of a node's ID. */
   public static final int ROUTER = 0;
 
   private long[] frames = {};
   private long[] bytes = {};
   private long routerBytes;
 
-  /** A frame of this length has been sent. */
+  /** Counts a sent frame of this length. */
   public void count(int from, int to, byte kind, int length) {
     add(from, length);
     add(to, length);
@@ -40,7 +40,10 @@ public final class Traffic {
     return node < bytes.length ? bytes[node] : 0;
   }
 
-  /** Without gossip, which belongs to the router's process and not to a loop. */
+  /**
+   * The bytes that router loops have received. Excludes gossip, which belongs to the router's
+   * process and not to a loop.
+   */
   long routerBytes() {
     return routerBytes;
   }

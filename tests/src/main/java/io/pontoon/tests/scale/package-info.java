@@ -1,7 +1,7 @@
 /**
  * {@code pontoon simulate --scale}: counts the messages, bytes, sockets and rounds of a cluster,
  * and models a cluster that is too large for the full simulator. {@link
- * io.pontoon.tests.scale.ScaleRun} is the entrance.
+ * io.pontoon.tests.scale.ScaleRun} is the entry point.
  *
  * <p>Up to 30 nodes, the mode {@code full} also has real Raft, replicas and disks, and the
  * simulator's substitute for gossip. In the mode {@code model}, the meta group commits each

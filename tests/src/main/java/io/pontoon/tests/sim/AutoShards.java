@@ -36,7 +36,9 @@ final class AutoShards {
 
   private AutoShards() {}
 
-  /** Slots move fast, and little data or load makes the controller act. */
+  /**
+   * Adjusts the settings so that slots move fast, and little data or load makes the controller act.
+   */
   static NodeConfig config(NodeConfig drawn, Settings settings, SimRandom random) {
     NodeConfig node =
         settings.faults().contains(FaultKind.PACKED_LEADERS)
@@ -62,7 +64,10 @@ final class AutoShards {
         .with(PlacementConfig.LOAD_AFTER, (int) own.magnitude(300, 1_500));
   }
 
-  /** The option is set again and again, because a request is lost while there is no controller. */
+  /**
+   * Adds faults that set the option repeatedly, because a request is lost while there is no
+   * controller.
+   */
   static List<Fault> faults(List<Fault> drawn, Settings settings, long safetyNanos) {
     List<Fault> faults = new ArrayList<>(drawn);
     for (FaultKind lasting : LASTING) {

@@ -7,12 +7,15 @@ import io.pontoon.tests.sim.base.NetworkQuality;
 import io.pontoon.tests.sim.base.SimRandom;
 import org.jspecify.annotations.NullMarked;
 
-/** Brings about {@link FaultKind#LAG} and {@link FaultKind#FULL_BUFFERS}. */
+/** Injects {@link FaultKind#LAG} and {@link FaultKind#FULL_BUFFERS}. */
 @NullMarked
 final class Congestion {
   private static final long MILLI = 1_000_000;
 
-  /** With so many more replicas on a node, no batch fits a replica's share of the buffers. */
+  /**
+   * A number of additional replicas on a node with which no batch fits a replica's share of the
+   * buffers.
+   */
   private static final int CROWD = 1 << 28;
 
   private final SimWorld world;
@@ -29,7 +32,10 @@ final class Congestion {
     }
   }
 
-  /** Mostly one link is slow, so that the clients of the other router can overtake its commands. */
+  /**
+   * Moves the lag to other links. Usually only one link is slow, so that the other router's clients
+   * can overtake its commands.
+   */
   private void shiftLag(SimRandom random) {
     if (world.nemesis().isHealed()) {
       return;
@@ -52,7 +58,7 @@ final class Congestion {
     return leader == null ? random.pick(world.nodes()) : leader;
   }
 
-  /** Takes a node's buffers for a moment, again and again, as the bursts of other groups would. */
+  /** Repeatedly occupies a node's buffers for a moment, as the bursts of other groups would. */
   void fillBuffers(Fault fault, SimRandom random) {
     if (world.time() >= fault.at() + fault.lasts()) {
       return;

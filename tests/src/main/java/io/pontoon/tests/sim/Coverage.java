@@ -34,7 +34,7 @@ public final class Coverage {
     clients.add(client);
   }
 
-  /** Sets what tells whether an index has been created and is not complete yet. */
+  /** Sets the condition that is true while an index is being built. */
   public void buildsIndex(BooleanSupplier condition) {
     buildsIndex = condition;
   }
@@ -62,7 +62,7 @@ public final class Coverage {
     add(event, hasHappened ? 1 : 0);
   }
 
-  /** Counts an event that has happened so many times. */
+  /** Counts an event that has happened {@code times} times. */
   public void add(RareEvent event, long times) {
     if (times > 0) {
       counts.merge(event, times, Long::sum);

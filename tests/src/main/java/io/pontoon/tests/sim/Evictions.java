@@ -15,13 +15,15 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public final class Evictions {
-  /** From this cluster version on, a volatile policy spares a key that has just lost its TTL. */
+  /**
+   * The first cluster version in which a volatile policy spares a key that has just lost its TTL.
+   */
   private static final int VOLATILE_EVICTIONS = 9;
 
   private final SimWorld world;
   private final LogPayload.Reader reader = new LogPayload.Reader();
 
-  /** By key, when a replica last appended an entry that names it. */
+  /** For each key, when a replica last appended an entry that evicts it. */
   private final Map<String, Long> named = new HashMap<>();
 
   private final Set<String> namedByOldVersion = new HashSet<>();
@@ -56,7 +58,9 @@ public final class Evictions {
     return named.containsKey(key);
   }
 
-  /** Whether an entry has named it whose cluster version does not look at its TTL again. */
+  /**
+   * Whether the key was named for eviction under a cluster version that does not recheck its TTL.
+   */
   public boolean ignoredTtl(String key) {
     return namedByOldVersion.contains(key);
   }
@@ -66,7 +70,7 @@ public final class Evictions {
     return named.keySet().stream().anyMatch(stored -> stored.endsWith(key));
   }
 
-  /** Whether it may have been evicted after a write that was sent at this time. */
+  /** Whether the key may have been evicted after a write that was sent at this time. */
   public boolean hasSince(String key, long time) {
     return named.getOrDefault(key, Long.MIN_VALUE) >= time;
   }

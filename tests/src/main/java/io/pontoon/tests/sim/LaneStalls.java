@@ -6,15 +6,15 @@ import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Stalls one lane of a node, or one loop of a router, while the process's other threads go on. An
- * operating system can deschedule a thread anywhere; here that happens right after a clock read,
+ * Stalls one lane of a node, or one loop of a router, while the process's other threads continue.
+ * An operating system can deschedule a thread anywhere; here that happens right after a clock read,
  * where the thread is left with a time that other threads have long passed.
  */
 @NullMarked
 final class LaneStalls {
   private static final long SHORTEST_NANOS = 2_000_000;
 
-  /** A stall begins at one of the next so many clock reads: a tick has about that many. */
+  /** A stall begins within this many clock reads, which is about the number in one tick. */
   private static final int READS_MAX = 8;
 
   private final SimWorld world;
@@ -33,7 +33,7 @@ final class LaneStalls {
     }
   }
 
-  /** Stalls the thread again and again, each time at another place and for another time. */
+  /** Stalls the thread repeatedly, each time at a different place and for a different duration. */
   private void stallUntil(SimThread thread, long end, SimRandom random) {
     long left = end - world.time();
     if (left > SHORTEST_NANOS && !thread.processRun().isOver()) {

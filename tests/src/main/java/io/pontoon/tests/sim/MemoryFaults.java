@@ -21,7 +21,10 @@ final class MemoryFaults {
   /** Eviction starts up to 0.75 s after a node has reached its limit. */
   private static final long EVICTION_STARTS_NANOS = 1_000 * MILLI;
 
-  /** More than the keys with a TTL take, so that a volatile policy sometimes runs out of them. */
+  /**
+   * The maximum excess of the data over the limit. It is more than the keys with a TTL occupy, so
+   * that a volatile policy sometimes runs out of them.
+   */
   private static final long EXCESS_BYTES_MAX = 100 << 10;
 
   private static final List<String> VOLATILE =
@@ -73,7 +76,10 @@ final class MemoryFaults {
     return used;
   }
 
-  /** A request can be lost or executed late, so the limit is compared until the world ends. */
+  /**
+   * Compares the cluster's limit with the wanted one until the world ends, because a request can be
+   * lost or executed late.
+   */
   private void look() {
     if (world.isOver()) {
       return;

@@ -88,7 +88,10 @@ final class PlacementErrors {
         || (words[0].equals("BACKUP") && words[1].equals("BEGIN"));
   }
 
-  /** The client has no command in flight. What it has abandoned may run for two deadlines. */
+  /**
+   * Records that the client has no command in flight. An abandoned command may still run for two
+   * deadlines.
+   */
   void idle(SimClient client, boolean hasAbandoned) {
     if (applies && locking.remove(client)) {
       long deadline = world.plan().routerConfig().get(RouterConfig.DEADLINE) * MILLI;

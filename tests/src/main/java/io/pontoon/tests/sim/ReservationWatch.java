@@ -22,7 +22,7 @@ import org.jspecify.annotations.NullMarked;
 final class ReservationWatch {
   private static final long MILLI = 1_000_000;
 
-  /** A batch of blocking moves has the flags of a reserved run, but only one group. */
+  /** The blocking moves. A batch of them has the flags of a reserved run, but only one group. */
   private static final Set<String> MOVES = Set.of("blmove", "brpoplpush");
 
   private final SimWorld world;
@@ -44,7 +44,7 @@ final class ReservationWatch {
     this.deadline = world.plan().routerConfig().get(RouterConfig.DEADLINE) * MILLI;
   }
 
-  /** Takes an entry that the replica has just appended. */
+  /** Checks an entry that the replica has just appended. */
   void appended(Entry entry) {
     // Scenarios have no planned faults, and do not record their disruptions.
     if (world.plan().faults().isEmpty()

@@ -11,7 +11,7 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * When routers first sent each reserved batch. A batch with an unknown outcome is resent long after
- * its deadline, so the time of its log entry does not tell which faults it has met.
+ * its deadline, so the time of its log entry does not tell which faults have affected it.
  */
 @NullMarked
 final class ReservedBatches {
@@ -22,7 +22,7 @@ final class ReservedBatches {
   private final Set<Id> joint = new HashSet<>();
   private final ClientBatch batch = new ClientBatch();
 
-  /** Takes the body of a frame with commands. */
+  /** Records the batches in the body of a frame with commands. */
   void sent(ByteBuf body, long now) {
     int leftOfRound = 0;
     while (batch.next(body)) {

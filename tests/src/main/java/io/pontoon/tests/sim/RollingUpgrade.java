@@ -14,8 +14,8 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * An operator who restarts the nodes and then the routers on a build that knows the next cluster
- * version, and sends {@code UPGRADE FINISH} all the while. That must be refused while a node has
- * the old build, and must succeed in the end.
+ * version, and sends {@code UPGRADE FINISH} throughout. That must be refused while a node has the
+ * old build, and must succeed in the end.
  */
 @NullMarked
 public final class RollingUpgrade implements Work {
@@ -30,7 +30,7 @@ public final class RollingUpgrade implements Work {
   private boolean finished;
   private String lastRefusal = "no reply";
 
-  /** Schedules the upgrade; before the world starts. */
+  /** Schedules the upgrade. Must be called before the world starts. */
   public RollingUpgrade(SimWorld world) {
     this.world = world;
     this.operator = new SimClient(world, CLIENT, this, 0, 300 * MILLI);
@@ -95,7 +95,7 @@ public final class RollingUpgrade implements Work {
     world.coverage().count(RareEvent.UPGRADE_FINISHED_UNDER_FAULTS, !world.nemesis().isHealed());
   }
 
-  /** Finishes the upgrade in the healed world, unless a node that is lost for good prevents it. */
+  /** Finishes the upgrade in the healed world, unless a permanently lost node prevents it. */
   public void check() {
     long deadline = world.time() + FINISHES_WITHIN;
     while (!isComplete() && world.nodes().stream().noneMatch(SimNode::isLost)) {

@@ -13,7 +13,7 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class SeparateSettings {
-  /** The beginnings of the names of settings that keep the world's value. */
+  /** The name prefixes of the settings that keep the world's value. */
   private static final List<String> SHARED =
       List.of(
           // They identify the node, or must be equal on all founders.
@@ -32,7 +32,10 @@ final class SeparateSettings {
           "rebalance.",
           "raft.lease-drift");
 
-  /** A node refuses some ratios of these, so they grow by the same factor. */
+  /**
+   * The Raft timers. They are scaled by the same factor, because a node refuses some ratios between
+   * them.
+   */
   private static final List<Setting<?>> TIMERS =
       List.of(NodeConfig.RAFT_TICK, NodeConfig.RAFT_HEARTBEAT, NodeConfig.RAFT_ELECTION_TIMEOUT);
 

@@ -12,10 +12,16 @@ import org.jspecify.annotations.NullMarked;
 /** A replica's whole state in a few numbers, which are equal for equal states. */
 @NullMarked
 record StateDigest(Digest keys, int slots, long stamp, int sessions, Digest bookkeeping) {
-  /** From this length on, the processor's CRC instruction is faster than the store's hash. */
+  /**
+   * The length from which values are hashed by the processor's CRC instruction, which is then
+   * faster than the store's hash.
+   */
   private static final int LONG_VALUE_BYTES = 512;
 
-  /** Hashes only the keys that have changed since the last call for this replica. */
+  /**
+   * The digest of a replica. Hashes only the keys that have changed since the last call for this
+   * replica.
+   */
   static StateDigest of(Replica replica) {
     if (!(replica.machine() instanceof KeyspaceStateMachine machine)) {
       return new StateDigest(Digest.EMPTY, 0, replica.machine().stamp(), 0, Digest.EMPTY);
@@ -28,13 +34,15 @@ record StateDigest(Digest keys, int slots, long stamp, int sessions, Digest book
         machine.bookkeepingDigest());
   }
 
-  /** Whether a walk over all keys agrees, which it does not if a key has changed unnoticed. */
+  /**
+   * Whether a scan of all keys gives the same digest. It does not if a key has changed unnoticed.
+   */
   boolean isConfirmedBy(Replica replica) {
     return !(replica.machine() instanceof KeyspaceStateMachine machine)
         || machine.keyspace().digest(StateDigest::hash).equals(keys);
   }
 
-  @SuppressWarnings("restricted") // The value lies in the store's native memory.
+  @SuppressWarnings("restricted") // The value is in the store's native memory.
   static long hash(long cell) {
     int length = Cell.valueLength(cell);
     if (length < LONG_VALUE_BYTES) {

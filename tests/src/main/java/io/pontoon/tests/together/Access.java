@@ -25,10 +25,10 @@ record Access(Verb verb, String key, String element, int millis) {
     RPUSH("RPUSH"),
     LRANGE("LRANGE"),
     APPEND("APPEND"),
-    /** Of a key that is written only once. */
+    /** Writes a key that is written only once. */
     SET("SET"),
     GET("GET"),
-    /** Of a key that is written only once, and expires soon. */
+    /** Writes a key that is written only once and expires soon. */
     LEASE("PSETEX"),
     GET_LEASE("GET"),
     ENQUEUE("RPUSH"),
@@ -74,7 +74,7 @@ record Access(Verb verb, String key, String element, int millis) {
     return verb == Verb.LRANGE ? List.of(verb.command, key, "0", "-1") : List.of(verb.command, key);
   }
 
-  /** The step of whoever receives this queue item or message. */
+  /** The step of the client that receives this queue item or message. */
   static Step received(String key, String element) {
     return new Read(key + "/" + element, List.of(delivery(element)));
   }

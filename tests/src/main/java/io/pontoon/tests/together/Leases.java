@@ -13,12 +13,13 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * Puts the expiry of keys into a history of lists. Each expiry is a transaction of its own at an
- * unknown time, which appends to a list beside the key. So whoever finds the key comes before
- * whoever has missed it, also when only the order of a pipeline says which of them was first.
+ * unknown time, which appends to a separate list for that key. A read that finds the key is
+ * therefore ordered before one that misses it, even if only a pipeline's order says which was
+ * first.
  */
 @NullMarked
 final class Leases {
-  /** By key, when its only write was acknowledged. */
+  /** For each key, when its only write was acknowledged. */
   private final Map<String, Long> acknowledged = new HashMap<>();
 
   private int expiredReads;
@@ -37,7 +38,7 @@ final class Leases {
     acknowledged.put(key, now);
   }
 
-  /** The steps of a read. A nil has none if the key may just as well not have been written yet. */
+  /** The steps of a read. A nil reply has none if the key may not have been written yet. */
   List<Step> steps(Read read, long sent) {
     String expiry = expiryOf(read.key());
     if (!read.seen().isEmpty()) {

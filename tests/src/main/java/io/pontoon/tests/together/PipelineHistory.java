@@ -29,7 +29,7 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 
-/** Records what pipelining clients send and receive, and checks it. One thread at a time. */
+/** Records what pipelining clients send and receive, and checks it. Not thread-safe. */
 @NullMarked
 public final class PipelineHistory {
   /**
@@ -52,10 +52,10 @@ public final class PipelineHistory {
 
   private final List<String> enqueued = new ArrayList<>();
 
-  /** By queue item, when the command was sent that adds it. */
+  /** For each queue item, when the command that adds it was sent. */
   private final Map<String, Long> enqueuedAt = new HashMap<>();
 
-  /** By queue item, the command that received it. */
+  /** For each queue item, the command that received it. */
   private final Map<String, String> dequeued = new HashMap<>();
 
   /** The items that replies to moves have named. */
@@ -99,7 +99,7 @@ public final class PipelineHistory {
     return patternSorts;
   }
 
-  /** How many blocking moves have got an item that was sent after them. */
+  /** How many blocking moves have received an item that was sent after them. */
   public int wokenMoves() {
     return wokenMoves;
   }
@@ -132,7 +132,7 @@ public final class PipelineHistory {
     return new Move(by, onItem, words).alone(words);
   }
 
-  /** A subscriber has received this message just now. */
+  /** Records that a subscriber has just received this message. */
   public void received(Connection by, String channel, String text) {
     long now = clock.mark();
     String description = by.name() + ", at " + seconds(now) + ": receives message " + text;
@@ -140,7 +140,7 @@ public final class PipelineHistory {
     transactions.add(new Transaction(unordered(), steps, now, now, Fate.ANSWERED, description));
   }
 
-  /** A client of its own, for an entry that has no place in its connection's order. */
+  /** Returns a new client number, for an entry that has no place in its connection's order. */
   private int unordered() {
     return -1 - transactions.size();
   }
@@ -224,7 +224,10 @@ public final class PipelineHistory {
       return watched;
     }
 
-    /** The {@code EVAL} that was to load the source may have failed. */
+    /**
+     * Whether the error is expected because the {@code EVAL} that should have loaded the script may
+     * have failed.
+     */
     @Override
     boolean explains(Reply error) {
       return error.text().startsWith("NOSCRIPT");
@@ -256,7 +259,10 @@ public final class PipelineHistory {
       }
     }
 
-    /** A stopped script has changed no key, but it may have published before its first write. */
+    /**
+     * Records an access of a stopped script. The script has changed no key, but may have published
+     * before its first write.
+     */
     private void stopped(Access access) {
       Fate fate = access.verb() == Verb.PUBLISH ? Fate.UNKNOWN : Fate.REFUSED;
       ended(access, fate, add(List.of(access.unanswered()), fate));
@@ -301,7 +307,10 @@ public final class PipelineHistory {
       accesses.forEach(access -> ended(access, fate, description));
     }
 
-    /** Replies come in order, so messages are numbered in the order sent. */
+    /**
+     * Records the outcome of an access. Replies arrive in order, so messages are numbered in the
+     * order sent.
+     */
     private void ended(Access access, Fate fate, String description) {
       if (access.verb() == Verb.PUBLISH) {
         boolean guaranteed = faultless || summary.startsWith(access.command());
@@ -400,8 +409,8 @@ public final class PipelineHistory {
   }
 
   /**
-   * Explains the items in lists that no reply has named by the moves without a reply. An item is
-   * left unexplained, and so reported as invented, if its list has more of them than such moves.
+   * Attributes list items that no reply has named to moves without a reply. If a list has more such
+   * items than moves, the rest are reported as invented.
    */
   private void addUnansweredMoves() {
     Map<String, Set<String>> itemsByList = new HashMap<>();

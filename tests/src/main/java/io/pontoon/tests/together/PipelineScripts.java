@@ -37,10 +37,13 @@ final class PipelineScripts {
   /** More steps than a group allows. */
   private static final String OVER_BUDGET = "2200000";
 
-  /** Makes a source so long that groups store it. */
+  /** Padding that makes a script long enough for groups to store it. */
   private static final String PADDING = " ".repeat(4200);
 
-  /** Such a script is undone and repeated in the router, which holds up its connection. */
+  /**
+   * Limits how often a script exceeds the budget, because it is then undone and repeated in the
+   * router, which delays its connection.
+   */
   private static final int OVER_BUDGET_EVERY = 150;
 
   /** A plain script that counts for more steps than a log entry's budget of work. */
@@ -111,7 +114,7 @@ final class PipelineScripts {
         words, name + " (" + kind + ") KEYS=" + keys + " <" + body + ">", accesses, true);
   }
 
-  /** A source that shows that it uses declared keys only. */
+  /** Builds a script whose source proves that it uses only declared keys. */
   private static String literal(List<Access> accesses, List<String> keys, List<String> argv) {
     StringBuilder source = new StringBuilder("local r = {}");
     for (Access access : accesses) {
@@ -127,7 +130,10 @@ final class PipelineScripts {
     return source.toString();
   }
 
-  /** Mostly declares the first key, and few of the others. */
+  /**
+   * Fills the keys and arguments for {@link #INTERPRETER}. It usually declares the first key, and
+   * few of the others.
+   */
   private static void interpreted(
       Asker client, List<Access> accesses, List<String> keys, List<String> argv) {
     for (Access access : accesses) {

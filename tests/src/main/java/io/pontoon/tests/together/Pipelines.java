@@ -17,7 +17,7 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * Generates pipelines of plain commands, scripts and transactions on shared keys, and the reads
- * that would show their writes out of order. One thread at a time.
+ * that would show their writes out of order. Not thread-safe.
  */
 @NullMarked
 public final class Pipelines {
@@ -33,7 +33,10 @@ public final class Pipelines {
   private static final List<Integer> LEASE_MILLIS = List.of(3, 10, 30, 100, 300);
   private static final int RECENT_LEASES = 4;
 
-  /** Then new lists and strings replace the old ones, so that none grows long. */
+  /**
+   * The number of elements after which new lists and strings replace the old ones, so that none
+   * grows long.
+   */
   private static final int ELEMENTS_A_GENERATION = 300;
 
   private final PipelineHistory history;
@@ -42,7 +45,7 @@ public final class Pipelines {
   private final PipelineScripts scripts = new PipelineScripts();
   private final Map<Connection, Set<String>> loaded = new HashMap<>();
 
-  /** By queue item or message, the writes that its pipeline made before it. */
+  /** For each queue item or message, the writes that its pipeline made before it. */
   private final Map<String, List<Access>> preceding = new HashMap<>();
 
   /** The writes of the newest pipeline, in order. */
@@ -51,7 +54,7 @@ public final class Pipelines {
   /** The tags whose index is known to exist. */
   private final Set<String> indexed = new HashSet<>();
 
-  /** By tag, the keys with a TTL that were written last. */
+  /** For each tag, the keys with a TTL that were written last. */
   private final Map<String, List<String>> leases = new HashMap<>();
 
   private int elements;
@@ -94,7 +97,10 @@ public final class Pipelines {
     return List.of(first, apart.isEmpty() ? TAGS.getLast() : client.pick(apart));
   }
 
-  /** With these percentages one tag or the tags of one group; otherwise all. */
+  /**
+   * Narrows the tags to one tag or to one group's tags, with these probabilities in percent.
+   * Otherwise returns all.
+   */
   private List<String> narrow(Asker client, List<String> tags, int oneSlot, int oneGroup) {
     String one = client.pick(tags);
     int drawn = client.below(100);
@@ -271,7 +277,7 @@ public final class Pipelines {
     return write(Verb.RPUSH, list(client, tag));
   }
 
-  /** Reads the tag's string, or a key that has been set lately or is about to be. */
+  /** Reads the tag's string, or a key that has been set recently or is about to be. */
   private Access get(Asker client, String tag) {
     int near = Math.max(0, elements + 5 - client.below(20));
     return new Access(Verb.GET, client.percent(70) ? string(client, tag) : once(tag, near), "");
@@ -305,7 +311,7 @@ public final class Pipelines {
     return strings(tag) + client.pick(DIGITS);
   }
 
-  /** The beginning of the names of the tag's current strings. */
+  /** The name prefix of the tag's current strings. */
   private String strings(String tag) {
     return tag + "string" + elements / ELEMENTS_A_GENERATION + ":";
   }
@@ -332,7 +338,10 @@ public final class Pipelines {
     return readBackwards(client, by, preceding.getOrDefault(element, List.of()));
   }
 
-  /** Later writes are read first: once one is seen, every following read must find its write. */
+  /**
+   * Reads the keys of these writes in reverse order. Once one write is seen, every following read
+   * must find its write too.
+   */
   private List<List<Request>> readBackwards(Asker client, Connection by, List<Access> writes) {
     List<List<Request>> reads = new ArrayList<>();
     for (int i = writes.size() - 1; i >= 0 && reads.size() < 6; i -= 1 + client.below(3)) {

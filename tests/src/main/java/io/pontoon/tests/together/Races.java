@@ -11,12 +11,12 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * Generates short pipelines on a few keys, with few kinds of commands (swarm testing). In the full
- * mix of {@link Pipelines}, three clients rarely meet on one key with the same feature, and most
- * commands wait behind a script or a lock that hides the race. One thread at a time.
+ * mix of {@link Pipelines}, three clients rarely use the same key with the same feature, and most
+ * commands wait behind a script or a lock that hides the race. Not thread-safe.
  */
 @NullMarked
 public final class Races {
-  /** What clients use beside plain reads and writes. */
+  /** What clients use in addition to plain reads and writes. */
   public enum Feature {
     NOTHING,
     TRANSACTIONS,
@@ -27,7 +27,7 @@ public final class Races {
     SLOW_SCRIPTS
   }
 
-  /** A router publishes fewer messages than this at once. */
+  /** More messages than a router publishes in one step. */
   private static final int MANY_MESSAGES = 260;
 
   private final Pipelines source;

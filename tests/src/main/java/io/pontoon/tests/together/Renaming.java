@@ -10,7 +10,7 @@ import org.jspecify.annotations.NullMarked;
 final class Renaming extends Deed {
   private boolean isDone;
 
-  /** The transaction counts at a key of each of these hash tags. */
+  /** The requests of a transaction that increments a key of each of these hash tags. */
   List<Request> requests(String name, List<String> tags) {
     List<String[]> commands = new ArrayList<>();
     tags.forEach(tag -> commands.add(new String[] {"INCR", tag + "renamings"}));

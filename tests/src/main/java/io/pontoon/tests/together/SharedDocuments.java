@@ -16,7 +16,7 @@ final class SharedDocuments implements SharedTask {
   private static final int DOCUMENTS = 4;
   private static final int ITEMS_OF_FILTER = 200;
 
-  /** An object with so many members is stored in pages; with fewer, in the cell of its key. */
+  /** The number of members at which an object is stored in pages instead of in its key's cell. */
   private static final int MEMBERS_OF_PAGED = 30;
 
   private static final String BALANCE = ".account.balance";
@@ -76,7 +76,7 @@ final class SharedDocuments implements SharedTask {
     return spread.drawsScript(client) ? deed.script(client, commands) : deed.transaction(commands);
   }
 
-  /** A watched key aborts the transaction, after other groups have prepared their parts. */
+  /** A transaction that a watched key aborts after other groups have prepared their parts. */
   private List<Request> vetoed(Asker client, List<String[]> commands) {
     String watched = spread.key("veto" + client.below(8));
     List<Request> requests = new ArrayList<>(new Change().alone("WATCH", watched));
@@ -89,7 +89,10 @@ final class SharedDocuments implements SharedTask {
     return new String[] {"JSON.NUMINCRBY", key, BALANCE, Integer.toString(amount)};
   }
 
-  /** Equal filters also have the same false positives. */
+  /**
+   * The command that inserts an item into one filter. Equal filters also have the same false
+   * positives.
+   */
   private String[] insert(int side) {
     return new String[] {
       "BF.INSERT", filter(items, side), "CAPACITY", "1000", "ITEMS", "item" + items

@@ -25,7 +25,7 @@ import org.jspecify.annotations.NullMarked;
 /** An archiver that runs during the faults, and the comparison of its restore with the cluster. */
 @NullMarked
 final class Archiving implements AutoCloseable {
-  /** Several bases let the final check replay each one up to the next. */
+  /** The number of bases in a run. Several let the final check replay each one up to the next. */
   private static final int BASES = 5;
 
   private static final int KEY_WORDS = 4;
@@ -38,7 +38,7 @@ final class Archiving implements AutoCloseable {
   private final String router;
   private final Process archiver;
 
-  /** Starts the archiver, in a directory of its own in the cluster's. */
+  /** Starts the archiver, in its own subdirectory of the cluster's directory. */
   Archiving(Path dir, InetSocketAddress router, int seconds) throws IOException, StartupException {
     this.home = Files.createDirectories(dir.resolve("archiver"));
     this.archive = home.resolve("archive");

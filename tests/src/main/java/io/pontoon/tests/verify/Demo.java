@@ -34,7 +34,10 @@ final class Demo {
   private static final List<String> PROCESSES = List.of("node1", "node2", "node3", "router1");
   private static final Pattern LEADER = Pattern.compile("^STATE:3 .* LEADER:(node[0-9]+) ");
 
-  /** The router's usual deadline outlasts a failover, so clients see a pause and no error. */
+  /**
+   * The demo's plan. It uses the router's usual deadline, which outlasts a failover, so clients see
+   * a pause and no error.
+   */
   private static final Plan PLAN =
       new Plan(
           /* seconds= */ 60,
@@ -76,7 +79,7 @@ final class Demo {
       Clients clients = new Clients(world::routers, PLAN.answerMillis(), history, keys);
       step(2, "Writing and reading from " + PLAN.clients() + " clients");
       say("Each write appends a unique number to a key, and two nodes sync it before its reply.");
-      say("The clients keep to " + PLAN.rate() + " commands a second, and never repeat one.");
+      say("The clients send " + PLAN.rate() + " commands per second, and never repeat one.");
       clients.start(PLAN.clients(), PLAN.rate(), new SplittableRandom());
       try (var _ = new DemoProgress(history, out)) {
         watch(world);
@@ -101,7 +104,7 @@ final class Demo {
   private void killLeader(World world) throws StartupException {
     String leader = await(world, "an election", () -> leader(world));
     step(3, "Killing " + leader + ", the leader of group 1, with SIGKILL");
-    say("The other replicas elect a new leader, and the router sends it the open commands.");
+    say("The other replicas elect a new leader, and the router sends it the pending commands.");
     world.begin(new Fault.Kill(List.of(leader)));
     awaitSuccessor(world, leader);
     say("Restarting " + leader + ". It reads its log, and fetches the writes that it has missed.");

@@ -74,7 +74,10 @@ public final class DemoCommand implements Callable<Integer>, Verb {
     }
   }
 
-  /** The watchdog alone would clean up too, but only after the shell has shown its prompt. */
+  /**
+   * Cleans up after Ctrl-C. The watchdog would also do that, but only after the shell has shown its
+   * prompt.
+   */
   private static void interrupt(Watchdog watchdog, CountDownLatch ended, PrintWriter out) {
     if (ended.getCount() == 0) {
       return;

@@ -34,7 +34,7 @@ final class Growth implements AutoCloseable {
   private volatile boolean isStopped;
   private long written;
 
-  /** Starts to write, at a rate that fits a run of so many seconds. */
+  /** Starts to write, at a rate that fits a run of {@code seconds} seconds. */
   Growth(List<InetSocketAddress> routers, int seconds) {
     this.routers = routers;
     this.nanosPerKey = seconds * 1_000_000_000L / KEYS;
@@ -74,7 +74,7 @@ final class Growth implements AutoCloseable {
     };
   }
 
-  /** Stops writing, and objects if the controller has split no group. */
+  /** Stops writing, and reports a failure if the controller has split no group. */
   void judge(List<Path> nodeLogs, Consumer<String> remark, Consumer<String> objection)
       throws IOException {
     close();

@@ -45,7 +45,7 @@ class CredentialsWatchTest implements Clock {
     X509Certificate first = watch.current().identity().certificate();
     wallMillis = first.getNotBefore().toInstant().toEpochMilli();
 
-    do { // Validity is given in whole seconds.
+    do { // Certificate validity has a resolution of one second.
       authority.server(TestAuthority.LOOPBACK, 30);
     } while (start(authority) == wallMillis);
     watch.reload();

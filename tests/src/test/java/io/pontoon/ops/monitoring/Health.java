@@ -53,7 +53,7 @@ record Health(PromQl q, String history) {
     return count(CLUSTER, nodesUp());
   }
 
-  /** By cluster: how many nodes it has more than are scraped. */
+  /** For each cluster, the number of its nodes minus the number that are scraped. */
   String nodeShortfall() {
     return max(CLUSTER, q.gauge(MetricName.MAP_NODES)) + " - " + nodeCount();
   }
@@ -64,14 +64,14 @@ record Health(PromQl q, String history) {
         NODE, byPeer("group", q.gauge(MetricName.MAP_NODE_ACTIVE) + " == 1"), "unless", nodesUp());
   }
 
-  /** 1 for each node that is not scraped; taken from the history if no node lists the map's. */
+  /** 1 for each node that is not scraped. Uses the history if no node reports the cluster map. */
   String nodesDown() {
     String gone = on(NODE, group(NODE, seen(MetricName.GROUPS)), "unless", nodesUp());
     String known = q.gauge(MetricName.MAP_NODE_ACTIVE) + " or " + nodeShortfall() + " <= 0";
     return on(NODE, nodesMissingFromMap(), "or", on(CLUSTER, gone, "unless", known));
   }
 
-  /** By node: the share of the other nodes that receive its heartbeats. */
+  /** For each node, the share of the other nodes that receive its heartbeats. */
   String heardByPeers() {
     return byPeer("avg", q.gauge(MetricName.PEER_HEARD));
   }
@@ -90,18 +90,20 @@ record Health(PromQl q, String history) {
     return count(CLUSTER, q.gauge(MetricName.BUILD_INFO, NOT_A_NODE));
   }
 
-  /** A cluster that never had a router does not miss one. */
+  /**
+   * Finds clusters whose routers are all down. A cluster that never had a router is not included.
+   */
   String routersDown() {
     return on(
         CLUSTER, group(CLUSTER, seen(MetricName.BUILD_INFO, NOT_A_NODE)), "unless", routerCount());
   }
 
-  /** By cluster: the nodes that know no leader for one of their groups. */
+  /** For each cluster, the nodes that know no leader for one of their groups. */
   String nodesWithoutLeader() {
     return sum(CLUSTER, q.gauge(MetricName.GROUPS_LEADERLESS) + " > bool 0");
   }
 
-  /** By cluster: the groups that no scraped node leads. */
+  /** For each cluster, the groups that no scraped node leads. */
   String groupsNotLed() {
     return max(CLUSTER, q.gauge(MetricName.MAP_GROUPS))
         + " - "
@@ -109,9 +111,10 @@ record Health(PromQl q, String history) {
   }
 
   /**
-   * One node that knows no leader, among others that do, is only isolated. But in a large cluster a
-   * group may have one replica left, or none, so the leaders are also counted when several nodes
-   * are unreachable. They are not counted otherwise, since a leader may just not be scraped.
+   * Whether a group has no leader. One node that knows no leader, among others that do, is only
+   * isolated. But in a large cluster a group may have one replica left, or none, so the leaders are
+   * also counted when several nodes are unreachable. They are not counted otherwise, since a leader
+   * may just not be scraped.
    */
   Condition noLeader() {
     String share = aggregate("avg", CLUSTER, q.gauge(MetricName.GROUPS_LEADERLESS) + " > bool 0");
@@ -122,14 +125,17 @@ record Health(PromQl q, String history) {
                 .and(Condition.of(sum(CLUSTER, heardByPeers() + " < bool 0.5"), ">= 2")));
   }
 
-  /** By node: the share of its disk that is free. */
+  /** For each node, the share of its disk that is free. */
   String diskFree() {
     return min(NODE, q.gauge(MetricName.DISK_FREE))
         + " / "
         + max(NODE, q.gauge(MetricName.DISK_SIZE));
   }
 
-  /** By node: the share of its limit that the data uses; nothing without a limit. */
+  /**
+   * For each node, the share of its memory limit that the data uses. Nodes without a limit have no
+   * result.
+   */
   String memoryUsed() {
     return max(NODE, q.gauge(MetricName.DATA_BYTES))
         + " / ("
@@ -149,7 +155,10 @@ record Health(PromQl q, String history) {
     return sum(CLUSTER, q.rate(MetricName.CROSS_GROUP_COMMANDS, window));
   }
 
-  /** Excludes blocking commands, which wait for as long as their clients ask. */
+  /**
+   * A quantile of command latency. Excludes blocking commands, which wait for as long as their
+   * clients ask.
+   */
   String latency(double quantile, String window) {
     String blocking =
         CommandTable.standard().rows().stream()
@@ -161,7 +170,7 @@ record Health(PromQl q, String history) {
         quantile, MetricName.COMMAND, window, CLUSTER, "command!~\"" + blocking + "\"");
   }
 
-  /** Ratios and quantiles over fewer commands mean nothing. */
+  /** Whether there are enough commands for ratios and quantiles to be meaningful. */
   Condition hasTraffic(String window) {
     return Condition.of(commands(window), "> 1");
   }

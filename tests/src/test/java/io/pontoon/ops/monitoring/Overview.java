@@ -171,7 +171,10 @@ final class Overview {
             .scaled(words(NODE_STATES, State::text)));
   }
 
-  /** The last state, which is the healthy one, has the value 0; the others count up from it. */
+  /**
+   * The query for the first matching state. The last state, which is the healthy one, has the value
+   * 0, and the others count up from it.
+   */
   private static String firstState(String by, List<State> states) {
     List<String> parts = new ArrayList<>();
     for (int i = 0; i < states.size(); i++) {
@@ -260,7 +263,10 @@ final class Overview {
             .scaled(Scale.of(RED).from(1, GREEN).word(Scale.NOT_APPLICABLE, "Not used", BLUE)));
   }
 
-  /** A rate outlives the process that it is computed from, and would look current. */
+  /**
+   * Hides a rate when its process is gone. Otherwise the rate would outlive the process and look
+   * current.
+   */
   private static String whileServing(String rate) {
     String serving =
         on(CLUSTER, group(CLUSTER, Q.gauge(MetricName.CLIENTS)), "unless", HEALTH.routersDown());
@@ -268,7 +274,10 @@ final class Overview {
     return current(on(CLUSTER, rate, "and", serving), idle);
   }
 
-  /** Only leaders report these metrics: without all leaders their sum is too low, not good news. */
+  /**
+   * Sums a metric that only leaders report. With a leader missing the sum would be misleadingly
+   * low, so it is then not shown.
+   */
   private static String fromLeaders(MetricName name) {
     return on(CLUSTER, sum(CLUSTER, Q.gauge(name)), "unless", NO_LEADER);
   }
@@ -448,7 +457,10 @@ final class Overview {
         .toList();
   }
 
-  /** Every node counts the same events. */
+  /**
+   * The increase of a counter in the last hour. It is not summed over nodes, because every node
+   * counts the same events.
+   */
   private static String lastHour(MetricName counter) {
     return max(CLUSTER, Q.increase(counter, "1h"));
   }

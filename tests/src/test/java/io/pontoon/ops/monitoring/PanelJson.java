@@ -94,7 +94,10 @@ final class PanelJson {
     return List.of(Map.of("title", "Open the runbook", "url", "/" + path, "targetBlank", false));
   }
 
-  /** A table's unit is that of its values: as a default it would garble the label columns. */
+  /**
+   * The field overrides. A table's unit applies only to its values, because as a default it would
+   * garble the label columns.
+   */
   private static List<Object> overrides(Panel panel) {
     if (panel.kind() != Kind.TABLE) {
       return alertLinks(panel);
@@ -117,7 +120,10 @@ final class PanelJson {
     return overrides;
   }
 
-  /** Legends show no values: a dead node's last one would look current. */
+  /**
+   * The display options. Legends show no values, because a dead node's last value would look
+   * current.
+   */
   private static Map<String, Object> options(Panel panel) {
     return switch (panel.kind()) {
       case GRAPH ->
@@ -156,7 +162,10 @@ final class PanelJson {
     };
   }
 
-  /** Only graphs query a range: elsewhere a series that has ended would keep its last value. */
+  /**
+   * The panel's queries. Only graphs query a range, because other panels would keep showing the
+   * last value of a series that has ended.
+   */
   private static List<Object> targets(Panel panel) {
     List<Object> targets = new ArrayList<>();
     for (Query query : panel.queries()) {

@@ -28,17 +28,23 @@ final class Runbooks {
     return Alerts.all(1).stream().map(Alert::name).distinct().sorted().toList();
   }
 
-  /** Depends on the name alone, so that links survive the addition of runbooks. */
+  /**
+   * The ID of a runbook's panel. It depends only on the name, so that links survive the addition of
+   * runbooks.
+   */
   static int panelId(String name) {
     return 1 + Math.floorMod(name.hashCode(), 99_999);
   }
 
-  /** For alerts. Grafana ignores the path's last segment, which is there for readers. */
+  /**
+   * The runbook's URL for alerts. Grafana ignores the path's last segment, which is there for
+   * readers.
+   */
   static String url(String name) {
     return GRAFANA + "/" + path(name);
   }
 
-  /** For links within Grafana, which resolves them against its own root. */
+  /** The runbook's path for links within Grafana, which resolves it against its own root. */
   static String path(String name) {
     return "d/" + ID + "/" + name + "?viewPanel=" + panelId(name);
   }
@@ -48,7 +54,7 @@ final class Runbooks {
     return "d/" + ID + "?viewPanel=${__field.labels.runbook}";
   }
 
-  /** {@code root}: the repository. */
+  /** Builds the dashboard from the runbooks in the repository at {@code root}. */
   static Dashboard dashboard(Path root) {
     List<Panel> panels =
         names().stream().map(name -> Panel.text(name, markdown(root, name))).toList();
@@ -66,7 +72,9 @@ final class Runbooks {
     }
   }
 
-  /** Other pages of the manual are not in Grafana, so they are named by their path. */
+  /**
+   * Rewrites a link. Other pages of the manual are not in Grafana, so they are named by their path.
+   */
   private static String link(String text, String page) {
     return page.contains("/")
         ? text + " (`" + Path.of(Alert.RUNBOOKS, page + ".md").normalize() + "`)"

@@ -17,7 +17,9 @@ record Scale(List<Step> steps, List<Word> words) {
   /** What a status query returns for a cluster that does not report the value. */
   static final int NO_DATA = -1;
 
-  /** What it returns where the value does not apply, such as latency without traffic. */
+  /**
+   * What a status query returns where the value does not apply, such as latency without traffic.
+   */
   static final int NOT_APPLICABLE = -2;
 
   enum Color {

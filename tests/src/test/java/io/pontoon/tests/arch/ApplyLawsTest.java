@@ -54,7 +54,7 @@ class ApplyLawsTest {
               "io.pontoon.common.topology..")
           .or(belongToAnyOf(MetaStateMachine.class));
 
-  /** The methods that tell of the machine, its heap, its locale or the process's options. */
+  /** The methods that reveal the machine, its heap, its locale or the process's options. */
   private static final String OF_THE_PROCESS =
       "java\\.lang\\.(Runtime\\..*|management\\..*|System\\.(getProperty|getenv|identityHashCode)"
           + "|Integer\\.getInteger|Long\\.getLong|Boolean\\.getBoolean"

@@ -124,7 +124,10 @@ final class CiCoverageTest {
     }
   }
 
-  /** How often the builds with these profiles run the tests that they do not run exactly once. */
+  /**
+   * The tests that the builds with these profiles do not run exactly once, with their number of
+   * runs.
+   */
   private static Map<String, Long> notRunOnce(List<String> profiles) {
     List<Selection> selections = profiles.stream().flatMap(CiCoverageTest::selections).toList();
     Map<String, Long> wrong = new TreeMap<>();

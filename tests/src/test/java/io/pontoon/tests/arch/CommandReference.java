@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 
 /** Generates the manual's command reference from the command table. */
 final class CommandReference {
-  /** The value of {@code since} in rows that Redis does not have begins with this. */
+  /** The prefix of {@code since} for commands that Redis does not have. */
   private static final String OWN_VERSION = "0.";
 
   private CommandReference() {}

@@ -88,7 +88,7 @@ final class LongPartsTest {
     assertEquals(Map.of(), misplaced, "list each of these in one part of tests/long-parts.txt");
   }
 
-  /** The variants are shared among parts that each run one turn of them. */
+  /** The number of turns into which a test's variants are divided. Each part runs one turn. */
   private static int turns(TestClass test) {
     String option = "-Dvariants.turns=";
     return test.parts().stream()

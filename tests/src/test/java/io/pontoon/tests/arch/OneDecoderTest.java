@@ -37,7 +37,10 @@ class OneDecoderTest {
               COMPARES + "\\s*Signal\\.",
               "Signal\\.\\w+\\.[A-Z_]+" + COMPARES));
 
-  /** These look for errors of Redis, which are signals only to the one command that they handle. */
+  /**
+   * The files that look for Redis errors, which are signals only for the one command that each
+   * handles.
+   */
   private static final Set<String> EXCEPTIONS =
       Set.of(
           "ScriptAsRead.java", // a script may return its refused write anywhere inside a table

@@ -12,7 +12,10 @@ import java.util.stream.Stream;
 final class SettingReference {
   private SettingReference() {}
 
-  /** Rows that are equal for nodes and routers are printed once, in a section of their own. */
+  /**
+   * Generates the page. Rows that are equal for nodes and routers are printed once, in a section of
+   * their own.
+   */
   static String markdown(Schema node, Schema router, Schema archive) {
     List<String> ofNode = rows(node);
     List<String> ofRouter = rows(router);

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class ArchiveKillsTest {
   private static final int WRITERS = 2;
 
-  /** Bases and pruning run all the time, so that kills meet them. */
+  /** Settings with which bases and pruning run all the time, so that kills interrupt them. */
   private static final String[] BUSY = {
     "--archive.interval=200ms", "--archive.base-every=1s", "--archive.retention=2s"
   };

@@ -31,7 +31,7 @@ final class ArchiveTools implements AutoCloseable {
     launcher.environment().put("PONTOON_ARCHIVE_KEY_FILE", key.toString());
   }
 
-  /** From here on the commands may read the store, and not write it. */
+  /** Makes the store read-only for all later commands. */
   void readOnly() {
     launcher.environment().putAll(s3.readOnlyEnvironment());
   }
@@ -47,7 +47,7 @@ final class ArchiveTools implements AutoCloseable {
     return "--server=127.0.0.1:" + cluster.port();
   }
 
-  /** Runs a command that must end with this code and say these words; returns what it said. */
+  /** Runs a command that must exit with this code and print these words. Returns its output. */
   String run(int exit, String words, String... arguments) {
     Processes.Ended ended = launcher.run(arguments);
     assertEquals(exit, ended.exit(), ended.text());
@@ -72,7 +72,7 @@ final class ArchiveTools implements AutoCloseable {
         () -> what + "; the archiver said: " + Processes.read(output), Await.PATIENCE, condition);
   }
 
-  /** Waits until a point can be restored that is later than this call. */
+  /** Waits until a point later than this call can be restored. */
   void awaitArchived(Target cluster) {
     long began = System.nanoTime();
     await(

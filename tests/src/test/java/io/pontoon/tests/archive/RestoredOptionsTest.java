@@ -36,7 +36,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class RestoredOptionsTest {
   private static final int KEYS = 20;
 
-  /** The options for which no value follows from their syntax, or for which it must be harmless. */
+  /**
+   * Test values for the options whose syntax does not suggest one, or whose value must be harmless.
+   */
   private static final Map<String, String> SAMPLES =
       Map.ofEntries(
           Map.entry("auto-shards", "yes"),
@@ -203,7 +205,7 @@ final class RestoredOptionsTest {
     }
   }
 
-  /** The empty name stands for the installed Redis 7.0. */
+  /** An empty {@code release} means the installed Redis 7.0. */
   @ParameterizedTest
   @ValueSource(strings = {"", "redis-8.8"})
   void redisLoadsTheDumpAndItsOwnDumpHasNoOptions(String release, @TempDir Path own)

@@ -76,7 +76,7 @@ final class SteppedArchive implements AutoCloseable {
         Randomness.system());
   }
 
-  /** A run of its own; a base is always due in it. */
+  /** Begins a new run, in which a base is always due. */
   Archiver begin(Sealer with) throws IOException {
     Schedule schedule = new Schedule(1, 0, retention);
     return Archiver.start(

@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 final class ChartSettings {
   private final SortedMap<String, ValueKind<?>> kinds = new TreeMap<>();
 
-  /** {@code own}: the settings that the chart sets itself. */
+  /** {@code own} are the settings that the chart sets itself. */
   ChartSettings(Set<String> own) {
     for (Setting<?> setting : all().filter(one -> !own.contains(one.name())).toList()) {
       kinds.putIfAbsent(setting.name(), setting.kind());
@@ -47,7 +47,10 @@ final class ChartSettings {
     return replace(withConfig, "  ", "options", options());
   }
 
-  /** Routers check the values, and a rollout stops at the first one that cannot start. */
+  /**
+   * The schema of the options. It does not check their values: routers do, and a rollout stops at
+   * the first router that cannot start.
+   */
   private static String options() {
     return OptionConfig.ALL.stream()
         .map(row -> " \"" + row.setting().name().replace("options.", "") + "\"")

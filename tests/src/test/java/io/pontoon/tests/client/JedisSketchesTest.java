@@ -21,7 +21,7 @@ import redis.clients.jedis.bloom.CFInsertParams;
 import redis.clients.jedis.bloom.CFReserveParams;
 import redis.clients.jedis.bloom.TDigestMergeParams;
 
-/** Jedis with every sketch command that it has. The merged keys lie in several groups. */
+/** Jedis with every sketch command that it has. The merged keys are in several groups. */
 @ForEachGroupCount
 @ExtendWith(TargetExtension.class)
 @ResourceLock(TargetExtension.LOCK)

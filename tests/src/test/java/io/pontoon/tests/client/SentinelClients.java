@@ -45,7 +45,7 @@ final class SentinelClients implements AutoCloseable {
 
   private final Path dir;
 
-  /** By client: the address that answered its last command, or the failure. */
+  /** For each client, the address that answered its last command, or the failure. */
   private final Map<String, String> results = new ConcurrentHashMap<>();
 
   private final List<Process> processes = new ArrayList<>();
@@ -94,7 +94,10 @@ final class SentinelClients implements AutoCloseable {
                     .forEach(words -> results.put(words[0], words[words.length - 1])));
   }
 
-  /** A plain connection of Lettuce stays on a server that hangs, also with Redis's Sentinel. */
+  /**
+   * Starts the Lettuce client. A plain connection of Lettuce stays on a server that hangs, also
+   * with Redis's Sentinel.
+   */
   private void startLettuce(List<Integer> sentinels) {
     RedisURI.Builder uri =
         RedisURI.builder().withSentinelMasterId(NAME).withTimeout(Duration.ofSeconds(10));

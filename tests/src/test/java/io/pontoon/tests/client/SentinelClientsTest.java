@@ -45,7 +45,10 @@ final class SentinelClientsTest {
     proxies.forEach(CuttingProxy::close);
   }
 
-  /** Nothing listens at the address in the map, so routers use that in their own settings. */
+  /**
+   * Starts the node. Nothing listens at its address in the map, so routers use the address in their
+   * own settings.
+   */
   private Node startNode() throws StartupException {
     return Node.start(
         NodeConfig.read(

@@ -177,7 +177,9 @@ final class SentinelTest {
     }
   }
 
-  /** Types, lengths and field names; an error by its first word. */
+  /**
+   * A reply reduced to its types, lengths and field names. An error is reduced to its first word.
+   */
   private static String shape(Reply reply) {
     if (reply.parts() == null) {
       return reply.isError()

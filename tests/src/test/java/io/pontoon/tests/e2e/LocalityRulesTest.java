@@ -27,7 +27,7 @@ class LocalityRulesTest {
     return Integer.toString(Slots.plain(hashed.getBytes(US_ASCII)));
   }
 
-  /** Repeats a change that a busy machine has made miss its time limit. */
+  /** Sends a change, and repeats it if it times out on a busy machine. */
   private static void change(RespConnection connection, String verb) {
     Reply changed =
         Retry.call(

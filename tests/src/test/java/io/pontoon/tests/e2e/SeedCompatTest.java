@@ -112,7 +112,10 @@ final class SeedCompatTest {
     return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + httpPort + path));
   }
 
-  /** Has the content type of {@code curl -d}. Single quotes stand for double ones. */
+  /**
+   * A request with the content type of {@code curl -d}. Single quotes in the body become double
+   * quotes.
+   */
   private static HttpRequest.Builder set(String body) {
     return request("/api/v1/set")
         .header("Content-Type", "application/x-www-form-urlencoded")

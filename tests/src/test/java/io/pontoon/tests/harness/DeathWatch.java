@@ -10,10 +10,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Fails a test when one of its nodes or routers has ended although nobody asked for that. Failover
- * would otherwise hide the crash. {@link Processes#signal}, {@link Process#destroy} and {@code
- * pontoon cluster} count as asking; a test that provokes an exit in another way calls {@link
- * #expectExit}.
+ * Fails a test when one of its nodes or routers has ended unexpectedly. Failover would otherwise
+ * hide the crash. {@link Processes#signal}, {@link Process#destroy} and {@code pontoon cluster}
+ * count as expected exits; a test that provokes an exit in another way calls {@link #expectExit}.
  */
 @NullMarked
 public final class DeathWatch {

@@ -10,7 +10,8 @@ import java.util.Map;
 /** Fails a test when a process has logged that one of Netty's buffers was never released. */
 final class LeakWatch {
   /**
-   * One buffer in eight is tracked. Tracking all makes a round trip three quarters more expensive.
+   * The JVM options for leak detection. They track one buffer in eight, because tracking all makes
+   * a round trip 75% more expensive.
    */
   static final String JAVA_OPTIONS =
       "-Dio.netty.leakDetection.level=simple -Dio.netty.leakDetection.samplingInterval=8"
@@ -19,7 +20,7 @@ final class LeakWatch {
   private static final String REPORT = "LEAK: ";
   private static final int REPORT_CHARS = 4_000;
 
-  /** A cluster's logs lie at most this far below a test's directory. */
+  /** The maximum depth of a cluster's logs below a test's directory. */
   private static final int DEPTH = 3;
 
   private final Path dir;
@@ -29,7 +30,10 @@ final class LeakWatch {
     this.dir = dir;
   }
 
-  /** Netty notices a leak only when the buffer has been collected. */
+  /**
+   * Triggers a garbage collection, because Netty notices a leak only when the buffer has been
+   * collected.
+   */
   static void collectGarbage(long pid) {
     String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
     Processes.Ended ended =
@@ -40,7 +44,7 @@ final class LeakWatch {
     }
   }
 
-  /** Reports what the logs have gained since the last check. */
+  /** Reports the leaks that were logged since the last check. */
   synchronized void check() {
     List<String> reports = new ArrayList<>();
     scan(dir.toFile(), DEPTH, reports);

@@ -30,7 +30,7 @@ public final class Retry {
         throw new AssertionError(what + " failed " + ATTEMPTS + " times, last with " + reply);
       }
       LOG.warn("repeating {} after attempt {} of {}: {}", what, attempt, ATTEMPTS, reply);
-      // Some errors come at once, and would use up the attempts within one hiccup.
+      // Some errors return immediately, and would use up all attempts during one short stall.
       Await.elapse(Duration.ofSeconds(attempt));
     }
   }

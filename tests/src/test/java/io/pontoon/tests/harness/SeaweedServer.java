@@ -75,10 +75,11 @@ public final class SeaweedServer implements AutoCloseable {
     }
   }
 
-  /** Starts it again after {@link #kill}, on the same ports and files. */
+  /** Starts the store again after {@link #kill}, on the same ports and files. */
   public void restart() {
     ProcessBuilder builder = new ProcessBuilder(command).directory(dir.toFile());
-    // It would take credentials and settings from the environment and the home directory.
+    // SeaweedFS would otherwise take credentials and settings from the environment and the home
+    // directory.
     builder.environment().clear();
     builder.environment().put("HOME", dir.toString());
     builder.environment().putAll(leash.environment());
@@ -167,7 +168,7 @@ public final class SeaweedServer implements AutoCloseable {
     }
   }
 
-  /** SIGKILL. */
+  /** Kills the store with SIGKILL. */
   public void kill() {
     process.destroyForcibly().onExit().join();
   }

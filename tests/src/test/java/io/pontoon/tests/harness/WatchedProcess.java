@@ -27,7 +27,7 @@ final class WatchedProcess extends Process {
     return this;
   }
 
-  /** Signalling a process that has already crashed does not excuse the crash. */
+  /** Allows the process to exit, unless it has already crashed. */
   private void expectExit() {
     if (process.isAlive()) {
       DeathWatch.expectExit(pid());

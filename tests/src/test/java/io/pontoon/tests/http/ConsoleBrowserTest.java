@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The console in headless Chromium, before a cluster of real processes. */
+/** The console in headless Chromium, against a cluster of real processes. */
 @Tag("long")
 final class ConsoleBrowserTest {
   private static final String NO_SANDBOX = "PONTOON_TEST_NO_SANDBOX";

@@ -82,7 +82,10 @@ final class HttpRouter implements AutoCloseable {
         + Base64.getEncoder().encodeToString(credentials.getBytes(UTF_8));
   }
 
-  /** {@code line}: method and target. The connection has no {@code Host} unless one is given. */
+  /**
+   * Sends a request. {@code line} has the method and target. No {@code Host} header is sent unless
+   * one is given.
+   */
   Response send(String line, byte[] body, String... headers) {
     StringBuilder head = new StringBuilder(line + " HTTP/1.1\r\nContent-Length: " + body.length);
     List.of(headers).forEach(header -> head.append("\r\n").append(header));
@@ -105,7 +108,10 @@ final class HttpRouter implements AutoCloseable {
     }
   }
 
-  /** The server closes idle connections, and a busy machine can make any pause long. */
+  /**
+   * Whether the server has closed the connection as idle, which any pause can cause on a busy
+   * machine.
+   */
   private boolean isClosedByServer() throws IOException {
     socket.setSoTimeout(1);
     try {

@@ -80,7 +80,7 @@ final class RestApiTest {
     return send(line, new byte[0], headers);
   }
 
-  /** Single quotes in the body stand for double ones. */
+  /** Sends a JSON request. Single quotes in the body become double quotes. */
   private static Response json(String line, String body, String... headers) {
     String[] all =
         Stream.concat(Stream.of("Content-Type: application/json"), Stream.of(headers))

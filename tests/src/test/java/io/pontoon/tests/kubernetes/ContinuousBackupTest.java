@@ -146,7 +146,7 @@ final class ContinuousBackupTest {
     return content;
   }
 
-  /** Waits until a point can be restored that is later than this call. */
+  /** Waits until a point later than this call can be restored. */
   private static void awaitArchived(Release release) {
     long began = System.nanoTime();
     try (RespConnection client = connect(release)) {

@@ -342,7 +342,7 @@ class ReleaseTest {
       assertEquals("OK", admin.call("SET", BACKED_UP, "yes").text());
     }
     step("backups are switched on, and one is taken", () -> release.typeFromReadme("Backups"));
-    assertTrue(release.type("kubectl logs job/backup-now").contains("read again and whole"));
+    assertTrue(release.type("kubectl logs job/backup-now").contains("read back and verified"));
   }
 
   @Test

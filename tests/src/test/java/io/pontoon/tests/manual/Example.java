@@ -20,7 +20,10 @@ import java.util.stream.Stream;
 record Example(String page, List<String> lines) {
   static final Path HOME = Places.launcher().getParent().getParent();
 
-  /** By the beginning of a block: why it cannot be typed into a terminal beside a local cluster. */
+  /**
+   * The blocks that cannot run against a local cluster. Maps the beginning of each block to the
+   * reason.
+   */
   static final Map<String, String> NOT_RUN =
       Map.of(
           "ops/pontoon demo", "starts its own cluster; DemoTest runs it",
@@ -38,7 +41,9 @@ record Example(String page, List<String> lines) {
 
   private static final String PROMPT = "127.0.0.1:6379> ";
 
-  /** Blocks of settings and formats name another language. */
+  /**
+   * Matches a code block and its language, which distinguishes commands from settings and formats.
+   */
   private static final Pattern BLOCK = Pattern.compile("(?ms)^```(\\w*)\n(.*?)^```");
 
   /** The README and the pages of the manual, without the runbooks. */

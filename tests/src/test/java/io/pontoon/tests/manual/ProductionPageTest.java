@@ -45,7 +45,7 @@ class ProductionPageTest {
     }
   }
 
-  /** The first line of an example says where it is typed. */
+  /** Runs an example on the machine that its first line names. */
   private static void follow(Terminal terminal, Example example) {
     String place = example.lines().getFirst();
     List<String> statements = statements(example.lines().subList(1, example.lines().size()));
@@ -63,7 +63,10 @@ class ProductionPageTest {
     }
   }
 
-  /** Each line is a statement, except that a here-document belongs to its command. */
+  /**
+   * Splits lines into statements: one for each line, except that a here-document belongs to its
+   * command.
+   */
   private static List<String> statements(List<String> lines) {
     List<String> statements = new ArrayList<>();
     boolean inDocument = false;

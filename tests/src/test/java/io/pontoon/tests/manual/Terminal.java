@@ -38,7 +38,9 @@ final class Terminal implements AutoCloseable {
   private static final Pattern CODE = Pattern.compile("[A-Z]{2,}\\b");
   private static final Pattern SHOWS = Pattern.compile("shows \"([^\"]+)\"");
 
-  /** redis-cli and curl exit with 0 after an error reply. */
+  /**
+   * Matches an error in the output, because redis-cli and curl exit with 0 after an error reply.
+   */
   private static final Pattern ERROR =
       Pattern.compile("^(ERR|NOAUTH|NOPERM|WRONGTYPE|CLUSTERDOWN|MOVED) |\"success\":false");
 
@@ -54,7 +56,7 @@ final class Terminal implements AutoCloseable {
     bash("ln -s '" + Example.HOME.resolve("ops") + "' ops && mkdir tmp");
   }
 
-  /** If they are, no example can reach somebody else's server. */
+  /** Whether the examples' ports are free, so that no example can reach an unrelated server. */
   private static boolean arePortsFree() {
     try {
       for (int port : NUMBERS) {
@@ -104,7 +106,7 @@ final class Terminal implements AutoCloseable {
     definitions.append(script).append('\n');
   }
 
-  /** The manual's reader copies the ID from the listing before. */
+  /** Inserts the flush ID that a reader of the manual would copy from the preceding listing. */
   private String withFlushId(String command) {
     Matcher listed = Pattern.compile("--before-flush \\S+").matcher(lastOutput);
     return listed.find() ? command.replace("--before-flush ID", listed.group()) : command;
@@ -135,7 +137,10 @@ final class Terminal implements AutoCloseable {
     assertFalse(Processes.read(log).contains("the server has ended"), Processes.read(log));
   }
 
-  /** The words follow the script, because the launcher must see which processes they kill. */
+  /**
+   * Runs a command in bash. Its words are also passed after the script, because the launcher must
+   * see which processes they kill.
+   */
   private Processes.Ended bash(String command) {
     String script =
         "cd '%s' && PATH=$PWD/ops:$PATH\n%s%s".formatted(launcher.dir(), definitions, command);
@@ -146,9 +151,15 @@ final class Terminal implements AutoCloseable {
     return ended;
   }
 
-  /** {@code reply}: its lines in the transcript; empty if the page shows none. */
+  /**
+   * One command of a transcript. {@code reply} has the expected lines, and is empty if the page
+   * shows none.
+   */
   private record Step(String connection, String command, List<String> reply) {
-    /** A transaction is one step, because the ECHO that ends a step would be queued in it. */
+    /**
+     * Whether this step has an open transaction. A transaction must be one step, because the ECHO
+     * that ends a step would be queued in it.
+     */
     boolean isOpenTransaction() {
       return command.startsWith("MULTI") && !command.endsWith("EXEC");
     }

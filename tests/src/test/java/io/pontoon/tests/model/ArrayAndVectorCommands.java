@@ -3,7 +3,7 @@ package io.pontoon.tests.model;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/** Random commands for arrays and vector sets, some of them wrong. */
+/** Random commands for arrays and vector sets, some of them invalid. */
 final class ArrayAndVectorCommands {
   static final List<String> KEYS = List.of("a", "b", "q8", "f32", "bin", "reduced");
 

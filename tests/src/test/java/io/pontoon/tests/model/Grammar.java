@@ -9,7 +9,10 @@ import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Draws texts from rules. Each line names a placeholder and its choices, between " ; ". */
+/**
+ * Generates random texts from rules. Each line names a placeholder and its choices, separated by "
+ * ; ".
+ */
 final class Grammar {
   private static final Pattern PLACEHOLDER = Pattern.compile("<([a-z]+)>");
 

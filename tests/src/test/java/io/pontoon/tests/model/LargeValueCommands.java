@@ -13,7 +13,7 @@ import java.util.stream.Stream;
  * Redis has without modules. Replies depend on neither a clock nor a server's order of elements.
  *
  * <p>Each round uses one type and a few keys, mostly of one slot. It grows and trims values, then
- * copies several in a row, then changes them. So values that wrongly share pages come to differ.
+ * copies several in a row, then changes them. This exposes values that wrongly share pages.
  */
 final class LargeValueCommands {
   private static final List<String> TYPES =
@@ -154,7 +154,7 @@ final class LargeValueCommands {
     return Kind.values()[random.nextInt(Kind.values().length)];
   }
 
-  /** Adds so many commands, transactions or scripts. */
+  /** Adds {@code count} commands, transactions or scripts. */
   private void add(int count, Kind kind, List<String> rules) {
     for (int i = 0; i < count; i++) {
       Kind own = kind == Kind.MIXED ? anyKind() : kind;
@@ -239,7 +239,7 @@ final class LargeValueCommands {
     };
   }
 
-  /** No two values are equal, so one in the wrong place is noticed. */
+  /** Returns a unique value, so that one in the wrong place is noticed. */
   private String value(int padding) {
     return "u" + ++values + "v".repeat(padding);
   }

@@ -12,7 +12,10 @@ final class NewerCommands {
   /** Idle times are set to multiples of this, so that the time a test takes can be rounded away. */
   static final long IDLE_UNIT = 10_000_000;
 
-  /** Ids are in the future, so that {@code *} gives the same next one on both servers. */
+  /**
+   * The time part of stream IDs. It is in the future, so that {@code *} gives the same next ID on
+   * both servers.
+   */
   private static final String MILLIS = "9000000000000";
 
   private static final String FUTURE = "9000000000000";
@@ -37,7 +40,7 @@ final class NewerCommands {
         : parse("EVAL return(redis.pcall(unpack(ARGV))) 0 " + line);
   }
 
-  /** Commands are separated by semicolons; {@code ''} is an empty argument. */
+  /** Parses a line of commands separated by semicolons. {@code ''} is an empty argument. */
   static List<List<String>> parse(String line) {
     List<List<String>> commands = new ArrayList<>();
     for (String command : line.split(";", -1)) {

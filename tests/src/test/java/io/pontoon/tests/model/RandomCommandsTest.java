@@ -38,7 +38,10 @@ class RandomCommandsTest {
   private static final int BATCH = 20;
   private static final String LUA = "EVAL return(math.random(ARGV[1])-1) 0 SIZE";
 
-  /** KEY stands for a collection, and COPY for a new copy of it. */
+  /**
+   * The commands that pick from a collection. KEY represents the collection, and COPY a new copy of
+   * it.
+   */
   private static final List<String> ON_COLLECTIONS =
       List.of(
           "SRANDMEMBER KEY",
@@ -113,7 +116,10 @@ class RandomCommandsTest {
     assertTrue(failures.isEmpty(), () -> String.join("\n", failures));
   }
 
-  /** Each element begins with its number. Those of the larger size need pages. */
+  /**
+   * Creates the collections. Each element begins with its number. Collections of the larger size
+   * are paged.
+   */
   private void fillCollections(int size) {
     List<String> lines = new ArrayList<>(List.of("FLUSHALL"));
     for (int i = 0; i < size; i++) {
@@ -126,7 +132,10 @@ class RandomCommandsTest {
     exchange(lines);
   }
 
-  /** Half of the keys share a slot, and so a group. Another database has many more keys. */
+  /**
+   * Creates the keys. Half of the keys share a slot, and so a group. Another database has many more
+   * keys.
+   */
   private void fillKeys(int size) {
     List<String> lines = new ArrayList<>(List.of("FLUSHALL", "SELECT 1"));
     lines.add(

@@ -20,7 +20,9 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
-/** A release of Redis or Valkey beside Pontoon. Both get the same pipelines, and must agree. */
+/**
+ * A release of Redis or Valkey paired with Pontoon. Both get the same pipelines, and must agree.
+ */
 final class ServerPair implements AutoCloseable {
   private static final Pattern FRACTION =
       Pattern.compile("(?:\\$[0-9]+\r\n|,)(-?[0-9]+\\.[0-9]+(?:e-[0-9]+)?)(?=\r)");
@@ -105,7 +107,7 @@ final class ServerPair implements AutoCloseable {
         .replace("\r\n", " ");
   }
 
-  /** Both sides must hold the same under these keys, in the first two databases. */
+  /** Asserts that both sides have the same values under these keys, in the first two databases. */
   void compareContents(List<String> keys) {
     for (String database : List.of("1", "0")) {
       compare("SELECT " + database);
@@ -131,7 +133,7 @@ final class ServerPair implements AutoCloseable {
     ours.close();
   }
 
-  /** One server with a client, and another that hears its keyspace events. */
+  /** One server with a client, and another that receives its keyspace events. */
   record Side(RespConnection client, RespConnection listener) {
     Side(Target server, int protocol) {
       this(server.connect(), server.connect());
@@ -141,7 +143,10 @@ final class ServerPair implements AutoCloseable {
       listener.call("PSUBSCRIBE", "__keyevent*");
     }
 
-    /** The replies, then all events by key: those of different groups may pass each other. */
+    /**
+     * Returns the replies, and then all events ordered by key, because events of different groups
+     * may be reordered.
+     */
     List<String> exchange(List<List<String>> commands) {
       List<String> heard = new ArrayList<>();
       ByteArrayOutputStream bytes = new ByteArrayOutputStream();
@@ -169,7 +174,7 @@ final class ServerPair implements AutoCloseable {
       return heard;
     }
 
-    /** Redis does not always print the shortest digits of a double. */
+    /** Normalizes decimals, because Redis does not always print the shortest digits of a double. */
     private static String reprintFractions(String reply) {
       return FRACTION
           .matcher(reply)
@@ -179,7 +184,7 @@ final class ServerPair implements AutoCloseable {
                       + Double.parseDouble(found.group(1)));
     }
 
-    /** A released entry has been idle since 1970. */
+    /** Rounds the idle times in a reply. A released entry counts as idle since 1970. */
     private static String roundIdleTimes(String reply) {
       return IDLE.matcher(reply)
           .replaceAll(

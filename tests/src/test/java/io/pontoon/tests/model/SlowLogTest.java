@@ -23,8 +23,9 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
 /**
- * Whichever way a command takes, its execution is blamed on itself. All commands are logged, and
- * the culprit does thousands of times the work of the others, so no duration is assumed.
+ * The slow log attributes execution time to the right command, on every execution path. All
+ * commands are logged, and the slow one does thousands of times the work of the others, so no
+ * duration is assumed.
  */
 @ForEachGroupCount
 @ExtendWith(TargetExtension.class)
@@ -70,7 +71,10 @@ class SlowLogTest {
 
   private record Logged(String name, long micros) {}
 
-  /** The names of the logged commands by their shortest time, which no class loading prolongs. */
+  /**
+   * The logged commands, slowest first. Each is ranked by its shortest time, which excludes class
+   * loading.
+   */
   private List<Logged> slowestFirst(String pipeline) {
     run("SLOWLOG RESET");
     for (int i = 0; i < ROUNDS; i++) {

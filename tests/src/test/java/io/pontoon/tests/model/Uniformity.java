@@ -11,14 +11,17 @@ import java.util.stream.IntStream;
  * lag, modulo their range.
  */
 final class Uniformity {
-  /** The most that one check raises a false alarm with. A run has fewer than 10,000 checks. */
+  /** The maximum probability of a false alarm in one check. A run has fewer than 10,000 checks. */
   private static final double FALSE_ALARM = 1e-11;
 
   private static final int LAG_MAX = 6;
 
   private Uniformity() {}
 
-  /** What is wrong with a sample of the numbers below an even {@code range}; empty if nothing. */
+  /**
+   * The statistical faults of a sample of the numbers below an even {@code range}; empty if there
+   * are none.
+   */
   static List<String> faults(List<Integer> sample, int range) {
     List<String> faults = new ArrayList<>();
     if (isUnlikely(sample.stream().mapToInt(Integer::intValue), range, _ -> 1.0 / range)

@@ -27,7 +27,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The verdict as the real tools show it, before a cluster of processes. */
+/** The health verdict as the real tools show it, against a cluster of processes. */
 @Tag("long")
 final class HealthToolsTest {
   @Test
@@ -143,7 +143,10 @@ final class HealthToolsTest {
     return page.get();
   }
 
-  /** Empty while nothing listens. It has no timeout, because a scrape in an outage is slow. */
+  /**
+   * The body at this URL, or empty while nothing listens. There is no timeout, because a scrape
+   * during an outage is slow.
+   */
   private static String fetch(String url) {
     try (InputStream in = URI.create(url).toURL().openStream()) {
       return new String(in.readAllBytes(), StandardCharsets.UTF_8);

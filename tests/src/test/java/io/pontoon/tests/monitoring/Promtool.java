@@ -13,7 +13,7 @@ import java.util.Map;
 final class Promtool {
   private Promtool() {}
 
-  /** {@code verb}: check or test. */
+  /** Asserts that promtool accepts the file. {@code verb} is "check" or "test". */
   static void assertPasses(String verb, Path file) {
     List<String> command = List.of(Places.tool("promtool"), verb, "rules", file.toString());
     Processes.Ended ended = Processes.run(Await.PATIENCE, Map.of(), new byte[0], command);

@@ -7,10 +7,10 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Reserved runs beside transactions and single commands, for a search of all interleavings. There
- * are two groups with one key each, and every client accesses both keys, one after the other. The
- * commit protocol itself is the subject of {@link CommitModel}: here a transaction locks its keys
- * in turn and then commits.
+ * A model of reserved runs together with transactions and single commands, for a search of all
+ * interleavings. There are two groups with one key each, and every client accesses both keys, one
+ * after the other. The commit protocol itself is the subject of {@link CommitModel}: here a
+ * transaction locks its keys in turn and then commits.
  *
  * <p>The promise: the order of accesses at each key, together with each client's own order, has no
  * cycle. Then one Redis could have produced the same history.
@@ -23,12 +23,12 @@ final class RunModel {
     JOINT_RUN,
     /** Sends its second write after the reply to the first. */
     WRITER,
-    /** The same with reads, which do not go through the log unless they must. */
+    /** Like {@code WRITER}, but with reads, which do not go through the log unless they must. */
     READER,
     TRANSACTION
   }
 
-  /** {@code first}: the group that it accesses first. */
+  /** A client. {@code first} is the group that it accesses first. */
   record Client(Kind kind, int first) {}
 
   enum Flaw {
@@ -48,7 +48,10 @@ final class RunModel {
     LEADER_FORGETS
   }
 
-  /** {@code violation}: null when the promise holds and nobody is stuck, in all states. */
+  /**
+   * The result of a search. {@code violation} is null if the promise holds and no client is stuck
+   * in any state.
+   */
   record Result(int states, String violation) {}
 
   /** The progress of one client at one group. */
@@ -65,7 +68,10 @@ final class RunModel {
     DONE
   }
 
-  /** Lists hold client numbers; a log has the entries that are not applied yet. */
+  /**
+   * The state of one group. The lists hold client numbers, and the log has the entries that are not
+   * yet applied.
+   */
   private record Group(List<Phase> phases, List<Integer> log, List<Integer> history) {
     Group copy() {
       return new Group(new ArrayList<>(phases), new ArrayList<>(log), new ArrayList<>(history));
@@ -218,7 +224,7 @@ final class RunModel {
     }
   }
 
-  /** Entries behind a lock wait in their order, as they do in the lock table. */
+  /** Applies log entries. Those blocked by a lock wait in order, as they do in the lock table. */
   private void apply(List<Group> state, int group) {
     Group at = state.get(group);
     if (at.log.isEmpty() || at.phases.contains(Phase.LOCKED)) {
@@ -241,7 +247,10 @@ final class RunModel {
     return changed;
   }
 
-  /** An access is a node, except that a transaction's two are one. */
+  /**
+   * Whether the order of accesses has a cycle. Each access is a graph node, except that a
+   * transaction's two accesses share one.
+   */
   private boolean hasCycle(List<Group> state) {
     int nodes = 2 * clients.size();
     boolean[][] before = new boolean[nodes][nodes];

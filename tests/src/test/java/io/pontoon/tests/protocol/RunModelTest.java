@@ -13,9 +13,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** A run over groups keeps its order beside any two other clients, and needs each of its rules. */
+/** A run over groups keeps its order with any two other clients, and needs each of its rules. */
 class RunModelTest {
-  /** Transactions lock the groups in ascending order, as they do when they may wait. */
+  /**
+   * The combinations of clients. Transactions lock the groups in ascending order, as they do when
+   * they may wait.
+   */
   private static List<List<Client>> casts() {
     List<Client> others = new ArrayList<>(List.of(new Client(Kind.TRANSACTION, 0)));
     for (Kind kind : List.of(Kind.RUN, Kind.JOINT_RUN, Kind.WRITER, Kind.READER)) {

@@ -18,7 +18,9 @@ enum Comparison {
       "smembers sunion sinter sdiff keys ft._list acl|users acl|list ts.queryindex ts.mget"
           + " function|list"),
 
-  /** Numbers that are not negative come from a clock, a counter or a measurement. */
+  /**
+   * Non-negative numbers may differ, because they come from a clock, a counter or a measurement.
+   */
   ANY_FIGURES(
       "ttl pttl expiretime pexpiretime httl hpttl hexpiretime hpexpiretime time lastsave"
           + " object|idletime object|freq memory|usage json.debug|memory client|id xpending"
@@ -49,7 +51,10 @@ enum Comparison {
 
   private final Pattern rows;
 
-  /** {@code names}: patterns, in which a bar outside parentheses stands before a subcommand. */
+  /**
+   * {@code names} are patterns of commands. A bar outside parentheses separates a command from its
+   * subcommand.
+   */
   Comparison(String names) {
     rows = Pattern.compile(names.replaceAll("\\|(?![^(]*\\))", "\\\\|").replace(' ', '|'));
   }

@@ -101,7 +101,7 @@ final class Contents {
                 "2"));
   }
 
-  /** The dictionary has the name of the index. */
+  /** Reads an index's search features, including the dictionary with the same name. */
   private List<String> searchFeatures(String index) {
     String shape =
         "FT.SEARCH;" + index + ";@area:[CONTAINS $p];PARAMS;2;p;POINT(1.2 1.2);DIALECT;2;NOCONTENT";
@@ -157,7 +157,7 @@ final class Contents {
         .toString();
   }
 
-  /** LATEST shows the open bucket of a rule. */
+  /** Reads a time series, with LATEST to show the open bucket of a rule. */
   private String series(String key) {
     return text(call("TS.RANGE", key, "-", "+", "LATEST"))
         + (call("TS.QUERYINDEX", "kind=fixture").texts().contains(key) ? " labelled" : "");
@@ -177,8 +177,8 @@ final class Contents {
   }
 
   /**
-   * Relative and rounded, because absolute times shift on a machine whose clock is behind the log.
-   * The checksums cover the exact values.
+   * Formats an expiry time as relative and rounded, because absolute times shift on a machine whose
+   * clock is behind the log. The checksums cover the exact values.
    */
   private String expiry(long millis) {
     return millis < 0 ? "" : " expires=epoch+" + Math.round((millis - epoch) / 60_000.0) + "min";

@@ -28,7 +28,7 @@ import java.util.zip.GZIPOutputStream;
  * @param replies empty until the conversation has been played
  */
 record Conversation(String name, List<List<String>> commands, List<Reply> replies) {
-  /** What the names of {@link DrawnConversations} begin with. */
+  /** The name prefix of {@link DrawnConversations}. */
   static final String DRAWN = "drawn ";
 
   private static final Map<String, CommandSpec> ROWS =
@@ -47,7 +47,7 @@ record Conversation(String name, List<List<String>> commands, List<Reply> replie
     return ROWS.containsKey(subcommand) ? subcommand : name;
   }
 
-  /** Null for an unknown name. */
+  /** The command table's row with this name, or null. */
   static CommandSpec row(String name) {
     return ROWS.get(name);
   }
@@ -59,7 +59,10 @@ record Conversation(String name, List<List<String>> commands, List<Reply> replie
     return new Conversation(name + " (RESP3)", all);
   }
 
-  /** Whether it begins with FLUSHALL, and so needs a cluster that {@link Player} has emptied. */
+  /**
+   * Whether the conversation begins with FLUSHALL, and so needs a cluster that {@link Player} has
+   * emptied.
+   */
   boolean beginsEmpty() {
     return commands.getFirst().equals(List.of("FLUSHALL"));
   }

@@ -16,7 +16,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The recordings cover every row, and their comparison lets no difference pass unlisted. */
+/**
+ * The recordings cover every row, and their comparison fails for every difference that is not
+ * listed.
+ */
 final class ConversationsTest {
   /** The rows without a conversation, and why. */
   private static final Map<String, String> UNRECORDED =
@@ -46,7 +49,10 @@ final class ConversationsTest {
     assertEquals(Set.of(), missing, "add these to conversations.txt, and record the release again");
   }
 
-  /** A data command must have succeeded. Some commands of routers only ever reply with an error. */
+  /**
+   * Whether the reply counts as coverage of the row. A data command must have succeeded, but some
+   * router commands only ever return an error.
+   */
   private static boolean covers(CommandSpec row, Reply reply) {
     return !reply.isError()
         || (row.route() == CommandSpec.Route.ROUTER

@@ -17,7 +17,7 @@ final class Corrections {
   private static final Set<String> FIELDS =
       Set.of("reason", "releases", "from", "command", "was", "now");
 
-  /** {@code from}: the lowest cluster version at which the difference occurs. */
+  /** One accepted difference. {@code from} is the lowest cluster version at which it occurs. */
   record Entry(
       String reason, List<String> releases, int from, Pattern command, Pattern was, Pattern now) {
     boolean explains(Difference difference) {

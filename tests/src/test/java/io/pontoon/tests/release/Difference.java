@@ -7,7 +7,10 @@ import java.util.List;
 
 /** A reply that is not the recorded one. */
 record Difference(String conversation, String command, String was, String now) {
-  /** A conversation counts up to its first write with another effect, whose results must differ. */
+  /**
+   * The differences between two runs. A conversation is compared only up to the first write whose
+   * effect differs, because later results must differ too.
+   */
   static List<Difference> between(List<Conversation> recorded, List<Conversation> played) {
     List<Difference> differences = new ArrayList<>();
     for (int n = 0; n < recorded.size(); n++) {

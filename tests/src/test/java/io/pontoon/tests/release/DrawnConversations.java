@@ -23,7 +23,9 @@ final class DrawnConversations {
   private static final int MALFORMED = 2;
   private static final List<String> JUNK = List.of("x", "", "-1", "nan", "99999999999999999999");
 
-  /** By the group of a type's rows: the commands that fill the key K, then one that reads it. */
+  /**
+   * For each type's command group: the commands that fill the key K, followed by one that reads it.
+   */
   private static final Map<String, List<String>> TYPES =
       table(
           "string: SET K 7;GET K",
@@ -112,7 +114,10 @@ final class DrawnConversations {
     return all;
   }
 
-  /** Keys 0 and 1 have the row's type, key 2 is missing, and key 3 has another type. */
+  /**
+   * Generates a conversation for one command. Keys 0 and 1 have the row's type, key 2 is missing,
+   * and key 3 has another type.
+   */
   private Conversation draw(CommandSpec row) {
     // Which of several errors these rows report depends on the groups of their keys.
     prefix = row.name().matches("xread.*|json.mset") ? "{" + ++serial + "}:" : ++serial + ":";

@@ -27,7 +27,10 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("integration")
 final class FixtureTypesTest {
-  /** A string always lies in its cell, and these other types have pages at any size. */
+  /**
+   * The forms that cannot occur: a string is always stored in its cell, and these other types are
+   * paged at any size.
+   */
   private static final Set<String> IMPOSSIBLE =
       Set.of(
           "paged string",

@@ -12,12 +12,15 @@ import java.util.stream.Stream;
 
 /** The commands in the code blocks of a release's documents, as one conversation for each page. */
 final class ManualExamples {
-  /** A command behind a prompt or a call of redis-cli, or alone; a comment may follow. */
+  /** Matches a command after a prompt or a call of redis-cli, or alone; a comment may follow. */
   private static final Pattern COMMAND =
       Pattern.compile(
           "(?:\\S*> |(?:\\$ )?redis-cli (?:-p \\d+ )?)?([A-Z][A-Z._]+(?: .*?)?)(?:\\s+# .*)?");
 
-  /** These change the cluster for later conversations, wait, or have no single reply. */
+  /**
+   * The commands to skip: they change the cluster for later conversations, block, or have no single
+   * reply.
+   */
   private static final Pattern LEFT_OUT =
       Pattern.compile(
           "(fault|node|shards|rebalance|locality|backup|archive|upgrade|raft)\\|.*|failover|shutdown"

@@ -16,7 +16,7 @@ final class Player {
   /** Bounds the unread replies, so that neither side blocks in a write. */
   private static final int PIPELINE_MAX = 200;
 
-  /** So many conversations with keys of their own run at once. */
+  /** The number of conversations with separate keys that run concurrently. */
   private static final int CLIENTS = 16;
 
   /** The defaults of the options that {@link FixtureWorkload} changes. */
@@ -33,7 +33,10 @@ final class Player {
 
   private Player() {}
 
-  /** Sends one command at a time, so that no fault in a release's pipelines gets recorded. */
+  /**
+   * Records the replies. Sends one command at a time, so that no fault in a release's pipelines
+   * gets recorded.
+   */
   static List<Conversation> record(int port, List<Conversation> all) {
     return play(port, all, 1);
   }
@@ -87,7 +90,10 @@ final class Player {
     }
   }
 
-  /** Errors are ignored, because older releases lack some of these commands. */
+  /**
+   * Removes all state except keys. Errors are ignored, because older releases lack some of these
+   * commands.
+   */
   private static void removeAllButKeys(RespConnection operator, Conversation next) {
     names(operator.call("FT._LIST")).forEach(index -> operator.call("FT.DROPINDEX", index));
     for (String user : names(operator.call("ACL", "USERS"))) {

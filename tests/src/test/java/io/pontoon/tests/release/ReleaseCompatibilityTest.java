@@ -18,7 +18,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("integration")
 final class ReleaseCompatibilityTest {
   /**
-   * One release for each announced version. {@link ReleaseRepliesTest} replays all, at each stage.
+   * The releases whose replies are checked here, one for each announced Redis version. {@link
+   * ReleaseRepliesTest} replays all releases, at each stage.
    */
   private static final Set<String> WITH_REPLIES = Set.of("79719b98", "39709de4");
 
@@ -63,7 +64,10 @@ final class ReleaseCompatibilityTest {
     }
   }
 
-  /** A restore brings no users and options, and the options decide the encodings. */
+  /**
+   * The contents without what a restore does not bring back: users, options, and the encodings that
+   * depend on options.
+   */
   private static List<String> restorable(List<String> contents) {
     return contents.stream()
         .filter(line -> !line.startsWith("user ") && !line.startsWith("option "))

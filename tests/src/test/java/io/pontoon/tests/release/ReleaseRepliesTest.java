@@ -12,7 +12,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Replays the conversations of every release wherever its programs can meet this build. */
+/**
+ * Replays every release's conversations in each situation in which its clients can reach this
+ * build.
+ */
 @Tag("integration")
 @Tag("long")
 final class ReleaseRepliesTest {

@@ -53,7 +53,7 @@ final class Surface {
     verb.getSubcommands().forEach((name, sub) -> addVerb(path + " " + name, sub, names));
   }
 
-  /** By reflection, because this also runs against released jars, where the tree is private. */
+  /** The command-line tree, obtained by reflection because it is private in released jars. */
   private static CommandLine commandLine() throws ReflectiveOperationException {
     Class<?> tree;
     try {

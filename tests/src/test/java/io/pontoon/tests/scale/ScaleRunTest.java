@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 class ScaleRunTest {
   private static Level level;
 
-  /** The controller logs every move. */
+  /** Silences the controller, which logs every move. */
   @BeforeAll
   static void quiet() {
     level = root().getLevel();

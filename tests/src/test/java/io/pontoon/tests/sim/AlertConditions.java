@@ -25,7 +25,10 @@ import java.util.function.UnaryOperator;
  * the first router, so that the second one must learn of their troubles from the nodes.
  */
 abstract class AlertConditions extends Scenario {
-  /** {@code alert}: the name without its prefix, a space, and the severity. */
+  /**
+   * One alert and its condition. {@code alert} is the name without its prefix, a space, and the
+   * severity.
+   */
   record Row(
       String alert,
       int nodes,
@@ -184,7 +187,10 @@ abstract class AlertConditions extends Scenario {
     }
   }
 
-  /** A sync of the simulated disk takes between a quarter of its mean and a few times that. */
+  /**
+   * Slows down the disk. A sync of the simulated disk takes between a quarter of its mean and a few
+   * times that.
+   */
   private void slowDisk(int millis) {
     node(3).timing().slowness((int) (millis * MILLI / world.plan().syncNanos()));
     keepSending("SET " + key(1) + " v", 200 * MILLI);
@@ -206,7 +212,10 @@ abstract class AlertConditions extends Scenario {
     }
   }
 
-  /** Compaction takes no simulated time and leaves no holes, so this adds to the measurement. */
+  /**
+   * Simulates fragmentation by adding to the measured value, because simulated compaction is
+   * instant and leaves no holes.
+   */
   private void leaveHoles() {
     ResidentMemory resident = node(3).core().lanes().of(1).parts().memory().resident();
     resident.replace(ResidentMemory.Use.NONE, new ResidentMemory.Use(0, 200 << 20, 0, 0));
@@ -228,7 +237,10 @@ abstract class AlertConditions extends Scenario {
     callAt(router(1), "RAFT CHECKSUM");
   }
 
-  /** The second node stays down, so that no majority can refill the old copy. */
+  /**
+   * Restarts a node from an old copy of its data. The second node stays down, so that no majority
+   * can refill the old copy.
+   */
   private void restoreOldCopy() {
     SimDisk copy = node(3).disk().copy();
     callAt(router(1), "SET " + key(1) + " v");
@@ -254,7 +266,7 @@ abstract class AlertConditions extends Scenario {
     world.nodes().forEach(node -> slow(node, 300));
   }
 
-  /** Half an hour passes on the clock of the first router. */
+  /** Pauses moves, and advances the first router's clock by half an hour. */
   private void pauseMoves() {
     callAt(router(1), "REBALANCE PAUSE; SHARDS ADD 1");
     pass(10 * SECOND);

@@ -14,12 +14,15 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** No alert escapes {@link VerdictTest} or the verdict. */
+/** Every alert is covered by {@link VerdictTest} and by the health verdict. */
 final class AlertConditionsTest {
   private static final Pattern RULE =
       Pattern.compile("alert: Pontoon(\\w+)\\n +expr: (.*)\\n(?:.*\\n){1,2}? +severity: (\\w+)");
 
-  /** {@code HealthToolsTest} provokes it with processes, since only a node can tell it. */
+  /**
+   * The alert that {@code HealthToolsTest} provokes with real processes, because only a node can
+   * report it.
+   */
   private static final String NO_ROUTER = "RoutersDown critical";
 
   private static final Path ROOT = Places.launcher().getParent().getParent();

@@ -26,7 +26,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** What a router's audit log says about commands, however they are sent. */
 @Tag("integration")
 class AuditTest extends Scenario {
-  /** Rows that look dangerous but are not audited: they read, or concern the keys they name. */
+  /**
+   * Rows that look dangerous but are not audited: they only read, or affect only the keys that they
+   * name.
+   */
   private static final Set<String> NOT_AUDITED =
       Set.of(
           "CLIENT OUTCOME",

@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A backup succeeds while slots, prefix rules and leaders change, and the changes go on. */
+/** A backup succeeds while slots, prefix rules and leaders change, and the changes continue. */
 @Tag("integration")
 final class BackupDuringChangesTest extends Scenario {
   private static final Pattern BEGUN = Pattern.compile("\\[\\$([0-9a-f]{32}), .*", Pattern.DOTALL);

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Groups whose own bounds add up to many times the budget of their nodes. */
+/** Tests groups whose individual buffer limits add up to many times the budget of their nodes. */
 @Tag("integration")
 final class BufferBudgetTest extends Scenario {
   private static final int GROUPS = 16;

@@ -14,7 +14,9 @@ final class CommandsOverGroupsTest extends Scenario {
   private String first;
   private String second;
 
-  /** Each group has a node of its own, so that it can be delayed alone. */
+  /**
+   * Starts a cluster with one node for each group, so that each group can be delayed separately.
+   */
   @BeforeEach
   void start() {
     start(1, config -> config.with(NodeConfig.CLUSTER_REPLICAS, 1));

@@ -8,7 +8,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** After a full outage, only the logs show which of two wall clocks is wrong. */
 @Tag("integration")
 final class ExpiryClockTest extends Scenario {
-  /** The outdated node meets the wrong clock first, and the last node then sees both. */
+  /** The outdated node sees the wrong clock first, and the last node then sees both. */
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5, 6})
   void aNodeWithAnOutdatedLogDoesNotAdoptAWallClockThatIsBehindAnotherLog(long seed) {

@@ -107,7 +107,7 @@ final class IdleTimeTest extends Scenario {
     assertTrue(idle(unread) >= OLD);
   }
 
-  /** By row: a command that reads the key KEY without naming it, and that key's kind. */
+  /** For each row, a command that reads the key KEY without naming it, and that key's type. */
   private static final Map<String, String> UNNAMED_READS =
       new TreeMap<>(
           Map.of(
@@ -123,7 +123,7 @@ final class IdleTimeTest extends Scenario {
               "sort", "hash SORT {ID}list BY nosort GET {ID}*->text",
               "sort_ro", "hash SORT_RO {ID}list BY {ID}*->text ALPHA"));
 
-  /** These name their documents, but not as keys. */
+  /** The commands that name their documents, but not as keys. */
   private static final Map<String, String> DOCUMENT_READS =
       new TreeMap<>(Map.of("ft.get", "hash FT.GET i {ID}key", "ft.mget", "hash FT.MGET i {ID}key"));
 

@@ -23,7 +23,10 @@ final class JointRoundsTest extends Scenario {
   private SimNode home;
   private SimClient client;
 
-  /** The first run opens the sessions, which needs a round of reservations. */
+  /**
+   * Starts the cluster and sends a first run, which opens the sessions with a round of
+   * reservations.
+   */
   private void startPacked() {
     startPacked(3_600_000);
   }
@@ -78,7 +81,7 @@ final class JointRoundsTest extends Scenario {
     assertEquals(List.of(":1", ":1"), awaitAll(replies));
   }
 
-  /** The router hears of the new leader while its round is still on the way to the old one. */
+  /** The router learns of the new leader while its round is still in flight to the old one. */
   @ParameterizedTest
   @ValueSource(ints = {1, 2})
   void aRunKeepsItsOrderWhenLeadershipSeparates(int leaving) {

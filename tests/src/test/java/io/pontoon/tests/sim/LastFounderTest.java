@@ -53,7 +53,7 @@ final class LastFounderTest extends Scenario {
             world.nodes().stream().allMatch(node -> node.core() != null && node.core().isInMap()));
   }
 
-  /** The settings of the two name only each other's old addresses and the third node. */
+  /** The two nodes' settings name only each other's old addresses and the third node. */
   @Test
   void aNodeWithAnEmptyDiskTellsTwoOthersWhereTheyHaveMoved() {
     SimNode founder = replaceTwoFounders();

@@ -32,7 +32,7 @@ final class LinkedPipelinesTest extends Scenario {
         .sum();
   }
 
-  /** Sends the commands for all series as one pipeline; # stands for the series' number. */
+  /** Sends the commands for all series as one pipeline; # is replaced by the series' number. */
   private Cost pipeline(String commands) {
     IntFunction<String> ofSeries = i -> commands.replace("#", Integer.toString(i));
     String line = IntStream.range(0, SERIES).mapToObj(ofSeries).collect(Collectors.joining("; "));
@@ -49,7 +49,7 @@ final class LinkedPipelinesTest extends Scenario {
     return new Cost(entries() - before, nanos, replies.getLast().get());
   }
 
-  /** A round trip for each series would take far longer. */
+  /** Asserts that the linked pipeline needs far fewer round trips than one for each series. */
   private static void assertFewRounds(Cost plain, Cost linked, String last) {
     assertTrue(linked.last().contains(last), linked.last());
     assertTrue(linked.entries() <= 6 * plain.entries(), linked + " against " + plain);

@@ -11,7 +11,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A merge in slices has the result of one in a single piece, which a script executes. */
+/** A merge in slices has the same result as a merge in one piece, which a script executes. */
 class LongMergesTest extends Scenario {
   private List<String> keys;
   private String sliced;
@@ -30,7 +30,7 @@ class LongMergesTest extends Scenario {
         .collect(Collectors.joining(" "));
   }
 
-  /** The sources repeat, so that few of them fill several slices. */
+  /** A list of sources. They repeat, so that a few keys fill several slices. */
   private String sources(int count) {
     return count + " " + join(count, i -> keys.get(i * i % 7 % keys.size()));
   }

@@ -4,7 +4,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A command with wrong arguments changes nothing, wherever its keys are. */
+/** A command with invalid arguments changes nothing, wherever its keys are. */
 @Tag("integration")
 final class MalformedCommandsTest extends Scenario {
   @ParameterizedTest

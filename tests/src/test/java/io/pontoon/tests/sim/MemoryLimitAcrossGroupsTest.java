@@ -74,7 +74,7 @@ final class MemoryLimitAcrossGroupsTest extends Scenario {
     check("DBSIZE", ":201");
   }
 
-  /** Lanes whose groups hibernate tick every two seconds here, which is no pause. */
+  /** Lanes whose groups hibernate tick every two seconds here, which must not count as a pause. */
   @Test
   void anIdleGroupCountsWithALongElectionTimeout() {
     start(

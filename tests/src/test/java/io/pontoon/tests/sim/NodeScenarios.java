@@ -67,7 +67,7 @@ public final class NodeScenarios extends Scenario {
     }
   }
 
-  /** A group's leadership leaves while two joint rounds of one connection are on their way. */
+  /** A group's leadership leaves while two joint rounds of one connection are in flight. */
   private void roundBehindRefused() {
     JointRoundsTest rounds = new JointRoundsTest();
     try {
@@ -148,7 +148,10 @@ public final class NodeScenarios extends Scenario {
         () -> leading(last).config().size() == 2);
   }
 
-  /** A hibernating leader is told to hand over to a replica that is down. It must give that up. */
+  /**
+   * A hibernating leader is told to hand over to a replica that is down. It must abandon the
+   * transfer.
+   */
   private void transferWhileHibernating() {
     start(seed);
     String key = key(GROUP);
@@ -297,7 +300,10 @@ public final class NodeScenarios extends Scenario {
     judge();
   }
 
-  /** The meta group ignores the request unless only {@code from} has a replica. */
+  /**
+   * Requests a replica move. The meta group ignores it unless {@code from} has a replica and {@code
+   * to} has none.
+   */
   private void moveReplica(SimNode from, SimNode to) {
     world.nemesis().request(new MapChange.Move(GROUP, from.id(), to.id()));
   }

@@ -34,7 +34,7 @@ final class OldCopyTest extends Scenario {
   private String key;
   private int count;
 
-  /** Three nodes; {@code third} is a follower of {@link #GROUP}. */
+  /** The three nodes of the cluster. {@code third} is a follower of {@link #GROUP}. */
   private SimNode first;
 
   private SimNode second;
@@ -76,7 +76,10 @@ final class OldCopyTest extends Scenario {
     await("the start of " + node, () -> node.core() != null);
   }
 
-  /** A group that has lost writes waits for them in the router's session, until its deadline. */
+  /**
+   * Restarts the router, because a group that has lost writes would wait for them in the router's
+   * session until its deadline.
+   */
   private void restartRouter() {
     router(2).die(SimProcess.End.KILLED);
     router(2).start();
@@ -126,7 +129,7 @@ final class OldCopyTest extends Scenario {
       world.nodes().forEach(OldCopyTest::stayDown);
       third.restore(copy, WHOLE);
       world.nodes().forEach(this::bringUp);
-      awaitRefill(before); // the second time also the replicas that the copy has never heard of
+      awaitRefill(before); // the second time, this includes replicas that the copy does not know
       writeAndWait();
       before = first.core().map();
     }

@@ -47,7 +47,7 @@ final class OnDemandLinksTest extends Scenario {
                 .with(NodeConfig.RAFT_HEARTBEAT, 50)
                 .with(PlacementConfig.DEAD_AFTER, 600_000)
                 .with(MembershipConfig.PROBE_INTERVAL, 2_000)));
-    pass(65 * SECOND); // the links of the start close
+    pass(65 * SECOND); // lets the links from startup close
   }
 
   private static BitSet linkedNodes(SimProcess process) {

@@ -19,7 +19,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a router is owed survives the time in which it could not reach the group. */
+/**
+ * Replies that a group owes a router survive a period in which the router cannot reach the group.
+ */
 @Tag("integration")
 final class OutagesTest extends Scenario {
   private void restartAllNodes(long downNanos) {
@@ -29,7 +31,7 @@ final class OutagesTest extends Scenario {
     }
   }
 
-  /** The group's time leaps past the session's expiry while no router could say anything. */
+  /** The group's time jumps past the session's expiry while no router can reach it. */
   @Test
   void aPopWhoseReplyWasLostKeepsItsElementAfterAClockJump() {
     start(1);

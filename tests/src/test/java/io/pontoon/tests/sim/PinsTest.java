@@ -24,7 +24,7 @@ final class PinsTest extends Scenario {
   private final List<Loop> producers = new ArrayList<>();
   private int pushed;
 
-  /** A client that sends its next commands a while after the previous reply. */
+  /** A client that sends its next commands shortly after the previous reply. */
   private final class Loop {
     final SimClient client = client();
     final SimRouter at = router(1 + loops.size() % 2);
@@ -63,7 +63,10 @@ final class PinsTest extends Scenario {
     }
   }
 
-  /** As Sidekiq: a MULTI adds the queue to a set and pushes; workers pop from all queues. */
+  /**
+   * Runs a queue as Sidekiq does: a MULTI adds the queue to a set and pushes, and workers pop from
+   * all queues.
+   */
   private void queue(String set, List<String> lists) {
     for (String list : lists) {
       loop(

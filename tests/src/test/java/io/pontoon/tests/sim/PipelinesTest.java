@@ -18,15 +18,15 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a pipeline costs in log entries, and what becomes of its order in chosen corners. */
+/** The cost of a pipeline in log entries, and its order in selected corner cases. */
 @Tag("integration")
 final class PipelinesTest extends Scenario {
   private static final int CALLERS = 40;
 
-  /** As Redlock's script, it uses declared keys only. */
+  /** A script that uses only declared keys, like Redlock's. */
   private static final String LOCK = "for\ti=1,#KEYS\tdo\tredis.call('incr',KEYS[i])end";
 
-  /** As BullMQ's scripts, it builds a key's name. */
+  /** A script that builds a key's name, like BullMQ's. */
   private static final String JOB = "return(redis.call('incr',KEYS[1]..':'..ARGV[1]))";
 
   private long entries(int group) {
@@ -132,7 +132,7 @@ final class PipelinesTest extends Scenario {
     check("XADD t 1 f v; XREAD STREAMS t 0", "[[$t, [[$1-0, [$f, $v]]]]]");
   }
 
-  /** Returns the simulated time from the reply to {@code first} to that of 200 reads behind it. */
+  /** Returns the simulated time from the reply to {@code first} to that of 200 reads after it. */
   private long nanosOfReadsBehind(String first) {
     SimClient client = client();
     client.depth(Integer.MAX_VALUE);

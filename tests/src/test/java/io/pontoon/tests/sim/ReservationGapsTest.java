@@ -14,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A reserved run is visible in group 2 while its batch for group 1 is still on the way. */
+/** A reserved run is visible in group 2 while its batch for group 1 is still in flight. */
 @Tag("integration")
 final class ReservationGapsTest extends Scenario {
   private SimNode home;
@@ -35,7 +35,7 @@ final class ReservationGapsTest extends Scenario {
     judge();
   }
 
-  /** Each # stands for the hash tag of a slot in group 1. */
+  /** Replaces each # with the hash tag of a slot in group 1. */
   private String tagged(String line) {
     return line.replace("#", tag);
   }
@@ -69,7 +69,9 @@ final class ReservationGapsTest extends Scenario {
     judge();
   }
 
-  /** The lines exceed an entry's budget of work, 32 times that budget, and that of kept replies. */
+  /**
+   * The cases exceed an entry's work budget, 32 times that budget, and the budget for kept replies.
+   */
   @ParameterizedTest
   @CsvSource({
     "2000000, 12, COPY #big #copy REPLACE",
@@ -88,7 +90,10 @@ final class ReservationGapsTest extends Scenario {
     judge();
   }
 
-  /** The first script loops by its argument. The second is plain, and reads a long value often. */
+  /**
+   * The first script loops as often as its argument says. The second is plain, and reads a long
+   * value often.
+   */
   @ParameterizedTest
   @ValueSource(
       strings = {

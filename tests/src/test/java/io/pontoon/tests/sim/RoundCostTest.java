@@ -19,7 +19,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What one round of a shared connection costs three nodes, and who executes its scripts. */
+/**
+ * The cost to three nodes of one round on a shared connection, and where its scripts are executed.
+ */
 @Tag("integration")
 final class RoundCostTest extends Scenario {
   private static final int CALLERS = 40;
@@ -122,7 +124,7 @@ final class RoundCostTest extends Scenario {
     }
   }
 
-  /** Sends so many MSETs, and returns the reply to the last. */
+  /** Sends {@code count} MSETs, and returns the reply to the last. */
   private Supplier<String> msets(SimClient client, int count) {
     String line =
         IntStream.range(0, count)

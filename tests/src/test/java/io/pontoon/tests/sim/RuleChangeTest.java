@@ -106,7 +106,10 @@ class RuleChangeTest extends Scenario {
     checkKeys();
   }
 
-  /** Group 0 has the controller, and -1 stands for the router that was asked. */
+  /**
+   * Kills the leader of {@code group}. Group 0 has the controller, and -1 means the router that
+   * received the command.
+   */
   @ParameterizedTest
   @CsvSource({"SURVEY,0", "COPY,-1", "COPY,0", "COPY,1", "COPY,2", "SWITCH,0", "SWITCH,1"})
   void survivesADeath(Phase phase, int group) {

@@ -37,7 +37,10 @@ final class ScanTest extends Scenario {
     return List.of(reply.replaceAll("[\\[\\]$,]", "").strip().split(" +"));
   }
 
-  /** {@code form} has a placeholder for the cursor. Returns whether the scan goes on. */
+  /**
+   * Reads one page. {@code form} has a placeholder for the cursor. Returns whether the scan
+   * continues.
+   */
   private boolean page(String form) {
     List<String> words = strings(call(form.replace("CURSOR", cursor)));
     cursor = words.getFirst();

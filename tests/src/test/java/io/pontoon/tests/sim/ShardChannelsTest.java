@@ -230,7 +230,7 @@ final class ShardChannelsTest extends Scenario {
     expect("a", "b");
   }
 
-  /** Slot 0 takes every mailbox along, and a group drops one that is not read. */
+  /** All mailboxes move with slot 0, and a group drops a mailbox that is not read. */
   @Test
   void aShardSubscriberOutlivesMovesOfOtherSlots() {
     start(1);

@@ -13,7 +13,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Reads over several groups show one moment whatever the clocks do, and are cheap when at rest. */
+/**
+ * Reads over several groups are consistent snapshots despite wrong clocks, and are cheap without
+ * concurrent writes.
+ */
 @Tag("integration")
 final class SnapshotReadsTest extends Scenario {
   private String first;
@@ -41,7 +44,7 @@ final class SnapshotReadsTest extends Scenario {
 
   /**
    * The first key is read before two writes and the second one after them. By the router's clock
-   * the read takes less time than the second key has rested by its node's clock.
+   * the read takes less time than the second key has been unchanged by its node's clock.
    */
   @ParameterizedTest
   @ValueSource(ints = {ClusterVersion.FLOOR - 1, ClusterVersion.RUNS - 1, ClusterVersion.CURRENT})

@@ -8,7 +8,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** A Bloom filter with a long run of absent pages goes to another group. */
 @Tag("integration")
 final class SparseFilterTest extends Scenario {
-  /** Three of these are above 256 KiB, so that the filter is staged. */
+  /** The size of a chunk. Three of them exceed 256 KiB, so that the filter is staged. */
   private static final int CHUNK = 100_000;
 
   /** The filter has about 54,000 page numbers and 293 pages, so its second piece is empty. */

@@ -12,7 +12,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A shared connection waits for every frozen slot that it meets, so slots must move in waves. */
+/** A shared connection waits for every frozen slot that it uses, so slots must move in waves. */
 @Tag("integration")
 final class SplitUnderLoadTest extends Scenario {
   private static final int CALLERS = 50;
@@ -28,7 +28,7 @@ final class SplitUnderLoadTest extends Scenario {
         .with(PlacementConfig.LEADERS, LeaderPlacement.AUTO);
   }
 
-  /** Returns the rounds of all callers that complete in so much simulated time. */
+  /** Returns the rounds of all callers that complete in {@code nanos} of simulated time. */
   private int rounds(SimClient client, long nanos) {
     int rounds = 0;
     for (long end = world.time() + nanos; world.time() < end; rounds++) {

@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** One reachable replica serves {@code ANY}, even if no such read has come before. */
+/** One reachable replica serves {@code ANY}, even for the first such read. */
 @Tag("integration")
 final class StaleReadsTest extends Scenario {
   enum Before {

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Slot moves do not keep a transaction from its keys until its deadline. */
+/** Slot moves do not starve a transaction until its deadline. */
 @Tag("integration")
 final class StarvedByMovesTest extends Scenario {
   /** Each attempt arrives after another of its slots has left. */
@@ -123,7 +123,7 @@ final class StarvedByMovesTest extends Scenario {
 
   /**
    * The last attempt waits for a slow group for longer than one request pauses the leaders. If it
-   * begins late, it goes on past the deadline.
+   * begins late, it continues past the deadline.
    */
   @ParameterizedTest
   @ValueSource(longs = {0, 3_400})

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Reads and changes that could pass locks, watches, change marks or the near cache. In commands,
+ * Reads and changes that could bypass locks, watches, change marks or the near cache. In commands,
  * {@code #} is the hash tag of a slot in group 1, and {@code @} that of a slot in group 2.
  */
 @Tag("integration")
@@ -28,7 +28,9 @@ final class TransactionGapsTest extends Scenario {
   private String first;
   private String second;
 
-  /** Each group has a node of its own, so that it can be delayed alone. */
+  /**
+   * Starts a cluster with one node for each group, so that each group can be delayed separately.
+   */
   @BeforeEach
   void start() {
     start(1, config -> config.with(NodeConfig.CLUSTER_REPLICAS, 1));
@@ -61,7 +63,7 @@ final class TransactionGapsTest extends Scenario {
     return reply;
   }
 
-  /** The client has its reply, and the commit is still on its way to group 1. */
+  /** The client has its reply, and the commit is still in flight to group 1. */
   @ParameterizedTest
   @ValueSource(strings = {"SORT_RO", "SORT"})
   void aPatternSeesAnAcknowledgedTransaction(String sort) {

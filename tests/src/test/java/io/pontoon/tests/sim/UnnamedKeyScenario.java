@@ -23,7 +23,9 @@ public final class UnnamedKeyScenario extends Scenario {
     }
   }
 
-  /** Each group has a node of its own, so that it can be delayed alone. */
+  /**
+   * Starts a cluster with one node for each group, so that each group can be delayed separately.
+   */
   private void prepare(long seed) {
     start(seed, config -> config.with(NodeConfig.CLUSTER_REPLICAS, 1));
     String tag = "{" + key(1) + "}";
@@ -36,7 +38,7 @@ public final class UnnamedKeyScenario extends Scenario {
     judge();
   }
 
-  /** The run is visible in group 2, and its batch is still on its way to group 1. */
+  /** The run is visible in group 2, and its batch is still in flight to group 1. */
   private void readReserved() {
     String later = key(2);
     delay(leader(1), router(1), 50 * MILLI);
@@ -49,7 +51,7 @@ public final class UnnamedKeyScenario extends Scenario {
     judge();
   }
 
-  /** The client has its reply, and the commit is still on its way to group 1. */
+  /** The client has its reply, and the commit is still in flight to group 1. */
   private void readLocked() {
     delay(leader(2), router(1), 300 * MILLI);
     ask(router(1), "MSET " + job + " locked " + key(2) + " v", "+OK");

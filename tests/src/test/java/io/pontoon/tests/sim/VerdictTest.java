@@ -98,7 +98,7 @@ final class VerdictTest extends AlertConditions {
     assertEquals((double) saved, consoleState().get("lastBackup").getAsDouble(), 2_000);
   }
 
-  /** By the label of the series; the level has none. */
+  /** The health metrics, keyed by the label of the series. The overall level has no label. */
   private Map<String, Double> metrics() {
     Map<String, Double> values = new HashMap<>();
     router(2)
@@ -125,7 +125,9 @@ final class VerdictTest extends AlertConditions {
     return callAt(router(2), command).substring(1);
   }
 
-  /** redis_exporter sends INFO ALL, and a plain INFO if that fails. */
+  /**
+   * The INFO text that redis_exporter would get: it sends INFO ALL, and a plain INFO if that fails.
+   */
   private String exporterInput() {
     String all = text("INFO ALL");
     return all.startsWith("CLUSTERDOWN") ? text("INFO ALL; INFO") : all;

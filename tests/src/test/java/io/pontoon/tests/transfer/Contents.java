@@ -22,10 +22,13 @@ import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 /**
- * All keys of servers, read with ordinary commands: a judge that shares no code with the import.
+ * Reads all keys of servers with ordinary commands, as a check that shares no code with the import.
  */
 final class Contents {
-  /** Relative TTLs that old servers replicate arrive a little late, and reading takes time. */
+  /**
+   * The tolerance for TTLs. Old servers replicate relative TTLs, which arrive a little late, and
+   * reading takes time.
+   */
   private static final long TOLERANCE_MILLIS = 2_000;
 
   private final Map<String, String> values = new ConcurrentSkipListMap<>();
@@ -41,7 +44,7 @@ final class Contents {
     }
   }
 
-  /** On several connections at once, for speed. */
+  /** Reads the keys on several connections in parallel, for speed. */
   private void read(int port, String database, Queue<String> keys) {
     Runnable reader =
         () -> {
@@ -92,7 +95,7 @@ final class Contents {
     }
   }
 
-  /** Measured again if this thread was delayed meanwhile. */
+  /** Records a deadline, and measures again if this thread was delayed meanwhile. */
   private void deadline(String name, LongSupplier ttl) {
     long before;
     long left;

@@ -78,7 +78,7 @@ public final class CuttingProxy implements AutoCloseable {
                   }
                 }
               } catch (IOException e) {
-                // It was cut.
+                // The connection was cut.
               } finally {
                 sockets.remove(from);
               }
@@ -94,12 +94,12 @@ public final class CuttingProxy implements AutoCloseable {
     sockets.forEach(CuttingProxy::close);
   }
 
-  /** Cuts once, in the middle of the read that exceeds so many more bytes. */
+  /** Cuts the connections once, after {@code bytes} more bytes, in the middle of a read. */
   void cutAfter(long bytes) {
     cutAfter.set(bytes);
   }
 
-  /** The present connections stay open and deliver nothing any more. */
+  /** Stops forwarding on the current connections, but leaves them open. */
   void stall() {
     stalled.addAll(sockets);
   }

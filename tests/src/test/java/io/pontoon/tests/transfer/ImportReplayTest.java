@@ -44,7 +44,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ImportReplayTest {
   private static final String SAFE = "safe to switch";
 
-  /** The open buckets have counted an expired sample, and have missed one before their rule. */
+  /**
+   * The initial data. Its open buckets have counted an expired sample, and have missed one from
+   * before their rule.
+   */
   private static final String BASE =
       """
       TS.CREATE a; TS.CREATE a:sum; TS.CREATERULE a a:sum AGGREGATION sum 10; TS.ALTER a RETENTION 2;
@@ -96,7 +99,10 @@ class ImportReplayTest {
     commands(text).forEach(master::write);
   }
 
-  /** Also closes the open buckets on both sides, which shows their whole state. */
+  /**
+   * Asserts that both sides have equal data. It first closes their open buckets, which reveals the
+   * buckets' state.
+   */
   private static void assertEqualData() {
     assertEquals(contents(source), contents(pontoon));
     Stream.of(source, pontoon)

@@ -201,7 +201,8 @@ class ImportSourcesTest {
           writer.await(700);
           writer.stop();
         }
-        // A rewritten AOF can hold less than the server did: the judge is what Redis loads from it.
+        // A rewritten AOF can hold less than the server did: so compare with what Redis loads from
+        // it.
         redis.kill();
         redis.start();
         assertImported(aof, redis);

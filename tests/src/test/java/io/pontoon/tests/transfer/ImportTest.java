@@ -27,7 +27,10 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
-/** What a redis-server holds comes into a cluster: by a file, and while clients write to it. */
+/**
+ * Imports a redis-server's data into a cluster, both from a file and while clients write to the
+ * server.
+ */
 @ExtendWith(TargetExtension.class)
 @ResourceLock(TargetExtension.LOCK)
 @Tag("integration")
@@ -55,7 +58,7 @@ class ImportTest {
     }
   }
 
-  /** The file is a backup, since Redis knows such fields only from 7.4 on. */
+  /** The file is a Pontoon backup, since Redis has expiring fields only from 7.4 on. */
   @Test
   void fieldsThatExpireAreTaken(TestCluster target, @TempDir Path directory) throws IOException {
     Destination cluster = new Destination(at(target.port()), 2);

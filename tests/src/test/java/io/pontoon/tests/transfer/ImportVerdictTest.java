@@ -40,9 +40,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * The command's exit code and its "safe to switch" tell the truth, and it cleans up after itself.
- */
+/** The command's exit code and its "safe to switch" are correct, and it cleans up after itself. */
 @Tag("integration")
 class ImportVerdictTest {
   private static final String SAFE = "safe to switch";
@@ -83,7 +81,10 @@ class ImportVerdictTest {
         .toArray(String[]::new);
   }
 
-  /** Runs the command; a number stands for the source at that port. */
+  /**
+   * Runs the command and checks its exit code and output. A number among the arguments means the
+   * source at that port.
+   */
   private void assertEnds(int exit, String text, Object... more) {
     Processes.Ended ended = launcher.run(arguments(more));
     assertEquals(exit, ended.exit(), ended.text());
@@ -255,7 +256,10 @@ class ImportVerdictTest {
     assertReadInPagesAsDumped("bin");
   }
 
-  /** The comparison reads a vector set in this way if it is too large for DUMP. */
+  /**
+   * Asserts that a vector set read in pages equals its dump. The comparison reads one that way if
+   * it is too large for DUMP.
+   */
   private void assertReadInPagesAsDumped(String key) {
     ValueSummary paged = ValueSummary.ofPages(0);
     try (RespConnection ours = pontoon.connect()) {

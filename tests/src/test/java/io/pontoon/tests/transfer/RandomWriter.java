@@ -15,17 +15,22 @@ import java.util.regex.Pattern;
 
 /**
  * Writes all types at random, on a thread of its own, and keeps renewing short TTLs. Most commands
- * leave another value if they are executed twice, late or not at all. It follows a cluster's
+ * leave a different value if they are executed twice, late or not at all. It follows a cluster's
  * redirections; commands that the server does not know simply fail there.
  */
 final class RandomWriter implements AutoCloseable {
-  /** Keys share their hash tags, so that commands may name several in a cluster. */
+  /**
+   * The number of hash tags. Keys share them, so that a command may name several keys in a cluster.
+   */
   static final int TAGS = 12;
 
   private static final int SESSIONS = 8;
   private static final int SHORT_TTL_MILLIS = 400;
 
-  /** {@code @x} is a key for type x; {@code #} a small number, {@code %} a short TTL. */
+  /**
+   * The command templates. {@code @x} is a key of type x, {@code #} a small number, and {@code %} a
+   * short TTL.
+   */
   private static final List<String> COMMANDS =
       """
       SET @s v#
@@ -104,12 +109,12 @@ final class RandomWriter implements AutoCloseable {
   private final AtomicLong written = new AtomicLong();
   private volatile boolean isStopped;
 
-  /** With one port it also uses other databases than 0. */
+  /** With a single port, the writer also uses databases other than 0. */
   RandomWriter(long seed, List<Integer> ports) {
     this(seed, ports, true);
   }
 
-  /** {@code duplicates}: whether an idempotent XADD may repeat an earlier one. */
+  /** If {@code duplicates} is true, an idempotent XADD may repeat an earlier one. */
   RandomWriter(long seed, List<Integer> ports, boolean duplicates) {
     this.duplicates = duplicates;
     this.random = new Random(seed);
@@ -118,7 +123,7 @@ final class RandomWriter implements AutoCloseable {
     this.thread = Thread.ofPlatform().daemon().start(this::run);
   }
 
-  /** Returns when so many more commands have been executed. */
+  /** Waits until {@code commands} more commands have been executed. */
   void await(int commands) {
     long goal = written.get() + commands;
     Await.until("the writer goes on", Await.PATIENCE, () -> written.get() >= goal);
@@ -154,7 +159,10 @@ final class RandomWriter implements AutoCloseable {
     };
   }
 
-  /** A session that has expired by mistake counts from 1 again. */
+  /**
+   * Renews the session keys. One that has wrongly expired counts from 1 again, which the comparison
+   * detects.
+   */
   private void renew(int millis) {
     if (selects) {
       call(0, "SELECT", "3");
@@ -190,7 +198,7 @@ final class RandomWriter implements AutoCloseable {
     return connections.computeIfAbsent(port, RespConnection::open);
   }
 
-  /** Stops, and waits until all short TTLs are over. */
+  /** Stops, and waits until all short TTLs have expired. */
   void stop() {
     close();
     Await.elapse(Duration.ofMillis(SHORT_TTL_MILLIS));

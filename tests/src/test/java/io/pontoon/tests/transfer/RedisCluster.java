@@ -126,7 +126,7 @@ final class RedisCluster implements AutoCloseable {
     masters().forEach(node -> call(node, "CLUSTER", "SETSLOT", slot, "NODE", id(to)));
   }
 
-  /** Moves it in one step, on servers that can: Redis from 8.4 and Valkey from 9.0. */
+  /** Moves a tag's slot in one step, on servers that can: Redis from 8.4 and Valkey from 9.0. */
   void migrateAtomically(int tag, RedisServer to) {
     RedisServer from = owner(tag);
     String slot = call(from, "CLUSTER", "KEYSLOT", "{" + tag + "}").text();
@@ -141,7 +141,7 @@ final class RedisCluster implements AutoCloseable {
     }
   }
 
-  /** The replica takes over from its master, which becomes its replica. */
+  /** Promotes the replica. Its former master becomes its replica. */
   void failOver() {
     Await.until(
         "the replica takes over",
@@ -154,7 +154,7 @@ final class RedisCluster implements AutoCloseable {
     await(node(1), "master_link_status:up", "INFO", "replication");
   }
 
-  /** After {@link #failOver}: the new master dies, and the first one takes over again. */
+  /** Kills the new master after {@link #failOver}, so that the first master takes over again. */
   void killMaster() {
     RedisServer dead = nodes.remove(3);
     dead.close();

@@ -22,7 +22,9 @@ import java.util.concurrent.CopyOnWriteArrayList;
 
 /** A live import in this process. */
 final class RunningImport implements AutoCloseable {
-  /** Of each type one value that is longer than a piece, and some short ones. */
+  /**
+   * A script that writes, for each type, one value that is longer than a piece and some short ones.
+   */
   static final String FILL =
       """
       local long = string.rep('x', 60)
@@ -109,20 +111,20 @@ final class RunningImport implements AutoCloseable {
         });
   }
 
-  /** Waits until it ends by itself; returns whether it reports success. */
+  /** Waits until the import ends by itself; returns whether it reports success. */
   boolean succeeds() {
     Await.until(this::output, Await.PATIENCE, ended::isDone);
     ended.join();
     return report.isWhole();
   }
 
-  /** As after Ctrl-C. */
+  /** Stops the import as Ctrl-C does, and returns whether it reports success. */
   boolean stop() {
     running.stop();
     return succeeds();
   }
 
-  /** Stops it, and asserts that it reports success and that this is true. */
+  /** Stops the import, and asserts that it reports success and that the data is equal. */
   void assertSwitches(List<Integer> masters, Target pontoon) {
     assertTrue(stop(), this::output);
     try {

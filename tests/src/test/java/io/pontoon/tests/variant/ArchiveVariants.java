@@ -2,7 +2,7 @@ package io.pontoon.tests.variant;
 
 import java.util.List;
 
-/** What may go wrong with the cuts of an archive, and with restores. */
+/** Mutation variants for the cuts of an archive and for restores. */
 final class ArchiveVariants {
   static final String SIMULATION = "io.pontoon.tests.sim.run.ArchiveSimulation";
 

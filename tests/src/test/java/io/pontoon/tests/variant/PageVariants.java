@@ -17,7 +17,10 @@ final class PageVariants {
   private static final String SHARED_SEED = "on.seed = x.seed;";
   private static final String RESEEDING = "      seed = derivedSeed(id);";
 
-  /** The reference store gives each command its own seed, so only the cluster is damaged. */
+  /**
+   * The expected failures. The reference store gives each command its own seed, so only the cluster
+   * is damaged.
+   */
   private static final String DAMAGE = "^(a damaged store: group|no serial order|stops by itself)";
 
   private static final int SEEDS = 120;
@@ -48,7 +51,7 @@ final class PageVariants {
               .andIn(VALUES, FETCH_SEED, SHARED_SEED)
               .under("none", 5));
 
-  /** With the search for a free ID that entries before cluster version 10 have. */
+  /** A variant that also uses the search for a free page ID from before cluster version 10. */
   private static Variant missingTrimmedValues(
       String name, String source, String find, String replace) {
     return Variant.of(name, source, find, replace, SEEDS, DAMAGE)

@@ -2,13 +2,13 @@ package io.pontoon.tests.variant;
 
 import java.util.List;
 
-/** What may go wrong while the prefix rules change. */
+/** Mutation variants for changes of the prefix rules. */
 final class RuleVariants {
   static final String SIMULATION = "io.pontoon.tests.sim.run.RulesSimulation";
 
   private static final String NODE = "node/src/main/java/io/pontoon/node/";
 
-  /** Any oracle of the histories; an exception in a process is no such reason. */
+  /** Matches a failure from any history checker, but not an exception in a process. */
   private static final String SEEN = "^(?!broken:)";
 
   private RuleVariants() {}

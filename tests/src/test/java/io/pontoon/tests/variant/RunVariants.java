@@ -2,7 +2,7 @@ package io.pontoon.tests.variant;
 
 import java.util.List;
 
-/** What may go wrong with the order of a connection's pipeline. */
+/** Mutation variants for the order of a connection's pipeline. */
 final class RunVariants {
   static final String SIMULATION = "io.pontoon.tests.sim.run.PipelineSimulation";
 

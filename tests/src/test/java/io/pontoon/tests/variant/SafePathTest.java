@@ -6,7 +6,7 @@ import io.pontoon.tests.sim.UnnamedKeyScenario;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Every row declares its keys, so a build without SORT's declaration stands for a new command. */
+/** Every row declares its keys, so a build without SORT's declaration simulates a new command. */
 @Tag("integration")
 final class SafePathTest {
   @Test

@@ -2,7 +2,7 @@ package io.pontoon.tests.variant;
 
 import java.util.List;
 
-/** What may go wrong with queries, and with documents and filters in transactions and replicas. */
+/** Mutation variants for queries, and for documents and filters in transactions and replicas. */
 final class SearchVariants {
   static final String SIMULATION = "io.pontoon.tests.sim.run.SearchSimulation";
 

@@ -50,7 +50,10 @@ final class DemoTest {
     assertFalse(Files.exists(foreign));
   }
 
-  /** SIGTERM takes the path of Ctrl-C, and a build in the background would ignore SIGINT. */
+  /**
+   * The test sends SIGTERM, which is handled like Ctrl-C, because a background build would ignore
+   * SIGINT.
+   */
   @Test
   void aSignalStopsItsProcessesAndDeletesItsFiles() throws InterruptedException {
     Process demo = launcher.start(output, "demo");

@@ -87,7 +87,7 @@ final class CountingStore implements Stage.Server, AutoCloseable {
     Encoded encoded = commands.size() == 1 ? encode(commands.getFirst()) : transaction(commands);
     Set<CommandSpec> executed = Set.copyOf(rows);
     if (input.isConstant()) {
-      run(encoded); // It takes microseconds, which cold caches would multiply.
+      run(encoded); // Warms the caches, which would dominate a command this short.
     }
     long steps = execution.work().steps();
     long began = THREADS.getCurrentThreadCpuTime();
@@ -132,7 +132,10 @@ final class CountingStore implements Stage.Server, AutoCloseable {
     COMMANDS.run(execution);
   }
 
-  /** A script that has used up its budget has not failed: it would continue in slices. */
+  /**
+   * Throws if the command failed. A script that has used up its budget has not failed, because it
+   * would continue in slices.
+   */
   private void requireSuccess(Encoded command) {
     String head = new String(reply.array(), 0, Math.min(reply.length(), SHOWN_MAX), ISO_8859_1);
     String tail =

@@ -64,13 +64,13 @@ record ExpensiveInput(char mark, String setup, String measured) {
     return mark == '!' || needsCluster();
   }
 
-  /** The fixtures that it uses. */
+  /** The fixtures that this case uses. */
   List<String> fixtures() {
     List<String> words = List.of((setup + " " + measured).split("[ :]"));
     return FIXTURES.keySet().stream().filter(words::contains).toList();
   }
 
-  /** Whether it works on all keys, or on keys that it numbers itself. */
+  /** Whether this case works on all keys, or on keys that it numbers itself. */
   boolean needsOwnDatabase() {
     return needsCluster() || !measured.contains("@");
   }

@@ -44,7 +44,7 @@ public final class LaneWaits {
   private static final int AFTER_MILLIS = 500;
   private static final int SHOWN_MAX = 100;
 
-  /** Times in seconds. {@code failure}: the first error of either client, or empty. */
+  /** Times are in seconds. {@code failure} is the first error of either client, or empty. */
   private record Result(double took, double longestWait, String failure) {}
 
   /** Sends the commands of cases over one connection. */
@@ -94,7 +94,10 @@ public final class LaneWaits {
     }
   }
 
-  /** Without those of transfers, by which a new cluster packs its leaders in its first minute. */
+  /**
+   * Counts elections, except the leadership transfers with which a new cluster packs its leaders in
+   * its first minute.
+   */
   private static long elections(Cluster cluster) throws IOException {
     long elections = cluster.sum(NODES, "raft_elections_total");
     for (int node = 1; node <= NODES; node++) {

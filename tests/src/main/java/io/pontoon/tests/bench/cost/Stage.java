@@ -64,7 +64,7 @@ final class Stage {
     intact.add(fixture);
   }
 
-  /** Removes what a case has left. {@code wrote}: whether its measured commands are writes. */
+  /** Removes what a case has left. {@code wrote} is true if its measured commands are writes. */
   void cleanUp(ExpensiveInput input, boolean wrote) {
     if (input.needsOwnDatabase()) {
       flush();

@@ -28,7 +28,7 @@ final class Client implements AutoCloseable {
     to.sendCommand(() -> command.getBytes(StandardCharsets.US_ASCII), arguments);
   }
 
-  /** Sends the commands of so many steps in pipelines. */
+  /** Sends the commands of {@code steps} steps in pipelines. */
   void pipelined(int steps, ObjIntConsumer<Pipeline> step) {
     for (int i = 0; i < steps; i++) {
       step.accept(pipeline, i);

@@ -25,7 +25,10 @@ final class Meter implements AutoCloseable {
   private static final int PROBES_PER_SECOND = 100;
   private static final int WAIT_MILLIS_MAX = 100;
 
-  /** Linux counts processor time in steps of 10 ms, so a target for it needs longer turns. */
+  /**
+   * Lengthens the turns of rows that are judged by processor time, which Linux counts in steps of
+   * 10 ms.
+   */
   private static final int PROCESSOR_TURN_FACTOR = 5;
 
   /** The mean of a side's repetitions, in milliseconds. */
@@ -75,7 +78,10 @@ final class Meter implements AutoCloseable {
     }
   }
 
-  /** A row whose first turn exceeds the limit has warmed up in it, and gets no other. */
+  /**
+   * Measures the turns of a row. If the first turn exceeds the time limit, it needs no warm-up and
+   * is the only one.
+   */
   private List<Turn> turns(Row row, Client client) throws IOException {
     other.take();
     double began = Run.seconds();

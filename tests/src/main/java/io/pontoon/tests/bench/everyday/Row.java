@@ -5,7 +5,7 @@ import java.util.function.IntFunction;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * A use and the plain form that it is compared with.
+ * A use case, and the plain commands that it is compared with.
  *
  * @param ratioMax the most that the use may cost, in multiples of the plain form
  * @param byProcessor whether the cost is the servers' processor time instead of the client's time
@@ -37,7 +37,10 @@ record Row(
     return of(name, description, new Side(_ -> {}, use), new Side(_ -> {}, plain));
   }
 
-  /** Compares work of some size with four times a quarter of it. Quadratic time gives 4. */
+  /**
+   * Compares work of one size with four times the cost of a quarter of that size. Linear time gives
+   * a ratio of 1, and quadratic time gives 4.
+   */
   static Row linear(String name, String description, int size, IntFunction<Side> ofSize) {
     int part = Math.ceilDiv(size, QUARTERS);
     Side quarter = ofSize.apply(part);

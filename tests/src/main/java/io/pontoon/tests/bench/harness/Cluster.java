@@ -36,7 +36,7 @@ public final class Cluster implements AutoCloseable {
   /** The options with which redis-cli reaches the first router. */
   private final String clientOptions;
 
-  /** {@code options}: those of {@code pontoon cluster start}. */
+  /** Starts a cluster with these options of {@code pontoon cluster start}. */
   public Cluster(Run run, String javaOptions, String... options) throws Exception {
     this(run, Path.of(run.launcher), "cluster", javaOptions, options);
   }
@@ -89,7 +89,7 @@ public final class Cluster implements AutoCloseable {
     return Integer.parseInt(route.get(route.indexOf("group") + 1));
   }
 
-  /** Counts the processor time of all nodes and routers. */
+  /** A benchmark runner that counts the processor time of all nodes and routers. */
   public RedisBenchmark benchmark() throws IOException {
     return new RedisBenchmark(clientOptions, pids());
   }

@@ -31,7 +31,7 @@ public final class Comparison {
     cases.put(name, List.of(new Side(first), new Side(second)));
   }
 
-  /** Runs {@code --rounds} rounds, after so many that do not count. */
+  /** Runs {@code --rounds} rounds, after {@code warmUps} rounds that do not count. */
   public void measure(Run run, int warmUps, String first, String second) throws Exception {
     int rounds = Math.max(1, run.number("rounds"));
     for (int round = 1 - warmUps; round <= rounds; round++) {

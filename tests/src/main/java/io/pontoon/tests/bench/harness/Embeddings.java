@@ -17,7 +17,7 @@ public final class Embeddings {
   private static final int CLUSTERS = 100;
   private static final int LATENT = 64;
 
-  /** Each element mixes so many latent coordinates. */
+  /** Each element mixes this many latent coordinates. */
   private static final int MIXED = 4;
 
   private static final double NOISE = 0.5;

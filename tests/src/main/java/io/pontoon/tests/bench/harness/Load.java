@@ -25,7 +25,7 @@ public final class Load implements AutoCloseable {
     void fill(Request request);
   }
 
-  /** Is told of each answered request, on its connection's thread. */
+  /** Is notified of each answered request, on its connection's thread. */
   public interface Listener {
     void answered(int connection, long startNanos, long endNanos, boolean succeeded);
   }
@@ -43,12 +43,12 @@ public final class Load implements AutoCloseable {
       this.random = new SplittableRandom(connection);
     }
 
-    /** Counts from 0 over all connections. */
+    /** The request's number, counted from 0 over all connections. */
     public long number() {
       return number;
     }
 
-    /** Begins a command; the caller adds so many words to the result. */
+    /** Begins a command; the caller adds {@code words} words to the result. */
     public CommandBytes begin(int words) {
       commands++;
       return bytes.begin(words);
@@ -84,8 +84,8 @@ public final class Load implements AutoCloseable {
     }
 
     /**
-     * Limits the requests of all connections; after a stall, they make up for at most so many
-     * seconds.
+     * Limits the rate over all connections. After a stall, they catch up on at most {@code
+     * backlogSeconds}.
      */
     public Plan rate(double perSecond, double backlogSeconds) {
       rate = perSecond;
@@ -121,7 +121,7 @@ public final class Load implements AutoCloseable {
       return new Load(this, source);
     }
 
-    /** Runs for so many seconds, of which the first fifth does not count. */
+    /** Runs for the given time, of which the first fifth is not measured. */
     public Sample measure(double seconds, Source source) {
       try (Load load = start(source)) {
         Run.pause((long) (seconds * 200));
@@ -176,7 +176,7 @@ public final class Load implements AutoCloseable {
       } catch (ServerException lost) {
         failed(lost.toString());
         if (plan.requests != Long.MAX_VALUE) {
-          return; // Nobody stops a load of a fixed size, so it must not wait for a dead server.
+          return; // A fixed-size load is never stopped, so it must not wait for a dead server.
         }
         Run.pause(RECONNECT_MILLIS);
       }

@@ -12,7 +12,7 @@ public final class Neighbors {
   public static final int K = 10;
   public static final int QUERIES = 200;
 
-  /** The documents that a query may return: all, or one in so many. */
+  /** The filters, each as the n for which a query may return every n-th document. */
   public static final List<Integer> ONE_IN = List.of(1, 2, 100);
 
   private final float[][] queries = new float[QUERIES][];
@@ -27,7 +27,7 @@ public final class Neighbors {
     this(embeddings, documents, vectorOf, ONE_IN);
   }
 
-  /** {@code filters}: each passes the documents whose numbers it divides. */
+  /** Each of {@code filters} passes the documents whose numbers are multiples of it. */
   public Neighbors(
       Embeddings embeddings, int documents, IntFunction<float[]> vectorOf, List<Integer> filters) {
     this.filters = filters;
@@ -48,7 +48,7 @@ public final class Neighbors {
     }
   }
 
-  /** Two sums, because each addition waits for the one before. */
+  /** The dot product. It keeps two sums, because each addition must wait for the previous one. */
   private static float dot(float[] a, float[] b) {
     float even = 0;
     float odd = a.length % 2 == 0 ? 0 : a[a.length - 1] * b[a.length - 1];

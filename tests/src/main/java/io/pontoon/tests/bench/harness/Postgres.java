@@ -19,7 +19,7 @@ public final class Postgres implements AutoCloseable {
   private static final Path VERSIONS = Path.of("/usr/lib/postgresql");
   private static final Pattern RATE = Pattern.compile("tps = ([0-9.]+)");
 
-  /** The server refuses to run as root. */
+  /** Whether this process runs as root, which PostgreSQL refuses. */
   private static final boolean IS_ROOT = System.getProperty("user.name").equals("root");
 
   private final Path programs;
@@ -93,7 +93,7 @@ public final class Postgres implements AutoCloseable {
     return client("psql", sql, "-v ON_ERROR_STOP=1 -A -t").lines().toList();
   }
 
-  /** Transactions a second of a pgbench script, with prepared statements. */
+  /** Transactions per second of a pgbench script, with prepared statements. */
   public double rate(String script, int connections, double seconds)
       throws IOException, InterruptedException {
     String output =

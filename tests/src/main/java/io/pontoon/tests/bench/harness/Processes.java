@@ -44,7 +44,7 @@ public final class Processes {
   }
 
   public static void awaitEnd(long pid) throws Exception {
-    // A process whose parent does not collect it keeps one entry.
+    // A zombie process keeps one thread entry until its parent reaps it.
     Run.require("the end of process " + pid, 20, () -> threads(pid).size() <= 1);
   }
 
@@ -54,7 +54,7 @@ public final class Processes {
     return threads == null ? List.of() : Arrays.stream(threads).map(File::toPath).toList();
   }
 
-  /** User and system time. */
+  /** The user and system time of a process. */
   public static double processorSeconds(long pid) throws IOException {
     String stat = Files.readString(Path.of("/proc/" + pid + "/stat"));
     String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
@@ -69,7 +69,7 @@ public final class Processes {
     return seconds;
   }
 
-  /** Counts a page once even if ZGC maps it several times. */
+  /** The resident memory of a process. Counts a page once even if ZGC maps it several times. */
   public static long residentBytes(long pid) throws IOException {
     return 1024 * number(Path.of("/proc/" + pid + "/smaps_rollup"), "Pss:\\s*(\\d+)");
   }

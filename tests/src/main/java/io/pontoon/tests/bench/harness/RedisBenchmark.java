@@ -18,13 +18,16 @@ public final class RedisBenchmark {
   private final String connection;
   private final List<Long> pids;
 
-  /** {@code connection}: the options that reach the server, such as {@code -p 6379}. */
+  /** {@code connection} has the options that select the server, such as {@code -p 6379}. */
   public RedisBenchmark(String connection, List<Long> pids) {
     this.connection = connection;
     this.pids = pids;
   }
 
-  /** {@code options} are separated by spaces; the words of {@code command} may contain some. */
+  /**
+   * Runs the benchmark. {@code options} is split at spaces, and the words of {@code command} are
+   * not.
+   */
   public Result run(int requests, String options, String... command)
       throws IOException, InterruptedException {
     String start = "redis-benchmark --csv -n %d %s %s".formatted(requests, connection, options);
@@ -35,7 +38,10 @@ public final class RedisBenchmark {
     return parse(output, (Processes.processorSeconds(pids) - before) * 1e6 / requests);
   }
 
-  /** The last row has the command, the rate, and the mean, least, p50, p95, p99 and most time. */
+  /**
+   * Parses the last row, which has the command, the rate, and the mean, minimum, p50, p95, p99 and
+   * maximum latency.
+   */
   public static Result parse(String output, double micros) throws IOException {
     List<String> rows = output.lines().filter(row -> row.startsWith("\"")).toList();
     if (rows.size() < 2) {

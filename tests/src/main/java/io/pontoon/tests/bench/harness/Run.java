@@ -106,7 +106,7 @@ public final class Run {
     }
   }
 
-  /** Polls until the condition holds; returns false after so many seconds. */
+  /** Polls until the condition holds; returns false after {@code limit} seconds. */
   public static boolean await(double limit, int pollMillis, Callable<Boolean> condition)
       throws Exception {
     double deadline = seconds() + limit;
@@ -127,7 +127,7 @@ public final class Run {
     }
   }
 
-  /** The lower of the two middle values if their number is even. */
+  /** The median. With an even number of values, it is the lower of the two middle ones. */
   public static <T> double median(List<T> rounds, ToDoubleFunction<T> value) {
     return rounds.stream().mapToDouble(value).sorted().toArray()[(rounds.size() - 1) / 2];
   }

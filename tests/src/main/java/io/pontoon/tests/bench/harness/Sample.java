@@ -36,7 +36,7 @@ public final class Sample {
     return this;
   }
 
-  /** Its duration; only after {@link #end}. */
+  /** The sample's duration. Valid only after {@link #end}. */
   public synchronized double seconds() {
     return (ended - began) / 1e9;
   }

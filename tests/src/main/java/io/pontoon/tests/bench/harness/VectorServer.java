@@ -14,10 +14,10 @@ import org.jspecify.annotations.NullMarked;
 public interface VectorServer {
   int CONNECTIONS = 8;
 
-  /** The documents that each query finds with so many candidates. */
+  /** The documents that each query finds with {@code ef} candidates. */
   List<List<Integer>> results(int ef) throws Exception;
 
-  /** Queries a second. */
+  /** Measures queries per second. */
   double rate(int ef, double seconds) throws Exception;
 
   /** Builds the command of one query. */

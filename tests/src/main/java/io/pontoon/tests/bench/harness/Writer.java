@@ -53,7 +53,10 @@ public final class Writer {
     return writer;
   }
 
-  /** Begins to overwrite random keys so many times, with at most {@code rate} bytes a second. */
+  /**
+   * Begins to overwrite random keys {@code count} times, at no more than {@code rate} bytes per
+   * second.
+   */
   public static Writer overwrite(int port, int keys, int valueBytes, long count, double rate) {
     return new Writer(port, keys, valueBytes, true, count, rate);
   }

@@ -22,7 +22,7 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public final class Deliveries {
-  /** Routers measure timeouts in whole milliseconds. */
+  /** The tolerance for timeouts, which routers measure in whole milliseconds. */
   private static final long ROUNDING = 1_000_000;
 
   /**
@@ -46,10 +46,10 @@ public final class Deliveries {
   private final Timing timing;
   private final List<Violation> violations = new ArrayList<>();
 
-  /** By element, the destination of the move that returned it. */
+  /** For each element, the destination of the move that returned it. */
   private final Map<String, String> moved = new HashMap<>();
 
-  /** By element, the key that it was popped from or is still in. */
+  /** For each element, the key that it was popped from or is still in. */
   private final Map<String, String> found = new LinkedHashMap<>();
 
   private Deliveries(QueueHistory history, Timing timing) {
@@ -114,7 +114,9 @@ public final class Deliveries {
     }
   }
 
-  /** An element changes its key only by a move that returned it, or by one that failed. */
+  /**
+   * Checks that an element changed its key only by a move that returned it, or by one that failed.
+   */
   private void places() {
     List<Push> strayed = new ArrayList<>();
     for (Push push : history.pushes.values()) {

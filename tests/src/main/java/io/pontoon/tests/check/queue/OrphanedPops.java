@@ -26,7 +26,7 @@ final class OrphanedPops {
   private final QueueHistory history;
   private final Deliveries.Timing timing;
 
-  /** By pop, the time after which no pushed element can have gone to it. */
+  /** For each pop, the time after which it cannot have taken a newly pushed element. */
   private final Map<Take, Long> orphans = new LinkedHashMap<>();
 
   OrphanedPops(QueueHistory history, Deliveries.Timing timing) {
@@ -53,7 +53,10 @@ final class OrphanedPops {
     return push.sent <= orphans.getOrDefault(pop, Long.MIN_VALUE);
   }
 
-  /** {@code Long.MIN_VALUE} if the router could cancel the pop at this key. */
+  /**
+   * Until when the pop may have taken elements from this key. Returns {@code Long.MIN_VALUE} if the
+   * router could cancel it there.
+   */
   private long orphanedUntil(Take pop, String key) {
     long cutOff = Math.min(SILENCE, timing.sessionExpiry());
     long reached = pop.sent;

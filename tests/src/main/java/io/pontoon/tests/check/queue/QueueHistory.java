@@ -16,7 +16,7 @@ import org.jspecify.annotations.NullMarked;
 public final class QueueHistory {
   /** How a command ended for its client. */
   enum Outcome {
-    /** No reply yet; for a push also that nobody knows whether it was executed. */
+    /** No reply yet. A push also stays in this state if its outcome is unknown. */
     OPEN,
     DONE,
     NIL,
@@ -45,7 +45,7 @@ public final class QueueHistory {
       outcome = Outcome.DONE;
     }
 
-    /** An error promised that nothing was done. */
+    /** Records an error that guarantees that the push was not executed. */
     public void refused() {
       outcome = Outcome.FAILED;
     }
@@ -54,10 +54,10 @@ public final class QueueHistory {
   /**
    * What a blocking command asks for.
    *
-   * @param keys from which it takes
+   * @param keys the keys from which it takes
    * @param destinations by key, where a taken element goes; empty for a pop. The pending entries of
    *     a consumer group count as a destination
-   * @param count the most elements that it takes
+   * @param count the maximum number of elements that it takes
    * @param timeout 0 for none
    */
   public record Wanted(
@@ -83,8 +83,8 @@ public final class QueueHistory {
     }
 
     /**
-     * The router wrote these elements to the client's connection. That counts even if the client
-     * closed the connection before it read them, so it may follow {@link #failed}.
+     * Records that the router wrote these elements to the client's connection. That counts even if
+     * the client closed the connection before it read them, so it may follow {@link #failed}.
      */
     public void delivered(List<Taken> elements, long now) {
       taken.addAll(elements);
@@ -95,12 +95,14 @@ public final class QueueHistory {
       end(Outcome.NIL, now);
     }
 
-    /** The client got an error, or its connection ended. */
+    /** Records that the client got an error, or its connection ended. */
     public void failed(long now) {
       end(Outcome.FAILED, now);
     }
 
-    /** {@code CLIENT UNBLOCK} may reach it, so nil is right at any time. */
+    /**
+     * Records that {@code CLIENT UNBLOCK} may reach this command, so that nil is valid at any time.
+     */
     public void interrupted() {
       interrupted = true;
     }

@@ -12,7 +12,9 @@ public enum ConnectionOrder {
   PER_KEY,
   /** All commands with a successful reply. */
   ACKNOWLEDGED,
-  /** All commands that took effect, also those with {@code INDETERMINATE} or without a reply. */
+  /**
+   * All commands that took effect, including those with {@code INDETERMINATE} or without a reply.
+   */
   EXECUTED;
 
   /** The name on the command line. */

@@ -5,8 +5,9 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Where a connection's order may lapse: between groups, for commands that were in flight during a
- * failure. Such commands keep their order only with those that use a key of the same partition.
+ * The exception to a connection's order: commands that were in flight during a failure may be
+ * reordered between groups. Such commands keep their order only with those that use a key of the
+ * same partition.
  *
  * @param applies whether a transaction is exempt
  * @param partitionOf the same text for keys that are always in one group

@@ -56,15 +56,12 @@ public final class ArchiveWork {
   private static final int RESTORED_FLUSHES = 4;
   private static final double HOSTILE_WORLDS = 0.4;
 
-  /** The archiver checks its store this often, and reads at least so many objects each time. */
+  /** The archiver checks its store this often, and reads at least this many objects each time. */
   private static final long CHECK_MILLIS = 30_000;
 
   private static final int OBJECTS_OF_CHECK = 40;
 
-  /**
-   * A longer world has fewer writes and cuts a second, and restores fewer points of its longer
-   * logs.
-   */
+  /** Worlds longer than this have fewer writes and cuts per second, and restore fewer points. */
   private static final long DENSE_SECONDS = 5;
 
   private final SimWorld world;
@@ -138,7 +135,7 @@ public final class ArchiveWork {
     return restored;
   }
 
-  /** Lets the world go on until then, or until the archiver's call returns. */
+  /** Runs the world until this time, or until the archiver's call returns. */
   public void runUntil(long time) {
     while (world.time() < time) {
       try {
@@ -189,7 +186,7 @@ public final class ArchiveWork {
     archiver = null;
   }
 
-  /** In the healed world: archives the last writes, then restores and verifies. */
+  /** Archives the last writes of the healed world, then restores and verifies. */
   public void check() {
     long quiet = world.time();
     try {
@@ -292,7 +289,7 @@ public final class ArchiveWork {
     }
   }
 
-  /** Only the damage that the verification has reported may keep an object from being read. */
+  /** Tolerates a failed read only if the verification has reported damage that explains it. */
   private void excuse(IOException failed) throws IOException {
     if (!isDamaged || !ArchiveException.isUnusable(failed)) {
       throw failed;
@@ -349,7 +346,8 @@ public final class ArchiveWork {
   }
 
   /**
-   * A restore to a time is not later than that, and not older than any cut of its range before it.
+   * Checks that a restore to this time gives a point that is not later, and not older than any
+   * earlier cut of its range.
    */
   private void checkTime(Catalog catalog, long time) throws IOException {
     Range range = rangeAt(catalog.ranges(), time);
@@ -380,7 +378,10 @@ public final class ArchiveWork {
     return new Restore(catalog, new SimDisk(), _ -> {});
   }
 
-  /** Equal cuts may have been taken at several times; the state must fit all of them. */
+  /**
+   * Checks a restored state. Identical cuts may have been taken at several times, and the state
+   * must fit all of them.
+   */
   private void checkPoint(Replay replay, long notBefore) throws IOException {
     List<SimPort.Taken> equal =
         cuts.stream().filter(taken -> taken.cut().marks().equals(replay.cut().marks())).toList();

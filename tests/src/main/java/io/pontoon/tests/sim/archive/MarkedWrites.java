@@ -38,7 +38,7 @@ final class MarkedWrites implements Work {
   private final List<Write> flushes = new ArrayList<>();
   private int serial;
 
-  /** A command and what has become of it. */
+  /** A command and its outcome. */
   private final class Write extends PendingCommand {
     final List<String> keys;
     long sent = Long.MAX_VALUE;
@@ -128,7 +128,7 @@ final class MarkedWrites implements Work {
     return pipeline;
   }
 
-  /** The key's value is the number of the flush that follows it. */
+  /** A write of a key, followed by a flush. The key's value is the number of that flush. */
   private List<PendingCommand> flush() {
     if (!flushes.isEmpty() && !flushes.getLast().isAcknowledged() && !flushes.getLast().refused) {
       return List.of(plain("PING"));

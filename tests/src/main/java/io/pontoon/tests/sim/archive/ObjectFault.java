@@ -10,11 +10,11 @@ import org.jspecify.annotations.NullMarked;
 enum ObjectFault {
   DELETE,
   DAMAGE,
-  /** Its bytes also arrive under the next name. */
+  /** The object's bytes are also stored under the next name. */
   REPEAT,
-  /** Listings leave it out, although it can be read. */
+  /** Listings omit the object, although it can be read. */
   WITHHOLD,
-  /** It moves to a name with an earlier time, or with a suffix if it has no time. */
+  /** The object moves to a name with an earlier time, or with a suffix if it has no time. */
   BACKDATE,
   POSTDATE;
 

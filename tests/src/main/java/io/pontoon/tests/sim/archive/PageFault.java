@@ -8,7 +8,7 @@ import org.jspecify.annotations.NullMarked;
 /** What can happen to one page of a listing. */
 @NullMarked
 enum PageFault {
-  /** The listing goes on with the next page. */
+  /** The page is skipped, and the listing continues with the next one. */
   DELETE,
   /** The page lacks its first entry. */
   DAMAGE,

@@ -6,7 +6,7 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The archiver's clocks, and the router's as the archiver hears of it. Any reading can be wrong.
+ * The archiver's clocks, and the router's clock as the archiver sees it. Any reading can be wrong.
  */
 @NullMarked
 final class SimClocks implements Clock {
@@ -22,7 +22,7 @@ final class SimClocks implements Clock {
 
   private final SimWorld world;
 
-  /** Is asked for each reading, and returns its error in ms. */
+  /** Returns the error in ms that is added to each reading. */
   ToLongFunction<Source> errors = _ -> 0;
 
   private long skippedMillis;

@@ -16,7 +16,7 @@ import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** The archiver's connection to a simulated router. The world goes on while a call waits. */
+/** The archiver's connection to a simulated router. The world keeps running while a call waits. */
 @NullMarked
 final class SimPort implements ClusterPort, Work {
   private static final long STEP_NANOS = 500_000;

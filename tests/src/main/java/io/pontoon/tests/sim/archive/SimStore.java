@@ -35,7 +35,7 @@ final class SimStore implements ObjectStore {
   final NavigableMap<String, byte[]> objects = new TreeMap<>();
   final Set<String> unlisted = new HashSet<>();
 
-  /** Is asked for each page that is served. */
+  /** Supplies the fault, if any, of each page that is served. */
   Supplier<Optional<PageFault>> pageFaults = Optional::empty;
 
   int pageEntries = PAGE_ENTRIES_MAX;
@@ -64,7 +64,7 @@ final class SimStore implements ObjectStore {
     return isHostile;
   }
 
-  /** From here on calls leave the world alone. */
+  /** Makes later calls stop advancing the simulated world. */
   void freeze() {
     takesTime = false;
   }

@@ -5,13 +5,15 @@ import org.jspecify.annotations.NullMarked;
 /**
  * Bounds the commands of a long world. Without outages its clients would send ten times as many as
  * in other worlds, and a few such worlds would take most of a run's time. All clients pause and
- * resume together, because slower clients would meet in fewer races.
+ * resume together, because slower clients would cause fewer races.
  */
 @NullMarked
 public final class Bursts {
   private static final long SECOND = 1_000_000_000;
 
-  /** Short worlds, such as those that hunt mutation variants, are never slowed. */
+  /**
+   * The duration up to which a world is never slowed, such as those that test mutation variants.
+   */
   private static final long UNBOUNDED_NANOS = 10 * SECOND;
 
   private static final long REPLIES_A_SECOND = 2_000;

@@ -25,10 +25,16 @@ public final class Disruptions {
           "kill,power-cut,power-cut-at-disk,blackout,restart,router-kill,log-rot,snapshot-rot,"
               + "wipe,zone-loss,address,upgrade");
 
-  /** A leader notices that it has lost its majority within two of the longest election timeouts. */
+  /**
+   * How long a disruption lasts after its fault. A leader notices a lost majority within two of the
+   * longest election timeouts.
+   */
   private static final long AFTERMATH = 1_200_000_000;
 
-  /** {@code nodes}: the only ones that are impaired; null if any link or a router may be. */
+  /**
+   * One disruption. {@code nodes} are the impaired nodes, or null if any link or router may be
+   * impaired.
+   */
   private record Interval(long from, long to, @Nullable Set<Integer> nodes) {
     boolean overlaps(long begin, long end) {
       return from <= end && begin <= to;
@@ -37,14 +43,14 @@ public final class Disruptions {
 
   private final List<Interval> intervals = new ArrayList<>();
 
-  /** A fault begins that lasts until {@code end}. */
+  /** Records a fault that begins now and lasts until {@code end}. */
   public void struck(Fault fault, long end) {
     if (!HARMLESS.contains(fault.kind()) && !END_A_PROCESS.contains(fault.kind())) {
       intervals.add(new Interval(fault.at(), end + AFTERMATH, null));
     }
   }
 
-  /** The fault that has just begun impairs only these nodes. */
+  /** Records that the latest fault impairs only these nodes. */
   public void confineTo(Set<Integer> nodes) {
     Interval last = intervals.removeLast();
     intervals.add(new Interval(last.from, last.to, nodes));
@@ -58,7 +64,7 @@ public final class Disruptions {
     return intervals.stream().anyMatch(interval -> interval.overlaps(from, to));
   }
 
-  /** As {@link #overlap}, but what is confined to some nodes does not count. */
+  /** Like {@link #overlap}, but ignores disruptions that are confined to some nodes. */
   public boolean overlapUnconfined(long from, long to) {
     return intervals.stream().anyMatch(each -> each.nodes == null && each.overlaps(from, to));
   }

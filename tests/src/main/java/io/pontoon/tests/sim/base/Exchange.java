@@ -3,7 +3,7 @@ package io.pontoon.tests.sim.base;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 
-/** A command of which only the reply matters, if one comes. */
+/** A command that is not recorded in a history. Only its reply, if any, is handled. */
 @NullMarked
 public final class Exchange extends PendingCommand {
   private final Consumer<Reply> onReply;

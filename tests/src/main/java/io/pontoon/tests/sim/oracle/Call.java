@@ -57,7 +57,7 @@ record Call(int database, CommandSpec row, List<String> words, Args args) {
     return keyPositions().stream().map(position -> args.text(position - 1)).toList();
   }
 
-  /** Whether it waits when it finds nothing, outside of transactions and scripts. */
+  /** Whether the command blocks when it finds nothing, outside of transactions and scripts. */
   boolean mayBlock() {
     return row.has(CommandSpec.Flag.BLOCKING)
         && (!row.group().equals("stream") || words.contains("BLOCK"));

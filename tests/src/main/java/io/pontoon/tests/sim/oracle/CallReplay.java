@@ -17,13 +17,18 @@ final class CallReplay {
   /** Where a command is sent. */
   enum Context {
     ALONE,
-    /** Alone, and it may have waited while others changed its keys or waited for them too. */
+    /**
+     * Sent alone, and it may have blocked while other clients changed its keys or blocked on them
+     * too.
+     */
     CONTENDED_WAIT,
     TRANSACTION,
     SCRIPT
   }
 
-  /** The value depends on the replica, so only the key's existence is compared. */
+  /**
+   * The commands whose reply depends on the replica, so that only the key's existence is compared.
+   */
   private static final Set<String> REPLICA_SPECIFIC =
       Set.of("object|idletime", "object|freq", "memory|usage", "json.debug|memory");
 
@@ -44,7 +49,7 @@ final class CallReplay {
 
   /** Whether the reply to this command follows from the data at one instant. */
   static boolean isComparable(Call call, Context context, Reply observed) {
-    // Each group is read at another moment, both by a listing and by a wait that times out.
+    // A listing, and a wait that times out, read each group at a different moment.
     return switch (context) {
       case ALONE -> call.row().isWrite() || !call.row().isOfAllKeys();
       case CONTENDED_WAIT -> !Replies.isNil(observed) || call.keys().size() == 1;
@@ -52,7 +57,10 @@ final class CallReplay {
     };
   }
 
-  /** After a mismatch of a write, the store's state is undefined. */
+  /**
+   * Executes the command and returns whether the observed reply is possible. After a mismatch of a
+   * write, the store's state is undefined.
+   */
   boolean matches(Call call, Context context, Reply observed) {
     if (call.is("select")) {
       return !observed.isError();
@@ -72,7 +80,10 @@ final class CallReplay {
     return false;
   }
 
-  /** A pop that has waited takes from the key that woke it, even if an earlier one has elements. */
+  /**
+   * Whether this is a pop that may have blocked and was served. It then takes from the key that
+   * woke it, even if an earlier key has elements.
+   */
   private static boolean wokenBy(Call call, Context context, Reply observed) {
     return context == Context.CONTENDED_WAIT
         && call.row().across() == Across.POP
@@ -110,7 +121,10 @@ final class CallReplay {
     };
   }
 
-  /** Over several groups, a stream that is named twice may stand at its first place. */
+  /**
+   * Normalizes a stream reply. Over several groups, a stream that is named twice may appear at its
+   * first position.
+   */
   private static Reply streams(Call call, Reply reply) {
     Reply normal = Replies.normal(call.row(), reply);
     return Set.copyOf(call.keys()).size() < call.keys().size() ? Replies.sorted(normal, 1) : normal;
@@ -152,7 +166,10 @@ final class CallReplay {
         && (mayRepeat || Set.copyOf(picked).size() == picked.size());
   }
 
-  /** The first page of a scan has some of the elements, and all of them if it is also the last. */
+  /**
+   * Whether the reply is a valid first page of a scan: some of the elements, or all if it is also
+   * the last page.
+   */
   private boolean isPage(Call call, Reply observed) {
     List<String> words = new ArrayList<>(call.words());
     words.addAll(List.of("COUNT", "100000"));

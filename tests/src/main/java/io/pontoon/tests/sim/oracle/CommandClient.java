@@ -18,7 +18,7 @@ final class CommandClient implements Work {
   /** How a list of operations is sent. */
   enum Pace {
     AT_ONCE,
-    /** One by one, whether or not replies have come. */
+    /** One by one, whether or not replies have arrived. */
     TRICKLE,
     /** Each after the reply to the one before. */
     SERIAL
@@ -56,7 +56,7 @@ final class CommandClient implements Work {
     return client.socket() != null;
   }
 
-  /** Returns whether it has a connection now. */
+  /** Connects if necessary, and returns whether the client is connected. */
   boolean connect() {
     return isConnected() || client.connect(world.router(random));
   }
@@ -66,8 +66,8 @@ final class CommandClient implements Work {
   }
 
   /**
-   * Whether a {@code SELECT} or {@code MULTI} has failed since the last call, so that the commands
-   * behind it did something else than was recorded.
+   * Whether a {@code SELECT} or {@code MULTI} has failed since the last call, so that the following
+   * commands had a different effect than was recorded.
    */
   boolean takeMisled() {
     boolean was = wasMisled;

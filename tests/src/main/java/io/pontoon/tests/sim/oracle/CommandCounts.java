@@ -21,10 +21,13 @@ import org.jspecify.annotations.NullMarked;
 public final class CommandCounts {
   private static final int RAREST_SHOWN = 5;
 
-  /** A wrong history is the likeliest to exhaust the search, so few rounds may do that. */
+  /**
+   * The maximum percentage of undecided rounds. It is low because a wrong history is the most
+   * likely to exhaust the search.
+   */
   private static final double UNDECIDED_PERCENT_MAX = 2;
 
-  /** The commands of these groups that routers execute neither read nor write stored data. */
+  /** The command groups whose router-executed commands neither read nor write stored data. */
   private static final Set<String> WITHOUT_DATA =
       Set.of("cluster", "connection", "pubsub", "scripting", "server", "transactions");
 
@@ -37,13 +40,13 @@ public final class CommandCounts {
           .filter(row -> !row.name().endsWith("|help"))
           .toList();
 
-  /** Only strings are never stored in pages. */
+  /** The types that can be stored in pages, which is all except strings. */
   static final List<ValueType> PAGED_TYPES =
       Stream.of(ValueType.values())
           .filter(type -> type.isKey() && type != ValueType.STRING)
           .toList();
 
-  /** All but the skipped rounds count only within rounds that were checked. */
+  /** The counters. All except those of skipped rounds count only within checked rounds. */
   public enum Count {
     ROUNDS_CHECKED,
     ROUNDS_CHECKED_WITH_THEIR_FINAL_STATE,

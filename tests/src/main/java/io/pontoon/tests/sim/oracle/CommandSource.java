@@ -29,13 +29,13 @@ final class CommandSource {
           .filter(row -> !row.group().equals("cluster"))
           .toList();
 
-  /** These create a value from another. */
+  /** The commands that create a value from another value. */
   private static final List<CommandSpec> COPYING_ROWS =
       ROWS.stream()
           .filter(row -> row.name().matches("rename|brpoplpush|.*(move|store|merge)"))
           .toList();
 
-  /** The commands of these groups apply to keys of any type. */
+  /** The command groups that apply to keys of any type. */
   private static final Set<String> UNTYPED = Set.of("generic", "server");
 
   /** The type of each typed row, so that a type with more rows is drawn more often. */
@@ -45,12 +45,14 @@ final class CommandSource {
   /** The share of the rounds that copy large values among the keys of one or two slots. */
   private static final double LARGE_ROUNDS = 0.35;
 
-  /** These types lose their first pages in ordinary use. */
+  /** The types that lose their first pages in ordinary use. */
   private static final List<String> QUEUES = List.of("list", "list", "stream");
 
   private static final int KEYS_MAX = 6;
 
-  /** The first keys of a large round have values, which are copied to the others. */
+  /**
+   * The number of keys in a large round that begin with values, which are copied to the other keys.
+   */
   private static final int SOURCES = 3;
 
   private static final String NEVER_IDLE = "1000000000000000";
@@ -91,7 +93,10 @@ final class CommandSource {
   private int rounds;
   private int serial;
 
-  /** {@code clocksJump}: whether Unix time may jump by more than a stream remembers producers. */
+  /**
+   * {@code clocksJump} is true if Unix time may jump by more than the time for which a stream
+   * remembers producers.
+   */
   CommandSource(SimRandom random, boolean clocksJump) {
     this.random = random;
     this.clocksJump = clocksJump;
@@ -110,19 +115,25 @@ final class CommandSource {
     }
   }
 
-  /** Writes, commands with several keys and blocking commands cause most conflicts. */
+  /**
+   * How often a command is drawn. Writes, multi-key commands and blocking commands get more weight,
+   * because they cause most conflicts.
+   */
   private static int weight(CommandSpec row) {
     return (row.isWrite() ? 2 : 1)
         * (row.across() != Across.NONE || row.route() == CommandSpec.Route.SPLIT_KEYS ? 2 : 1)
         * (row.has(CommandSpec.Flag.BLOCKING) ? 2 : 1);
   }
 
-  /** From now on all rounds are large. */
+  /** Makes all later rounds large. */
   void concentrateOnPages() {
     largeShare = 1;
   }
 
-  /** Older log entries must replay with their known faults, so the rounds leave those cases out. */
+  /**
+   * Sets the cluster version. Older versions keep their known bugs for log replay, so the rounds
+   * avoid those cases.
+   */
   void clusterVersion(int version) {
     clusterVersion = version;
   }
@@ -144,7 +155,10 @@ final class CommandSource {
     return keys;
   }
 
-  /** Page IDs are unique within a slot, so only values of one slot can get each other's pages. */
+  /**
+   * Draws keys of one or two slots. Page IDs are unique within a slot, so only values of one slot
+   * can get each other's pages.
+   */
   private RoundKeys keysOfFewSlots(String prefix, List<Integer> databases) {
     String first = random.pick(RoundKeys.TAGS);
     String second = random.chance(0.2) ? first : random.pick(RoundKeys.TAGS);
@@ -183,7 +197,10 @@ final class CommandSource {
     return isLarge;
   }
 
-  /** Before version 10, scripts of one batch can give two large values the same pages. */
+  /**
+   * Whether the round may use scripts. Before cluster version 10, scripts of one batch can give two
+   * large values the same pages.
+   */
   boolean allowsScripts() {
     return !isLarge || clusterVersion >= ClusterVersion.UNIQUE_PAGE_IDS;
   }
@@ -219,7 +236,10 @@ final class CommandSource {
     return calls;
   }
 
-  /** The oracle has today's replies, which differ from version 8's for some commands. */
+  /**
+   * Whether the command replies as in cluster version 8. The oracle has only today's replies, which
+   * differ for some commands.
+   */
   private static boolean isAsInVersion8(List<String> words) {
     boolean isUnbalanced =
         words.getFirst().equalsIgnoreCase("XREAD")
@@ -283,7 +303,10 @@ final class CommandSource {
     return row.clusterVersion() <= clusterVersion ? row : nextRow();
   }
 
-  /** A range by name is undefined in a large sorted set with mixed scores. */
+  /**
+   * Whether the round omits this command, because a range by name is undefined in a large sorted
+   * set with mixed scores.
+   */
   private boolean isLeftOut(CommandSpec row) {
     return (isLarge && row.name().matches("z.*lex.*"))
         || (clusterVersion < ClusterVersion.VALIDATED_NILS
@@ -300,8 +323,8 @@ final class CommandSource {
   }
 
   /**
-   * Which of two short lifetimes is longer depends on the clock. A stored order of equal texts
-   * depends on the order within a set. The default decay of a top-k sketch is random.
+   * Whether the command's effect is deterministic. It is not if it compares two short lifetimes,
+   * stores equal texts in the order of a set, or uses the random default decay of a top-k sketch.
    */
   private boolean isPredictable(List<String> words) {
     return !(hasShortLifetime && (words.contains("GT") || words.contains("LT")))
@@ -333,7 +356,7 @@ final class CommandSource {
       case "db", "destination-db", "index1", "index2" -> random.pick(keys.databases()).toString();
       case "serialized-value" -> initial.dump(random, isLarge);
       case "data" -> initial.filterChunk(row.group());
-      case "decay" -> random.pick(List.of("1", "1e-12")); // These leave nothing to chance.
+      case "decay" -> random.pick(List.of("1", "1e-12")); // These avoid random decay.
       case "pattern" -> sortRows.contains(row) ? sortPattern() : null;
       case "member", "member1", "member2" -> member();
       case "element" -> element();
@@ -359,7 +382,10 @@ final class CommandSource {
     return sorts && row.group().equals("string") ? Integer.toString(random.below(100)) : null;
   }
 
-  /** Only keys get short lifetimes: the search does not let the fields of a hash expire. */
+  /**
+   * Draws a TTL. Only keys get short ones, because the search does not model the expiry of hash
+   * fields.
+   */
   private String millisToLive(CommandSpec row) {
     hasShortLifetime = expires && !row.group().equals("hash") && random.chance(0.8);
     return Long.toString(hasShortLifetime ? random.magnitude(1, 100) : lifetimes.nextLongMillis());
@@ -370,7 +396,10 @@ final class CommandSource {
     return random.pick(List.of(all, all, all, all + "->a", "#", "nosort"));
   }
 
-  /** Members are short, because ranges by name are undefined in a large set with mixed scores. */
+  /**
+   * Draws a member. Members are short, because ranges by name are undefined in a large set with
+   * mixed scores.
+   */
   private String member() {
     if (random.chance(sorts ? 0.7 : 0.2)) {
       return random.pick(keys.tags());

@@ -37,8 +37,8 @@ public final class CommandWork {
   private static final long ENDS_WITHIN = 60_000 * MILLI;
 
   /**
-   * Beside other clients there is one round in this time on average, which bounds the cost of a
-   * world. Rounds that an outage has delayed are made up for.
+   * The mean time between rounds in a world with other clients, which bounds its cost. Rounds
+   * delayed by an outage are made up later.
    */
   private static final long ROUND_NANOS = 800 * MILLI;
 
@@ -63,14 +63,17 @@ public final class CommandWork {
   /** The cluster versions that nodes and routers have had during the round. */
   private final SortedSet<Integer> versions = new TreeSet<>();
 
-  /** The last known one, because all nodes may be down when a round ends. */
+  /**
+   * The last known announced version. It is remembered because all nodes may be down when a round
+   * ends.
+   */
   private RedisVersion announced = RedisVersion.V8_8;
 
   private int preparing;
   private boolean isRunning;
   private boolean isStopped;
 
-  /** {@code isAlone}: whether the world has no other clients, whose keys it must not flush. */
+  /** {@code isAlone} is true if the world has no other clients, whose keys must not be flushed. */
   public CommandWork(SimWorld world, boolean isAlone) {
     this.world = world;
     this.random = world.chance().stream("commands");
@@ -240,7 +243,10 @@ public final class CommandWork {
         });
   }
 
-  /** A node that restarts during a round may bring an old map, so this repeats until the end. */
+  /**
+   * Records the cluster versions in use until the round ends, because a node that restarts may
+   * bring an old map.
+   */
   private void noteVersions(Round during) {
     if (isRunning && during.equals(round)) {
       noteVersions();
@@ -286,7 +292,10 @@ public final class CommandWork {
     }
   }
 
-  /** Two values can share pages without a wrong reply, and the round's keys are deleted next. */
+  /**
+   * Checks the stores' structure before the round's keys are deleted, because two values can share
+   * pages without a wrong reply.
+   */
   private void checkStructures(RoundKeys keys) {
     ClusterMap map = world.newestMap();
     if (commands.isLarge() && map != null) {
@@ -312,7 +321,10 @@ public final class CommandWork {
     }
   }
 
-  /** At {@code maxmemory} a script may have caught a refusal, and gone on with its next call. */
+  /**
+   * Whether a script's effect is unknown: at {@code maxmemory} it may have caught a refusal and
+   * continued with its next call.
+   */
   private static boolean isUnknownScript(Operation operation) {
     return operation.outcome() == Outcome.UNKNOWN
         && operation.writes()
@@ -331,7 +343,10 @@ public final class CommandWork {
     }
   }
 
-  /** With one group, a connection's commands keep their order under all faults. */
+  /**
+   * Whether a fault exempts the operation from its connection's order. That never happens with a
+   * single group.
+   */
   private boolean isDisrupted(Operation operation) {
     boolean hasOneGroup =
         world.plan().groups() == 2
@@ -350,7 +365,7 @@ public final class CommandWork {
     }
   }
 
-  /** Keys that a fault leaves behind do no harm. */
+  /** Deletes the round's keys. Keys that remain after a fault do no harm. */
   private void delete(RoundKeys keys, CommandClient client, Runnable then) {
     List<String> words = Stream.concat(Stream.of("del"), keys.names().stream()).toList();
     Runnable deleted =

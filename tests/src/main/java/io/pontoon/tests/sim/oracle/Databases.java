@@ -10,15 +10,21 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Assigns databases to rounds. Rounds that list, flush or swap theirs get other ones than the rest,
- * and none in which an earlier write with an unknown outcome may still arrive.
+ * Assigns databases to rounds. A round that lists, flushes or swaps its databases gets separate
+ * ones, in which no earlier write with an unknown outcome may still arrive.
  */
 @NullMarked
 final class Databases {
-  /** The other workloads of a world flush or swap these, and keep their other keys in 0. */
+  /**
+   * The databases of the world's other workloads, which keep their keys in 0 and flush or swap the
+   * others.
+   */
   private static final Set<Integer> OF_OTHERS = Set.of(0, 5, 6, 13);
 
-  /** Far longer than a router resends a command, or than a fault holds one back. */
+  /**
+   * How long a database stays unused after a write with an unknown outcome. This is far longer than
+   * a router resends a command or a fault delays one.
+   */
   private static final long QUARANTINE_NANOS = 30_000_000_000L;
 
   private static final int SHARED = 3;
@@ -28,7 +34,7 @@ final class Databases {
   private final List<Integer> exclusive = new ArrayList<>();
   private final long[] usableAt = new long[Database.COUNT];
 
-  /** {@code isAlone}: whether the world has no other clients. */
+  /** {@code isAlone} is true if the world has no other clients. */
   Databases(SimRandom random, boolean isAlone) {
     this.random = random;
     IntStream.range(0, Database.COUNT)

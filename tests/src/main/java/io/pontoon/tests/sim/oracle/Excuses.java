@@ -13,7 +13,7 @@ import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Follows the documented causes of a nil {@code EXEC} and of {@code OOM} that the reference store
+ * Tracks the documented causes of a nil {@code EXEC} and of {@code OOM} that the reference store
  * cannot know: slot moves, rule changes, a full buffer budget and the memory limit.
  */
 @NullMarked
@@ -55,7 +55,7 @@ final class Excuses {
     }
   }
 
-  /** Tells an operation that has ended which of the causes may have applied to it. */
+  /** Marks a finished operation with the causes that may have applied to it. */
   void mark(Operation operation) {
     operation.isUnderMemoryPressure =
         mayAffect(world.nemesis().memoryLimitedAt(), operation.sentAt, operation.endedAt);
@@ -74,7 +74,10 @@ final class Excuses {
     }
   }
 
-  /** After a disruption, a process may still act on a state that has long ended. */
+  /**
+   * Whether a cause that was last seen at {@code last} may affect this interval. After a
+   * disruption, a process may still act on an outdated state.
+   */
   private boolean mayAffect(long last, long from, long to) {
     long since = from - SPREADS_NANOS;
     return last >= since || (last != NEVER && world.disruptions().overlap(since, to));

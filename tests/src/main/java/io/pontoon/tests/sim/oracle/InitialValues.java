@@ -14,7 +14,10 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 final class InitialValues {
-  /** KEY stands for the key, and TAG for a value that leads {@code SORT} to another key. */
+  /**
+   * The commands that create each type. KEY is replaced by the key, and TAG by a value that leads
+   * {@code SORT} to another key.
+   */
   private static final Map<String, String> COMMANDS =
       new TreeMap<>(
           Map.ofEntries(

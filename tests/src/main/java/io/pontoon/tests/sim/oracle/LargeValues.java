@@ -15,12 +15,18 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class LargeValues {
-  /** Longer than half a page of a list, and than a whole page of the other types. */
+  /**
+   * The length of a long text: more than half a page of a list, and more than a page of the other
+   * types.
+   */
   private static final int TEXT_BYTES = 1_100;
 
   private static final Pattern TEXT = Pattern.compile("LONG(\\d)");
 
-  /** LONG and a digit stand for a long text that no other key has. */
+  /**
+   * The commands that grow each type. LONG and a digit are replaced by a long text that no other
+   * key has.
+   */
   private static final Map<String, String> GROW =
       new TreeMap<>(
           Map.ofEntries(

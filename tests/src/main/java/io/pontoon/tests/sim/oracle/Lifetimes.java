@@ -4,8 +4,8 @@ import io.pontoon.tests.sim.SimWorld;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The times to live that the clients use. The reference store's clock stands still, so they are of
- * two kinds. A long one is a multiple of a step that no run or clock error comes near, and is
+ * The times to live that the clients use. The reference store's clock does not advance, so they are
+ * of two kinds. A long one is a multiple of a step that no run or clock error comes near, and is
  * compared in such steps. A short one lets its key expire at any point of the serial order.
  */
 @NullMarked
@@ -23,7 +23,10 @@ final class Lifetimes {
 
   private int steps;
 
-  /** No two in a round are equal, because {@code GT} and {@code LT} would depend on the clock. */
+  /**
+   * Draws a long lifetime. No two in a round are equal, because {@code GT} and {@code LT} would
+   * then depend on the clock.
+   */
   long nextLongMillis() {
     steps = (steps + STRIDE) % STEPS_MAX;
     return (1 + steps) * STEP_MILLIS;

@@ -19,9 +19,9 @@ final class Operation {
 
   enum Outcome {
     EXECUTED,
-    /** It must have had no effect. */
+    /** The operation must have had no effect. */
     REFUSED,
-    /** It takes effect at most once, at any time after it was sent. */
+    /** The operation takes effect at most once, at any time after it was sent. */
     UNKNOWN
   }
 
@@ -51,13 +51,13 @@ final class Operation {
   /** Operations with the same number were sent on one connection. */
   int connection;
 
-  /** Its position in its round, in the order of sending. */
+  /** The operation's position in its round, in the order of sending. */
   int number;
 
   long sentAt;
   long endedAt;
 
-  /** Null until it arrives, and if the connection is lost. */
+  /** The reply. Null until it arrives, and if the connection is lost. */
   @Nullable Reply reply;
 
   private Operation(List<Part> parts, boolean isTransaction) {
@@ -101,7 +101,7 @@ final class Operation {
     return isAlone() && calls.getFirst().mayBlock();
   }
 
-  /** That of its commands outside of scripts. */
+  /** The context of the operation's commands outside of scripts. */
   Context context() {
     if (isTransaction) {
       return Context.TRANSACTION;
@@ -137,7 +137,10 @@ final class Operation {
         : reply.elements().stream().anyMatch(Operation::hasOutOfMemoryError);
   }
 
-  /** A blocked command may have been served before its router gave up and cancelled it. */
+  /**
+   * Classifies the reply. A blocked command may have been served before its router gave up and
+   * cancelled it.
+   */
   Outcome outcome() {
     if (reply == null || reply.isIndeterminate()) {
       return Outcome.UNKNOWN;

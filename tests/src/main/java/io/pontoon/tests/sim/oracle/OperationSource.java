@@ -9,7 +9,10 @@ import org.jspecify.annotations.NullMarked;
 /** Arranges a round's commands as pipelines of single commands, scripts and transactions. */
 @NullMarked
 final class OperationSource {
-  /** Without {@code SELECT}; a watched transaction counts as three. */
+  /**
+   * The maximum length of a pipeline, without {@code SELECT}. A watched transaction counts as
+   * three.
+   */
   static final int PIPELINE_MAX = 4;
 
   private final SimRandom random;
@@ -17,7 +20,10 @@ final class OperationSource {
   private final Scripts scripts;
   private final RoundKeys keys;
 
-  /** A round of plain commands has longer runs, since scripts and transactions often end them. */
+  /**
+   * The share of plain commands. More of them give longer runs, since scripts and transactions
+   * often end a run.
+   */
   private final double plainShare;
 
   /** The share of scripts among the other operations. */
@@ -50,7 +56,7 @@ final class OperationSource {
     return Operation.transaction(parts);
   }
 
-  /** Each pipeline begins and ends in the round's first database. */
+  /** Draws a pipeline, which begins and ends in the round's first database. */
   List<Operation> pipeline() {
     List<Operation> operations = new ArrayList<>();
     int database = keys.home();
@@ -86,7 +92,10 @@ final class OperationSource {
     return List.of(watch, Operation.of(commands.next(database)), transaction);
   }
 
-  /** It ends in the database in which it began, so it does not matter whether it is executed. */
+  /**
+   * Draws a transaction. It ends in the database in which it began, so later commands do not depend
+   * on whether it is executed.
+   */
   private Operation transaction(int first) {
     List<Part> parts = new ArrayList<>();
     int database = first;
@@ -117,7 +126,10 @@ final class OperationSource {
     return scripts.wrap(calls, isQueued, plainShare == 0 ? 0.85 : 0.35);
   }
 
-  /** The reference store does not run Lua, so it would not refuse what scripts may not call. */
+  /**
+   * Draws a command that scripts may call. The reference store does not run Lua, so it would not
+   * refuse the others.
+   */
   private Call callOfScript(int database) {
     Call call = commands.next(database);
     boolean isRefused = call.row().has(CommandSpec.Flag.NOSCRIPT) || call.words().contains("BLOCK");

@@ -56,13 +56,14 @@ final class Oracle {
     this.rarePaths = new RarePaths(keys);
   }
 
-  /** What the order that {@link #check} has found went through. */
+  /** The rare events in the serial order that {@link #check} has found. */
   RarePaths rarePaths() {
     return rarePaths;
   }
 
   /**
-   * Throws a {@link SimFailure} if there is no such order under the rules of this cluster version.
+   * Throws a {@link SimFailure} if there is no valid serial order under the rules of this cluster
+   * version.
    */
   void check(CommandCounts counts, int clusterVersion, RedisVersion announced) {
     for (Operation operation : operations) {
@@ -119,7 +120,10 @@ final class Oracle {
     return mayFailInPart(operation) ? Count.ROUNDS_SKIPPED_FOR_A_PARTLY_FAILED_XREADGROUP : null;
   }
 
-  /** The reference store has no groups, so it cannot tell which command meets this limit. */
+  /**
+   * Whether the reply refuses to copy a hash with expiring fields between groups. The reference
+   * store has no groups, so it cannot predict that.
+   */
   private static boolean refusesExpiringFields(Reply reply) {
     if (reply.elements() != null) {
       return reply.elements().stream().anyMatch(Oracle::refusesExpiringFields);
@@ -127,7 +131,10 @@ final class Oracle {
     return reply.isError() && reply.text().startsWith(Signal.TooLarge.EXPIRING_FIELDS);
   }
 
-  /** In a transaction, an {@code XREADGROUP} that fails still reads other groups' streams. */
+  /**
+   * Whether the operation may fail after a partial effect. In a transaction, an {@code XREADGROUP}
+   * that fails still reads other groups' streams.
+   */
   private static boolean mayFailInPart(Operation operation) {
     if (!operation.isTransaction) {
       return false;
@@ -140,7 +147,10 @@ final class Oracle {
             .anyMatch(answer -> answer.reply.isError() && readsSeveral.test(answer.call));
   }
 
-  /** A group may keep an element for an earlier wait even after its client has had the reply. */
+  /**
+   * Whether {@code other} may compete with a blocked command. A group may keep an element for an
+   * earlier wait even after that wait's client has its reply.
+   */
   private static boolean contends(Operation other, Operation wait) {
     if (other.equals(wait) || !other.writes() || other.sentAt > wait.endedAt) {
       return false;
@@ -163,7 +173,8 @@ final class Oracle {
       } else if (outcome == Outcome.UNKNOWN && operation.writes()) {
         steps.add(new Step(operation, Role.OPTIONAL));
       }
-      // It creates its consumer when it begins to wait, and again whenever it is woken in vain.
+      // XREADGROUP creates its consumer when it begins to wait, and again whenever it is woken and
+      // finds nothing.
       if (operation.is("xreadgroup") && operation.mayBlock()) {
         steps.add(new Step(operation, Role.ATTEMPT));
       }
@@ -185,10 +196,11 @@ final class Oracle {
   }
 
   /**
-   * A transaction that copies values between groups writes whole values back. That fails the
-   * watches of a stream whose consumer groups have changed, and, if it has a command for all keys,
-   * of every key that it names. Before cluster version 10, it also writes back a large stream that
-   * {@code COPY} has only read.
+   * Whether {@code other} may rewrite a watched key without changing it. A transaction that copies
+   * values between groups writes whole values back. That fails the watches of a stream whose
+   * consumer groups have changed, and, if it has a command for all keys, of every key that it
+   * names. Before cluster version 10, it also writes back a large stream that {@code COPY} has only
+   * read.
    */
   private static boolean mayRewrite(Operation other, List<String> watched, int clusterVersion) {
     if (!other.isTransaction || other.outcome() == Outcome.REFUSED) {
@@ -217,7 +229,10 @@ final class Oracle {
     return endsBefore(first, second) || (arePipelined(first, second) && !isExempt(first, second));
   }
 
-  /** A write with an unknown outcome may take effect after later ones, or without earlier ones. */
+  /**
+   * Whether two operations must keep their connection's order. A write with an unknown outcome may
+   * take effect after later ones, or without earlier ones.
+   */
   private static boolean arePipelined(Operation first, Operation second) {
     return first.connection == second.connection
         && first.number < second.number

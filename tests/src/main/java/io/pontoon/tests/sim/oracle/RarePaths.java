@@ -26,7 +26,7 @@ final class RarePaths {
     this.keys = keys;
   }
 
-  /** The store has just executed the next command of the order. */
+  /** Called after the store has executed the next command of the order. */
   void executed(ReferenceStore store, Call call, Reply reply) {
     String destination = destination(call);
     if (destination == null || reply.isError() || reply.equals(Replies.integer(0))) {
@@ -49,7 +49,7 @@ final class RarePaths {
     return call.is("move") || call.row().name().endsWith("store") ? call.words().get(1) : null;
   }
 
-  /** Takes the writes of the order. */
+  /** Records the writes of the serial order. */
   void ordered(List<Operation> writes) {
     order = writes;
   }

@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 /** One keyspace with the node's command code: no groups, log, locks or router, and no clock. */
 @NullMarked
 final class ReferenceStore implements AutoCloseable {
-  /** {@code isTrimmed}: whether it has lost its first pages. */
+  /** A value that is stored in pages. {@code isTrimmed} is true if it has lost its first pages. */
   record PagedValue(ValueType type, boolean isTrimmed) {}
 
   private static final Commands COMMANDS = new Commands(CommandTable.standard());
@@ -61,12 +61,12 @@ final class ReferenceStore implements AutoCloseable {
     seed = (long) number << Integer.SIZE;
   }
 
-  /** Sets what sees each reply from now on. */
+  /** Sets the listener that receives all later replies. */
   void onReply(BiConsumer<Call, Reply> listener) {
     onReply = listener;
   }
 
-  /** Commands follow the rules of this cluster version from now on. */
+  /** Sets the cluster version whose rules later commands follow. */
   void clusterVersion(int version) {
     execution.settings().entryVersion(version);
   }
@@ -96,7 +96,7 @@ final class ReferenceStore implements AutoCloseable {
     return result;
   }
 
-  /** Executes a command for a client of RESP3, and returns whether its reply is no error. */
+  /** Executes a command for a client of RESP3, and returns whether its reply is not an error. */
   boolean succeedsInResp3(Call call) {
     reply.protocol(true);
     run(call);
@@ -109,7 +109,7 @@ final class ReferenceStore implements AutoCloseable {
     run(call, null);
   }
 
-  /** The compaction rules that concern the key of this call; a dump omits them. */
+  /** A hash of the compaction rules of this call's key, which a dump omits. */
   int hashOfLinks(Call ofKey) {
     begin(SERIES_LINKS, ofKey.args(), ofKey.database());
     COMMANDS.run(execution);

@@ -26,8 +26,8 @@ final class Replay {
   record State(long hash, List<Call> removals) {}
 
   /**
-   * Whether these commands fail for an existing key depends on {@code maxmemory-policy}. A world
-   * may change that at any time, so the reference store cannot predict it.
+   * The errors that depend on {@code maxmemory-policy}, by command. A world may change the policy
+   * at any time, so the reference store cannot predict them.
    */
   private static final Map<String, String> POLICY_ERRORS =
       Map.of(
@@ -40,7 +40,7 @@ final class Replay {
   private final List<String> names;
   private String mismatch = "";
 
-  /** {@code isEvicted}: whether the cluster may have evicted a key of this name. */
+  /** {@code isEvicted} tells whether the cluster may have evicted a key of this name. */
   Replay(ReferenceStore store, RoundKeys round, Predicate<String> isEvicted) {
     this.store = store;
     this.names = round.names();

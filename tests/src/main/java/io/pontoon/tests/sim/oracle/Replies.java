@@ -98,8 +98,8 @@ final class Replies {
   }
 
   /**
-   * Generated IDs are above all that the clients name, and ascend at any speed of the clock. So the
-   * entries have the same order and the same fate, whatever these IDs are.
+   * Normalizes generated stream IDs. They exceed all IDs that clients name and always ascend, so
+   * their values affect neither the entries' order nor later commands.
    */
   private static Reply ofStream(Reply reply) {
     if (isNil(reply)) {

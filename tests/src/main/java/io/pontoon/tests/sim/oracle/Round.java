@@ -26,7 +26,7 @@ final class Round {
   private Runnable whenDone = () -> {};
   private int busy;
 
-  /** All clients have selected the round's first database. */
+  /** All clients must have selected the round's first database. */
   Round(SimWorld world, SimRandom random, OperationSource source, List<CommandClient> clients) {
     this.world = world;
     this.random = random;
@@ -34,7 +34,7 @@ final class Round {
     this.clients = clients;
   }
 
-  /** In the order of sending. */
+  /** The round's operations, in the order of sending. */
   List<Operation> operations() {
     return operations;
   }
@@ -54,7 +54,10 @@ final class Round {
     operations.add(operation);
   }
 
-  /** Each unknown write multiplies the orders to search, so the first ends the round. */
+  /**
+   * Sends the next wave. The first write with an unknown outcome ends the round, because each
+   * multiplies the orders to search.
+   */
   private void wave(int left) {
     int room = SerialSearch.STEPS_MAX - FINAL_READS_MAX - operations.size();
     if (left == 0 || hasUnknownWrite() || room < clients.size() * OperationSource.PIPELINE_MAX) {

@@ -13,7 +13,10 @@ import org.jspecify.annotations.NullMarked;
 /** Wraps commands in scripts and function calls that return all their replies. */
 @NullMarked
 final class Scripts {
-  /** Its arguments are "call" or "pcall", and then each command behind the number of its words. */
+  /**
+   * A script that executes commands. Its arguments are "call" or "pcall", and then each command
+   * preceded by its number of words.
+   */
   private static final String INTERPRETER =
       "local out, at = {}, 2 while at <= #ARGV do local last = at + tonumber(ARGV[at])"
           + " out[#out + 1] = redis[ARGV[1]](unpack(ARGV, at + 1, last)) at = last + 1 end"

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * Searches depth-first for a serial order of a round's operations in which the reference store
  * gives the cluster's replies. It is Wing and Gong's linearizability check with Lowe's cache of
  * visited states, and a partial-order reduction by stubborn sets: of the orders that differ only in
- * steps on different keys, one is tried. The store has no undo, so a step back replays the order
+ * steps on different keys, one is tried. The store has no undo, so backtracking replays the order
  * from its start.
  */
 @NullMarked
@@ -32,11 +32,13 @@ final class SerialSearch {
 
   /** How an operation takes part in the order. */
   enum Role {
-    /** It must be in the order, with its reply. */
+    /** The operation must be in the order, with its reply. */
     REQUIRED,
-    /** It may be in the order, with any reply. */
+    /** The operation may be in the order, with any reply. */
     OPTIONAL,
-    /** It may be in the order any number of times, if it finds nothing and goes on waiting. */
+    /**
+     * The operation may be in the order any number of times, if it finds nothing and keeps waiting.
+     */
     ATTEMPT
   }
 
@@ -44,7 +46,7 @@ final class SerialSearch {
 
   private record Visit(long taken, long state) {}
 
-  /** A change of the store; an expiry, an eviction or a vain attempt has no operation. */
+  /** A change of the store; an expiry, an eviction or an unsuccessful attempt has no operation. */
   private record Move(@Nullable Operation operation, Runnable action) {}
 
   private final Replay replay;
@@ -71,7 +73,7 @@ final class SerialSearch {
   /** The required steps that change nothing. */
   private long reads;
 
-  /** Whether the store holds something else than the result of {@link #path}. */
+  /** Whether the store's state differs from the result of {@link #path}. */
   private boolean isStale = true;
 
   private int longest = -1;
@@ -156,7 +158,10 @@ final class SerialSearch {
     return isFound;
   }
 
-  /** A read that matches now can be taken at once, because no other step depends on its place. */
+  /**
+   * Adds all reads that match now to the order. That is safe because no other step depends on a
+   * read's position.
+   */
   private long takeReads(long earlier, List<String> reasons) {
     long taken = earlier;
     long tried = 0;
@@ -276,7 +281,10 @@ final class SerialSearch {
     return false;
   }
 
-  /** The store has executed the step already; {@code again} repeats it after a step back. */
+  /**
+   * Continues the search after a step that the store has already executed. {@code again} repeats
+   * that step after backtracking.
+   */
   private boolean descend(long taken, String name, Move again) {
     path.add(again);
     names.add(name);

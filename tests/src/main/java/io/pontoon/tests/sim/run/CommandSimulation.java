@@ -47,7 +47,10 @@ public final class CommandSimulation {
     }
   }
 
-  /** As for pipelines, most such worlds have few of the faults that exempt commands from order. */
+  /**
+   * Plans a world. As for pipelines, most have few of the faults that exempt commands from
+   * ordering.
+   */
   public static Plan plan(long seed, int shards, String faults, int seconds) {
     return Plan.draw(seed, PipelineSimulation.settings(shards, faults, seconds));
   }

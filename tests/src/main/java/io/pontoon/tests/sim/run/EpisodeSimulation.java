@@ -19,7 +19,7 @@ public final class EpisodeSimulation {
   private static final long START_NANOS = 1_000_000_000;
   private static final long PAUSE_NANOS = 10_000_000;
 
-  /** Faults aim at the slots of the first episodes' keys. */
+  /** The keys of the first episodes, whose slots the faults target. */
   private static final List<String> KEYS =
       IntStream.range(1, 30).mapToObj(i -> "episode" + i + "/d:1").toList();
 

@@ -29,7 +29,7 @@ import org.jspecify.annotations.NullMarked;
 /** The full simulator as a {@link ScaleCluster}: default settings, no faults, and empty groups. */
 @NullMarked
 final class FullCluster implements ScaleCluster {
-  /** Its spare machines are a tenth of this. */
+  /** The maximum number of nodes, which is ten times the number of spare machines. */
   static final int NODES_MAX = 10 * Plan.SPARES;
 
   private static final long MILLI = 1_000_000;

@@ -26,7 +26,7 @@ public final class MixedSettings {
   /**
    * Returns the options of a seed.
    *
-   * @param safetyNanos how long faults happen; 0: random
+   * @param safetyNanos how long faults happen; 0 for a random duration
    */
   public static Settings draw(long seed, long safetyNanos) {
     SimRandom random = new SimRandom(seed).stream("options");

@@ -23,12 +23,12 @@ public final class RulesSimulation {
 
   private RulesSimulation() {}
 
-  /** Null when all promises held, else the first line of what was seen. */
+  /** Runs one world. Returns null if all checks pass, otherwise the first line of the failure. */
   public static @Nullable String run(long seed) {
     return run(seed, "all", 5);
   }
 
-  /** The same with these faults only, for so many simulated seconds. */
+  /** Runs one world with only these faults, for {@code seconds} simulated seconds. */
   public static @Nullable String run(long seed, String faults, int seconds) {
     return Simulation.run(plan(seed, faults, seconds, ConnectionOrder.NONE), false).failure();
   }

@@ -1,10 +1,8 @@
 /**
- * The kinds of simulation, and {@code pontoon simulate}.
- *
- * <h2>Pipelines</h2>
+ * The kinds of simulation, and {@code pontoon simulate}. <h2>Pipelines</h2>
  *
  * <p>Order between groups is not required of commands in flight during a disruption or in the 1.2 s
- * after it. Two faults widen races and are no disruptions: {@code lag} delays one link after the
+ * after it. Two faults widen races and are not disruptions: {@code lag} delays one link after the
  * other by up to 150 ms, and {@code full-buffers} makes leaders refuse batches for up to 20 ms.
  * {@code --pipeline-order executed} checks an order that Pontoon does not guarantee.
  *

@@ -13,11 +13,14 @@ final class Document {
   private final boolean isJson;
   private final List<Version> versions = new ArrayList<>();
 
-  /** What one write makes of the document, and what its client has learned about that write. */
+  /** The document after one write, and what its client knows about that write's outcome. */
   static final class Version {
     static final long NEVER = Long.MAX_VALUE;
 
-    /** Unique in a world, and the source of all fields; 0 for a deletion. */
+    /**
+     * The version's number, from which all fields are derived. Unique in a world, and 0 for a
+     * deletion.
+     */
     final int number;
 
     long sent = NEVER;

@@ -11,7 +11,7 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * A sequence of commands on names that nobody else uses, so each reply follows from the commands
- * before it, whatever the faults are. In a line, NAME stands for the episode's name.
+ * before it, whatever the faults are. In a line, NAME is replaced by the episode's name.
  */
 @NullMarked
 final class Episode {
@@ -69,7 +69,7 @@ final class Episode {
         new Step(words, expected, reply -> isRight.test(reply) ? Verdict.RIGHT : Verdict.WRONG));
   }
 
-  /** Adds a command that is repeated until it gets another verdict than {@code NOT_YET}. */
+  /** Adds a command that is repeated until it gets a verdict other than {@code NOT_YET}. */
   void poll(String line, String expected, Function<Reply, Verdict> judge) {
     steps.add(new Step(() -> words(line), expected, judge));
   }

@@ -39,7 +39,7 @@ final class EpisodeClient implements Work {
   private boolean isInterrupted;
   private long delay;
 
-  /** {@code pauseNanos}: the mean time between two episodes. */
+  /** {@code pauseNanos} is the mean time between two episodes. */
   EpisodeClient(
       SimWorld world,
       int number,
@@ -84,7 +84,7 @@ final class EpisodeClient implements Work {
     proceed(episode);
   }
 
-  /** Null between episodes. */
+  /** The running episode, or null between episodes. */
   @Nullable Episode episode() {
     return episode;
   }

@@ -62,7 +62,7 @@ public final class EpisodeWork {
     clients.forEach(EpisodeClient::start);
   }
 
-  /** In the healed world, the episodes under way must end. */
+  /** Checks that the running episodes end once the world has healed. */
   public void finish() {
     long deadline = world.time() + ENDS_WITHIN;
     for (EpisodeClient client : clients) {

@@ -13,7 +13,7 @@ final class Fields {
   static final List<String> WORDS = List.of("raft", "bridge", "river", "plank", "rope");
   static final int POSITIONS = 1_000;
 
-  /** Enough to store a document in pages. */
+  /** Padding that is long enough to make a document paged. */
   private static final String PADDING = "+".repeat(1_500);
 
   private Fields() {}
@@ -64,7 +64,7 @@ final class Fields {
     return new String[] {"JSON.SET", key, "$", text};
   }
 
-  /** The words of {@code FT.CREATE} behind the index's name. */
+  /** The words of {@code FT.CREATE} after the index's name. */
   static String schema(String prefix, boolean isJson, boolean hasGraph) {
     String fields =
         "@n NUMERIC SORTABLE @color TAG @body TEXT @v VECTOR %s 6 TYPE FLOAT32 DIM 2 DISTANCE_METRIC L2"

@@ -195,7 +195,7 @@ final class IndexEpisode {
     episode.expect("FT.SEARCH NAME ark" + SORTED, rows(n -> Fields.word(n).equals(word)));
   }
 
-  /** Every document has the word "floating". */
+  /** Adds the spelling steps, which rely on every document having the word "floating". */
   private void spelling() {
     episode.expect("FT.DICTADD NAME bloating gloating", ":2");
     episode.expect("FT.DICTDEL NAME gloating", ":1");
@@ -206,7 +206,10 @@ final class IndexEpisode {
     episode.expect("FT.DICTDEL NAME bloating", ":1");
   }
 
-  /** The result is the matches of the text, and the document with the nearest vector. */
+  /**
+   * Adds a hybrid query, whose result is the text's matches and the document with the nearest
+   * vector.
+   */
   private void hybrid() {
     String color = Fields.color(anyNumber());
     int nearest = anyNumber();
@@ -255,7 +258,10 @@ final class IndexEpisode {
     episode.expect("FT.SEARCH NAME @mark:{x}" + SORTED, rows(n -> n == marked));
   }
 
-  /** No cursor of a world is idle for as long as any of these values. */
+  /**
+   * Adds steps that set the cursors' idle limit. No cursor is idle for as long as any of its
+   * values.
+   */
   private void option(String value, Set<String> doubtfulValues) {
     doubtfulValues.add(value);
     episode.expect(

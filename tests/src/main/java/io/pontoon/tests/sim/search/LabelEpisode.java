@@ -14,7 +14,7 @@ import org.jspecify.annotations.NullMarked;
 final class LabelEpisode {
   private static final int SERIES = 6;
 
-  /** It has a sample at the time 1, and one at the time 2. */
+  /** A series with one sample at time 1 and one at time 2. */
   private record Series(String color, int first, int second) {}
 
   private final Episode episode;

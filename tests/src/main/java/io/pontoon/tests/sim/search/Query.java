@@ -89,7 +89,7 @@ final class Query {
   }
 
   /**
-   * Checks the reply to this query, which was sent at that time.
+   * Checks the reply to this query, which was sent at {@code sent}.
    *
    * @param own versions that its transaction has written
    */
@@ -162,7 +162,10 @@ final class Query {
     return kind == Kind.NEAREST ? Math.abs(Fields.position(number) - position) : number;
   }
 
-  /** A document that matches in every visible version must be there, or rank behind all rows. */
+  /**
+   * Checks that each document that matches in every visible version is in the result, or ranks
+   * after all its rows.
+   */
   private void checkComplete(Map<String, Integer> rows, Map<String, List<Version>> visible) {
     if (kind == Kind.NEAREST && index.hasGraph) {
       return; // A graph's result is approximate.

@@ -29,7 +29,7 @@ final class QueryFailures {
 
   private final SimWorld world;
 
-  /** A shorter deadline can pass during one election. */
+  /** Whether routers have the usual deadline. A shorter one can pass during one election. */
   private final boolean hasUsualDeadline;
 
   private long majorityLostAt = Long.MIN_VALUE;

@@ -46,7 +46,10 @@ public final class SearchWork implements Work {
   private final List<Document> jsons = new ArrayList<>();
   private final List<SimClient> clients = new ArrayList<>();
 
-  /** Searches right after a write is acknowledged, when a transaction may be only prepared. */
+  /**
+   * The client that searches right after a write is acknowledged, when a transaction may be only
+   * prepared.
+   */
   private final SimClient follower;
 
   final QueryFailures failures;
@@ -119,7 +122,7 @@ public final class SearchWork implements Work {
     checked++;
   }
 
-  /** A write was acknowledged. */
+  /** Called when a write is acknowledged. */
   void acknowledged() {
     if (follower.isIdle() && hasIndex() && follower.chance().chance(0.4)) {
       follower.ask(batch(follower, 1), () -> {});
@@ -178,7 +181,7 @@ public final class SearchWork implements Work {
     }
   }
 
-  /** The value behind a name in a flat list of pairs. */
+  /** The value after a name in a flat list of pairs. */
   static String valueOf(Reply pairs, String name) {
     List<Reply> all = pairs.elements() == null ? List.of() : pairs.elements();
     for (int i = 0; i + 1 < all.size(); i += 2) {

@@ -17,7 +17,10 @@ import org.jspecify.annotations.NullMarked;
 final class TemporaryEpisode {
   private static final long SECOND = 1_000_000_000;
 
-  /** After the wall clock of a node has jumped, an index may live for an hour. */
+  /**
+   * How long to wait for the expiry. After a node's wall clock has jumped, an index may live for an
+   * hour.
+   */
   private static final long PATIENCE = 5 * SECOND;
 
   private final SimWorld world;

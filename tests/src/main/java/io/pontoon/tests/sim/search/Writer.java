@@ -94,7 +94,7 @@ final class Writer implements Work {
     return words.toArray(String[]::new);
   }
 
-  /** The query must see the writes before it in the same transaction. */
+  /** A transaction with writes and a query, which must see those writes. */
   private List<PendingCommand> searchingTransaction(Query query, List<Version> versions) {
     Write exec = new Write(versions, "EXEC");
     exec.then =

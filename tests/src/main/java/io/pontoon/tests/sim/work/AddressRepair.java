@@ -16,7 +16,10 @@ import org.jspecify.annotations.NullMarked;
 public final class AddressRepair {
   private static final long PERIOD_NANOS = 500_000_000;
 
-  /** A node may refuse its damaged data after the last fault, and return empty seconds later. */
+  /**
+   * The number of repair rounds. Several are needed because a node may refuse its damaged data
+   * after the last fault, and return empty seconds later.
+   */
   private static final int ROUNDS = 20;
 
   private final SimWorld world;
@@ -78,7 +81,10 @@ public final class AddressRepair {
     return sets.stream().reduce(List.of(), (one, other) -> other.size() > one.size() ? other : one);
   }
 
-  /** {@code minority}: the size up to which the nodes of a set ask their seeds. */
+  /**
+   * Merges two sets of nodes that can find each other. The nodes of a set ask their seeds if its
+   * size is at most {@code minority}.
+   */
   private static boolean mergeTwo(List<List<SimNode>> sets, int minority) {
     for (List<SimNode> from : sets) {
       for (List<SimNode> to : sets) {

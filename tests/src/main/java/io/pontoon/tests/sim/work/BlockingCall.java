@@ -93,7 +93,7 @@ record BlockingCall(List<String> words, Wanted wanted) {
         Stream.of(parts).flatMap(part -> Stream.of(part.toString().split(" "))).toList(), wanted);
   }
 
-  /** The elements of a reply that is no error; none if it is nil. */
+  /** The elements of a reply that is not an error; none if it is nil. */
   List<Taken> taken(Reply reply) {
     List<Taken> taken = new ArrayList<>();
     String key = wanted.keys().getFirst(); // the reply of a move names no key

@@ -27,7 +27,7 @@ final class CacheWork implements Work {
   private static final int KEYS = 60;
   private static final String PADDING = "c".repeat(500);
 
-  /** Ten days, which no jump of a wall clock reaches. */
+  /** A TTL of ten days, which is longer than any jump of a wall clock. */
   private static final String TTL_SECONDS = "864000";
 
   private final SimWorld world;
@@ -41,7 +41,7 @@ final class CacheWork implements Work {
     @Nullable String value;
     boolean hasTtl;
 
-    /** When the last command was sent that has written the key. */
+    /** When the last command that wrote the key was sent. */
     long writtenAt;
 
     /** Whether a write with an unknown outcome may still change it. */

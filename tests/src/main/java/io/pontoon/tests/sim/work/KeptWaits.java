@@ -18,7 +18,10 @@ import org.jspecify.annotations.NullMarked;
 /** The waits and late replies that groups keep. No command shows them, so it reads their fields. */
 @NullMarked
 public final class KeptWaits {
-  /** A live router has their replies kept after INDETERMINATE, for {@code CLIENT OUTCOME}. */
+  /**
+   * The commands whose replies a live router keeps in the group after INDETERMINATE, for {@code
+   * CLIENT OUTCOME}.
+   */
   private static final Set<String> WITH_OUTCOME = Set.of("blmove", "brpoplpush", "xreadgroup");
 
   /** A wait or a reply in one group. */
@@ -49,7 +52,7 @@ public final class KeptWaits {
   }
 
   /**
-   * Whether it is not a blocking command and has only waited for a lock. Like any write's, its
+   * Whether this is a non-blocking command that has only waited for a lock. As for any write, its
    * reply stays for {@code CLIENT OUTCOME} until the router confirms it.
    */
   private static boolean isOrdinary(BlockedCommands.Command command, String name) {

@@ -42,7 +42,9 @@ final class PipelineClient implements Work, Asker {
   private enum Pace {
     /** In one piece. */
     AT_ONCE,
-    /** In pieces, whether or not replies have come, as on a connection that many callers share. */
+    /**
+     * In pieces, whether or not replies have arrived, as on a connection that many callers share.
+     */
     TRICKLE,
     /** Each command after the reply to the one before. */
     SERIAL
@@ -116,7 +118,7 @@ final class PipelineClient implements Work, Asker {
     client.hangUp();
   }
 
-  /** A writer has begun a pipeline. */
+  /** Called when a writer begins a pipeline. */
   void pipelineBegan() {
     if (role == Role.OBSERVER && isIdle() && random.chance(0.6)) {
       wakeAfter(random.around(roundTrip()));
@@ -255,7 +257,7 @@ final class PipelineClient implements Work, Asker {
     }
   }
 
-  /** Nothing is in flight any more. */
+  /** Called when no command is in flight any more. */
   private void drained() {
     long pause = work.pause();
     if (unsent.isEmpty() && received == null && work.races() != null && role != Role.SUBSCRIBER) {
@@ -304,7 +306,7 @@ final class PipelineClient implements Work, Asker {
     wakeAfter(random.around(20 * MILLI));
   }
 
-  /** Hands what it has received to the checker. */
+  /** Passes the received messages to the checker. */
   void endSubscription(boolean open) {
     if (subscribed >= 0) {
       work.add(new Subscription(connection.name(), subscribed, open, List.copyOf(messages)));
@@ -350,7 +352,7 @@ final class PipelineClient implements Work, Asker {
       command.lost();
     }
 
-    /** Without the padding of long scripts. */
+    /** Describes the command, without the padding of long scripts. */
     @Override
     public String toString() {
       return super.toString().replaceAll("  +", " ");

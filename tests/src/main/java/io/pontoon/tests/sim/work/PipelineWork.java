@@ -94,7 +94,7 @@ final class PipelineWork {
     }
   }
 
-  /** By the map of any node that is up; 0 when none is. */
+  /** The key's group according to any running node's map, or 0 if no node is running. */
   private int groupOf(String key) {
     byte[] bytes = key.getBytes(StandardCharsets.US_ASCII);
     return world.nodes().stream()
@@ -123,7 +123,10 @@ final class PipelineWork {
     }
   }
 
-  /** Races need the wide windows of lag, so other worlds keep the full mix. */
+  /**
+   * Begins the next phase. Only worlds with lag concentrate on races, because races need its wide
+   * time windows.
+   */
   private void nextPhase() {
     if (!world.nemesis().isHealed()) {
       Feature feature = only != null ? only : random.pick(List.of(Feature.values()));
@@ -193,7 +196,7 @@ final class PipelineWork {
     subscriptions.add(subscription);
   }
 
-  /** A client has got an error, or lost its connection. */
+  /** Called when a client gets an error or loses its connection. */
   void failed(String what) {
     if (faultless) {
       world.fail("an error without a fault", "at %.6f s %s", world.now() / 1e9, what);
@@ -217,7 +220,10 @@ final class PipelineWork {
     }
   }
 
-  /** With a single group every key is in one partition, so nothing is exempt in effect. */
+  /**
+   * The operations that are exempt from ordering. With a single group every key is in one
+   * partition, so in effect there are none.
+   */
   private OrderExemption exemption() {
     Predicate<Transaction> disrupted =
         transaction -> world.disruptions().overlap(transaction.invoked(), transaction.returned());

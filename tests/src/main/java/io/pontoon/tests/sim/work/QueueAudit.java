@@ -26,10 +26,15 @@ final class QueueAudit {
   private static final long MILLI = 1_000_000;
   private static final long SECOND = 1_000 * MILLI;
 
-  /** A router asks for lost replies every 20 seconds. */
+  /**
+   * The time within which workers must be served. A router asks for lost replies every 20 seconds.
+   */
   private static final long SERVED_WITHIN = 45 * SECOND;
 
-  /** A group gives up on a silent router after a minute, and a new leader may count anew. */
+  /**
+   * The time within which groups must drop leftover state. A group gives up on a silent router
+   * after a minute, and a new leader may restart that timer.
+   */
   private static final long DROPPED_WITHIN = 150 * SECOND;
 
   private final SimWorld world;
@@ -37,7 +42,7 @@ final class QueueAudit {
   private final SimClient auditor;
   private final long healed;
 
-  /** To be created as soon as all groups answer again. */
+  /** Must be created as soon as all groups answer again. */
   QueueAudit(SimWorld world, QueueClients queues) {
     this.world = world;
     this.queues = queues;
@@ -45,7 +50,10 @@ final class QueueAudit {
     this.auditor = queues.producers().getFirst();
   }
 
-  /** No worker stays blocked past its timeout or on a key with elements. Then all of them leave. */
+  /**
+   * Checks that no worker stays blocked past its timeout or on a key with elements, and then
+   * disconnects all workers.
+   */
   void workersAreServed() {
     eventually(SERVED_WITHIN, () -> busy(queues.producers()));
     List<PendingCommand> pushes = new ArrayList<>();
@@ -60,12 +68,15 @@ final class QueueAudit {
     queues.workers().forEach(worker -> worker.client().hangUp());
   }
 
-  /** Nothing is lost, nothing is kept for clients that have left, and new elements stay. */
+  /**
+   * Checks that nothing is lost, that nothing is kept for clients that have left, and that new
+   * elements stay.
+   */
   void nothingIsLost() {
     eventually(SERVED_WITHIN, this::deliveries);
     pushToEveryKey();
     eventually(SERVED_WITHIN, this::deliveries);
-    // To wait until a dead router is given up costs more than the rest of a short world.
+    // Waiting for groups to give up on a dead router costs more than the rest of a short world.
     if (!queues.hasDeadRouter() || auditor.chance().chance(0.2)) {
       eventually(DROPPED_WITHIN, this::leftovers);
       pushToEveryKey();
@@ -139,7 +150,10 @@ final class QueueAudit {
     return Deliveries.check(queues.history(), contents, timing);
   }
 
-  /** Groups drop state only when they apply an entry, so each that keeps some gets a write. */
+  /**
+   * Reports state that groups should have dropped. They drop it only when they apply an entry, so
+   * each such group gets a write.
+   */
   private Optional<Violation> leftovers() {
     List<KeptWaits.Kept> kept =
         KeptWaits.leftovers(world).stream()

@@ -35,7 +35,10 @@ final class QueueClients implements Work {
   private final List<QueueWorker> workers = new ArrayList<>();
   private final List<SimClient> producers = new ArrayList<>();
 
-  /** Worlds differ in their mix of commands, so that in some the rare ones meet each other. */
+  /**
+   * The kinds of blocking commands in this world. The mix varies, so that rare kinds occur together
+   * in some worlds.
+   */
   private final List<BlockingCall.Kind> kinds = new ArrayList<>();
 
   private final Set<String> streamsWithGroup = new HashSet<>();
@@ -109,7 +112,10 @@ final class QueueClients implements Work {
     return possible ? kind : BlockingCall.Kind.POP;
   }
 
-  /** Sends a command on a new connection to the router of this one, if that still takes any. */
+  /**
+   * Sends a command on a new connection to the same router as {@code beside}, if that router still
+   * accepts connections.
+   */
   void administer(ClientSockets.Socket beside, PendingCommand command) {
     SimClient admin = new SimClient(world, FIRST_OTHER + others++, this, 0, 0);
     admin.rest();
@@ -141,7 +147,7 @@ final class QueueClients implements Work {
         });
   }
 
-  /** Mostly a key that a worker waits for, or the destination of its move. */
+  /** Draws a key, usually one that a worker waits for or the destination of its move. */
   private String key(SimRandom random) {
     Wanted wanted = random.pick(workers).waitsFor();
     if (wanted == null || random.chance(0.15)) {

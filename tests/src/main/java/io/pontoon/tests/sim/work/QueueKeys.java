@@ -19,7 +19,7 @@ final class QueueKeys {
   static final List<String> ALL =
       Stream.of(LISTS, DESTINATIONS, SORTED_SETS, STREAMS).flatMap(List::stream).toList();
 
-  /** What the name of every element begins with. */
+  /** The name prefix of every element. */
   static final String ELEMENT = "job";
 
   private QueueKeys() {}

@@ -37,7 +37,7 @@ final class QueueWorker implements Work {
 
   /** What the worker knows of its current connection. */
   private static final class Connection {
-    /** The reply to {@code CLIENT ID}; empty until it has come. */
+    /** The reply to {@code CLIENT ID}; empty until it has arrived. */
     String id = "";
 
     /** The number of {@code CLIENT UNBLOCK} commands that may still reach it. */
@@ -55,7 +55,7 @@ final class QueueWorker implements Work {
     return client;
   }
 
-  /** What it is waiting for; null if it has no blocking command outstanding. */
+  /** What the worker is waiting for, or null if it has no blocking command in flight. */
   @Nullable Wanted waitsFor() {
     return call == null ? null : call.command.wanted();
   }
@@ -170,9 +170,10 @@ final class QueueWorker implements Work {
     }
 
     /**
-     * The router wrote a reply that the client did not read. That is a delivery, unless the router
-     * knew that the client had left while it was blocked. A client that has only shut down its
-     * output is owed what its keys hold already, and it may take a deadline to find that out.
+     * Called when the router wrote a reply that the client did not read. That is a delivery, unless
+     * the router knew that the client had left while it was blocked. A client that has only shut
+     * down its output is owed what its keys hold already, and it may take a deadline to find that
+     * out.
      */
     void unread(Reply reply, long waitedBeforeEnd) {
       if (reply.isError() || QueueKeys.elements(reply).isEmpty()) {

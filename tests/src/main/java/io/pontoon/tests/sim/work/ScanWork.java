@@ -30,7 +30,7 @@ public final class ScanWork implements Work {
           .mapToObj(i -> (char) ('u' + i % 5) + "" + i % 3 + i + "~scan")
           .toList();
 
-  /** More keys in one slot than a page ever takes whole, so that cursors point into the slot. */
+  /** More keys in one slot than fit in one page, so that cursors point into the slot. */
   private static final List<String> TAGGED =
       IntStream.range(0, 600).mapToObj(i -> "{z}" + i + "~scan").toList();
 

@@ -44,10 +44,12 @@ final class TightMemory {
   private static final String VALUE = "x".repeat(8 << 10);
   private static final double HEADROOM = 1.25;
 
-  /** The limit is raised when the data has used up this much of its headroom. */
+  /** The limit is raised when its ratio to the data falls below this. */
   private static final double RAISED_BELOW = 1.2;
 
-  /** For the replies and locks that groups keep, which come and go between two looks. */
+  /**
+   * Extra room for the replies and locks that groups keep, which change between two measurements.
+   */
   private static final long SLACK_BYTES = 128 << 10;
 
   private final SimWorld world;
@@ -127,7 +129,7 @@ final class TightMemory {
         .orElse(null);
   }
 
-  /** Counts each slot once, in however many groups it is. */
+  /** Measures the data, counting each slot once even if several groups hold it. */
   private void measure(ClusterMap map) {
     long bookkeeping = 0;
     for (GroupInfo group : map.groups()) {
@@ -146,9 +148,10 @@ final class TightMemory {
   }
 
   /**
-   * While the meta group has no majority, the limit cannot be raised, and the data may really
-   * exceed the one in force. The same holds at a leader that the new map cannot reach, but an old
-   * map at any other node excuses nothing. Followers may append such an entry much later.
+   * Whether an eviction or refusal in this entry is acceptable. While the meta group has no
+   * majority, the limit cannot be raised, and the data may really exceed the one in force. The same
+   * holds at a leader that the new map cannot reach, but an old map at any other node excuses
+   * nothing. Followers may append such an entry much later.
    */
   private boolean isExcused(int group, byte[] payload) {
     long needed = world.plan().replicas() * (dataBytes + SLACK_BYTES);

@@ -42,12 +42,15 @@ final class UserWork {
   private static final int FIRST_CLIENT = 11_000;
   private static final int MEMBERS = 2;
 
-  /** A change with an unknown outcome may take effect at any time, so it ends its user's turn. */
+  /**
+   * One test user. It is not changed again after a change with an unknown outcome, which may take
+   * effect at any time.
+   */
   private static final class User {
     final String name;
     final Set<Integer> refused = new HashSet<>();
 
-    /** By run of a router, the latest revision that it has granted. */
+    /** For each run of a router, the latest revision that it has granted. */
     final Map<ProcessRun, Integer> granted = new HashMap<>();
 
     int sent;
@@ -81,7 +84,10 @@ final class UserWork {
     return clients;
   }
 
-  /** A router would hash a clear password slowly, and with a salt that the seed does not decide. */
+  /**
+   * Hashes a password in advance, because a router would hash it slowly and with a salt that the
+   * seed does not determine.
+   */
   private static String hashed(String password) {
     byte[] digest = PasswordHash.digest(password.getBytes(StandardCharsets.US_ASCII));
     return PasswordHash.of(digest, 0, new byte[PasswordHash.SALT_BYTES]).text();

@@ -37,33 +37,36 @@ public final class WorldClients {
   private final ScanWork scans;
   private final List<SimClient> clients = new ArrayList<>();
 
-  /** Null in worlds without clients that send pipelines. */
+  /** The pipelining clients, or null in worlds without them. */
   private final @Nullable PipelineWork pipelines;
 
-  /** Null in worlds without {@code maxmemory}. */
+  /** The workload near the memory limit, or null in worlds without {@code maxmemory}. */
   private final @Nullable TightMemory memory;
 
-  /** Null in most worlds. */
+  /** The publishing and subscribing clients, or null unless {@link #addMessages} was called. */
   private @Nullable MessageWork messages;
 
-  /** Null in most worlds. */
+  /** The archiver's workload, or null unless {@link #addArchive} was called. */
   private @Nullable ArchiveWork archive;
 
-  /** Null in worlds without {@link FaultKind#SEARCH}. */
+  /** The searching clients, or null in worlds without {@link FaultKind#SEARCH}. */
   private final @Nullable SearchWork search;
 
-  /** Likewise. */
+  /** The clients that play episodes, or null in worlds without {@link FaultKind#SEARCH}. */
   private final @Nullable EpisodeWork episodes;
 
   private final CommandCounts episodeCounts = new CommandCounts();
 
-  /** Null in worlds without expiring keys, which every mixed world has. */
+  /**
+   * The clients that send generated commands, or null in worlds without expiring keys. Every mixed
+   * world has them.
+   */
   private final @Nullable CommandWork generated;
 
-  /** Null in worlds without {@link FaultKind#USERS}. */
+  /** The clients that test ACL changes, or null in worlds without {@link FaultKind#USERS}. */
   private @Nullable UserWork users;
 
-  /** Null in worlds without {@link FaultKind#UPGRADE}. */
+  /** The rolling upgrade, or null in worlds without {@link FaultKind#UPGRADE}. */
   private @Nullable RollingUpgrade upgrade;
 
   public WorldClients(SimWorld world) {
@@ -131,18 +134,21 @@ public final class WorldClients {
     clients.add(new SimClient(world, clients.size(), work, pipelined, thinkNanos));
   }
 
-  /** Adds clients that publish, subscribe and cache; before the run. */
+  /** Adds clients that publish, subscribe and cache. Must be called before the run. */
   public void addMessages() {
     messages = new MessageWork(world);
     clients.addAll(messages.clients());
   }
 
-  /** Has the pipelining clients race with this feature throughout; before the run. */
+  /** Makes the pipelining clients use this feature in all phases. Must be called before the run. */
   public void concentrateOn(Races.Feature feature) {
     Objects.requireNonNull(pipelines).concentrateOn(feature);
   }
 
-  /** Adds an archiver, and clients whose writes show in each restored point; before the run. */
+  /**
+   * Adds an archiver, and clients whose writes show in each restored point. Must be called before
+   * the run.
+   */
   public ArchiveWork addArchive() {
     archive = new ArchiveWork(world);
     clients.addAll(archive.clients());
@@ -225,7 +231,10 @@ public final class WorldClients {
     world.coverage().ended();
   }
 
-  /** Queue workers are not among {@link #clients}, since they may stay blocked for good. */
+  /**
+   * All clients, including the queue workers. {@link #clients} omits those, since they may stay
+   * blocked forever.
+   */
   private List<SimClient> everyClient() {
     return Stream.concat(clients.stream(), queues.clients().stream()).toList();
   }
@@ -255,7 +264,7 @@ public final class WorldClients {
     return workload;
   }
 
-  /** The journal names each element of a collection, but faults aim at the slots of keys. */
+  /** The journal's keys without their element suffixes, because faults target the slots of keys. */
   private List<String> keysUsedAlone() {
     return journal.keys().stream().map(key -> key.split(Journal.FIELD, 2)[0]).toList();
   }

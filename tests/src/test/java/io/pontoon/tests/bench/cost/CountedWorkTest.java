@@ -77,7 +77,9 @@ final class CountedWorkTest {
   private static Map<ExpensiveInput, Cost> small;
   private static Map<ExpensiveInput, Cost> large;
 
-  /** Only routers can send these rows, so a client cannot choose their input freely. */
+  /**
+   * The reason for commands that only routers can send, whose input a client cannot choose freely.
+   */
   private static Reason internal(String text, String names) {
     Set<CommandSpec> rows =
         Set.of(names.split(" ")).stream().map(TABLE::internal).collect(Collectors.toSet());

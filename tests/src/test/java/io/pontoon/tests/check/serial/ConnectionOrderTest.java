@@ -37,7 +37,10 @@ class ConnectionOrderTest {
     return new Read(key, List.of(seen));
   }
 
-  /** The history breaks this order and all stricter ones, and no other; null: it breaks none. */
+  /**
+   * Asserts that the history violates {@code weakest} and all stricter orders, and no other. Null
+   * means that it violates none.
+   */
   private static void breaks(@Nullable ConnectionOrder weakest, Transaction... history) {
     for (ConnectionOrder order : ConnectionOrder.values()) {
       boolean broken = weakest != null && order.compareTo(weakest) >= 0;

@@ -197,7 +197,7 @@ final class ArchiveAndMergesTest extends ArchivedScenario {
     await("the move, once cuts succeed", () -> cut() > 0 && groupOf(other) == groupOf(key));
   }
 
-  /** The settings are given the original's IDs, as those of a copied directory have them. */
+  /** The fork's settings get the original's IDs, as in a copied data directory. */
   @Test
   void aForkContinuesOnlyItsOwnTimeline() throws IOException {
     nodeSettings = config -> config.with(NodeConfig.CLUSTER_FORK, "staging");

@@ -67,7 +67,7 @@ final class ArchiveNeverLiesTest extends ArchivedScenario {
   private List<String> keys = List.of();
   private int writes;
 
-  /** Unless a test changes objects, one replay of each cut is enough. */
+  /** Caches the state of each cut, because one replay is enough unless a test changes objects. */
   private final Map<List<LogMark>, Map<String, String>> replayed = new HashMap<>();
 
   private boolean changesContent;
@@ -101,7 +101,7 @@ final class ArchiveNeverLiesTest extends ArchivedScenario {
     return new Point("latest", restore -> restore.at(Restore.LATEST, false), Map.copyOf(state));
   }
 
-  /** Two runs, three bases of which one is pruned, and a flush. */
+  /** Writes a history with two runs, three bases of which one is pruned, and a flush. */
   private void writeHistory() throws IOException {
     startWithKeys(2);
     write();
@@ -363,7 +363,7 @@ final class ArchiveNeverLiesTest extends ArchivedScenario {
     }
   }
 
-  /** An archiver's life: it starts, takes points and bases, and prunes. */
+  /** Runs an archiver that starts, takes points and bases, and prunes. */
   private void live() throws IOException {
     startAnew();
     baseEvery = 0;

@@ -46,7 +46,10 @@ abstract class ArchivedScenario extends Scenario {
   UnaryOperator<NodeConfig> nodeSettings = config -> config;
   private int nextClient = 6_000;
 
-  /** The store's faults have ended when a scenario begins. A base is due whenever one is asked. */
+  /**
+   * Starts the cluster and its archiver. The store has no faults, and a base is due whenever the
+   * test asks for one.
+   */
   void startArchived(int groups) throws IOException {
     start(
         1,

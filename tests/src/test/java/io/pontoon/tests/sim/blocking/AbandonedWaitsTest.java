@@ -27,7 +27,10 @@ final class AbandonedWaitsTest extends Scenario {
     world.nodes().forEach(node -> node.processRun().pauseUntil(world.time() + nanos));
   }
 
-  /** Pops from the list alone, with another key of its group, and with one of another group. */
+  /**
+   * Three pops: from the list alone, with another key of its group, and with a key of another
+   * group.
+   */
   private List<String> pops(String list, int timeout) {
     return List.of(
         "BLPOP " + list + " " + timeout,

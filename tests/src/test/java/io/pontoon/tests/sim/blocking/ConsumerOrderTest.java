@@ -11,7 +11,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Blocked consumers are served in arrival order, also if their streams are in two groups. */
+/** Blocked consumers are served in arrival order, even if their streams are in two groups. */
 @Tag("integration")
 final class ConsumerOrderTest extends Scenario {
   private String first;

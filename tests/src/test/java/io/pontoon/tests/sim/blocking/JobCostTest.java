@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Counts the log entries and the serial round trips from a job's push to its worker's next pop. */
 @Tag("integration")
 final class JobCostTest extends Scenario {
-  /** Every request takes so long to the leader, so simulated time counts the round trips. */
+  /** The delay of every request to the leader, so that simulated time counts the round trips. */
   private static final long ROUND = 20 * MILLI;
 
   private SimClient producer;

@@ -115,7 +115,7 @@ final class MoveBatchTest extends Scenario {
     assertEquals(":50", last(replies));
   }
 
-  /** The router fetches a long reply after it has received the short ones behind it. */
+  /** The router fetches a long reply after it has received the short ones after it. */
   @Test
   void aLongElementKeepsItsPlace() {
     start(1, config -> config.with(NodeConfig.MEMORY_MAX, 1L << 30));

@@ -126,7 +126,7 @@ final class PutBackTest extends Scenario {
     check("LRANGE " + list + " 0 -1", ALL);
   }
 
-  /** Replies are delayed from ever later moments on, so that each round is hit in turn. */
+  /** The delay of replies begins later in each attempt, so that each round is hit in turn. */
   @Test
   void aPopByTransactionIsUndoneWhereverItStalls() {
     start(1);

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 /** A client is blocked at a group that is merged away while the client's router is cut off. */
 @Tag("integration")
 final class RemovedGroupTest extends Scenario {
-  /** It has only the slot of the list, so that the merge is quick. */
+  /** The group that is removed. It has only the list's slot, so that the merge is quick. */
   private static final int GROUP = 3;
 
   private String list;

@@ -24,14 +24,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Commands that enter the log in pieces, here of 256 bytes: they are executed once and whole or not
- * at all, and no pieces are left behind.
+ * Commands that enter the log in pieces, here of 256 bytes: they are executed once and completely
+ * or not at all, and no pieces are left behind.
  */
 @Tag("integration")
 final class LargeCommandsTest extends Scenario {
   private static final int ELEMENTS = 400;
 
-  /** 24 KB. */
+  /** Many elements, 24 KB in total. */
   private static final String MANY =
       IntStream.range(0, ELEMENTS)
           .mapToObj(i -> i + "x".repeat(56))

@@ -20,15 +20,16 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Two long scripts run beside readers and a writer of their keys while random faults strike. Each
- * takes effect once or not at all, nobody sees its intermediate values, and no lock remains.
+ * Two long scripts run concurrently with readers and a writer of their keys while random faults
+ * strike. Each takes effect once or not at all, nobody sees its intermediate values, and no lock
+ * remains.
  */
 @Tag("integration")
 @NullMarked
 final class LongScriptFaultsTest extends LongScriptScenario {
   private static final int KEYS = 4500;
 
-  /** Only a running script has values that begin with these digits. */
+  /** The prefix of values that exist only while a script is running. */
   private static final String UNCOMMITTED = "77700";
 
   /** Adds one to every key, to the list's elements, and to the key that the writer increments. */
@@ -41,7 +42,7 @@ final class LongScriptFaultsTest extends LongScriptScenario {
           + " if i % 10 == 0 and by < 0 then redis.call('rpush', p .. 'list', n) end"
           + " end end return 1";
 
-  /** The value that all keys and elements have, or -1. */
+  /** A script that returns the value that all keys and elements share, or -1 if they differ. */
   private static final String AUDIT =
       "local p = ARGV[1] local n = redis.call('get', p .. 1) for i = 1, "
           + KEYS
@@ -70,7 +71,7 @@ final class LongScriptFaultsTest extends LongScriptScenario {
     SNAPSHOTS
   }
 
-  /** How often a write must have taken effect at least, and may have at most. */
+  /** The minimum and maximum number of times that a write has taken effect. */
   private static final class Count {
     private long least;
     private long most;
@@ -231,7 +232,10 @@ final class LongScriptFaultsTest extends LongScriptScenario {
     return asked.get();
   }
 
-  /** A router may retry the script of a client that has left until its deadline of five seconds. */
+  /**
+   * Checks the data after a wait, because a router may retry the script of a client that has left
+   * until its deadline of five seconds.
+   */
   private void audit(String where) {
     pass((scripts.most > scripts.least ? 12 : 3) * SECOND);
     String keys = arguments.replace(" scan", "");

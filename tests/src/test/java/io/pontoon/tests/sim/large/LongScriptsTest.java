@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("integration")
 @NullMarked
 final class LongScriptsTest extends LongScriptScenario {
-  /** Takes several slices, with few calls. */
+  /** A script that takes several slices and makes few calls. */
   private static final String COUNT_UP =
       "for i = 1, 400 do for j = 1, 2e4 do end"
           + " redis.call('set', KEYS[1], (redis.call('get', KEYS[1]) or 0) + 1) end return 1";
@@ -38,7 +38,7 @@ final class LongScriptsTest extends LongScriptScenario {
           + " for j = 1, 500 do end local n = redis.call('incr', p .. i)"
           + " if i % 20 == 0 then redis.call('rpush', p .. 'list', n) end end return 1";
 
-  /** The value that all keys of {@link #ADD} have, or -1. */
+  /** A script that returns the value that all keys of {@link #ADD} share, or -1 if they differ. */
   private static final String AUDIT =
       "local p = ARGV[1] local n = redis.call('get', p .. 1) for i = 1, 10000, 37 do"
           + " if redis.call('get', p .. i) ~= n then return -1 end end"
@@ -285,7 +285,7 @@ final class LongScriptsTest extends LongScriptScenario {
         TestSeed.FIRST_WORLD, TestSeed.FIRST_WORLD + Integer.getInteger("sim.worlds", 20));
   }
 
-  /** In slices in even worlds, in chunks in odd ones. */
+  /** Runs the script in slices for even seeds, and in chunks for odd ones. */
   @Tag("long")
   @ParameterizedTest
   @MethodSource("worlds")

@@ -23,7 +23,7 @@ final class CommandSourceTest {
   private static final int ROUNDS_MAX = 40_000;
   private static final int COMMANDS_OF_ROUND = 20;
 
-  /** If this fails for a new row, give its arguments words in {@code SampleValues}. */
+  /** If this fails for a new row, add values for its arguments to {@code SampleValues}. */
   @Test
   void everyDataCommandSucceedsWithEachOfItsOptions() {
     Set<String> missing = new TreeSet<>();

@@ -46,7 +46,7 @@ final class OracleTest {
     return Replies.array(List.of(elements));
   }
 
-  /** Several commands with semicolons between them form a transaction. */
+  /** Adds an operation. Several commands separated by semicolons form a transaction. */
   private Operation add(int connection, int from, int to, String line, Reply reply) {
     List<Part> parts =
         Stream.of(line.split("; ", -1))

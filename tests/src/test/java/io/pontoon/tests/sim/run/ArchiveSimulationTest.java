@@ -31,7 +31,7 @@ final class ArchiveSimulationTest {
   private static final Logger ROOT = (Logger) LoggerFactory.getLogger("ROOT");
   private static Level level;
 
-  /** Simulated machines log failures all the time. */
+  /** Silences the log, because simulated machines log failures all the time. */
   @BeforeAll
   static void quiet() {
     level = ROOT.getLevel();

@@ -18,8 +18,8 @@ import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
 /**
- * The controller splits and merges groups and moves load by itself, under faults and beside
- * transactions, scripts and blocked clients. {@code -Dsim.seed} sets the first world, {@code
+ * The controller splits and merges groups and moves load by itself, under faults and concurrently
+ * with transactions, scripts and blocked clients. {@code -Dsim.seed} sets the first world, {@code
  * -Dsim.worlds} how many there are.
  */
 @Tag("long")
@@ -34,8 +34,8 @@ final class AutoShardsSimulationTest {
   }
 
   /**
-   * A split needs slots at rest, which they are not while nodes come and go, and a lane with time
-   * to spare, which a world of many groups lacks.
+   * A split needs slots that are not moving and a lane with spare time. Worlds in which nodes come
+   * and go, or with many groups, lack those.
    */
   @Test
   void whileGroupsGrowAndNodesAreKilled() {

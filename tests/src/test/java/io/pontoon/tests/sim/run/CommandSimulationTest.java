@@ -35,7 +35,7 @@ final class CommandSimulationTest {
 
   private final CommandCounts counts = new CommandCounts();
 
-  /** Simulated machines log failures all the time. */
+  /** Silences the log, because simulated machines log failures all the time. */
   @BeforeAll
   static void quiet() {
     level = ROOT.getLevel();
@@ -79,7 +79,10 @@ final class CommandSimulationTest {
             .toList());
   }
 
-  /** The world's seed is fixed, because its latency decides how many episodes fit into it. */
+  /**
+   * Runs the episodes in a world with a fixed seed, because its latency decides how many episodes
+   * fit.
+   */
   private static CommandCounts sendRouterCommands() {
     return EpisodeSimulation.run(CommandSimulation.plan(1, 3, "none", 4));
   }

@@ -30,7 +30,7 @@ final class MixedWorldsTest {
     assertFalse(outcome.failed(), "-Dsim.seed=" + seed + ": " + outcome.failure());
   }
 
-  /** A read at ALL meets a node that has got a vote before it closed its joining connections. */
+  /** A read at ALL reaches a node that became a voter before it closed its joining connections. */
   @Test
   void aNodeThatHasJustJoinedStaysReachable() {
     simulate(4_261_077_284_000L);

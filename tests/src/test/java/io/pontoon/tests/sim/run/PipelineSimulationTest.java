@@ -31,7 +31,7 @@ final class PipelineSimulationTest {
 
   private static Level level;
 
-  /** Simulated machines log failures all the time. */
+  /** Silences the log, because simulated machines log failures all the time. */
   @BeforeAll
   static void quiet() {
     level = ROOT.getLevel();

@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 record Case(List<String> commands, String expected) {
   private static final CommandTable TABLE = CommandTable.standard();
 
-  /** Those of the file, and one for each HELP. */
+  /** The cases of the file, and one for each HELP. */
   static List<Case> all() throws IOException {
     List<Case> cases = new ArrayList<>();
     try (InputStream file = Case.class.getResourceAsStream("/tenants/cases.txt")) {

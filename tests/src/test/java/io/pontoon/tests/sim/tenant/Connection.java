@@ -25,7 +25,7 @@ final class Connection implements Work, AutoCloseable {
     client.connect(scenario.router(router));
   }
 
-  /** The words of a command, in which a tilde stands for a space. */
+  /** The words of a command, in which a tilde represents a space. */
   static List<String> words(String command) {
     return Stream.of(command.split(" ")).map(word -> word.replace('~', ' ')).toList();
   }

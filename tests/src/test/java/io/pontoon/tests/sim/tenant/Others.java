@@ -36,7 +36,7 @@ final class Others {
   private final TenantScenario scenario;
   private final List<Connection> owners;
 
-  /** They are subscribed, blocked or tracking, and must receive nothing. */
+  /** Connections that are subscribed, blocked or tracking, and must receive nothing. */
   private final List<Connection> waiting = new ArrayList<>();
 
   private final Connection watcher;
@@ -82,7 +82,7 @@ final class Others {
     return connection;
   }
 
-  /** Both owners have loaded this script. */
+  /** The SHA1 of a script that both owners have loaded. */
   String sha1() {
     return sha1;
   }
@@ -97,7 +97,7 @@ final class Others {
     owners.forEach(owner -> owner.run("SET SECRET-event SECRET; DEL SECRET-event"));
   }
 
-  /** Describes all of it, by what the groups store and by what its owners are told. */
+  /** Describes the entire state, both as the groups store it and as its owners see it. */
   Map<String, String> state() {
     Map<String, String> state = new TreeMap<>();
     for (KeyspaceStateMachine group : scenario.leaders()) {
@@ -149,7 +149,7 @@ final class Others {
         || (Database.of(name, 0, name.length) == Database.SESSIONS && key.contains(":ann "));
   }
 
-  /** Uses up the state that cannot be read without changing it, and checks that it was intact. */
+  /** Consumes the state that cannot be read without changing it, and checks that it was intact. */
   void finish() {
     assertEquals("[+PONG]", watcher.call("MULTI; PING; EXEC"));
     for (int i = 0; i < owners.size(); i++) {

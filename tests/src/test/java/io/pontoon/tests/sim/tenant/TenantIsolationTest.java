@@ -68,16 +68,19 @@ class TenantIsolationTest extends TenantScenario {
                   "XADD stream 1-1 f LONG; XADD stream 2-1 f LONG; XGROUP CREATE stream group 0;"
                       + " XREADGROUP GROUP group reader COUNT 1 STREAMS stream >")));
 
-  /** What a write that a full keyspace accepts may add: an expiry, or a few digits. */
+  /** The bytes that a write may add to a full keyspace: an expiry, or a few digits. */
   private static final int UNLIMITED_GROWTH = 64;
 
   /** The headers of a new value and of its first elements. */
   private static final int OVERHEAD = 1024;
 
-  /** Nodes round sizes up, and keep the latest replies for routers that send a batch again. */
+  /**
+   * The maximum memory that the quota does not count. Nodes round sizes up, and keep the latest
+   * replies for routers that resend a batch.
+   */
   private static final int UNCOUNTED_MAX = 24 << 10;
 
-  /** How the last command of a case is sent, if it is one that may be sent so. */
+  /** How the last command of a case is sent, if it can be sent that way. */
   enum Way {
     ALONE,
     IN_MULTI,
@@ -148,7 +151,10 @@ class TenantIsolationTest extends TenantScenario {
     others.finish();
   }
 
-  /** Commands on keys, search commands, and those that are refused by name. */
+  /**
+   * Whether the case can be sent this way. That holds for commands on keys, search commands, and
+   * commands that are refused by name.
+   */
   private static boolean canWrap(Case each, Way way) {
     CommandSpec row = each.row();
     boolean isForGroups = row.route() != CommandSpec.Route.ROUTER || row.has(Trait.SEARCH);
@@ -229,7 +235,10 @@ class TenantIsolationTest extends TenantScenario {
     return elements == null || elements.isEmpty() ? reply.text() : lastText(elements.getLast());
   }
 
-  /** A write is first sent by the user whose quota is full, which is refused if it can grow. */
+  /**
+   * Executes a command. A write is first sent by the user whose quota is full, and must be refused
+   * if it can add data.
+   */
   private Reply execute(Case each, List<String> words, Way way, Connection tenant) {
     CommandSpec row = each.row();
     if (!each.isRefused() && (isLimited(row) || row.isWrite())) {
@@ -281,7 +290,10 @@ class TenantIsolationTest extends TenantScenario {
     assertFalse(text.contains("db0:keys"), "it shows the number of all keys");
   }
 
-  /** The router must know from a row how much its command can add, before it accepts it. */
+  /**
+   * Checks that a command adds no more than its row declares, because the router relies on that to
+   * accept it.
+   */
   private static void checkGrowth(Case each, Args args, long growth) {
     CommandSpec row = each.row();
     boolean runsOthers = row.route() == CommandSpec.Route.ROUTER && !isLimited(row);

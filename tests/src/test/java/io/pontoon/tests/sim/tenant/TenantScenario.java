@@ -12,7 +12,8 @@ import java.util.function.UnaryOperator;
 
 /**
  * A cluster with two private keyspaces. The user {@code ann} has a quota of 1 MiB. The user {@code
- * full} shares her keyspace with a quota of 1 KiB. The name {@code anna} begins as hers does.
+ * full} shares her keyspace with a quota of 1 KiB. The name of the user {@code anna} has hers as a
+ * prefix.
  */
 abstract class TenantScenario extends Scenario {
   static final long QUOTA = 1 << 20;
@@ -74,7 +75,7 @@ abstract class TenantScenario extends Scenario {
         .toList();
   }
 
-  /** All that the nodes count against their own memory limit, for one copy. */
+  /** The memory that nodes count against their limit, for one replica of each group. */
   final long usedBytes() {
     return leaders().stream().mapToLong(KeyspaceStateMachine::usedBytes).sum();
   }

@@ -21,7 +21,7 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
 
-    <!-- Every version of the build stands here and nowhere else. -->
+    <!-- All versions of the build are defined here and nowhere else. -->
     <netty.version>4.2.21.Final</netty.version>
     <protostuff.version>1.8.0</protostuff.version>
     <hash4j.version>0.31.0</hash4j.version>
@@ -76,7 +76,7 @@
     <dataflow-nullaway.version>4.3.1</dataflow-nullaway.version>
     <google-java-format.version>1.37.0</google-java-format.version>
 
-    <!-- Tests tagged so run by `mvn verify -Plong` only, and of the broken variants one in so many runs in a build without it. -->
+    <!-- Tests with these tags run only with `mvn verify -Plong`. Other builds also run only every n-th mutation variant. -->
     <tests.left.out>long</tests.left.out>
     <!-- The tag and the classes of the tests that run after packaging. Naming the classes saves a JVM in each module that has none. -->
     <tests.whole>smoke</tests.whole>
@@ -95,15 +95,15 @@
     <sim.cluster.worlds>14</sim.cluster.worlds>
     <sim.raft.worlds>250</sim.raft.worlds>
 
-    <!-- What the libraries need of the JVM stands in this file, for the tests as for ops/pontoon. -->
+    <!-- The file with the JVM options that the libraries need, shared by the tests and ops/pontoon. -->
     <jvm.flags>@${maven.multiModuleProjectDirectory}/ops/jvm/libraries.options</jvm.flags>
     <tests.pages/>
-    <!-- What processes that tests start get besides, and the archive of their classes that the module of tests makes. -->
+    <!-- Extra JVM options for the processes that tests start, and their class archive, which the tests module creates. -->
     <process.flags>-XX:TieredStopAtLevel=1 -XX:-UseZGC -XX:+UseSerialGC -XX:-UseCompressedOops</process.flags>
     <process.classes>${maven.multiModuleProjectDirectory}/tests/target/classes.jsa</process.classes>
     <!-- Where .ci/install puts programs at named versions. -->
     <test.servers>${user.home}/.cache/pontoon/servers</test.servers>
-    <!-- From which seed the tests draw; written by ops/test-seed. -->
+    <!-- The tests' random seed; written by ops/test-seed. -->
     <test.seed.flag>@${maven.multiModuleProjectDirectory}/target/test-seed.options</test.seed.flag>
     <!-- The heap of the tests' JVM and its number of concurrent classes; written by ops/test-jvm. -->
     <test.jvm.flags>@${maven.multiModuleProjectDirectory}/target/test-jvm/${project.artifactId}.options</test.jvm.flags>
@@ -125,7 +125,7 @@
       <dependency><groupId>com.dynatrace.hash4j</groupId><artifactId>hash4j</artifactId><version>${hash4j.version}</version></dependency>
       <!-- The router's caches. -->
       <dependency><groupId>com.github.ben-manes.caffeine</groupId><artifactId>caffeine</artifactId><version>${caffeine.version}</version></dependency>
-      <!-- Membership by gossip: the SWIM of Atomix as Camunda went on with it. Newer releases, from 8.3 on, have code in it whose licence is not open. -->
+      <!-- Membership by gossip: Atomix's SWIM, as maintained by Camunda. Releases from 8.3 on contain code under a non-open licence. -->
       <dependency>
         <groupId>io.camunda</groupId><artifactId>zeebe-atomix-cluster</artifactId><version>${atomix.version}</version>
         <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
@@ -134,7 +134,7 @@
         <groupId>io.camunda</groupId><artifactId>zeebe-atomix-utils</artifactId><version>${atomix.version}</version>
         <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
       </dependency>
-      <!-- Atomix's messages are written by it; reads registered classes only. -->
+      <!-- Serializes Atomix's messages. It deserializes only registered classes. -->
       <dependency><groupId>com.esotericsoftware</groupId><artifactId>kryo</artifactId><version>${kryo.version}</version></dependency>
       <!-- Atomix's collections and pairs. -->
       <dependency>
@@ -157,7 +157,7 @@
       <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId><version>${gson.version}</version></dependency>
       <!-- Configuration files. -->
       <dependency><groupId>org.snakeyaml</groupId><artifactId>snakeyaml-engine</artifactId><version>${snakeyaml-engine.version}</version></dependency>
-      <!-- Tests only: an independent JSON parser and CBOR encoder, which those of stored documents are compared with. -->
+      <!-- Tests only: an independent JSON parser and CBOR encoder, with which Pontoon's own are compared. -->
       <dependency><groupId>tools.jackson.core</groupId><artifactId>jackson-core</artifactId><version>${jackson.version}</version></dependency>
       <dependency>
         <groupId>tools.jackson.dataformat</groupId><artifactId>jackson-dataformat-cbor</artifactId><version>${jackson.version}</version>
@@ -196,7 +196,7 @@
       <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><version>${logback.version}</version></dependency>
 
       <dependency><groupId>org.junit</groupId><artifactId>junit-bom</artifactId><version>${junit.version}</version><type>pom</type><scope>import</scope></dependency>
-      <!-- Holds the laws of the house. -->
+      <!-- Checks the architecture rules. -->
       <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit-junit5</artifactId><version>${archunit.version}</version><scope>test</scope></dependency>
       <!-- Property tests against models. -->
       <dependency><groupId>net.jqwik</groupId><artifactId>jqwik</artifactId><version>${jqwik.version}</version><scope>test</scope></dependency>
@@ -211,15 +211,15 @@
       <dependency><groupId>org.springframework.data</groupId><artifactId>spring-data-redis</artifactId><version>${spring-data.version}</version><scope>test</scope></dependency>
       <!-- Sessions of web applications, kept in a cluster while it changes. -->
       <dependency><groupId>org.springframework.session</groupId><artifactId>spring-session-data-redis</artifactId><version>${spring-session.version}</version><scope>test</scope></dependency>
-      <!-- Helm itself, as a library: the chart's tests need no program beside Maven. -->
+      <!-- Helm as a library, so that the chart's tests need only Maven. -->
       <dependency><groupId>com.marcnuri.helm-java</groupId><artifactId>helm-java</artifactId><version>${helm.version}</version><scope>test</scope></dependency>
-      <!-- What Kubernetes takes, as types; and a client for the tests on a real one. -->
+      <!-- Kubernetes resource types, and a client for the tests on a real cluster. -->
       <dependency>
         <groupId>io.fabric8</groupId><artifactId>kubernetes-client</artifactId><version>${kubernetes-client.version}</version><scope>test</scope>
         <exclusions><exclusion><groupId>io.fabric8</groupId><artifactId>kubernetes-httpclient-vertx</artifactId></exclusion></exclusions>
       </dependency>
       <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-httpclient-jdk</artifactId><version>${kubernetes-client.version}</version><scope>test</scope></dependency>
-      <!-- The image, in containers on networks of their own. -->
+      <!-- Runs the image in containers on separate networks. -->
       <dependency><groupId>org.testcontainers</groupId><artifactId>testcontainers</artifactId><version>${testcontainers.version}</version><scope>test</scope></dependency>
     </dependencies>
   </dependencyManagement>
@@ -237,7 +237,7 @@
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-jar-plugin</artifactId>
           <version>${jar-plugin.version}</version>
-          <!-- Each jar knows its version: members tell it to each other. -->
+          <!-- Each jar records its version, which members report to each other. -->
           <configuration><archive><manifest><addDefaultImplementationEntries>true</addDefaultImplementationEntries></manifest></archive></configuration>
         </plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-resources-plugin</artifactId><version>${resources-plugin.version}</version></plugin>
@@ -268,7 +268,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>${surefire-plugin.version}</version>
           <configuration>
-            <!-- The quick compiler alone: most of what runs here is over before the other one's work pays. That includes the simulations.
+            <!-- Use only the C1 compiler, because most tests end before C2's work pays off. That includes the simulations.
                  The serial collector saves a sixth of their processor time. The code cache is as large as with both compilers: each variant loads all classes anew.
                  Netty tracks every buffer for leaks, but takes no stack trace at each read and write, because that slows tests with sockets. LeakCheck fails the run for a leak. -->
             <argLine>${jvm.flags} ${test.seed.flag} ${test.jvm.flags} -ea -Xms1g -XX:+UseSerialGC ${tests.pages} -XX:TieredStopAtLevel=${tests.jit.level} -XX:ReservedCodeCacheSize=240m -Dio.netty.leakDetection.level=paranoid -Dio.netty.leakDetection.acquireAndReleaseOnly=true -Dio.netty.customResourceLeakDetector=io.pontoon.common.leak.RecordedLeaks</argLine>
@@ -281,22 +281,22 @@
               <sim.cluster.worlds>${sim.cluster.worlds}</sim.cluster.worlds>
               <sim.raft.worlds>${sim.raft.worlds}</sim.raft.worlds>
             </systemPropertyVariables>
-            <!-- The same for the processes that tests start: with both compilers most of their work is compiling. And the collector that does nothing
-                 in an idle process; ZGC looks about a hundred times a second. Their classes are read from an archive, which the module of tests makes. -->
+            <!-- The processes that tests start also use only C1, or most of their work would be compiling. Their collector does nothing
+                 in an idle process, whereas ZGC wakes about a hundred times per second. Their classes come from an archive that the tests module creates. -->
             <environmentVariables>
               <PONTOON_JAVA_OPTS>${process.flags} -XX:SharedArchiveFile=${process.classes} -Xlog:cds*=off,aot*=off</PONTOON_JAVA_OPTS>
-              <!-- Redis 7.0 comes first, where the system has another. -->
+              <!-- Puts Redis 7.0 first on the PATH, in case the system has another version. -->
               <PATH>${test.servers}/bin${path.separator}${env.PATH}</PATH>
-              <!-- Their images would come from a registry; the tests close what they open. -->
+              <!-- Disables Testcontainers' helper containers, whose images would come from a registry. The tests clean up themselves. -->
               <TESTCONTAINERS_RYUK_DISABLED>true</TESTCONTAINERS_RYUK_DISABLED>
               <TESTCONTAINERS_CHECKS_DISABLE>true</TESTCONTAINERS_CHECKS_DISABLE>
             </environmentVariables>
-            <!-- Here lies what has the properties of all modules draw from that seed. -->
+            <!-- This directory has the configuration that makes the property tests of all modules use that seed. -->
             <additionalClasspathElements>
               <additionalClasspathElement>${maven.multiModuleProjectDirectory}/common/target/test-classes</additionalClasspathElement>
             </additionalClasspathElements>
             <properties>
-              <!-- Without a database: what failed before is no part of the sources. -->
+              <!-- Disables jqwik's database of earlier failures, so that a run depends only on the sources. -->
               <configurationParameters>
                 junit.jupiter.extensions.autodetection.enabled = true
                 junit.jupiter.extensions.autodetection.include = io.pontoon.*
@@ -314,7 +314,7 @@
               </configuration>
             </execution>
             <execution>
-              <!-- Whole clusters, simulated and real. They start the jars, so they come after them. -->
+              <!-- Whole clusters, simulated and real. They start the jars, so they run after packaging. -->
               <id>integration</id>
               <phase>integration-test</phase>
               <goals><goal>test</goal></goals>
@@ -361,7 +361,7 @@
         <inherited>false</inherited>
         <executions>
           <execution>
-            <!-- Before the toolchain is chosen: where there is none, this says in one line how to get one. -->
+            <!-- Runs before the toolchain is chosen. If there is no suitable JDK, it prints how to get one. -->
             <id>find-jdk</id>
             <phase>validate</phase>
             <goals><goal>exec</goal></goals>
@@ -414,7 +414,7 @@
 
   <profiles>
     <profile>
-      <!-- As ops/jvm/pages does for servers. The option exists only on Linux. -->
+      <!-- Enables huge pages, as ops/jvm/pages does for servers. The option exists only on Linux. -->
       <id>huge-pages</id>
       <activation><file><exists>/sys/kernel/mm/transparent_hugepage/enabled</exists></file></activation>
       <properties><tests.pages>-XX:+UseTransparentHugePages -Xlog:pagesize=off</tests.pages></properties>
@@ -455,7 +455,7 @@
       </properties>
     </profile>
     <profile>
-      <!-- Everything, the tests that take long or want a quiet machine too. -->
+      <!-- All tests, including those that take long or need a quiet machine. -->
       <id>long</id>
       <properties>
         <tests.whole>integration</tests.whole>

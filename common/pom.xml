@@ -38,7 +38,7 @@
     <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-exposition-textformats</artifactId></dependency>
     <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId></dependency>
     <dependency><groupId>org.snakeyaml</groupId><artifactId>snakeyaml-engine</artifactId></dependency>
-    <!-- Not shipped: the build below takes out of it what gossip needs. -->
+    <!-- Not shipped. The build below extracts only the classes that gossip needs. -->
     <dependency><groupId>io.camunda</groupId><artifactId>zeebe-atomix-cluster</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>io.camunda</groupId><artifactId>zeebe-atomix-utils</artifactId></dependency>
     <dependency><groupId>com.github.ben-manes.caffeine</groupId><artifactId>caffeine</artifactId></dependency>
@@ -91,7 +91,7 @@
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
           <execution>
-            <!-- Atomix's jar has a whole Raft beside its SWIM, three classes of it under a licence that is not open: only SWIM and what it calls is shipped. -->
+            <!-- Only Atomix's SWIM and its dependencies are shipped. The jar also has a Raft implementation, with three classes under a non-open licence. -->
             <id>swim</id>
             <phase>process-resources</phase>
             <goals><goal>unpack</goal></goals>

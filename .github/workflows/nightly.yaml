@@ -36,7 +36,7 @@ jobs:
         env:
           PART: ${{ matrix.part }}
           PONTOON_TEST_NO_SANDBOX: "1" # the runner does not let Chromium start its sandbox
-      - if: matrix.part != 'histories' # PartitionTest needs root, which the runner's user is not
+      - if: matrix.part != 'histories' # PartitionTest needs root, and the runner's user is not root
         run: ops/skipped-tests --fail
   simulate:
     runs-on: ubuntu-24.04
@@ -47,7 +47,7 @@ jobs:
         with: {distribution: temurin, java-version: 25, cache: maven}
       # The seeds start from the clock, so each run has new worlds.
       - run: mkdir traces && ops/pontoon simulate --seeds 1000 --minutes 1 --keep-going --trace traces
-        timeout-minutes: 220 # before the job's limit, which would skip the upload
+        timeout-minutes: 220 # ends before the job's time limit, which would skip the upload
       - if: failure()
         uses: actions/upload-artifact@v7
         with: {name: traces, path: traces}

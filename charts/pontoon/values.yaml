@@ -111,7 +111,7 @@ routers:
   securityContext: *restricted
   startupProbe: {httpGet: {path: /health, port: http}, periodSeconds: 1, failureThreshold: 120}
   livenessProbe: {httpGet: {path: /health, port: http}, periodSeconds: 10, timeoutSeconds: 5, failureThreshold: 6}
-  # Frequent, because clients wait for it after all routers were down.
+  # The probe is frequent, because clients wait for it after all routers were down.
   readinessProbe: {httpGet: {path: /ready, port: http}, periodSeconds: 1, timeoutSeconds: 2}
   terminationGracePeriodSeconds: 60
   pdb: {enabled: true, maxUnavailable: 1}
@@ -134,9 +134,9 @@ networkPolicy:
 metrics:
   # Your Grafana. Each alert's runbook_url points to the Runbooks dashboard there.
   grafanaUrl: http://localhost:3000
-  # basicAuth as a ServiceMonitor has it, where /metrics wants a password.
+  # Set basicAuth, in a ServiceMonitor's format, if /metrics needs a password.
   serviceMonitor: {enabled: false, labels: {}, interval: 15s, relabelings: [], basicAuth: {}}
-  # All alerts, for the operator of Prometheus. Those named in disabled are left out: [PontoonRestarts].
+  # All alerts, for the Prometheus Operator. Those named in disabled are left out: [PontoonRestarts].
   prometheusRule:
     enabled: false
     labels: {}
@@ -168,8 +168,8 @@ archive:
   config: {} # archive settings, for example {endpoint: "https://s3.example.com", retention: 30d}
   credentialsSecret: "" # with the keys AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY
   keySecret: "" # with one key, of any name, that holds the key file
-  serviceAccount: "" # an existing one, for web identity tokens
-  # Of the archiver. Empty: {requests: {cpu: 200m, memory: 512Mi}, limits: {memory: 640Mi}}. Verifying and restoring get nodes.resources.
+  serviceAccount: "" # an existing service account, for web identity tokens
+  # For the archiver. Empty: {requests: {cpu: 200m, memory: 512Mi}, limits: {memory: 640Mi}}. Verifying and restoring get nodes.resources.
   resources: {}
   verifySchedule: "0 5 * * 0" # empty: no CronJob
   nodeSelector: {}
@@ -181,7 +181,7 @@ archive:
 # A Job that restores into an empty cluster, if file, timeline, at or beforeFlush is set.
 restore:
   file: "" # a dump in backup.existingClaim: its name, or "latest"
-  timeline: "" # of archive.url; needed if it has several
+  timeline: "" # a timeline of archive.url; needed if it has several
   at: "" # a time such as 2026-12-28T14:03:10Z, or "latest"
   beforeFlush: "" # an ID that "pontoon archive list" shows
   acceptLoss: false

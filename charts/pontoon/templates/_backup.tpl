@@ -1,5 +1,5 @@
 {{/*
-The pod template of a backup or a restore, with the backups' claim at /data. Takes root, component, args, and perhaps command.
+The pod template of a backup or a restore, with the backups' claim at /data. Takes root, component, args, and optionally command.
 The routers' address and the login follow the arguments.
 */}}
 {{- define "pontoon.backupPod" -}}
@@ -14,7 +14,7 @@ spec:
   enableServiceLinks: false
   automountServiceAccountToken: false
   {{- include "pontoon.pullSecrets" $ | nindent 2 }}
-  # It writes a volume, as nodes do.
+  # This pod writes to a volume, as nodes do.
   securityContext: {{ toJson $.Values.nodes.podSecurityContext }}
   nodeSelector: {{ toJson $o.nodeSelector }}
   tolerations: {{ toJson $o.tolerations }}

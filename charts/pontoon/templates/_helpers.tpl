@@ -2,14 +2,14 @@
 {{- default .Chart.Name .Values.nameOverride | trunc 63 | trimSuffix "-" }}
 {{- end }}
 
-{{/* 40 characters at most: pods add "-nodes-123", and a revision's hash. */}}
+{{/* The base name of all objects. It has at most 40 characters, because pods add "-nodes-123" and a revision's hash. */}}
 {{- define "pontoon.fullname" -}}
 {{- $name := include "pontoon.name" . }}
 {{- $full := .Values.fullnameOverride | default (contains $name .Release.Name | ternary .Release.Name (printf "%s-%s" .Release.Name $name)) }}
 {{- $full | trunc 40 | trimSuffix "-" }}
 {{- end }}
 
-{{/* What selects pods, and nothing more: neither can be changed later. Takes (dict "root" $ "component" …). */}}
+{{/* The selector labels. They are minimal, because a selector cannot be changed later. Takes (dict "root" $ "component" …). */}}
 {{- define "pontoon.selector" -}}
 app.kubernetes.io/name: {{ include "pontoon.name" .root }}
 app.kubernetes.io/instance: {{ .root.Release.Name | quote }}
@@ -52,12 +52,12 @@ annotations:
 {{- .Values.serviceAccount.name | default (.Values.serviceAccount.create | ternary (include "pontoon.fullname" .) "default") }}
 {{- end }}
 
-{{/* The domain under which the pods of the nodes have their names. */}}
+{{/* The DNS domain of the nodes' pods. */}}
 {{- define "pontoon.domain" -}}
 {{ include "pontoon.fullname" . }}-nodes.{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}
 {{- end }}
 
-{{/* Who begins the cluster, as in cluster.nodes. */}}
+{{/* The founding nodes, in the format of cluster.nodes. */}}
 {{- define "pontoon.founders" -}}
 {{- $root := . }}
 {{- $list := list }}
@@ -153,7 +153,7 @@ refers to other variables, which must come before it. Takes root, component, opt
 {{- toYaml $unique }}
 {{- end }}
 
-{{/* What pods of nodes and routers have in common. Takes root, component, options, args, ports, env (text), volumes (list). */}}
+{{/* The pod template that nodes and routers share. Takes root, component, options, args, ports, env (text), volumes (list). */}}
 {{- define "pontoon.pod" -}}
 {{- $ := .root }}
 {{- $o := .options }}
@@ -267,7 +267,7 @@ spec:
   {{- end }}
 {{- end }}
 
-{{/* Takes root, component, name, options. */}}
+{{/* A PodDisruptionBudget. Takes root, component, name, options. */}}
 {{- define "pontoon.budget" -}}
 apiVersion: {{ semverCompare ">=1.21-0" .root.Capabilities.KubeVersion.Version | ternary "policy/v1" "policy/v1beta1" }}
 kind: PodDisruptionBudget
@@ -283,7 +283,7 @@ spec:
       {{- include "pontoon.selector" . | nindent 6 }}
 {{- end }}
 
-{{/* Each may be a name, or an object with one. */}}
+{{/* The image pull secrets. Each may be a name, or an object with a name. */}}
 {{- define "pontoon.pullSecrets" -}}
 {{- with .Values.global.imagePullSecrets -}}
 imagePullSecrets:

@@ -7,7 +7,7 @@
 
 {{/*
 The Secret that holds the peer secret; empty without one. An upgrade adds none, because the running pods could not prove it. Nor does
-"helm template", which cannot list Secrets: each rendering would generate another.
+"helm template", which cannot list Secrets: each rendering would generate a different secret.
 */}}
 {{- define "pontoon.peerSecret" -}}
 {{- $o := .Values.peerSecret | default dict }}
@@ -22,8 +22,8 @@ The Secret that holds the peer secret; empty without one. An upgrade adds none, 
 {{- end }}
 
 {{/*
-The variables, mounts and volumes by which a node or router has its users and certificates, as JSON. Takes root, component.
-Whole directories are mounted: a file by subPath would never change.
+The variables, mounts and volumes that give a node or router its users and certificates, as JSON. Takes root, component.
+Whole directories are mounted: a file mounted by subPath would never be updated.
 */}}
 {{- define "pontoon.security" -}}
 {{- $ := .root }}
@@ -59,7 +59,7 @@ Whole directories are mounted: a file by subPath would never change.
 {{- dict "env" $env "mounts" $mounts "volumes" $volumes | toJson }}
 {{- end }}
 
-{{/* The arguments, mounts and volumes by which the chart's own clients get in, as JSON. They are given no server's key, and no other user's password. */}}
+{{/* The arguments, mounts and volumes with which the chart's own clients log in, as JSON. They are given no server's key, and no other user's password. */}}
 {{- define "pontoon.access" -}}
 {{- $args := list }}
 {{- $sources := list }}

@@ -16,7 +16,7 @@ spec:
   privateKey: {algorithm: ECDSA, size: 256, rotationPolicy: Always}
   commonName: Pontoon {{ $use }}
   {{- if eq $use "peers" }}
-  # Whoever reaches the port is shown it, so it names neither cluster nor pods.
+  # Anyone who connects sees this certificate, so it names neither the cluster nor its pods.
   dnsNames: [{{ get $.Values.config "tls.peers.name" | default "pontoon-peer" | quote }}]
   usages: [digital signature, server auth, client auth]
   {{- else }}

@@ -5,7 +5,7 @@ kind: Service
 metadata:
   {{- include "pontoon.metadata" $metrics | nindent 2 }}
 spec:
-  # Each pod by itself, nodes and routers, and none twice.
+  # Scrapes each node and router pod separately, and only once.
   clusterIP: None
   publishNotReadyAddresses: true
   selector:
@@ -26,7 +26,7 @@ spec:
   endpoints:
     - port: http
       interval: {{ .interval }}
-      # Where a relabelling names the machine "node", ours would become exported_node.
+      # Keeps Pontoon's label "node", which would become exported_node if a relabelling uses that name for the machine.
       honorLabels: true
       {{- with .basicAuth }}
       basicAuth: {{ toJson . }}

@@ -23,7 +23,7 @@ metadata:
 spec:
   serviceName: {{ $name }}
   replicas: {{ $replicas }}
-  # In order, a cluster that is wholly down would never come back: the first pod waits for the others.
+  # With ordered starts, a cluster that is completely down would never recover, because the first pod waits for the others.
   podManagementPolicy: Parallel
   selector:
     matchLabels:
@@ -69,7 +69,7 @@ spec:
 - name: PONTOON_NODE_HOST
   value: $(POD_NAME).{{ include "pontoon.domain" . }}
 {{- if not (hasKey .Values.config "node.zone") }}
-# Kubernetes copies it from the machine from 1.35 on; before, nodes.podLabels may say it.
+# Kubernetes 1.35 and later copy the zone label from the machine. On older versions, set it in nodes.podLabels.
 - name: PONTOON_NODE_ZONE
   valueFrom: {fieldRef: {fieldPath: "metadata.labels['topology.kubernetes.io/zone']"}}
 {{- end }}

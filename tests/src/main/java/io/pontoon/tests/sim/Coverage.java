@@ -153,7 +153,7 @@ public final class Coverage {
                   .anyMatch(slot -> slot.to() >= world.plan().groups()));
     }
 
-    /** Whether its lane still leads another data group that has keys reserved. */
+    /** Whether the replica's lane still leads another data group that has keys reserved. */
     private boolean sharesLane() {
       for (Lane lane : node.core().lanes().all()) {
         boolean isOwn = false;

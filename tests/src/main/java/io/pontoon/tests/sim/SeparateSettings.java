@@ -23,7 +23,7 @@ final class SeparateSettings {
           "metrics.port",
           "cluster.",
           "ring.",
-          // A fault sets them, or a checker's bound is derived from them.
+          // These are set by a fault, or a checker's bound is derived from them.
           "expiry.",
           "lanes",
           "preset",

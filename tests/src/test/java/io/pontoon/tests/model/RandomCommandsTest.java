@@ -153,7 +153,8 @@ class RandomCommandsTest {
       for (int i = 0; i < calls; i += BATCH) {
         for (Reply reply : batch(command.replace("SIZE", "" + size), mode)) {
           List<Reply> all = reply.parts() == null ? List.of(reply) : reply.parts();
-          // Distinct elements depend on each other and may be sorted, so one of them is taken.
+          // Distinct elements are not independent and may be sorted, so only one of them is
+          // sampled.
           (command.endsWith("-5") ? all : List.of(all.get(random.nextInt(all.size()))))
               .forEach(
                   each ->

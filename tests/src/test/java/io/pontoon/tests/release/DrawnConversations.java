@@ -139,7 +139,7 @@ final class DrawnConversations {
     commands.add(words(isString ? "RPUSH K a" : "SET K a", prefix + 3));
     for (int i = 0; i < WELL_FORMED + MALFORMED; i++) {
       commands.add(predictable(row, i >= WELL_FORMED));
-      if (row.name().equals("spop")) { // It leaves random members behind.
+      if (row.name().equals("spop")) { // SPOP leaves a random set of members.
         commands.add(List.of("DEL", prefix + 0, prefix + 1));
         commands.add(words("SADD K a b c", prefix + 0));
       }

@@ -12,7 +12,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Every node of a cluster gets a new address, including one that is in no other's settings. */
+/**
+ * Every node of a cluster gets a new address, including a node that no other node's settings name.
+ */
 @Tag("integration")
 final class AllAddressesChangeTest {
   private static final long SECOND = 1_000_000_000;

@@ -11,7 +11,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What a group defers is executed later, once, and with the same result on all replicas. */
+/**
+ * Commands that a group defers are executed later, exactly once, with the same result on all
+ * replicas.
+ */
 @Tag("integration")
 final class BackPressureTest extends Scenario {
   private List<Supplier<String>> many(int clients, String line) {

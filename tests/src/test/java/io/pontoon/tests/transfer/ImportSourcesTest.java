@@ -201,7 +201,7 @@ class ImportSourcesTest {
           writer.await(700);
           writer.stop();
         }
-        // A rewritten AOF can hold less than the server did: so compare with what Redis loads from
+        // A rewritten AOF can hold less than the server did, so compare with what Redis loads from
         // it.
         redis.kill();
         redis.start();

@@ -3,8 +3,8 @@ package io.pontoon.tests.variant;
 import java.util.List;
 
 /**
- * The faults by which two values have shared their pages. Each has two parts: commands must share a
- * seed, and the search for a free page ID must miss a value.
+ * Mutation variants for the bugs that made two values share pages. Each has two parts: commands
+ * must share a seed, and the search for a free page ID must miss a value.
  */
 final class PageVariants {
   static final String SIMULATION = CommandVariants.SIMULATION + "$OfPages";

@@ -87,7 +87,7 @@ final class BaseWriter implements Task {
       isStalled = false;
       return 0;
     } else if (state.millis() >= notBefore && isDue(head)) {
-      // Checks begin at the newest base, so a loss before this one would never be noticed.
+      // Check first: later checks start at the new base, and would miss a loss before it.
       if (newest != null && state.isRestorable() && !check(newest, head)) {
         return POLL_MILLIS;
       }

@@ -33,6 +33,7 @@
     <metrics.version>4.2.40</metrics.version>
     <prometheus.version>1.9.0</prometheus.version>
     <picocli.version>4.7.7</picocli.version>
+    <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jline.version>4.6.0</jline.version>
     <gson.version>2.13.2</gson.version>
     <snakeyaml-engine.version>2.10</snakeyaml-engine.version>
@@ -150,6 +151,8 @@
       <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-exposition-textformats</artifactId><version>${prometheus.version}</version></dependency>
       <!-- Command line. -->
       <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>${picocli.version}</version></dependency>
+      <!-- The percentiles of pontoon bench; no server loads it. -->
+      <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId><version>${hdrhistogram.version}</version></dependency>
       <!-- Line editing in pontoon cli; no server loads it. -->
       <dependency><groupId>org.jline</groupId><artifactId>jline-reader</artifactId><version>${jline.version}</version></dependency>
       <dependency><groupId>org.jline</groupId><artifactId>jline-terminal-ffm</artifactId><version>${jline.version}</version></dependency>

@@ -7,7 +7,6 @@ import io.pontoon.common.env.Clock;
 import io.pontoon.ops.client.ServerException;
 import io.pontoon.ops.client.ServerUrl;
 import io.pontoon.ops.load.Benchmark;
-import io.pontoon.ops.load.Latencies;
 import io.pontoon.ops.load.Workload;
 import java.io.PrintWriter;
 import java.util.ArrayList;
@@ -17,6 +16,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.Callable;
+import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.NullMarked;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Help.Visibility;
@@ -204,16 +204,16 @@ final class BenchCommand implements Callable<Integer> {
   }
 
   private static Map<String, Number> columns(Benchmark.Result result) {
-    Latencies latencies = result.latencies();
+    Histogram latencies = result.latencies();
     Map<String, Number> columns = new LinkedHashMap<>();
-    columns.put("requests", latencies.count());
+    columns.put("requests", latencies.getTotalCount());
     columns.put("per_second", Math.round(result.perSecond()));
-    columns.put("avg_ms", latencies.mean() / 1e6);
-    columns.put("min_ms", latencies.min() / 1e6);
+    columns.put("avg_ms", latencies.getMean() / 1e6);
+    columns.put("min_ms", latencies.getMinValue() / 1e6);
     for (int percent : new int[] {50, 95, 99}) {
-      columns.put("p" + percent + "_ms", latencies.percentile(percent) / 1e6);
+      columns.put("p" + percent + "_ms", latencies.getValueAtPercentile(percent) / 1e6);
     }
-    columns.put("max_ms", latencies.max() / 1e6);
+    columns.put("max_ms", latencies.getMaxValue() / 1e6);
     columns.put("errors", result.errors());
     return columns;
   }

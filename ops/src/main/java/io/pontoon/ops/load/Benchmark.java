@@ -17,6 +17,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import org.HdrHistogram.AtomicHistogram;
+import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -31,9 +33,9 @@ public final class Benchmark {
 
   /** The outcome of one operation's run. Only successful requests have a latency. */
   public record Result(
-      Operation operation, long nanos, Latencies latencies, long errors, String firstError) {
+      Operation operation, long nanos, Histogram latencies, long errors, String firstError) {
     public double perSecond() {
-      return latencies.count() * 1e9 / nanos;
+      return latencies.getTotalCount() * 1e9 / nanos;
     }
   }
 
@@ -112,7 +114,7 @@ public final class Benchmark {
       long beforeAt = start;
       while (!done.await(intervalMillis, TimeUnit.MILLISECONDS)) {
         long now = clock.monotonicNanos();
-        long count = phase.latencies.count();
+        long count = phase.latencies.getTotalCount();
         progress.accept(
             String.format(
                 Locale.ROOT,
@@ -137,7 +139,10 @@ public final class Benchmark {
   private static final class Phase {
     final Operation operation;
     final long end;
-    final Latencies latencies = new Latencies();
+
+    /** In nanoseconds, to two significant digits. */
+    final Histogram latencies = new AtomicHistogram(Long.MAX_VALUE, 2);
+
     final LongAdder errors = new LongAdder();
     final AtomicReference<String> firstError = new AtomicReference<>("");
 
@@ -201,7 +206,7 @@ public final class Benchmark {
         phase.fail(reply.utf8());
         return;
       }
-      phase.latencies.record(clock.monotonicNanos() - start);
+      phase.latencies.recordValue(clock.monotonicNanos() - start);
       if (phase.operation == Operation.SCAN) {
         cursor = reply.parts().getFirst().text();
       }

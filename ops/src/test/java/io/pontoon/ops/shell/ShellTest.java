@@ -164,7 +164,8 @@ class ShellTest {
         connection.ask("CONFIG", "RESETSTAT");
         Benchmark.Result result = benchmark.run(operation, 30, 10, line -> {});
         assertEquals(0, result.errors(), result.firstError());
-        String counted = "cmdstat_" + operation + ":calls=" + result.latencies().count() + ",";
+        String counted =
+            "cmdstat_" + operation + ":calls=" + result.latencies().getTotalCount() + ",";
         String stats = connection.ask("INFO", "commandstats").text();
         assertTrue(stats.contains(counted.toLowerCase(Locale.ROOT)), counted + stats);
       }

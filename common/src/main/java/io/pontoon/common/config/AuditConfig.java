@@ -32,8 +32,8 @@ public final class AuditConfig {
           "audit.repeats",
           ValueKind.integer("lines", 1, 2_000),
           "100",
-          "identical logins, denials or reports of one user and host that get their own lines within"
-              + " ten seconds; further ones share a line");
+          "identical logins, denials or reports of one user and host that get their own lines"
+              + " within ten seconds; further ones share a line");
 
   static final List<Setting<?>> ALL = List.of(DIR, STDOUT, FILE_SIZE, REPEATS);
 

@@ -119,7 +119,9 @@ public final class TenantAdmission implements MemoryQuota {
   private long limit(boolean withReserve) {
     Clients clients = loop.clients();
     long routerBytes = clients.holdings().total(keyspace()) + clients.cursors().bytes(keyspace());
-    return quota.memoryMax() + (withReserve ? quota.memoryMax() / RESERVE_DIVISOR : 0) - routerBytes;
+    return quota.memoryMax()
+        + (withReserve ? quota.memoryMax() / RESERVE_DIVISOR : 0)
+        - routerBytes;
   }
 
   private KeyspaceCount count() {

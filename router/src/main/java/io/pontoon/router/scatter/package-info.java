@@ -5,6 +5,7 @@
  * <p>A scan asks the owner for the range of slots at the cursor, and for eight times as many ranges
  * in each further round while the page has room. A group stops at the first slot that it no longer
  * serves. {@code KEYS} scans all ranges at once, and asks new owners for what is left.
+ *
  * <h2>Scans</h2>
  *
  * <p>A {@code SCAN} cursor is a slot and the first 16 bits of a key's hash, so it does not depend

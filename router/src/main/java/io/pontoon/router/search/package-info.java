@@ -1,7 +1,8 @@
 /**
  * The FT commands: a loop's copy of the catalog, queries over all slots, and one handler for each
- * command. It knows no connection, so the same handlers serve MULTI and scripts. <h2>Indexes over
- * all groups</h2>
+ * command. It knows no connection, so the same handlers serve MULTI and scripts.
+ *
+ * <h2>Indexes over all groups</h2>
  *
  * <p>The definitions of all indexes are the value of one hidden key. So locks, undo, slot
  * migration, backups and the archive need no code for them, and a flush drops them in the same
@@ -44,7 +45,9 @@
  *
  * <p>A transaction or script that searches locks all keys. Its earlier writes are executed in
  * place, as those of a long script are, and only its own query may index them. A trial with undo
- * would index and remove them again for each slice. <h2>Synonyms, dictionaries and suggestions</h2>
+ * would index and remove them again for each slice.
+ *
+ * <h2>Synonyms, dictionaries and suggestions</h2>
  *
  * <p>Synonyms and spelling dictionaries are in the hidden key too. Redis adds a term for each
  * synonym group to the documents, and so rebuilds the index after a change. Here the router adds
@@ -58,7 +61,9 @@
  *
  * <p>A suggestion dictionary is stored as a sorted set of case-folded texts, in which a prefix is a
  * range. A trie that knows the best score below each node would read less for a short prefix, but
- * would need its own pages and tests. <h2>The path of an FT.SEARCH</h2>
+ * would need its own pages and tests.
+ *
+ * <h2>The path of an FT.SEARCH</h2>
  *
  * <ol>
  *   <li>{@code SearchHandlers}, {@code SearchCall}, {@code CatalogCache} (router loop): the

@@ -107,7 +107,8 @@ public abstract class Attempt<T extends QueuedTransaction<T>> implements Prepare
     long refund = context.migrationPauses.aborted(batch.aborts, first.deadline, lost);
     batch.members().forEach(each -> each.deadline += refund);
     retry(
-        PrepareRound.PAUSE_NANOS, late("CLUSTERDOWN The cluster is down: slots kept leaving", group));
+        PrepareRound.PAUSE_NANOS,
+        late("CLUSTERDOWN The cluster is down: slots kept leaving", group));
   }
 
   /** The error for a cause that has lasted until the deadline. */

@@ -25,7 +25,8 @@ final class LaneStalls {
 
   void strike(Fault fault, SimProcess process, SimRandom random) {
     List<SimThread> loops = process.loops();
-    // A single lane is not stalled, because it writes the WAL under a lock that the simulator cannot
+    // A single lane is not stalled, because it writes the WAL under a lock that the simulator
+    // cannot
     // hold.
     if (process.isUp() && loops.size() > 1) {
       // The first lane runs the node's heartbeat, and so shares the most with the others.

@@ -108,7 +108,10 @@ final class GroupCatalog {
     }
   }
 
-  /** A record leaves the other entries the same objects, so only its own are looked up. */
+  /**
+   * Returns {@code own} without the entries at its start and end that {@code other} shares. A
+   * catalog change keeps the other entry objects, so identity is enough.
+   */
   @SuppressWarnings("ReferenceEquality")
   private static List<IndexEntry> withoutCommonEnds(List<IndexEntry> own, List<IndexEntry> other) {
     int most = Math.min(own.size(), other.size());

@@ -3,8 +3,9 @@
  * that were popped for clients that have left.
  *
  * <p>A pop over several groups first asks which keys have elements, and leaves out those after the
- * first one; if one group has the rest, it needs no transaction. <h2>The path of a BLPOP on an
- * empty list</h2>
+ * first one; if one group has the rest, it needs no transaction.
+ *
+ * <h2>The path of a BLPOP on an empty list</h2>
  *
  * <ol>
  *   <li>{@code BlockedCommand.beginDirect}, {@code BlockingCommands.send} (router loop): the
@@ -22,7 +23,9 @@
  *
  * <p>With keys in several groups the client has a {@code BlockedPart} queued in each. The group
  * that receives an element notifies the first client in its queue, which then pops it ({@code
- * BlockedCommand.Phase}). <h2>Bursts and half-closed connections</h2>
+ * BlockedCommand.Phase}).
+ *
+ * <h2>Bursts and half-closed connections</h2>
  *
  * <p>A router loop starts at most 512 blocking commands over several groups at a time. Others wait
  * for up to four times {@code router.deadline}.

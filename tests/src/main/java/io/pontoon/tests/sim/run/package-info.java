@@ -1,5 +1,7 @@
 /**
- * The kinds of simulation, and {@code pontoon simulate}. <h2>Pipelines</h2>
+ * The kinds of simulation, and {@code pontoon simulate}.
+ *
+ * <h2>Pipelines</h2>
  *
  * <p>Order between groups is not required of commands in flight during a disruption or in the 1.2 s
  * after it. Two faults widen races and are not disruptions: {@code lag} delays one link after the

@@ -7,7 +7,7 @@ import io.pontoon.common.search.text.TermPattern;
 import io.pontoon.common.search.text.TermPattern.Kind;
 import io.pontoon.common.search.text.Tokenizer;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -30,7 +30,7 @@ final class SpanningAffixes {
   private final int[] characters;
 
   /** The phrases share their patterns, because each one scans the index's words. */
-  private final Map<TermPattern, Operator> ends = new HashMap<>();
+  private final Map<TermPattern, Operator> ends = new LinkedHashMap<>();
 
   private SpanningAffixes(Operands operands, Clause clause, String text) {
     this.operands = operands;

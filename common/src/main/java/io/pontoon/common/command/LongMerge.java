@@ -9,9 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A well-formed TDIGEST.MERGE or CMS.MERGE with so many sources that a router executes it in
- * slices. Each slice is the internal command {@code merge_read command step (key word)…}, and
- * {@code merge_store destination command state} ends the merge. A <i>state</i> is an encoded
- * sketch.
+ * slices. Each slice is the internal command {@code merge_read type step (key word)…}, and {@code
+ * merge_store destination type state} ends the merge. A <i>state</i> is an encoded sketch.
  *
  * @param sources how many keys follow the destination and their count
  * @param hasWeights whether the keys are followed by WEIGHTS and a number for each

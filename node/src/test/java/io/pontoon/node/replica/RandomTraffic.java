@@ -187,11 +187,11 @@ final class RandomTraffic {
       case "fetch", "fetch_small", "gather", "debug_object" -> of(row, anyKey());
       case "assign" -> of(row, anyKey(), ask(of(TABLE.internal("fetch"), anyKey()), 0));
       case "merge_read" ->
-          of(row, "tdigest.merge", pick(List.of("INSPECT", "EXPORT")), sampler.key("tdigest"), 1);
+          of(row, "tdigest", pick(List.of("INSPECT", "EXPORT")), sampler.key("tdigest"), 1);
       case "merge_store" -> {
         String key = sampler.key("tdigest");
-        byte[] export = of(TABLE.internal("merge_read"), "tdigest.merge", "EXPORT", key, 1);
-        yield of(row, sampler.key("tdigest"), "tdigest.merge", ask(export, 0));
+        byte[] export = of(TABLE.internal("merge_read"), "tdigest", "EXPORT", key, 1);
+        yield of(row, sampler.key("tdigest"), "tdigest", ask(export, 0));
       }
       case "read_piece" -> of(row, anyKey(), "");
       case "stage", "stage_moved" -> {

@@ -23,9 +23,9 @@ final class MergeSlices {
   private final SketchKind kind;
   private final Merger merger;
 
-  private MergeSlices(Execution x, String command) {
+  private MergeSlices(Execution x, String type) {
     this.x = x;
-    kind = command.equals("cms.merge") ? SketchKind.COUNT_MIN : SketchKind.T_DIGEST;
+    kind = type.equals("cms") ? SketchKind.COUNT_MIN : SketchKind.T_DIGEST;
     merger = kind == SketchKind.COUNT_MIN ? new CountMinMerger(x) : new DigestMerger(x);
   }
 
@@ -109,7 +109,7 @@ final class MergeSlices {
     merger.resume(state(2));
     KeyspaceEvents.expire(x, x.args.bytes(0), 0);
     merger.store();
-    KeyspaceEvents.ofInternalWrite(x, x.args.text(1), 1);
+    KeyspaceEvents.ofInternalWrite(x, x.args.text(1) + ".merge", 1);
     SketchReplies.changed(x);
   }
 

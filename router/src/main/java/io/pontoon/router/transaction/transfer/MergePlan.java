@@ -128,7 +128,8 @@ final class MergePlan implements Transfer {
     byte[] state = ReplyScan.content(home.next(), 0);
     if (from == to) {
       parts.clearCommands();
-      parts.only(rows.mergeStore(), Args.of(List.of(destination, bytes(spec.name()), state)), home);
+      parts.only(
+          rows.mergeStore(), Args.of(List.of(destination, bytes(spec.group()), state)), home);
       return new Decided(null);
     }
     List<byte[]> pairs = new ArrayList<>(List.of(destination, state));
@@ -164,7 +165,7 @@ final class MergePlan implements Transfer {
   }
 
   private void read(LongMerge.Step step, List<byte[]> pairs, Part part) {
-    pairs.addAll(0, List.of(bytes(spec.name()), bytes(step)));
+    pairs.addAll(0, List.of(bytes(spec.group()), bytes(step)));
     parts.add(rows.mergeRead(), Args.of(pairs), part);
   }
 

@@ -319,7 +319,6 @@ public final class ScriptProcedure implements Procedure {
       int flags = flags(script.resp3());
       if (spec.isWrite()) {
         mayGrow |= !invocation.needsMemory() && !spec.denyOom();
-        flags |= spec.denyOom() ? 0 : CommandCodec.ALLOW_OOM; // also for its parts in other groups
       } else {
         caller.reads(spec, args);
       }

@@ -50,6 +50,29 @@ final class MemoryLimitAcrossGroupsTest extends Scenario {
     check("GET " + here[0], "$v");
   }
 
+  @Test
+  void plannedCommandsThatOnlyMoveDataAreExecuted() {
+    start(1);
+    String[] here = {key(1), key(1), key(1)};
+    String[] there = {key(2), key(2)};
+    String sums = here[1];
+    check("TS.CREATE " + here[0] + "; TS.CREATE " + sums + "; SADD " + here[2] + " a b", ":2");
+    check("TS.CREATERULE " + here[0] + " " + sums + " AGGREGATION sum 10", "+OK");
+    check("TS.ADD " + here[0] + " 1 5", ":1");
+    check("CONFIG SET maxmemory 1", "+OK");
+    pass(SECOND);
+    refused("SET " + there[0] + " v");
+
+    check("RENAME " + here[0] + " " + there[0], "+OK");
+    String planned = "MULTI; TS.GET " + sums + " LATEST; ";
+    check(planned + "SMOVE " + here[2] + " " + there[1] + " a; EXEC", "[[:0, +5], :1]");
+    check(planned + "RENAMENX " + there[0] + " " + here[0] + "; EXEC", "[[:0, +5], :1]");
+
+    refused("TS.ADD " + here[0] + " 11 1");
+    refused(planned + "SMOVE " + here[2] + " " + there[1] + " b; SET " + there[0] + " v; EXEC");
+    check("SMEMBERS " + here[2], "[$b]");
+  }
+
   /** One slot holds all data, which takes four fifths of the limit. */
   @ParameterizedTest
   @ValueSource(strings = {"allkeys-lru", "noeviction"})

@@ -90,7 +90,9 @@ public final class Planner {
    */
   public void call(
       CommandSpec spec, int flags, Args args, boolean isReplyUsed, Consumer<byte[]> then) {
-    LinkedCommands.run(callsWith(flags), spec, args, isReplyUsed, then);
+    // The destination of RENAME or SMOVE gets a command that would be refused on its own.
+    int allowed = spec.isWrite() && !spec.denyOom() ? CommandCodec.ALLOW_OOM : 0;
+    LinkedCommands.run(callsWith(flags | allowed), spec, args, isReplyUsed, then);
   }
 
   private Calls callsWith(int flags) {

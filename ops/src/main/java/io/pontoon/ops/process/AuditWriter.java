@@ -51,7 +51,7 @@ final class AuditWriter implements AutoCloseable {
     }
   }
 
-  /** Writes to standard output directly, because {@code System.out} would hide a failed write. */
+  /** Writes to standard output directly, because a PrintStream would hide a failed write. */
   private static AuditLog.Output standardOutput() {
     OutputStream out = new FileOutputStream(FileDescriptor.out);
     return (_, line) -> out.write(line.getBytes(StandardCharsets.US_ASCII));

@@ -10,15 +10,17 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks the stream consumers that have been given a turn to read, while later consumers wait for
- * them. The wait has a deadline in log time, so that a silent router or an unavailable group cannot
- * stall a consumer group.
+ * Tracks the stream consumers that have been notified that it is their turn to read. Later
+ * consumers of the same consumer group wait until they have read. Each turn has a deadline in log
+ * time, so that a silent router or an unavailable Raft group cannot stall the consumer group.
  */
 @NullMarked
 final class ConsumerTurns {
   static final long TURN_MILLIS = 500;
 
-  /** Marks a turn that has expired, so that later consumers no longer wait for it. */
+  /**
+   * The deadline value that marks a turn as expired, so that later consumers no longer wait for it.
+   */
   static final long EXPIRED = 0;
 
   private record Turn(Command command, long deadline) {}
@@ -54,7 +56,10 @@ final class ConsumerTurns {
     return !byDeadline.isEmpty() && byDeadline.first().deadline <= now;
   }
 
-  /** Ends the wait for one turn whose deadline has passed; returns null if there is none. */
+  /**
+   * Removes one turn whose deadline has passed, and returns its command; null if no turn is
+   * overdue.
+   */
   @Nullable Command expireNext(long now) {
     if (!isAnyDue(now)) {
       return null;

@@ -34,7 +34,10 @@ public final class LinkedKeys {
     counts.merge(access, sign, (a, b) -> a + b == 0 ? null : a + b);
   }
 
-  /** Whether this index has the key of an access, which is encoded as in {@link KeyHashes}. */
+  /**
+   * Whether a key is in this index. {@code access} is the key's hash with a read or write bit; see
+   * {@link KeyHashes}.
+   */
   public boolean contains(int access) {
     return !counts.isEmpty() && counts.containsKey(access | KeyHashes.WRITE);
   }

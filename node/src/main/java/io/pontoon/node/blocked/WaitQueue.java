@@ -32,8 +32,8 @@ public final class WaitQueue {
   /** The commands that pop from one type of value. */
   private static final class Poppers {
     /**
-     * Commands that have not been offered an element. This includes those of a router that is
-     * expected to reconnect, which must not be overtaken.
+     * Commands that have not been offered an element. Commands of a disconnected router stay here
+     * while it is expected to reconnect, so that later commands do not overtake them.
      */
     final NavigableSet<Command> waiting = new TreeSet<>(IN_ORDER);
 
@@ -48,7 +48,7 @@ public final class WaitQueue {
   /** Stream readers by consumer group. XREAD readers are under the empty key. */
   private final Map<Optional<ByteBuffer>, NavigableSet<Command>> readers = new LinkedHashMap<>();
 
-  /** How often the commands name each key. */
+  /** For each key, how often the commands in this queue name it. */
   private final Map<ByteBuffer, Integer> keyCounts = new LinkedHashMap<>();
 
   WaitQueue(ByteBuffer key) {
@@ -116,7 +116,7 @@ public final class WaitQueue {
     return Optional.ofNullable(command.consumerGroup());
   }
 
-  /** How many commands have a turn. */
+  /** The number of commands for which an element is reserved. */
   int turns() {
     int turns = 0;
     for (Poppers line : poppers.values()) {
@@ -146,15 +146,16 @@ public final class WaitQueue {
   }
 
   /**
-   * Counts the turns ahead of a command. The count is only exact enough to be compared with {@code
-   * limit}.
+   * Counts the elements that are reserved for commands ahead of this command. The result is not
+   * exact, but it is below {@code limit} only if the true count is.
    */
   private long reservedAhead(
       Command command, NavigableSet<Command> called, long limit, LockTable locks) {
     if (called.size() < limit) {
       return called.size();
     }
-    // Usually all turns precede the command or all follow it, so count from both ends.
+    // Usually the commands with a turn are all before this command or all after it, so count both
+    // sides in step and stop at the shorter one.
     boolean noneLocked =
         !locks.hasHolders()
             || (keyCounts.size() < called.size()

@@ -65,7 +65,7 @@ final class KeyCheck {
         checked++;
       } catch (IOException | RuntimeException failed) {
         unchecked.add(info.id());
-        if (filesAreIntact) { // otherwise a finding about the files names the cause
+        if (filesAreIntact) { // damaged files were already reported as the cause
           String todo = "run the check with the release that wrote this directory, or a newer one";
           add(Severity.DAMAGE, info.id(), "its keys cannot be loaded: " + failed, todo);
         }

@@ -11,9 +11,9 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The latest report of each node. The controller polls for them, because most nodes do not know
- * which node it runs on, and a new controller then has them after one round trip. Used on the
- * controller's thread.
+ * The latest load report of each node. The controller polls the nodes for their reports, because
+ * most nodes do not know where the controller runs, and so that a new controller has all reports
+ * after one round trip. Used on the controller's thread.
  */
 @NullMarked
 final class LoadReports {
@@ -35,7 +35,10 @@ final class LoadReports {
   private long polledAt;
   private long now;
 
-  /** {@code poll} asks every node for its report; without it, nodes count as unlimited. */
+  /**
+   * {@code poll} asks every node for its report. If it is null, every node is assumed to have
+   * unlimited room.
+   */
   LoadReports(@Nullable Runnable poll) {
     this.poll = poll;
   }

@@ -9,10 +9,10 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Measures how long overloads have lasted, and how long no slot has moved. A slot that moves
- * changes the groups' loads, so it restarts all timers. Pins restart them only at intervals,
- * because an application that keeps creating queues would otherwise prevent every split and all
- * balancing. Used on the controller's thread.
+ * Measures how long each group has been overloaded, and how long ago the last slot moved. A slot
+ * move changes the groups' loads, so it restarts all timers. Moves that are caused by pins restart
+ * the timers only at intervals, because an application that keeps creating queues would otherwise
+ * prevent every split and all balancing. Used on the controller's thread.
  */
 @NullMarked
 final class LoadTimers {

@@ -21,7 +21,10 @@ final class MoveWaves {
   /** After this time the next wave starts anyway, because a move may be stuck or lost. */
   private static final long WAVE_MAX_NANOS = 1_000_000_000;
 
-  /** Clients are likely to notice a wave of this many slots; a smaller one gets a shorter pause. */
+  /**
+   * The number of slots from which clients are likely to notice a wave of moves. A wave with fewer
+   * slots is followed by a shorter pause.
+   */
   private static final int NOTICED_SLOTS = 64;
 
   private List<MapChange.Depart> moving = List.of();

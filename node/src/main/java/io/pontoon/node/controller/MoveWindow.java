@@ -12,20 +12,26 @@ import org.jspecify.annotations.NullMarked;
 final class MoveWindow {
   private static final long PERIOD_NANOS = 1_000_000_000;
 
-  /** The target duration of a move. The window is sized to the moves that complete in this time. */
+  /**
+   * The target duration of a slot move. As many moves may run concurrently as the cluster completes
+   * in this time.
+   */
   private static final long MOVE_NANOS = 125_000_000;
 
-  /** Without clients, the window is larger by this factor. */
+  /** The factor by which more concurrent moves are allowed while no clients are active. */
   private static final int IDLE_FACTOR = 3;
 
   private static final int PER_NODE_MIN = 4;
 
-  /** The smallest window. With fewer slots, moves would not share their messages and syncs. */
+  /**
+   * The lowest limit on concurrent moves. With fewer, the moves would not share their messages and
+   * syncs.
+   */
   private static final int SIZE_MIN = 64;
 
   /**
-   * The window is larger by this factor during an overload, which lasts until the slots have moved.
-   * Fewer waves mean fewer pauses.
+   * The factor by which the minimum number of concurrent moves is raised during an overload. The
+   * overload lasts until the slots have moved, and larger waves of moves need fewer pauses.
    */
   private static final int OVERLOAD_FACTOR = 2;
 
@@ -53,7 +59,9 @@ final class MoveWindow {
     waveNanos += nanos;
   }
 
-  /** {@code moving} is the number of moves in progress. */
+  /**
+   * Recomputes the limit on concurrent moves. {@code moving} is the number of moves in progress.
+   */
   void tick(long now, int activeNodes, int moving, boolean hasClients) {
     if (now - periodStart >= PERIOD_NANOS) {
       // Moves that are stuck, for example because of a long script, must not block all others.

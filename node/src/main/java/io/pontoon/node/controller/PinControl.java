@@ -13,8 +13,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Manages pins for the controller: it receives the routers' reports and the operator's requests,
- * and plans once in each window of the {@link UsageHistory}.
+ * Manages pins, which keep slots that are used together in one group. It receives the routers'
+ * usage reports and the operator's requests, and plans changes once in each time window of the
+ * {@link UsageHistory}.
  */
 @NullMarked
 final class PinControl {
@@ -23,8 +24,8 @@ final class PinControl {
   private UsageHistory history;
 
   /**
-   * If {@code automatic} is set, hot sets are pinned. Otherwise reports only keep pins from
-   * expiring.
+   * If {@code automatic} is set, slots that are often used together are pinned to one group.
+   * Otherwise the routers' reports only keep existing pins from expiring.
    */
   PinControl(boolean automatic, LongSupplier monotonicNanos) {
     this.automatic = automatic;
@@ -41,7 +42,10 @@ final class PinControl {
     history = new UsageHistory(now());
   }
 
-  /** The changes that are due; {@code expected} supplies the map with all pending changes. */
+  /**
+   * Returns the changes to pins that are due. {@code expected} supplies the cluster map with all
+   * pending changes applied.
+   */
   List<MapChange> tick(Pins pins, Supplier<ClusterMap> expected) {
     if (!history.endWindow(pins, now())) {
       return List.of();

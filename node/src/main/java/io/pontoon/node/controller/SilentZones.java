@@ -32,8 +32,9 @@ final class SilentZones {
   }
 
   /**
-   * Restarts the timers of the dead nodes in silent zones. When a zone returns, its slower nodes
-   * therefore still have the full {@code placement.dead-after}.
+   * Restarts the failure timers of the nodes in zones that are entirely down. When such a zone
+   * returns, a node that is slow to restart therefore still has the full {@code
+   * placement.dead-after}.
    */
   void postpone(ClusterMap map, Map<Integer, Long> deadSince, long now) {
     Set<String> silent = deadSince.isEmpty() ? Set.of() : silent(map, deadSince.keySet());

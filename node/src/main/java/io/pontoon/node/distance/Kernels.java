@@ -16,7 +16,10 @@ interface Kernels {
 
   void floats(long a, long b, int bytes, boolean squares, float[] partialSums);
 
-  /** The products of two arrays of {@link SplitFloats}, in the order of {@link #floats}. */
+  /**
+   * Sums the element products of two {@link SplitFloats} arrays, adding them in the same order as
+   * {@link #floats}.
+   */
   void splitProducts(long a, long b, int halfBytes, float[] partialSums);
 
   /**
@@ -27,10 +30,16 @@ interface Kernels {
 
   void doubles(long a, long b, int bytes, boolean squares, double[] partialSums);
 
-  /** The sum is exact for up to 32,768 elements. */
+  /**
+   * Sums the products, or the squared differences, of two arrays of 8-bit integers. The sum is
+   * exact for up to 32,768 elements.
+   */
   int bytes(long a, long b, int bytes, boolean squares, boolean signed);
 
-  /** The case of {@link #bytes} that vector sets use by default. */
+  /**
+   * The dot product of two arrays of signed bytes, which vector sets use by default. It is a
+   * special case of {@link #bytes}.
+   */
   default int signedProducts(long a, long b, int bytes) {
     return bytes(a, b, bytes, false, true);
   }

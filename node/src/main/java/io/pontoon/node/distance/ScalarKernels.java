@@ -94,7 +94,10 @@ final class ScalarKernels implements Kernels {
     }
   }
 
-  /** Unlike the other kernels, this one takes any length. */
+  /**
+   * Unlike the other kernel methods, this one accepts lengths that are not a multiple of the block
+   * size.
+   */
   @Override
   public int bytes(long a, long b, int bytes, boolean squares, boolean signed) {
     byte[] both = octets;

@@ -33,7 +33,10 @@ final class SimdWarmUp {
 
   private SimdWarmUp() {}
 
-  /** The SIMD kernels if they are ready. With {@code wanted}, the first call begins the warm-up. */
+  /**
+   * Returns the SIMD kernels, or null until they are warmed up. The first call with {@code wanted}
+   * set starts the warm-up.
+   */
   static @Nullable Kernels kernels(boolean wanted) {
     if (wanted && !STARTED.get() && STARTED.compareAndSet(false, true)) {
       Thread.ofPlatform().name("simd-warm-up").daemon().start(SimdWarmUp::run);

@@ -16,7 +16,10 @@ public final class Sums {
   @SuppressWarnings("restricted")
   static final MemorySegment ALL = MemorySegment.NULL.reinterpret(Long.MAX_VALUE);
 
-  /** A process that sums fewer bytes than this never pays for loading the Vector API. */
+  /**
+   * The SIMD warm-up starts after this many bytes were summed, so that a process with little vector
+   * work never loads the Vector API.
+   */
   private static final long WARM_UP_AFTER_BYTES = 16 << 20;
 
   private final ScalarKernels scalar = new ScalarKernels();

@@ -22,7 +22,7 @@ final class HeartbeatLeases implements NodeLeases {
   static final long NO_TOKEN = 0;
 
   private static final class Peer {
-    /** The token of the support that this node gives; guarded by the lock. */
+    /** The token that this node sends to the peer to support its leases; guarded by the lock. */
     long token = NO_TOKEN;
 
     boolean given;
@@ -52,7 +52,10 @@ final class HeartbeatLeases implements NodeLeases {
     laneTicks.put(lane, now);
   }
 
-  /** The token for an outgoing heartbeat. */
+  /**
+   * Returns the token for an outgoing heartbeat, or {@link #NO_TOKEN} if this node cannot support
+   * the receiver's leases now.
+   */
   synchronized long give(int node, Heartbeat heartbeat, boolean isHeard) {
     Peer peer = peers.computeIfAbsent(node, _ -> new Peer());
     long now = heartbeat.sent();
@@ -72,8 +75,9 @@ final class HeartbeatLeases implements NodeLeases {
   }
 
   /**
-   * How long the sender held the echoed heartbeat before it replied. The result is capped at one
-   * interval, so that support for a silent node is not extended.
+   * The time between the arrival of the peer's last heartbeat at the sender and the sending of this
+   * heartbeat, which echoes it. It is capped at one heartbeat interval, so that lease support for a
+   * silent node is not extended.
    */
   private long held(Heartbeat heartbeat) {
     return Math.clamp(heartbeat.sent() - heartbeat.echoArrived(), 0, settings.interval());
@@ -88,9 +92,10 @@ final class HeartbeatLeases implements NodeLeases {
   }
 
   /**
-   * Processes a heartbeat immediately, because the next tick may be an interval away. The sender's
-   * promise began after it had held the echoed heartbeat for some time. Both durations were
-   * measured by the sender's clock, so both are reduced by the allowed drift.
+   * Records the lease support in a received heartbeat immediately, because the next tick may be an
+   * interval away. The sender's promise not to vote began some time after this node's own heartbeat
+   * arrived there; see {@link #held}. That delay and the promise were both measured by the sender's
+   * clock, so both are reduced by the allowed clock drift.
    */
   synchronized void take(int node, Heartbeat heartbeat, long token, long at) {
     Peer peer = peers.computeIfAbsent(node, _ -> new Peer());
@@ -105,8 +110,8 @@ final class HeartbeatLeases implements NodeLeases {
   }
 
   /**
-   * Records the token of a node's latest heartbeat. Called on the first lane, which orders it with
-   * {@link #lost}.
+   * Records whether a node's latest heartbeat had a token, and so confirmed that its leaders are
+   * alive. Called on the first lane, like {@link #lost}, so the two cannot race.
    */
   void heard(int node, long token) {
     peers.computeIfAbsent(node, _ -> new Peer()).vouchedBy = token != NO_TOKEN;

@@ -31,8 +31,9 @@ final class JointReservation {
   }
 
   /**
-   * Reads the header's payload and the reservations. The ordered batches stay in {@code body} if
-   * the round is taken, and are skipped otherwise.
+   * Reads a joint round's header and reservations, and tries to reserve all its keys. On success
+   * the round's batches stay in {@code body} for the caller; otherwise they are skipped and the
+   * round is refused.
    *
    * @throws IllegalArgumentException when the round is damaged
    */

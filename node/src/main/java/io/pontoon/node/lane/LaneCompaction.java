@@ -19,10 +19,11 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 final class LaneCompaction {
   /**
-   * How a lane shares its time with compaction.
+   * How a lane divides its time between commands and compaction.
    *
-   * @param share the length of a turn relative to the time that long cycles have made it wait
-   * @param gain the part of an arena's bytes that a pass over it must be able to free
+   * @param share if a turn starts late, it may last for this fraction of the delay
+   * @param gain the minimum fraction of an arena's bytes that must be reclaimable for a pass over
+   *     it
    */
   private record Pace(long turnNanos, long gapNanos, double share, double gain) {}
 
@@ -37,7 +38,10 @@ final class LaneCompaction {
   private static final Pace CRITICAL = new Pace(1_000_000, 1_000, 4, URGENT.gain);
   private static final long TURN_NANOS_MAX = 20_000_000;
 
-  /** Bounds a turn when the clock does not advance, as in the simulator. */
+  /**
+   * The assumed duration of a compaction step. It limits the steps of a turn, which matters when
+   * the clock does not advance, as in the simulator.
+   */
   private static final long NANOS_OF_STEP = 100;
 
   /**
@@ -135,8 +139,9 @@ final class LaneCompaction {
   }
 
   /**
-   * Reports the lane's memory use. During a pause only new holes count as reclaimable, so the old
-   * ones neither start a round nor delay writers.
+   * Reports the lane's memory use to the node. While compaction is paused after a round that freed
+   * little, the bytes that the round failed to free do not count as reclaimable, so they neither
+   * start a round nor delay writers.
    */
   private void report() {
     ResidentMemory.Use use =
@@ -218,8 +223,9 @@ final class LaneCompaction {
   }
 
   /**
-   * The next unfinished pass of a replica, or of the search indexes for null. It is looked up in
-   * each turn, because the memory of a replaced state may be freed by another thread.
+   * Returns the next compactor with an unfinished pass, of the replica or, if that is null, of the
+   * search indexes. It is looked up again in each turn, because another thread may free the memory
+   * of a replaced state machine.
    */
   private @Nullable Compactor current(@Nullable Replica replica, Pace pace) {
     if (replica != null && (replica.isClosed() || replicas.find(replica.group()) != replica)) {
@@ -236,7 +242,10 @@ final class LaneCompaction {
     return running;
   }
 
-  /** Returns the number of steps taken. */
+  /**
+   * Runs a compactor until its pass ends or a limit is reached. Returns the number of steps that it
+   * ran.
+   */
   private long work(Compactor compactor, long stepsMax, long until) {
     long slack = compactor.slackBytes();
     long moved = compactor.movedCells();

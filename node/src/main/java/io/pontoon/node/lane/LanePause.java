@@ -20,8 +20,8 @@ final class LanePause {
   private boolean hasTurn;
 
   /**
-   * The group whose command started the announced pause, and which identifies this lane; -1 if
-   * there is no pause.
+   * The group whose large command caused the announced pause; -1 if there is no pause. Peers
+   * identify the paused lane by this group.
    */
   private int group = -1;
 
@@ -43,7 +43,10 @@ final class LanePause {
     }
   }
 
-  /** Lets other lanes run a large command, once this lane's has freed its heap. */
+  /**
+   * Lets another lane run a large command. Called once this lane's large command has freed its
+   * heap.
+   */
   void endTurn() {
     if (hasTurn) {
       hasTurn = false;

@@ -26,16 +26,16 @@ final class LaneSearch {
   private static final long WAITING_BYTES_MAX = 16 << 20;
 
   /**
-   * Each multiple of this indexing backlog makes a turn one slice longer. On a follower, that also
-   * slows the leader.
+   * A search turn gets one more time slice for each multiple of this many bytes of indexing
+   * backlog. Longer turns on a follower also slow its leader.
    */
   private static final int BACKLOG_OF_SLICE = 2 << 20;
 
   private static final int SLICES_MAX = 50;
 
   /**
-   * A turn may last as long as it has waited, up to this many slices, so that long cycles do not
-   * starve search.
+   * A search turn may last as long as it has waited to start, up to this many time slices, so that
+   * long cycles of the lane do not starve search.
    */
   private static final int FAIR_SLICES_MAX = 10;
 
@@ -46,7 +46,7 @@ final class LaneSearch {
   private final LaneIndexes indexes;
   private final LaneMemory memory;
 
-  /** The replicas whose writers, slots or memory depend on the next turn. */
+  /** The replicas whose indexes lag, and which are woken after the next search turn. */
   private final LinkedHashSet<Replica> waiting = new LinkedHashSet<>();
 
   private long queryNanos;
@@ -56,7 +56,8 @@ final class LaneSearch {
   private boolean updatesNext;
 
   /**
-   * The slice shared by the steps that run immediately in this cycle; null before the first step.
+   * The time slice shared by all query steps that run without queuing in this cycle; null before
+   * the first such step.
    */
   private @Nullable Slice ofCycle;
 
@@ -86,7 +87,10 @@ final class LaneSearch {
     ofCycle = null;
   }
 
-  /** Runs a step now or in a later turn; returns false, and does neither, if too many wait. */
+  /**
+   * Runs a query step now, or queues it for a later turn. Returns false, and drops the step, if the
+   * queue is full.
+   */
   boolean add(@Nullable Replica replica, int bytes, Consumer<Slice> work) {
     if (steps.isEmpty()) {
       ofCycle = ofCycle == null ? slice(1) : ofCycle;

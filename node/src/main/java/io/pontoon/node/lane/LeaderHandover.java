@@ -30,7 +30,10 @@ final class LeaderHandover {
    */
   private static final int ELECTION_SLOWDOWN = 3;
 
-  /** How long a node that cannot serve leaves the election to others after a leader's death. */
+  /**
+   * After a leader's death, how long an unfit node delays its own campaign, so that fitter nodes
+   * can win the election.
+   */
   private static final long HEAD_START_NANOS = 300_000_000;
 
   private static final long CAUGHT_UP_ENTRIES = 128;
@@ -101,8 +104,8 @@ final class LeaderHandover {
   }
 
   /**
-   * Whether this replica should let others campaign first. A slower timer is not enough, because
-   * the dead leader's lease may already have expired.
+   * Whether this unfit replica should delay its campaign, so that other replicas can win. Slowing
+   * its election timer is not enough, because the dead leader's lease may already have expired.
    */
   private boolean givesHeadStart(Replica replica) {
     int leader = replica.leaderNode();

@@ -17,8 +17,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Reads entries from the WAL for the lagging followers of a lane's leaders. The groups take turns,
- * and share one window for each node, so that the memory for a catch-up does not depend on their
- * number at either end. Owned by the lane's thread; the reads run on the disk thread.
+ * and share one limit on the unacknowledged bytes for each receiving node. So the memory that a
+ * catch-up needs on either node does not depend on the number of groups. Owned by the lane's
+ * thread; the reads run on the disk thread.
  */
 @NullMarked
 final class LogFetches {
@@ -31,7 +32,10 @@ final class LogFetches {
   /** The bound on the bytes that were read for one node and that it has not acknowledged. */
   private static final long WINDOW_BYTES = 8 << 20;
 
-  /** Entries that are not acknowledged in this time count as lost, and leave the window. */
+  /**
+   * Entries that are not acknowledged in this time are assumed to be lost, and no longer count
+   * against {@link #WINDOW_BYTES}.
+   */
   private static final long LOST_NANOS = 2_000_000_000;
 
   private record Request(Replica replica, long term, int node, Ready.Fetch fetch) {
@@ -64,7 +68,10 @@ final class LogFetches {
     waiting.add(new Request(replica, replica.softState().term(), node, fetch));
   }
 
-  /** Begins the reads for which there is room. Costs nothing while no follower lags. */
+  /**
+   * Starts as many of the waiting WAL reads as the limits allow. Costs nothing while no follower
+   * lags.
+   */
   void pump(long now) {
     if (!sent.isEmpty()) {
       sent.removeIf(each -> each.isSettled(now));

@@ -143,7 +143,7 @@ final class DataGroupConverter implements GroupConverter {
                 || (!wasOwned && slots.table().since(piece.slot()) >= piece.move());
         if (isAccepted && piece.number() == 0) {
           to.addClearSlot(
-              piece.slot()); // the current format's first piece waits until a large slot is empty
+              piece.slot()); // a large slot must be empty before its first piece
         }
         to.add(withKeys(piece, LegacyKeys.slotKeys(piece.keys())));
       }

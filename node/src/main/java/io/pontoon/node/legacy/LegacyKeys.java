@@ -24,7 +24,9 @@ final class LegacyKeys {
 
   private LegacyKeys() {}
 
-  /** A snapshot block: its kind, a version, then entries, some with their values in parts. */
+  /**
+   * Converts a snapshot block: its kind, a version, then entries, some with their values in parts.
+   */
   static byte[] snapshotBlock(byte[] block) {
     ByteReader in = new ByteReader(block, 0, block.length);
     ByteWriter out = new ByteWriter(block.length);
@@ -47,7 +49,10 @@ final class LegacyKeys {
     return out.toBytes();
   }
 
-  /** The keys of a migrating slot. Only the record that sets a key had a type. */
+  /**
+   * Converts the key records of a migrating slot. In the first format, only the record that sets a
+   * key had a type.
+   */
   static byte[] slotKeys(byte[] records) {
     ByteReader in = new ByteReader(records, 0, records.length);
     ByteWriter out = new ByteWriter(records.length + 16);
@@ -68,7 +73,7 @@ final class LegacyKeys {
     return out.toBytes();
   }
 
-  /** The keys that an expiry sweep names. */
+  /** Converts the names of the keys that an expiry sweep removes. */
   static List<byte[]> swept(byte[] names) {
     List<byte[]> keys = new ArrayList<>();
     for (ByteReader in = new ByteReader(names, 0, names.length); in.hasMore(); ) {

@@ -29,7 +29,7 @@ final class LegacySessions {
   /** The sessions in access order, which decides the next one to evict. */
   private final Map<Long, Session> sessions = new LinkedHashMap<>(16, 0.75f, true);
 
-  /** Every evicted session was opened by an entry up to this index. */
+  /** The highest log index at which any evicted session was opened. */
   private long forgotten;
 
   LegacySessions(int max, long expiryMillis) {

@@ -20,10 +20,16 @@ final class SlotSubscriptions {
   /** The heap of a table without its subscriptions. */
   private static final long TABLE_BYTES = 512;
 
-  /** The subscriptions of {@link ChannelKind#SLOT}. */
+  /**
+   * The subscriptions of the slot {@link ChannelKind#SLOT}, which holds all plain channels and
+   * patterns.
+   */
   private final SubscriptionTable channels = new SubscriptionTable();
 
-  /** The subscriptions of all other slots. Empty tables are removed. */
+  /**
+   * The shard channel subscriptions of the slots other than {@link ChannelKind#SLOT}, by slot.
+   * Empty tables are removed.
+   */
   private final TreeMap<Integer, SubscriptionTable> shards = new TreeMap<>();
 
   private final SubscriptionTable none = new SubscriptionTable();

@@ -58,12 +58,15 @@ public final class GroupRules {
 
   private long revision;
 
-  /** The latest change that the group has taken part in or settled. */
+  /**
+   * The number of the latest rule change that the group has taken part in, or whose outcome it has
+   * applied.
+   */
   private long latest;
 
   private State state = State.SERVING;
 
-  /** The slots epoch of the last switch. */
+  /** The map's slots epoch at the time when the group last switched to new rules. */
   private long epoch;
 
   GroupRules(Keyspace keyspace, SlotOwnership table, Mailboxes mailboxes) {
@@ -77,7 +80,10 @@ public final class GroupRules {
     return revision;
   }
 
-  /** Whether the group has neither frozen for this change nor settled it. */
+  /**
+   * Whether the group may still freeze for this rule change: it is not frozen for it yet, and has
+   * not applied its outcome.
+   */
   public boolean mayFreeze(long number) {
     return number > latest || (number == latest && isDraining());
   }
@@ -90,7 +96,10 @@ public final class GroupRules {
     return state == State.DRAINING;
   }
 
-  /** Whether the group is draining or frozen for this change, and so collects its transfers. */
+  /**
+   * Whether the group is draining or frozen for this rule change, and so accepts the keys that
+   * other groups send for it.
+   */
   public boolean takesPartIn(long number) {
     return state != State.SERVING && latest == number;
   }
@@ -99,7 +108,10 @@ public final class GroupRules {
     return state == State.FROZEN && latest == number;
   }
 
-  /** Whether the map has decided something that this group has not applied. */
+  /**
+   * Whether the cluster map has new rules, or the outcome of a rule change, that this group has not
+   * applied yet.
+   */
   public boolean isBehind(ClusterMap map) {
     return revision < map.rules().revision()
         || (state != State.SERVING && latest <= map.rules().decided());

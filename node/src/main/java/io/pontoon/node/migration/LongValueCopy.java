@@ -43,7 +43,10 @@ final class LongValueCopy {
     return Math.max(0, length - sent) + (long) stale.cardinality() * BLOCK;
   }
 
-  /** Adds records until the piece has about {@code limit} bytes; returns whether none is left. */
+  /**
+   * Adds records to a migration piece until it has about {@code limit} bytes. Returns whether the
+   * entire value has now been sent.
+   */
   boolean addTo(SlotKeyCodec piece, int limit, Keyspace keyspace, long entry, byte[] name) {
     int length = keyspace.valueLength(entry);
     sent = Math.min(sent, length);

@@ -16,10 +16,7 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public final class RuleSurvey implements AutoCloseable {
-  /**
-   * The set can contain keys that have since been removed. They are pruned when it exceeds this
-   * size.
-   */
+  /** The number of collected key names above which those of removed keys are pruned. */
   private static final int NAMES_MAX = 2 * RuleChange.KEYS_MAX;
 
   private static final long NAME_BYTES_MAX = 2L * RuleChange.BYTES_MAX;
@@ -31,7 +28,10 @@ public final class RuleSurvey implements AutoCloseable {
   private final Keyspace keyspace;
   private final PrefixRules next;
 
-  /** The keys in their stored form, because SWAPDB renames keys without writing them. */
+  /**
+   * The names of the keys found so far, with their stored database prefixes, because SWAPDB changes
+   * the database of a key without writing it.
+   */
   private final Set<ByteBuffer> names = new LinkedHashSet<>();
 
   private long nameBytes;
@@ -39,7 +39,10 @@ public final class RuleSurvey implements AutoCloseable {
   private boolean scanned;
   private boolean overflowed;
 
-  /** The group must have no arriving or leftover slots, because scans skip those. */
+  /**
+   * Starts a survey for the rules {@code next}. The group must have no slots that are still
+   * arriving or left over from a migration, because scans skip those.
+   */
   public RuleSurvey(SlotStateMachine slots, PrefixRules next) {
     assert slots.isAtRest();
     this.slots = slots;

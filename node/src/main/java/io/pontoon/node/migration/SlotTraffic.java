@@ -8,9 +8,10 @@ import java.util.Arrays;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Counts the work of one replica's commands, and samples the slots of those that it serves as the
- * leader. Work is counted in plain commands, not timed, so that it is the same on every node. None
- * of this is replicated. Owned by the replica's lane.
+ * Counts the work of one replica's commands, and samples the slots of the commands that it serves
+ * as the leader. The unit of work is one plain command, such as a short GET. Work is counted
+ * instead of timed, so that it is the same on every node. None of this is replicated. Owned by the
+ * replica's lane.
  */
 @NullMarked
 public final class SlotTraffic {
@@ -25,7 +26,8 @@ public final class SlotTraffic {
   private static final int SAMPLES = 2048;
 
   /**
-   * A plain command costs about as much as this many bytes, or this many steps of a slow command.
+   * The bytes of arguments and reply that count as the work of one plain command. The next constant
+   * does the same for the counted steps of a slow command.
    */
   private static final int BYTES_OF_COMMAND = 1024;
 
@@ -40,7 +42,7 @@ public final class SlotTraffic {
 
   private final KeyCursor keys = new KeyCursor();
 
-  /** One count for each period, starting with the current one. */
+  /** The work served as the leader in each period, starting with the current period. */
   private final long[] served = new long[PERIODS + 1];
 
   private final long[] executed = new long[PERIODS + 1];
@@ -142,7 +144,9 @@ public final class SlotTraffic {
     return Math.round(1e9 * sum(byPeriod) / Math.max(1, sum(nanos)));
   }
 
-  /** Passes on the samples of the periods that the rates cover. */
+  /**
+   * Passes the slot samples of the last {@link #PERIODS} periods and the current one to {@code to}.
+   */
   public void samples(Samples to) {
     long count = Math.min(sampled[0] + sum(sampled), samples.length);
     for (int i = 1; i <= count; i++) {

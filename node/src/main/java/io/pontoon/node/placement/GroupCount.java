@@ -33,7 +33,10 @@ final class GroupCount {
 
   private static final int ADDED_AT_ONCE = 256;
 
-  /** Shares are passed to the ring as weights, and one slot has this weight. */
+  /**
+   * The hash ring weight that corresponds to one slot. Each group's target number of slots is
+   * passed to the ring as a weight.
+   */
   private static final int WEIGHT_OF_SLOT = 64;
 
   private final PlanBuilder plan;
@@ -228,8 +231,9 @@ final class GroupCount {
   }
 
   /**
-   * Removes the smallest groups from {@code small} and returns them. The remaining groups share a
-   * lane if leaders are packed, and use all lanes otherwise.
+   * Chooses {@code count} groups to merge away, removes them from {@code small}, and returns them.
+   * The choice leaves the remaining groups on one lane if all leaders are packed on one node, and
+   * on all lanes otherwise. Among equal choices, the smallest groups go first.
    */
   private List<Integer> retire(List<Integer> small, int count) {
     int node =
@@ -257,8 +261,8 @@ final class GroupCount {
   }
 
   /**
-   * Builds the ring, after a binary search for the number of slots per group at which the shares
-   * add up to all slots.
+   * Assigns the slots to groups. {@code shares} gives the groups' weights for a target number of
+   * slots per group, and a binary search finds the target at which the weights cover all slots.
    */
   private SlotOwners ring(DoubleFunction<List<HashRing.Member>> shares) {
     double low = 0;

@@ -17,12 +17,12 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class GroupLoads {
-  /** A node is overloaded above this multiple of the mean. */
+  /** A node is overloaded if its load exceeds this multiple of the mean load. */
   private static final double OVERLOADED = 1.2;
 
   /**
-   * A move must leave the receiver below this share of the sender's load, so that noise causes no
-   * moves.
+   * A move must leave the receiving node's load below this fraction of the sending node's, so that
+   * noise causes no moves.
    */
   static final double WORTHWHILE = 0.9;
 
@@ -42,7 +42,10 @@ final class GroupLoads {
   private final boolean isPacked;
   private final PlacementLimits.Thresholds thresholds;
 
-  /** The time and the work of the groups that each lane should lead, by node and lane. */
+  /**
+   * The share of each lane's time that its planned leaders take, by node and lane. The next field
+   * has their work.
+   */
   private final double[][] laneBusy;
 
   private final long[][] laneWork;
@@ -232,7 +235,10 @@ final class GroupLoads {
     return matters(led[node]) && isUneven(node);
   }
 
-  /** Whether a node leads too much of the load, however small that is. */
+  /**
+   * Whether a node's load as a leader is well above the mean, even if it is small in absolute
+   * terms.
+   */
   boolean isUneven(int node) {
     return plan.mayLead(node) && level(node) > OVERLOADED * mean;
   }
@@ -242,7 +248,10 @@ final class GroupLoads {
     return leaders().boxed().sorted(Comparator.comparingDouble(this::level)).toList();
   }
 
-  /** The IDs of the groups that contribute to an overload; the controller times them. */
+  /**
+   * The IDs of the groups that contribute to an overload. The controller measures how long each
+   * stays in this list.
+   */
   List<Integer> overloadedGroups() {
     BitSet oneSlot = busyWithOneSlot();
     return IntStream.range(0, work.length)
@@ -254,8 +263,9 @@ final class GroupLoads {
   }
 
   /**
-   * The nodes whose load is nearly all in one slot. No move relieves them, so their overload is not
-   * timed. Otherwise the delay would already have expired when other traffic appears.
+   * The nodes whose load is nearly all in one slot. No move can relieve them, so the controller
+   * does not measure how long they are overloaded. Otherwise it would rebalance without the usual
+   * delay as soon as other traffic appears.
    */
   private BitSet busyWithOneSlot() {
     BitSet nodes = new BitSet();

@@ -8,7 +8,10 @@ public final class GroupSize {
   /** With this many groups in a node's memory, placement can fill all nodes about evenly. */
   private static final int GROUPS_PER_NODE = 8;
 
-  /** The upper limit. A replica is rebuilt from one snapshot, which takes minutes at this size. */
+  /**
+   * The highest size limit of a group. A replica is rebuilt from one snapshot, which takes minutes
+   * at this size.
+   */
   private static final long BYTES_MAX = 4L << 30;
 
   /** The size below which a group is split only to use more nodes or to fit their memory. */
@@ -17,7 +20,8 @@ public final class GroupSize {
   private static final long BYTES_MIN = 1L << 20;
 
   /**
-   * The limit depends on the smallest node, which may be smaller than a leader's by this factor.
+   * The split size depends on the memory of the smallest node. A leader does not know that memory,
+   * and assumes that its own is at most this many times as large.
    */
   private static final int SMALLER_NODE = 4;
 

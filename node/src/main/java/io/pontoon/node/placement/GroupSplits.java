@@ -23,8 +23,8 @@ final class GroupSplits {
   private static final double SHARE_MIN = 0.2;
 
   /**
-   * Above this multiple of the threshold a lane is saturated, so its utilization no longer shows
-   * the real demand.
+   * A lane whose utilization exceeds the busy threshold by this factor is fully saturated, so its
+   * utilization no longer shows the real demand.
    */
   private static final double EXHAUSTED = 1.3;
 
@@ -34,10 +34,16 @@ final class GroupSplits {
    */
   private static final int PARTS_MAX = 12;
 
-  /** A lane whose leaders take less than this part of the threshold is busy with followers. */
+  /**
+   * If a busy lane's leaders take less than this fraction of the busy threshold, its load comes
+   * from followers, and its groups are not split.
+   */
   private static final double LEADERS_MIN = 0.15;
 
-  /** A split has helped if the work that its groups can serve has risen to this multiple. */
+  /**
+   * A split counts as successful if the resulting groups can serve this multiple of the work that
+   * was possible before.
+   */
   private static final double HELPED = 1.1;
 
   private static final String NO_ROOM =
@@ -137,8 +143,9 @@ final class GroupSplits {
   }
 
   /**
-   * Moves half of the load of a lane that has many groups. A group cannot change its lane, so each
-   * gives all but its heaviest range to a new one, and the small remainders merge later.
+   * Moves half of the load of a lane that leads many groups. A group cannot change its lane, so
+   * each group gives all but its busiest slot range to a new group, and the small remainders merge
+   * later.
    */
   private void moveHalf(List<Integer> groups, RingEdit ring, NewGroups places) {
     double left = loads.leadersBusy(groups.getFirst()) / 2;
@@ -231,13 +238,14 @@ final class GroupSplits {
   }
 
   /**
-   * Divides the ranges into about equal parts, and returns all but the one that stays, which has
-   * the heaviest range. Parts consist of adjacent ranges where possible.
+   * Divides a group's slot ranges into parts of about equal weight, and returns the parts for new
+   * groups. The part with the heaviest range stays, and is not returned. Parts consist of adjacent
+   * ranges where possible.
    */
   private static List<List<SlotRange>> divide(List<SlotRange> ranges, int parts) {
 
     List<List<SlotRange>> all = new ArrayList<>();
-    // Work without a slot stays with the group.
+    // The work of commands without a key stays with the group.
     double share = 1 - share(ranges);
     double left = 1;
     List<SlotRange> part = new ArrayList<>();
@@ -298,8 +306,8 @@ final class GroupSplits {
   }
 
   /**
-   * Chooses a new group's ID, which determines its lane. IDs are never reused, so they are skipped
-   * only in the lower half of their range.
+   * Chooses a new group's ID, which determines its lane. IDs are never reused, so IDs are skipped
+   * to reach a better lane only while less than half of them are used up.
    */
   private int nextId(int g, boolean keepsLane) {
     int next = added.isEmpty() ? layout.map.nextGroup() : added.getLast().group() + 1;

@@ -11,9 +11,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Moves a leader without making the counts of leaders less even, for nodes or for lanes: the
- * receiver passes another leadership on, and so on, until one returns to the first node or reaches
- * a node that has fewer. So {@link LeaderBalancer} finds nothing to undo.
+ * Moves a group's leadership without making the numbers of leaders per node or per lane less even.
+ * The receiving node passes another leadership on, and so on, until one returns to the first node
+ * or reaches a node with fewer leaders. So {@link LeaderBalancer} finds nothing to undo.
  */
 @NullMarked
 final class LeaderExchange {
@@ -86,8 +86,8 @@ final class LeaderExchange {
   }
 
   /**
-   * The shortest exchange that takes a group from its node and is {@code wanted}; empty if the
-   * search finds none.
+   * Finds the shortest chain of leader moves that takes group {@code g} from its node and that
+   * {@code wanted} accepts; empty if the search finds none.
    *
    * @param others the other groups that may move
    */
@@ -121,7 +121,8 @@ final class LeaderExchange {
     int from = layout.holders[g][0];
     for (int to : layout.holders[g]) {
       if (to != from && plan.mayLead(to) && !seen.get(lane(g, to))) {
-        // Several paths may return to the first node, since the caller can refuse one.
+        // Keep the starting node's lanes unvisited: the caller may reject one chain that returns
+        // there and accept another.
         seen.set(lane(g, to), steps.isEmpty() || to != steps.getFirst().from);
         List<Step> longer = new ArrayList<>(steps);
         longer.add(new Step(g, from, to));
@@ -130,7 +131,10 @@ final class LeaderExchange {
     }
   }
 
-  /** By how much the steps lower the sum of the lanes' squared counts of leaders. */
+  /**
+   * How much more even these leader moves make the lanes: the decrease in the sum of the squared
+   * numbers of leaders per lane.
+   */
   int laneGain(List<Step> steps) {
     TreeMap<Integer, Integer> changes = new TreeMap<>();
     for (Step step : steps) {

@@ -17,7 +17,10 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class LeaderPacking {
-  /** The delay before leaders are packed, as a multiple of the delay before they are spread. */
+  /**
+   * How long the load must stay low before all leaders are packed on one node, as a multiple of the
+   * time that it must stay high before they are spread.
+   */
   private static final int GATHER_AFTER = 15;
 
   /** Sampling every n-th slot is enough to find the node that leads the most slots. */
@@ -41,7 +44,10 @@ final class LeaderPacking {
     return isPacked;
   }
 
-  /** Changes the mode if it no longer fits the cluster or, if {@code followsLoad}, its load. */
+  /**
+   * Switches between packed and spread leaders if the current mode no longer suits the cluster. The
+   * load is considered only if {@code followsLoad} is set.
+   */
   void decide(boolean followsLoad) {
     String obstacle = obstacle();
     if (isPacked && !obstacle.isEmpty()) {

@@ -7,8 +7,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Relieves overloaded nodes by the cheapest means that helps: leaders move first, then the leaders'
- * replicas, then slots. Each later means needs an overload that has lasted longer.
+ * Relieves overloaded nodes by the cheapest measure that helps: first it moves leaderships, then
+ * the leaders' replicas, then slots. The more expensive a measure is, the longer the overload must
+ * have lasted.
  */
 @NullMarked
 final class LoadBalancer {
@@ -42,7 +43,10 @@ final class LoadBalancer {
     }
   }
 
-  /** Exchanges a busy leader for a quiet one of a node that has no replica of the busy group. */
+  /**
+   * Moves the leading replica of a busy group to a node that has no replica of it, in exchange for
+   * the leader of a quiet group.
+   */
   void moveReplicas() {
     for (int node : overloaded(REPLICAS_AFTER)) {
       for (int g : busiest(node)) {
@@ -72,7 +76,10 @@ final class LoadBalancer {
     return List.of();
   }
 
-  /** Relieves every uneven node at once, because the next change must wait for these slots. */
+  /**
+   * Moves slots away from all nodes with above-average load in one change, because the next change
+   * must wait until these slots have moved.
+   */
   void moveSlots() {
     // Do not move slots if an operator has set the groups' shares with weights.
     if (!overloaded(SLOTS_AFTER).isEmpty()
@@ -106,7 +113,10 @@ final class LoadBalancer {
     return loads.work(one) <= loads.work(other) / 2;
   }
 
-  /** Whether the first node loses work, and all nodes that gain work stay clearly below it. */
+  /**
+   * Whether the moves take work from the overloaded node, and leave every node that gains work
+   * clearly less loaded than that node.
+   */
   private boolean relieves(List<Step> steps) {
     TreeMap<Integer, Long> gains = new TreeMap<>();
     for (Step step : steps) {

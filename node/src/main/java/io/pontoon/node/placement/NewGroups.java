@@ -24,7 +24,8 @@ public final class NewGroups {
   private long share;
 
   /**
-   * The bytes that each node will hand to the new groups, less those that are placed on it again.
+   * For each node, the bytes that its groups will hand to the new groups, minus the bytes of the
+   * new replicas that are placed on it.
    */
   private final long[] freed;
 

@@ -27,7 +27,10 @@ final class NodeShares {
   private final boolean known;
   private final boolean awaited;
 
-  /** Adds the head starts to {@link ClusterLayout#load}. */
+  /**
+   * Computes each node's share, and adds an offset for smaller nodes to their replica counts in
+   * {@link ClusterLayout#load}.
+   */
   NodeShares(ClusterLayout layout, NodeSpace space) {
     this.layout = layout;
     int nodes = layout.nodeIds.length;
@@ -77,7 +80,7 @@ final class NodeShares {
     return starts;
   }
 
-  /** Each node's head start in the count of leaders. */
+  /** For each node, how many leaders it should have fewer than the node with the most lanes. */
   int[] leaderHeadStarts(PlanBuilder plan) {
     double[] lanes = new double[sizes.length];
     Arrays.setAll(lanes, node -> plan.mayLead(node) ? lanes(node) : 0);
@@ -89,7 +92,7 @@ final class NodeShares {
     return known;
   }
 
-  /** Whether a report is about to arrive that may change the shares. */
+  /** Whether a node's first load report is about to arrive, which may change the nodes' shares. */
   boolean areAwaited() {
     return awaited;
   }
@@ -120,8 +123,8 @@ final class NodeShares {
   }
 
   /**
-   * How much more even a node's lanes become if one replica leaves and another arrives: the fall in
-   * the sum of their squared counts.
+   * How much more even a node's lanes become if the replica of one group leaves and that of another
+   * arrives: the decrease in the sum of the squared numbers of replicas per lane.
    */
   int laneGain(int node, int leaves, int arrives) {
     int gain = isData(leaves) ? 2 * crowding(leaves, node) - 1 : 0;

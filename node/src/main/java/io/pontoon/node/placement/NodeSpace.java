@@ -20,13 +20,19 @@ final class NodeSpace {
   /** Placement fills this share of {@code memory.max}; the rest is headroom for writes. */
   private static final double FILL_MAX = 0.85;
 
-  /** Above this share, balancing only moves a replica to a node that stays the emptier one. */
+  /**
+   * Above this fraction of {@code memory.max}, a node gets a replica for balancing only if it stays
+   * emptier than the node that gives the replica away.
+   */
   private static final double BALANCING_FILL_MAX = 0.7;
 
-  /** A node that evicts keys hovers around its limit, and may be this far above it. */
+  /**
+   * The fraction of {@code memory.max} that placement accepts on a node that evicts keys, because
+   * such a node hovers around its limit.
+   */
   private static final double EVICTING_FILL_MAX = 1.05;
 
-  /** Above this share a node accepts no more data for new replicas. */
+  /** Above this fraction of {@code memory.max}, a node accepts no more data for new replicas. */
   private static final double REFUSING_FILL = 1.1;
 
   /**
@@ -37,7 +43,10 @@ final class NodeSpace {
   /** The fill ratio at which a node that evicts keys counts as full. */
   private static final double FULL = 0.97;
 
-  /** The share that a node may reach while it has a migrating slot in two groups. */
+  /**
+   * The fraction of {@code memory.max} that a node may reach while it holds a migrating slot twice,
+   * in the old group and in the new one.
+   */
   private static final double COPY_FILL_MAX = 1.2;
 
   private static final long UNKNOWN = -1;
@@ -60,7 +69,10 @@ final class NodeSpace {
 
   private final Map<Integer, List<Integer>> sizeQuantiles = new TreeMap<>();
 
-  /** The sizes that leaders have reported, by slot, and their sum by group. */
+  /**
+   * The sizes of the large slots that leaders have reported, by slot. The next field has their sum
+   * by group.
+   */
   private final Map<Integer, Long> largeSlots = new TreeMap<>();
 
   private final Map<Integer, Long> inLargeSlots = new TreeMap<>();
@@ -167,8 +179,9 @@ final class NodeSpace {
   }
 
   /**
-   * Whether a replica that has to be placed fits on a node. It may use the headroom if every node
-   * with a copy is as full already; otherwise a full node could not be replaced by an equal one.
+   * Whether a replica that has to be placed fits on a node. The node may be filled into its
+   * headroom if every node with a replica of the group is already that full; otherwise a full node
+   * could not be replaced by one of equal size.
    */
   boolean fitsReplica(int g, int node) {
     return sizes[g] != UNKNOWN
@@ -197,8 +210,9 @@ final class NodeSpace {
   }
 
   /**
-   * Whether a node has room for keys of a group. It evicts keys to make room only if the group's
-   * nodes are full too, so that the data does not fit where it is either.
+   * Whether a node has room for {@code bytes} of keys from group {@code g}. Room that needs
+   * eviction counts only if the nodes of {@code g} are full too, so that the keys do not fit there
+   * either.
    */
   boolean fitsKeys(int g, int node, long bytes) {
     return fits(

@@ -29,23 +29,32 @@ import org.jspecify.annotations.NullMarked;
 public final class PinPlanner {
   static final long EXPIRY_MILLIS = 24 * 3_600_000;
 
-  /** The shorter expiry time of pins that applies while there is no room for a hot set. */
+  /**
+   * The idle time after which a pinned slot is released while the pin table has no room for a
+   * frequently used set of slots.
+   */
   static final long CROWDED_EXPIRY_MILLIS = 10 * 60_000;
 
   /** A pin that was used this recently counts as load on its group. */
   private static final long ACTIVE_MILLIS = 60_000;
 
   /**
-   * About how many commands within a group cost as much as one across groups. A set that is used
-   * less often than the pins by this factor, such as a monitor's query, does not pull busy pins
-   * into one group.
+   * A command across groups costs about as much as this many commands within one group. So a set of
+   * slots that is used this many times less often than the pins that it touches, as by a monitoring
+   * query, does not pull those pins into one group.
    */
   private static final int CROSS_GROUP_COST = 20;
 
-  /** The most slots that steady sets may pin, so that half of the table is left for hot ones. */
+  /**
+   * The most slots that are pinned for rarely used (steady) sets, so that half of the pin table is
+   * left for frequently used (hot) ones.
+   */
   private static final int STEADY_SLOTS_MAX = Pins.SLOTS_MAX / 2;
 
-  /** The stride of the search for an anchor. It is odd, so that it visits every slot. */
+  /**
+   * The stride of the search for a pin's anchor, the slot whose group the pinned slots follow. It
+   * is odd, so that the search visits every slot.
+   */
   private static final int ANCHOR_STEP = 7_919;
 
   private final List<GroupInfo> groups;
@@ -63,7 +72,10 @@ public final class PinPlanner {
     this.ring = map.ring();
   }
 
-  /** Pins the hot and the steady sets that would span groups, and releases idle slots. */
+  /**
+   * Pins the hot and the steady sets of slots (see {@link UsageHistory}) that would otherwise span
+   * groups, and releases idle slots.
+   */
   public List<MapChange> plan() {
     List<MapChange> changes = new ArrayList<>();
     List<SlotUsage> hot = history.hotSets();
@@ -169,8 +181,8 @@ public final class PinPlanner {
   }
 
   /**
-   * A group has room for twice its share of all pinned slots, and for at least one pin of the
-   * largest size.
+   * Whether a group can take these pinned slots. It may hold twice its proportional share of the
+   * pin table, and always at least one pin of the maximum size.
    */
   private boolean hasRoom(GroupInfo group, Set<Integer> pin) {
     long weights = groups.stream().mapToLong(GroupInfo::weight).sum();
@@ -183,7 +195,10 @@ public final class PinPlanner {
     return others + pin.size() <= limit;
   }
 
-  /** The group with the fewest active pins for its weight, then the one with most of the slots. */
+  /**
+   * The group with the fewest recently used pins relative to its weight. Ties go to the group that
+   * already has the most of these slots.
+   */
   private Optional<GroupInfo> leastLoaded(List<GroupInfo> candidates, List<Integer> slots) {
     Map<Integer, Integer> active = new TreeMap<>();
     ring.pins()
@@ -204,8 +219,8 @@ public final class PinPlanner {
   }
 
   /**
-   * A position of the group on the ring that is not an anchor yet, preferably one of the given
-   * slots.
+   * Finds an anchor for a new pin: a slot that the hash ring assigns to the group and that anchors
+   * no other pin, preferably one of the given slots.
    */
   private Optional<Integer> freeAnchor(int group, List<Integer> slots) {
     Set<Integer> taken = ring.pins().byAnchor().keySet();

@@ -23,11 +23,17 @@ final class ReplicaExchange {
   /** The number of partners that are tried for one node. */
   private static final int PARTNERS = 24;
 
-  /** Means no replica: a node that has more replicas may give one away without receiving one. */
+  /**
+   * Represents no replica in an exchange. A node with more replicas than its partner may give one
+   * away without receiving one.
+   */
   private static final int NONE = -1;
 
   private interface Gain {
-    /** The gain if one replica leaves the node and another arrives. */
+    /**
+     * The benefit to a node if its replica of group {@code leaves} is exchanged for one of group
+     * {@code arrives}.
+     */
     double of(int leaves, int arrives);
   }
 
@@ -117,7 +123,10 @@ final class ReplicaExchange {
     return (bytes[node] + more) / shares.size(node);
   }
 
-  /** Nodes of the same zone come first, since any replica can move between them. */
+  /**
+   * The nodes that can still exchange a replica with {@code node}. Those in its zone come first,
+   * because any replica can move within a zone.
+   */
   private List<Integer> available(List<Integer> nodes, int node) {
     List<Integer> near = new ArrayList<>();
     List<Integer> far = new ArrayList<>();

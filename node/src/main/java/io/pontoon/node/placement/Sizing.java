@@ -4,8 +4,9 @@ import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * One plan's assessment of the number of groups and of leader packing. The controller keeps it in a
- * {@link SizingHistory}, because it changes either only when the reason has persisted.
+ * One plan's assessment of the number of groups, and of whether all leaders fit on one node. The
+ * controller keeps it in a {@link SizingHistory}, because it merges groups or packs leaders only
+ * when the reason has persisted.
  *
  * @param isQuiet whether the load would fit one node with room to spare
  * @param surplus how many groups could be merged now; {@link #UNKNOWN} while a report is missing

@@ -14,8 +14,8 @@ public final class SizingHistory {
   private final long mergeAfterMillis;
 
   /**
-   * The candidates for the sliding window's minimum, ascending in both time and value, so that each
-   * value occurs once.
+   * The surpluses that may still become the minimum of the sliding time window. They ascend in both
+   * time and value, so each value occurs once.
    */
   private final ArrayDeque<Surplus> minima = new ArrayDeque<>();
 

@@ -8,7 +8,7 @@ import org.jspecify.annotations.NullMarked;
 /** Gives busy slots of overloaded nodes to groups that are led elsewhere, in one change. */
 @NullMarked
 final class SlotShedding {
-  /** A node sheds slots until it is within this multiple of the mean. */
+  /** A node gives away slots until its load is at most this multiple of the mean load. */
   private static final double EVEN = 1.05;
 
   private record Piece(int g, SlotRange range, double work) {}
@@ -21,7 +21,10 @@ final class SlotShedding {
   private String reason = "";
   private int slots;
 
-  /** The group that took the last range; it takes the next ones too, so that ranges stay long. */
+  /**
+   * The group that received the last slot range. It receives the following ranges too, so that
+   * groups keep long contiguous ranges.
+   */
   private int receiver = -1;
 
   SlotShedding(PlanBuilder plan, GroupLoads loads, LeaderExchange exchange) {

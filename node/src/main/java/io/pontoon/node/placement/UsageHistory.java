@@ -33,7 +33,10 @@ public final class UsageHistory {
    */
   static final int HOT_COUNT = 10;
 
-  /** A set must be reported in this many windows, so that one burst pins nothing. */
+  /**
+   * A set of slots must be reported in this many time windows before it is pinned, so that one
+   * burst pins nothing.
+   */
   static final int HOT_WINDOWS = 3;
 
   static final int STEADY_WINDOWS = 6;
@@ -42,8 +45,8 @@ public final class UsageHistory {
   static final long FORGOTTEN_MILLIS = 60_000;
 
   /**
-   * A slot that is in more sets than this is combined with random others, like a bank account in
-   * transfers.
+   * A slot that occurs in more sets than this is assumed to be combined with random other slots,
+   * like a bank account in transfers, so its sets do not count as steady.
    */
   private static final int STEADY_SETS_OF_SLOT = 16;
 
@@ -107,7 +110,7 @@ public final class UsageHistory {
     return true;
   }
 
-  /** Keeps sets with any of these slots from being hot for an hour. */
+  /** Keeps the sets that contain any of these slots from being pinned automatically for an hour. */
   public void suppress(List<Integer> slots, long now) {
     slots.forEach(slot -> suppressedUntil.put(slot, now + SUPPRESSED_MILLIS));
   }
@@ -145,7 +148,7 @@ public final class UsageHistory {
     return found;
   }
 
-  /** The recent uses of the sets within these slots. */
+  /** The total recent uses of the slot sets that consist only of these slots. */
   long countWithin(Set<Integer> slots) {
     return sets.entrySet().stream()
         .filter(each -> slots.containsAll(each.getKey()))

@@ -16,10 +16,16 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 final class FollowerBatching {
-  /** The limit of a batch, because a larger one would save nothing more. */
+  /**
+   * The most bytes that are held back for a follower, because a larger batch would save nothing
+   * more.
+   */
   private static final long BATCH_BYTES_MAX = 256 << 10;
 
-  /** A batched follower that replies first this many times in a row becomes prompt. */
+  /**
+   * A follower that gets delayed batches is switched to immediate sends once it has acknowledged
+   * before the slowest immediately served follower this many times in a row.
+   */
   static final int WINS_TO_SWAP = 16;
 
   /** How long batching is suspended after a client has had to wait for a batched follower. */
@@ -54,8 +60,8 @@ final class FollowerBatching {
   }
 
   /**
-   * Keeps the prompt followers that are still replicating, and adds others as needed. Returns
-   * whether they form a majority with the leader.
+   * Chooses the followers that get entries immediately: it keeps those that are still replicating,
+   * and adds others as needed. Returns whether they form a majority with the leader.
    */
   private boolean choosePrompt() {
     int missing = Quorum.majority(tracker.config().voterCount()) - 1;
@@ -101,8 +107,9 @@ final class FollowerBatching {
   }
 
   /**
-   * Called when a follower has acknowledged entries beyond {@code before}. A batched follower
-   * replaces a prompt one that is consistently slower, or that still lacks the previous batch.
+   * Called when a follower has acknowledged entries beyond {@code before}. If it gets delayed
+   * batches, it swaps roles with an immediately served follower that is consistently slower, or
+   * that still lacks the previous batch.
    */
   void acknowledged(Progress follower, long before) {
     if (!active || follower.prompt || !isReplicatingVoter(follower)) {

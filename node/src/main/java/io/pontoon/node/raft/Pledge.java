@@ -37,7 +37,10 @@ final class Pledge {
     return leader;
   }
 
-  /** Replaces any earlier pledge, because the newer leader's election has ended that lease. */
+  /**
+   * Records that a leader has been heard from. This replaces the pledge to any earlier leader,
+   * whose lease has ended with the newer leader's election.
+   */
   void heardLeader(int replica, long itsTerm) {
     leader = enabled ? replica : HardState.NOBODY;
     term = itsTerm;
@@ -79,7 +82,10 @@ final class Pledge {
     ticksLeft = Math.max(0, ticksLeft - 1);
   }
 
-  /** Whether this leader counts as alive although it is silent. */
+  /**
+   * Whether this leader counts as alive because of its node's heartbeats, although it sends nothing
+   * itself.
+   */
   boolean trusts(int replica) {
     return replica == leader && vouched && ticksLeft > 0;
   }

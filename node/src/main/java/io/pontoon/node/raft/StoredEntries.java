@@ -74,8 +74,8 @@ final class StoredEntries {
       return;
     }
     if (entries.isEmpty()) {
-      // If the log was truncated meanwhile, the next request handles that. Otherwise the entries
-      // are unreadable, so send a snapshot.
+      // The read found no entries. If the log was truncated meanwhile, the next request handles
+      // that. Otherwise the entries are unreadable, so send a snapshot.
       if (first > log.storedAfter() && follower.next <= log.floor()) {
         transfer(follower, follower.next);
       }
@@ -121,9 +121,9 @@ final class StoredEntries {
   }
 
   /**
-   * The index at which to probe after a rejection. Terms are unknown before the log in memory, so
-   * the search cannot continue there; it jumps to the follower's commit index, where the logs
-   * match.
+   * The index at which to probe a follower's log after it has rejected an Append. The search by
+   * term works only within the in-memory log, because the terms of earlier entries are unknown.
+   * Beyond that it jumps to the follower's commit index, where both logs match.
    */
   long probeAfter(Progress follower, Message.AppendReply rejection) {
     long index = log.lastNotAbove(rejection.index(), rejection.hintTerm());

@@ -8,16 +8,19 @@ import io.pontoon.node.replica.machine.KeyspaceStateMachine;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Pauses a leader for a cut of the archive. The leader finishes the pipeline runs that hold
- * reservations, stops proposing, and reports its last index. After the release it confirms that it
- * still leads in the same term and has committed that index. Owned by the replica's lane.
+ * Pauses a leader so that a backup can record one log index for each group at the same instant,
+ * which is called a cut. The leader finishes the pipelines that have reserved keys, stops
+ * proposing, and reports its last index. When it is released, it confirms that it still leads in
+ * the same term and has committed that index. Owned by the replica's lane.
  */
 @NullMarked
 public final class CutHold {
   /** The phases, in order. Any of them can end in {@link #IDLE}, which voids the cut. */
   public enum Phase {
     IDLE,
-    /** No new reservation is granted, and the leader waits for the batches of the existing ones. */
+    /**
+     * The leader reserves no more keys, and waits for the batches whose keys are already reserved.
+     */
     DRAINING,
     /** The cut's index is fixed. */
     HELD,
@@ -32,7 +35,10 @@ public final class CutHold {
   private long term;
   private long index;
 
-  /** The ticket of the latest request to the Raft core. */
+  /**
+   * The ID of the latest read request with which this class asked the Raft core to confirm
+   * leadership.
+   */
   private long ticket;
 
   CutHold(Replica replica, RaftCore raft) {
@@ -41,8 +47,8 @@ public final class CutHold {
   }
 
   /**
-   * Begins a hold. A cluster's only group need not stop writes, because each of its indexes is a
-   * consistent cut.
+   * Begins to pause the leader. {@code stops} is false for a cluster's only group, which need not
+   * stop writes because each of its log indexes is a consistent state.
    */
   public void begin(boolean stops) {
     stopsWrites = stops;
@@ -69,7 +75,10 @@ public final class CutHold {
     raft.step(replica.now(), new Input.Read(--ticket, ReadMode.LEASE, index));
   }
 
-  /** Whether a ticket belongs to a hold. Holds use negative tickets, and reads use the others. */
+  /**
+   * Whether the ID of a Raft read request belongs to this class, which uses negative IDs. Client
+   * reads use the others.
+   */
   static boolean owns(long ticket) {
     return ticket < 0;
   }
@@ -109,7 +118,7 @@ public final class CutHold {
     return phase;
   }
 
-  /** The term and the index, from {@link Phase#HELD} on. */
+  /** The leader's term and its log index for the cut; valid from {@link Phase#HELD} on. */
   public ArchiveReply.Leader position() {
     return new ArchiveReply.Leader(replica.group(), term, index);
   }

@@ -24,14 +24,17 @@ public final class LogRetention {
   private static final double ABSENT_COST_MAX = 4;
 
   /**
-   * A follower keeps its log for this long after a member was absent, because it may become the
-   * leader.
+   * A follower keeps its log for this long after another member was absent, because the follower
+   * may become the leader and then needs the log for that member's catch-up.
    */
   private static final long FOLLOWER_NANOS = 60_000_000_000L;
 
   private static final int PENDING_MAX = 16;
 
-  /** The limit on rewritten entries, well below the size that the WAL replaces atomically. */
+  /**
+   * The most bytes of uncommitted entries that are copied to the end of the WAL to free an old
+   * segment. It is well below the size that the WAL replaces atomically.
+   */
   private static final long REWRITTEN_BYTES_MAX = WalBatch.ATOMIC_BYTES_MAX / 2;
 
   /**
@@ -74,15 +77,18 @@ public final class LogRetention {
   private final ArrayDeque<Pending> pending = new ArrayDeque<>();
   private long truncated;
 
-  /** The last entry that the archiver has stored, or that it can no longer get here. */
+  /**
+   * The index of the last entry that the archiver no longer needs from this replica, because it has
+   * stored the entry or can no longer get it here.
+   */
   private long archived;
 
-  /** The term of that entry; 0 if it is not known. */
+  /** The term of the entry at {@link #archived}; 0 if it is not known. */
   private long archivedTerm;
 
   private long unarchivedBytes;
 
-  /** The applied index at the last rewrite of uncommitted entries. */
+  /** The applied index when uncommitted entries were last copied to the end of the WAL. */
   private long rewrittenAfter = -1;
 
   /** The term of the applied entries from {@link #termSince} on. */
@@ -178,7 +184,7 @@ public final class LogRetention {
   public void release(long index, Pressure pressure) {
     if (index > replica.appliedIndex() && (raft.isHalted() || mayRewrite(pressure))) {
       rewrittenAfter = replica.appliedIndex();
-      raft.rewriteUncommitted(); // without a majority, no snapshot can cover them
+      raft.rewriteUncommitted(); // no snapshot can cover uncommitted entries
     }
     while (truncated < index && !pending.isEmpty()) {
       long end = pending.element().id().index();
@@ -206,8 +212,8 @@ public final class LogRetention {
     long bytes = raft.uncommittedBytes();
     return pressure != Pressure.WORTHWHILE
         && bytes <= REWRITTEN_BYTES_MAX
-        // When disk space is low, stuck groups would otherwise keep forcing each other to rewrite
-        // into new segments.
+        // When disk space is low, rewrite only once per applied index. Otherwise groups that cannot
+        // commit would keep forcing each other to rewrite into new segments.
         && (host.logSpace().takesEntries(bytes)
             || (rewrittenAfter != replica.appliedIndex() && host.logSpace().takesRewrite(bytes)));
   }

@@ -14,7 +14,10 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public final class LogTail {
-  /** The maximum number of consecutive Raft-internal entries. */
+  /**
+   * The most consecutive log entries without a timestamp, which Raft itself adds, that a search for
+   * a timestamp skips.
+   */
   private static final int ENTRIES_OF_RAFT = 8;
 
   private final Replica replica;
@@ -25,7 +28,10 @@ public final class LogTail {
   /** The size of the entries applied since the core was last allowed to drop entries. */
   private long unreleasedBytes;
 
-  /** The latest entry of commands that was read from disk, and its timestamp. */
+  /**
+   * The index of the latest entry with commands that was read from disk. The next field is its
+   * timestamp.
+   */
   private long fetchedIndex;
 
   private long fetchedStamp;

@@ -35,7 +35,8 @@ public interface NodeLeases {
   }
 
   /**
-   * Ends the support given to a node so far, or to all nodes for 0. Returns when it was last given.
+   * Withdraws this node's support for the leases of another node's leaders, or of all nodes if
+   * {@code node} is 0. Returns the time at which support was last given.
    */
   default long withdraw(int node, long now) {
     return now;

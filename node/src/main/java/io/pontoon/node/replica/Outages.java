@@ -20,7 +20,8 @@ final class Outages {
   private long proposedAt;
 
   /**
-   * Called for each entry that the leader proposes. Returns whether it has added a section.
+   * Called for each entry that the leader proposes. If an outage precedes the entry, adds a section
+   * that records it and returns true.
    *
    * @param applied the timestamp of the last applied entry
    * @param stamp the timestamp of the new entry

@@ -49,8 +49,8 @@ final class ReplicaLeases {
   }
 
   /**
-   * Withdraws this node's lease support once the replica suspects its leader, so that it can take
-   * part in an election.
+   * Once this replica suspects that its leader is dead, withdraws this node's support for the
+   * leases of the leader's node, so that the replica can take part in an election.
    */
   void withdrawIfDoubted() {
     int leader = raft.doubtedLeader();
@@ -68,7 +68,10 @@ final class ReplicaLeases {
     leases.leaderEnded(replica.now());
   }
 
-  /** Ends the lease support on close, because a reopened replica would not remember its pledge. */
+  /**
+   * Withdraws this node's lease support when the replica closes, because a reopened replica would
+   * not remember its promise not to vote.
+   */
   void close() {
     if (raft.leads()) {
       leaderEnded();

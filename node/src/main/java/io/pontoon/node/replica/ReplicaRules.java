@@ -18,7 +18,9 @@ public final class ReplicaRules {
   private final Proposals proposals;
   private @Nullable RuleMigration migration;
 
-  /** The highest log index at which a freeze proposed by this replica can be. */
+  /**
+   * An upper bound on the log index of the freeze that this replica has proposed for a rule change.
+   */
   private long freezeIndex;
 
   ReplicaRules(Replica replica, ReplicaHost host, Proposals proposals) {
@@ -27,7 +29,10 @@ public final class ReplicaRules {
     this.proposals = proposals;
   }
 
-  /** Whether the map has a decision that the leader must propose before any command. */
+  /**
+   * Whether the cluster map has new rules, or the outcome of a rule change, that this leader must
+   * log before any command.
+   */
   boolean isBehind() {
     ClusterMap map = replica.slots().map();
     return map != null

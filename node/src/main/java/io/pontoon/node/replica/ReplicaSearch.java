@@ -37,7 +37,10 @@ import org.jspecify.annotations.Nullable;
 public final class ReplicaSearch {
   private static final int STEP = CommandTable.standard().internal("search_step").id();
 
-  /** Limits the steps that are waiting for the other groups of their queries to confirm a read. */
+  /**
+   * The most bytes of query steps that may wait for the other groups of their queries to confirm a
+   * read.
+   */
   private static final int PROVING_BYTES_MAX = 4 << 20;
 
   /** The indexes and queries over one state machine. */
@@ -51,7 +54,10 @@ public final class ReplicaSearch {
   private final WriterDelay writerDelay = new WriterDelay();
   private int provingBytes;
 
-  /** The end of the log when the replica took its present state. */
+  /**
+   * The last log index at the time when the replica loaded its current state machine. Entries up to
+   * it count as a replay.
+   */
   private long replayedUpTo;
 
   /** The current indexes and queries; null in the meta group, and after {@link #close}. */
@@ -120,7 +126,10 @@ public final class ReplicaSearch {
     return true;
   }
 
-  /** Whether a batch is one read that continues its work; see {@link CommandCodec#SLICED}. */
+  /**
+   * Whether a batch is a single long read that resumes after an earlier time slice; see {@link
+   * CommandCodec#SLICED}.
+   */
   static boolean isLaterSlice(EncodedCommands commands) {
     byte[] bytes = commands.bytes();
     return commands.count() == 1
@@ -130,7 +139,8 @@ public final class ReplicaSearch {
   }
 
   /**
-   * Lets such a read wait for a turn, so that many of them delay other commands as little as one.
+   * Queues a resumed long read for the lane's next search turn, so that many such reads delay other
+   * commands no more than one does.
    */
   void serveInTurn(EncodedCommands commands, BatchOrigin origin, Consumer<EncodedCommands> read) {
     byte[] command = Arrays.copyOfRange(commands.bytes(), commands.from(), commands.to());
@@ -255,7 +265,10 @@ public final class ReplicaSearch {
     }
   }
 
-  /** A query's reads at this replica. A follower reports them to its leader. */
+  /**
+   * Tracks the keys that a query reads at this replica. A follower reports them to its leader as
+   * used.
+   */
   private final class Reads implements StepContext.KeyReads {
     private final KeyUse use;
     private final boolean isNoTouch;

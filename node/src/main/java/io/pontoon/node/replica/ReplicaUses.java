@@ -20,14 +20,16 @@ import org.jspecify.annotations.Nullable;
 final class ReplicaUses implements KeyUse.Listener {
   private static final long SECOND_NANOS = 1_000_000_000;
 
-  /** The most that a follower reports per second, which is a few thousand keys. */
+  /**
+   * The most bytes of key names that a follower reports per second, which is a few thousand keys.
+   */
   private static final int BUDGET_BYTES = 128 << 10;
 
   private static final int KEY_OVERHEAD_BYTES = 32;
 
   /**
-   * How long a report of all keys is valid: for the rest of the sender's second, plus the network
-   * delay.
+   * After a follower has reported that any key may have been used, the leader treats all keys as
+   * used for this long: the rest of the follower's one-second period, plus the network delay.
    */
   private static final long COVERED_MILLIS = 2_000;
 
@@ -45,7 +47,8 @@ final class ReplicaUses implements KeyUse.Listener {
   private boolean owesAllKeys;
 
   /**
-   * Whether this follower has served reads since it last reported all keys because of a lost link.
+   * Whether this follower has served reads whose reports a broken link could have lost. If so, it
+   * reports all keys as used after a link failure.
    */
   private boolean hasServed;
 

@@ -58,7 +58,10 @@ final class RuleMigration implements AutoCloseable {
 
   private long freezeProposedAt;
 
-  /** What to report once all senders are complete; null before the keys are exported. */
+  /**
+   * The report for the meta group once all outgoing transfers are complete; null before the keys
+   * are exported.
+   */
   private @Nullable RulesReported copied;
 
   private @Nullable RulesReported reported;
@@ -141,8 +144,8 @@ final class RuleMigration implements AutoCloseable {
   private void freeze(RuleChange change) {
     boolean drains = slots.rules().isDraining() && slots.rules().takesPartIn(number);
     boolean isDue = freezes < (drains ? 2 : 1) || replica.now() - freezeProposedAt > REPEAT_NANOS;
-    // Wait for the reservations, which promise to execute a run. No new one is granted in this
-    // phase.
+    // Freeze only when no keys are reserved, because a reservation promises that its batch will be
+    // executed. No new reservation is granted in this phase.
     boolean isFree =
         machine.runs().reservations().isEmpty()
             && (!drains || machine.transactions().locks().isIdle());
@@ -176,7 +179,10 @@ final class RuleMigration implements AutoCloseable {
     return new RulesReported(number, phase, replica.group(), keys, bytes);
   }
 
-  /** Repeats a report until the map shows it. */
+  /**
+   * Sends a report to the meta group, and repeats it until the cluster map shows that it has
+   * arrived.
+   */
   private void report(RuleChange change, RulesReported report) {
     boolean isDue = !report.equals(reported) || replica.now() - reportedAt > REPEAT_NANOS;
     reported = report;

@@ -70,7 +70,8 @@ final class RuleSender {
       sendsNow = true;
     }
     if (from == node) {
-      // Follow only one hint immediately, because two outdated nodes may name each other.
+      // Resend immediately only after the first leader hint in a row, because two outdated nodes
+      // may name each other as the leader.
       boolean isHint = reply.leader() != from && reply.leader() != 0;
       sendsNow |= isHint && !followedHint;
       followedHint = isHint;

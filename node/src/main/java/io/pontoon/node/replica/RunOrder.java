@@ -30,14 +30,18 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps multi-group runs in order on a leader. It grants {@link Reservations}, and delays the
- * batches, quorum reads and leadership transfers that must not overtake them.
+ * Keeps the order of pipelines that span several groups, on one group's leader. It grants {@link
+ * Reservations} of keys, and delays the batches, quorum reads and leadership transfers that must
+ * not overtake a reserved batch.
  */
 @NullMarked
 public final class RunOrder {
   private static final long OPEN_MILLIS = Reservations.OPEN_NANOS / 1_000_000;
 
-  /** The longest that a batch waits for room while entries are kept small. */
+  /**
+   * The longest that a batch waits for a later log entry while entries are kept small for the
+   * search indexes.
+   */
   private static final long DEFERRED_NANOS = 1_000_000_000;
 
   private final Replica replica;
@@ -58,8 +62,8 @@ public final class RunOrder {
   private int transfers;
 
   /**
-   * A batch that waits for the reservations up to {@code serial}, for a later entry, or for an
-   * earlier batch of its session.
+   * A batch that cannot be proposed yet. It waits for the reservations with serial numbers up to
+   * {@code serial}, for room in a later log entry, or for an earlier batch of its session.
    */
   private record Parked(
       ClientBatch batch, EncodedCommands commands, BatchReply.Sink sink, long serial, long since) {}
@@ -169,7 +173,10 @@ public final class RunOrder {
         && !isParked(request.session());
   }
 
-  /** The state of the keys when the next batch is applied; null when any may be locked. */
+  /**
+   * Describes which keys will be locked, moving or expiring when the next batch is applied; null if
+   * any key may be locked.
+   */
   private Reservations.@Nullable Keys keys(
       KeyspaceStateMachine machine, ReserveRequest request, long epoch) {
     RunState runs = machine.runs();
@@ -196,7 +203,8 @@ public final class RunOrder {
       machine.check(commands);
     }
     long unixNow = replica.stampNow() + replica.unixAhead();
-    // A slow command of the lane restarts a reservation's timeout once.
+    // Allow for twice the reservation timeout, because a slow command on the lane can restart that
+    // timeout once.
     DataType.Period applied = new DataType.Period(unixNow, unixNow + 2 * OPEN_MILLIS);
     return machine.runs().links().of(request, commands, applied);
   }
@@ -236,7 +244,8 @@ public final class RunOrder {
     }
     machine.runs().unapplied().changed(log);
     Reservations reservations = machine.runs().reservations();
-    // A resent batch must pass too, or the session's reserved batch would be queued after it.
+    // A session with an open reservation never waits, even with a resent batch. Otherwise its
+    // reserved batch would be queued after the resent one.
     boolean isReserved = reservations.isOpen(batch.session());
     boolean behind = isParked(batch.session()) || proposals.defers(batch);
     if (isReserved || (!behind && !reservations.hasOpen())) {
@@ -268,7 +277,8 @@ public final class RunOrder {
       reservations.gathered(batch.session());
     } else if (awaited && status == Status.BUSY) {
       reservations.awaitRetry(batch.session());
-      // A leader that refuses writes until it has handed over must not delay that transfer.
+      // Do not extend the reservation during a leadership handover, which would have to wait for
+      // it.
       if (!host.isHandingOver(replica)) {
         reservations.extend(batch.session(), replica.now());
       }
@@ -276,8 +286,8 @@ public final class RunOrder {
   }
 
   /**
-   * Whether a refusal could cost the batch its reservation, which belongs to a session that the
-   * group may not have at the next retry.
+   * Whether this batch has a reservation, but its session may be gone by the time of a retry.
+   * Refusing the batch could then lose the reservation.
    */
   boolean mayLoseSession(ClientBatch batch) {
     KeyspaceStateMachine machine = machine();
@@ -321,22 +331,28 @@ public final class RunOrder {
         });
   }
 
-  /** Whether a slot must not be frozen yet. */
+  /** Whether a slot has a reserved key, and so must not be frozen for a migration yet. */
   boolean pins(int slot) {
     return reservations().pins(slot);
   }
 
-  /** Whether a reservation that is not overdue has its batch in the next entry. */
+  /** Whether the next log entry contains the batch of a reservation that has not timed out. */
   boolean hasGathered() {
     return reservations().hasGathered(replica.now());
   }
 
-  /** Whether a reserved run may have written to other groups, and is not in this log yet. */
+  /**
+   * Whether some reservation's batch is not in this group's log yet. Its pipeline may already have
+   * written to other groups.
+   */
   boolean hasUnproposed() {
     return reservations().hasUnproposed();
   }
 
-  /** Called when the gathered batches have been proposed or refused. */
+  /**
+   * Called when the batches that were collected for the next log entry have been proposed or
+   * refused.
+   */
   void proposed() {
     reservations().proposed(raft.lastIndex());
   }

@@ -21,8 +21,9 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class Footprint {
   /**
-   * A pseudo key hash that represents all keys linked by blocked commands. A command on any linked
-   * key also accesses this one.
+   * A pseudo key hash that represents all keys of blocked commands that name several keys. A
+   * command on any such key also accesses this pseudo key, because it may wake a command that uses
+   * the others.
    */
   public static final int LINKED = 4;
 
@@ -38,8 +39,8 @@ public final class Footprint {
   private boolean links;
 
   /**
-   * {@code isLinked} tells whether a blocked command names an access's key together with other
-   * keys.
+   * {@code isLinked} takes a key's hash, and tells whether a blocked command names that key
+   * together with other keys.
    */
   public Footprint(CommandTable table, IntPredicate isLinked) {
     this.isLinked = isLinked;
@@ -63,8 +64,8 @@ public final class Footprint {
       int access = KeyHashes.accessByName(crc, args.array(), offset, length, spec.isWrite());
       hasLinked |= isLinked.test(access);
       add(access);
-      // Add the key with its database prefix too, as recent changes and reservations before cluster
-      // version 9 hash it.
+      // Also add the hash of the key with its database prefix. RecentChanges uses that hash, and so
+      // do reservations before cluster version 9.
       if (Database.hasPrefix(args.array(), offset, length)) {
         add(KeyHashes.access(crc, args.array(), offset, length, spec.isWrite()));
       }
@@ -88,7 +89,10 @@ public final class Footprint {
     return anyKey;
   }
 
-  /** Whether the command may block on several keys, and so link them. */
+  /**
+   * Whether the command may block on several keys, so that a write to one of them can affect the
+   * others.
+   */
   public boolean links() {
     return links;
   }

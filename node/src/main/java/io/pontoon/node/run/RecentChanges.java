@@ -18,17 +18,20 @@ public final class RecentChanges {
 
   private final CRC32C crc = new CRC32C();
 
-  /** For each bucket: the key that changed last, its index, and the latest index of any other. */
+  /**
+   * For each hash bucket, the hash of the key that changed last. The next field has the log index
+   * of that change, and the latest index at which any other key of the bucket changed.
+   */
   private int[] keys = {};
 
   private long[] indexes = {};
   private long entry;
   private long askedAt;
 
-  /** Any key may have changed up to this index. */
+  /** Changes up to this log index were not recorded, so any key may have changed until then. */
   private long floor = Long.MAX_VALUE;
 
-  /** Changes from now on belong to this entry. */
+  /** Sets the index of the log entry to which the following changes belong. */
   public void entry(long index) {
     entry = index;
     if (keys.length > 0 && index - askedAt > IDLE_ENTRIES) {

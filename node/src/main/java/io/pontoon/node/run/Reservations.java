@@ -18,7 +18,10 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public final class Reservations {
-  /** How long an open reservation outlives a router that has died or stalls. */
+  /**
+   * How long a reservation waits for its batch before it is dropped, in case its router has died or
+   * stalls.
+   */
   public static final long OPEN_NANOS = 1_000_000_000;
 
   private static final long OPEN = -1;
@@ -88,8 +91,8 @@ public final class Reservations {
     for (int i = 0; i < request.keys(); i++) {
       int slot = request.slot(i);
       int access = request.access(i);
-      // Reserve a key that may expire as if it were written, so that a later reader cannot see a
-      // key that the run saw as expired.
+      // Reserve a key that is only read as if it were written if it may expire meanwhile. Otherwise
+      // a later reader could see a key that this pipeline saw as expired.
       if ((access & KeyHashes.WRITE) == 0
           && (keys.mayExpire().test(slot) || keys.isPending().test(access))) {
         access |= KeyHashes.WRITE;
@@ -98,7 +101,7 @@ public final class Reservations {
       int link = Footprint.LINKED | (access & KeyHashes.WRITE);
       if (keys.reachesOthers().test(i)) {
         if (request.hasCommands(i)) {
-          refused.accept(0); // The router then plans the command; see ReserveRequest.
+          refused.accept(0); // makes the router use a plan; see ReserveRequest
         }
         refused.accept(access);
         continue;
@@ -185,7 +188,10 @@ public final class Reservations {
     all.get(findOpen(session)).since = now;
   }
 
-  /** Whether the session must not {@link #reserve}, which would release a refused batch's keys. */
+  /**
+   * Whether the session's reserved batch was refused and will be resent. The session must not
+   * {@link #reserve} until then, because that would release the batch's keys.
+   */
   public boolean awaitsRetry(long session) {
     int at = findOpen(session);
     return at >= 0 && all.get(at).awaitsRetry;
@@ -249,7 +255,10 @@ public final class Reservations {
                     && each.request.seq() <= seq);
   }
 
-  /** Whether a reservation has more keys than its router has named. */
+  /**
+   * Whether a reservation also covers keys that its router did not name, because blocked commands
+   * link them to a reserved key.
+   */
   public boolean hasLinked() {
     return all.stream().anyMatch(each -> each.keys.conflicts(Footprint.LINKED | KeyHashes.WRITE));
   }
@@ -303,7 +312,10 @@ public final class Reservations {
     return false;
   }
 
-  /** Whether an open reservation has a key of this slot, which must not leave yet. */
+  /**
+   * Whether a reservation that still waits for its batch has a key in this slot. The slot must not
+   * migrate until then.
+   */
   public boolean pins(int slot) {
     for (int i = 0; open > 0 && i < all.size(); i++) {
       Reservation each = all.get(i);

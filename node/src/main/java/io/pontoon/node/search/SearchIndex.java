@@ -161,7 +161,9 @@ public final class SearchIndex implements AutoCloseable {
     return contents.figures();
   }
 
-  /** One round of FT.SEARCH, as {@code SearchRounds} has encoded it. */
+  /**
+   * Starts a task for one round of FT.SEARCH. {@code encodedRound} comes from {@code SearchRounds}.
+   */
   public QueryTask search(SearchRequest request, byte[] encodedRound, Scope scope) {
     Round round = Round.decode(encodedRound);
     return round.kind() == Round.Kind.STATISTICS
@@ -178,9 +180,9 @@ public final class SearchIndex implements AutoCloseable {
   }
 
   /**
-   * Feeds a sink with a query's matches. Its result is empty.
+   * Starts a task that passes a query's matches to a sink, and has an empty result.
    *
-   * @param statistics those of all groups; null to use this group's
+   * @param statistics the text statistics of all groups; null to use this group's
    */
   public QueryTask matches(
       Query query, @Nullable TextStatistics statistics, Scope scope, MatchSink sink) {
@@ -189,8 +191,8 @@ public final class SearchIndex implements AutoCloseable {
   }
 
   /**
-   * {@code statistics} holds the encoded statistics of all groups, unless this survey collects
-   * them.
+   * Starts a task that answers a {@link Survey} of a query's scores or counts. {@code statistics}
+   * holds the encoded text statistics of all groups, unless this survey collects them.
    */
   public QueryTask survey(Survey survey, Query query, byte[] statistics, Scope scope) {
     return survey == Survey.STATISTICS

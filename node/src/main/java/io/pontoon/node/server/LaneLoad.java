@@ -23,7 +23,10 @@ import org.jspecify.annotations.NullMarked;
 final class LaneLoad {
   private static final long PERIOD_MIN_NANOS = 500_000_000;
 
-  /** The number of the busiest groups, and of the largest, whose slots are described. */
+  /**
+   * How many of the busiest groups, and how many of the largest, get a breakdown by slot in the
+   * load report.
+   */
   private static final int DESCRIBED = 4;
 
   /** A slot is reported separately if it takes at least 1/n of the node's memory. */
@@ -147,7 +150,10 @@ final class LaneLoad {
     return groups;
   }
 
-  /** Whether a leaving group still has late replies. Only the group's removal depends on this. */
+  /**
+   * Whether a group that is being removed still has blocked commands or their undelivered replies.
+   * Its removal waits for them.
+   */
   private static boolean hasLateReplies(Measured each) {
     return each.replica.info().isLeaving() && each.replica.machine().hasBlockedCommands();
   }
@@ -200,8 +206,8 @@ final class LaneLoad {
   }
 
   /**
-   * The slot under which a slot's load is counted. Pinned slots move with their anchor, and so
-   * count there.
+   * The slot under which a slot's load is counted. A pinned slot counts under its pin's anchor
+   * slot, because it moves with that slot.
    */
   private static int position(int slot, Pins pins) {
     if (slot == SlotTraffic.NO_SLOT) {

@@ -48,7 +48,8 @@ public final class MapFeed {
   private NodesDown down = new NodesDown(List.of());
 
   /**
-   * Until {@code isMember} returns true, this node's map may have been built from its own settings.
+   * {@code isMember} tells whether this node has joined the cluster. Until then, its map may have
+   * been built from its own settings.
    */
   public MapFeed(int self, CurrentMap maps, Scheduler thread, BooleanSupplier isMember) {
     this.self = self;
@@ -94,8 +95,8 @@ public final class MapFeed {
       thread.execute(
           () -> {
             if (!maps.offer(patch)) {
-              // If a patch for this same epoch was unusable, another would be too, so request the
-              // full map.
+              // If this patch was based on this node's epoch and still did not apply, another patch
+              // would fail too, so request the full map.
               ask(from, patch.base() == maps.agreedEpoch() ? MapRequest.WHOLE : ownRequest());
             }
           });
@@ -170,7 +171,10 @@ public final class MapFeed {
     }
   }
 
-  /** Tells the loops that rely on this node which nodes are down, if that has changed. */
+  /**
+   * Sends the list of dead nodes to the router loops that get their updates from this node, if the
+   * list has changed.
+   */
   public void publishDown(List<Member> members) {
     if (Neighbors.isMesh(maps.map())) {
       return;

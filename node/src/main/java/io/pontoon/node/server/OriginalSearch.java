@@ -31,8 +31,9 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks for a running original before a node starts on a data directory, which may be a copy. A
- * copy and a node that has moved have the same files; only the original tells them apart.
+ * Checks, before a node starts, whether its data directory is a copy of one that another running
+ * process uses. A copy and a node that has moved have the same files; only finding the original
+ * process tells them apart.
  *
  * <p>The search tries the node's own address in the stored map, and asks some peers whether the
  * directory is in use. It introduces itself as a node without a directory, which every release
@@ -43,21 +44,25 @@ final class OriginalSearch {
   private static final int PEERS_MAX = 5;
 
   /**
-   * The wait for peers at an ordinary restart, which an unreachable peer must not delay for long.
+   * How long an ordinary restart waits for the peers' answers. It is short, so that an unreachable
+   * peer does not delay the start for long.
    */
   private static final long RESTART_WAIT_NANOS = 1_000_000_000;
 
   private static final long MOVE_WAIT_NANOS = 10_000_000_000L;
 
   /**
-   * A connection attempt that fails within this time was refused. A slower failure may be due to a
-   * busy original.
+   * A connection attempt that fails within this time counts as refused. After a slower failure the
+   * attempt is repeated, because the original process may only be busy.
    */
   private static final long REFUSED_NANOS = 900_000_000;
 
   private static final long REPEAT_NANOS = 250_000_000;
 
-  /** Twice the time in which a peer notices that a node has lost power. */
+  /**
+   * How long a peer must keep reporting the directory as in use before that is believed. It is
+   * twice the time in which a peer notices that a node has lost power.
+   */
   private static final long IN_USE_NANOS = 10_000_000_000L;
 
   private final NodeConfig config;
@@ -87,11 +92,12 @@ final class OriginalSearch {
   }
 
   /**
-   * Blocks until the search has ended.
+   * Searches for the original process, and blocks until the search has ended.
    *
    * @param map the stored map, if there is one
-   * @return the marks of this directory at running nodes that the settings place elsewhere. If one
-   *     of them is ahead of the directory, this is a copy whose original is down.
+   * @return the progress marks that running peers have stored for this directory, if the settings
+   *     give those peers other addresses. If a mark is ahead of the directory, this is a copy whose
+   *     original is down.
    * @throws IOException when the original runs
    */
   static List<Mark> run(NodeConfig config, NodePorts ports, @Nullable ClusterMap map)
@@ -177,7 +183,10 @@ final class OriginalSearch {
       this.place = place;
     }
 
-    /** Called again by the link after each failed attempt. */
+    /**
+     * Returns the address to connect to, or null to give up. The link calls it again after each
+     * failed attempt.
+     */
     @Override
     public @Nullable InetSocketAddress next() {
       long now = ports.clock().monotonicNanos();

@@ -182,7 +182,8 @@ final class VitalsMeter implements Lanes.Vitals {
         calm.isNegative() ? 0 : counters.elections - history.before(now, calm).elections,
         Math.round(1_000 * metrics.read(MetricName.FOLLOWER_LAG_SECONDS).getSum()),
         (int) metrics.sum(MetricName.REPLICAS_QUARANTINED),
-        // Clocks are first compared a few seconds after a start.
+        // Ignore untrusted leases right after a start, because the nodes' clocks are first compared
+        // a few seconds later.
         !calm.isNegative() && metrics.sum(MetricName.LEASE_TRUSTED) == 0,
         counters.mismatches - history.before(now, HOUR).mismatches);
   }

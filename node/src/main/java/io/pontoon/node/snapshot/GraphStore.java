@@ -47,7 +47,10 @@ public final class GraphStore {
     }
   }
 
-  /** Stores the key in the header field that holds a snapshot's index. */
+  /**
+   * The snapshot ID under which a graph is stored. The graph's key takes the place of the log
+   * index.
+   */
   private static SnapshotId id(int group, long key) {
     return new SnapshotId(group, key, 0);
   }

@@ -18,14 +18,14 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 public final class WalReader {
-  /** The bound on all cached indexes. It covers about a million entries. */
+  /** The most heap for all cached segment indexes, in bytes. It covers about a million entries. */
   private static final long INDEX_BYTES_MAX = 8 << 20;
 
   private static final int SCAN_WINDOW = 256 << 10;
 
   /**
-   * The read window is small, because a group's entries are interleaved with those of all other
-   * groups.
+   * The size of one file read. It is small, because a group's entries are interleaved with those of
+   * all other groups.
    */
   private static final int READ_WINDOW = 16 << 10;
 
@@ -119,7 +119,7 @@ public final class WalReader {
     return reader;
   }
 
-  /** Frees the indexes when no follower has needed the log for a while. */
+  /** Frees the cached segment indexes when no follower has needed the log for a while. */
   void dropIfIdle() {
     if (!indexes.isEmpty() && clock.monotonicNanos() - usedAt > IDLE_NANOS) {
       indexes.clear();

@@ -22,7 +22,10 @@ public interface ArchiveLane {
   /** Runs the work after a delay, followed by a cycle. */
   void later(long nanos, Runnable work);
 
-  /** Reads committed entries on the disk thread; the list is empty if the first is not there. */
+  /**
+   * Reads committed entries on the disk thread. The list is empty if the WAL lacks the first entry
+   * of the range.
+   */
   void readLog(LogRange range, int bytes, Consumer<List<Entry>> then);
 
   long monotonicNanos();

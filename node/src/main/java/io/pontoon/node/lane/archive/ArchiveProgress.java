@@ -37,7 +37,8 @@ public record ArchiveProgress(
   }
 
   /**
-   * Starts a new run. It keeps its predecessor's ages, so that a restart loop does not hide lag.
+   * Returns the progress for a new run of the archiver. The timestamps of the previous run are
+   * kept, so that an archiver in a restart loop does not hide its lag.
    */
   ArchiveProgress withRun(String next, long now) {
     return isEnabled() && !next.isEmpty()

@@ -15,7 +15,10 @@ import io.pontoon.node.replica.Replica;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 
-/** Takes the archive's requests for one lane, and tells its replicas what to retain. */
+/**
+ * Handles the archiver's requests for one lane, and tells the lane's replicas which log entries to
+ * retain for it.
+ */
 @NullMarked
 public final class LaneArchive {
   private static final long MEASURE_NANOS = 500_000_000;

@@ -21,8 +21,8 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Pauses the leaders of one lane for a cut, and combines their replies into as few frames as
- * possible.
+ * Pauses the leaders of one lane for a cut, which is one log index for each group at the same
+ * instant. It combines the leaders' replies into as few frames as possible.
  */
 @NullMarked
 final class LaneCuts {
@@ -142,7 +142,8 @@ final class LaneCuts {
   }
 
   /**
-   * Replies for the leaders that have reached the awaited phase. Called after each cycle's work.
+   * Sends the log positions of the leaders that have paused or, after the release, have confirmed
+   * their leadership. Called after each cycle's work.
    */
   void pump(int nextGroup) {
     Round current = round;

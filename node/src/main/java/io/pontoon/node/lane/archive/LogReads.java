@@ -20,7 +20,8 @@ final class LogReads {
   private static final int REPLY_BYTES = 512 << 10;
 
   /**
-   * Fragments are larger than other replies, because each one requires reading the entire entry.
+   * The size of one fragment of a very large entry. It is larger than {@link #REPLY_BYTES}, because
+   * the entire entry must be read for each fragment.
    */
   private static final int FRAGMENT_BYTES = 4 << 20;
 

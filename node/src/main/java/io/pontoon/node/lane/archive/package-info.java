@@ -1,5 +1,6 @@
 /**
- * A lane's share of continuous backup: holds for cuts, reads of committed entries, and the
- * archiver's reports. Called by the lane. It must not depend on the object store.
+ * The part of continuous backup that runs on a lane: pausing leaders to get a consistent set of log
+ * indexes, reading committed entries, and receiving the archiver's reports. Called by the lane. It
+ * must not depend on the object store.
  */
 package io.pontoon.node.lane.archive;

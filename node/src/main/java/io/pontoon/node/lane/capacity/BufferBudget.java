@@ -61,7 +61,7 @@ public final class BufferBudget {
     return uploadBytes.get();
   }
 
-  /** One replica's equal part of the budget. */
+  /** The budget divided by the number of replicas on the node, in bytes. */
   public long share() {
     return limit / Math.max(1, replicas.get());
   }

@@ -57,7 +57,7 @@ public final class EvictionBoard {
     return idle;
   }
 
-  /** Recomputes this node's demand. Called at every tick. */
+  /** Recomputes how much eviction this node requests from its groups. Called at every tick. */
   public void plan(long excessBytes, int samplesForEach, long now) {
     if (excessBytes > 0 || !idle) {
       renew(excessBytes, samplesForEach, now);

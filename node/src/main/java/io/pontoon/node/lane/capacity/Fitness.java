@@ -19,7 +19,8 @@ public record Fitness(int troubles, int syncMinMillis, int syncMaxMillis) {
   static final int MEMORY_FULL = 2;
 
   /**
-   * The node is close to its memory limit. It may lead, but does not take over from a full node.
+   * The node is close to its memory limit. It may keep leading, but is not handed the leadership of
+   * a node that has reached its limit.
    */
   static final int MEMORY_TIGHT = 4;
 
@@ -62,7 +63,10 @@ public record Fitness(int troubles, int syncMinMillis, int syncMaxMillis) {
     return has(REFUSES_WRITES | LAGS) || syncMinMillis >= SLOW_MILLIS;
   }
 
-  /** Whether a leader with this fitness should hand over to a node with the other. */
+  /**
+   * Whether a leader with this fitness should hand its leadership to a node with the fitness {@code
+   * other}.
+   */
   public boolean yieldsTo(Fitness other) {
     if (other.refusesWrites()) {
       return false;

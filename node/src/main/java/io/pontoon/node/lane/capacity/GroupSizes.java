@@ -52,18 +52,25 @@ public final class GroupSizes {
   private static final long UNCHANGED_NANOS = 1_000_000_000;
 
   /**
-   * A size of this age is dropped if slots may have moved since. A live leader announces more
-   * often, and a slot's new group waits longer before it counts the slot.
+   * A group's announced size is dropped at this age if slots may have moved since. A live leader
+   * announces more often than this. A slot's new group waits longer than this before it counts the
+   * slot, so no slot counts twice.
    */
   private static final long OUTDATED_NANOS = 1_500_000_000;
 
-  /** A term is forgotten after this long, because a recovered group may continue in a lower one. */
+  /**
+   * The term of a group's last announcement is forgotten after this long, because a recovered group
+   * may continue in a lower term.
+   */
   private static final long TERM_NANOS = 30 * UNCHANGED_NANOS;
 
-  /** A change of at least 1/n of the limit is announced at the next tick. */
+  /** A size change of more than {@code maxmemory} divided by this is announced at the next tick. */
   private static final int URGENT_DIVISOR = 128;
 
-  /** A node below its even share may exceed the limit by 1/n, which makes the other nodes evict. */
+  /**
+   * A node that uses less than an even share of {@code maxmemory} may take the cluster over that
+   * limit by 1/n of it, which makes the other nodes evict.
+   */
   private static final int OVERDRAFT_DIVISOR = 20;
 
   /** A node of the meta group relays the sizes of all groups within this many announcements. */
@@ -114,7 +121,10 @@ public final class GroupSizes {
   private int lastRelayed;
   private long announcedAt = Long.MIN_VALUE / 2;
 
-  /** The epoch of this node's map, and the newest that any node is known to have. */
+  /**
+   * The epoch of this node's cluster map. The next field is the newest epoch that any node is known
+   * to have.
+   */
   private long epoch;
 
   private long newestEpoch;
@@ -211,8 +221,9 @@ public final class GroupSizes {
   }
 
   /**
-   * A lagging replica may still have keys that another group counts. Its size is therefore capped
-   * at the size that its leader announced; only an up-to-date replica adds its growth since then.
+   * The bytes of a local replica that count against {@code maxmemory}. A lagging replica may still
+   * have keys that another group counts, so its size is capped at the size that its leader
+   * announced. Only an up-to-date replica adds its growth since that announcement.
    */
   private long bytesToCount(Group group, boolean isRecent) {
     if (group.isLed || !usesAnnouncements) {
@@ -241,7 +252,7 @@ public final class GroupSizes {
   public synchronized void receive(Announcement announcement) {
     newestEpoch = Math.max(newestEpoch, announcement.epoch());
     announcement.sizes().forEach(size -> receive(size, announcement.epoch()));
-    if (!relays) { // otherwise two relays could keep an old size alive
+    if (!relays) { // two relaying nodes could keep an old size alive
       announcement.relayed().forEach(size -> receive(size, announcement.epoch()));
     }
   }
@@ -283,12 +294,13 @@ public final class GroupSizes {
     if (!usesAnnouncements) {
       return (long) Math.ceil(even);
     }
-    // Above the limit each node is responsible for its proportion of the excess.
+    // When the cluster exceeds maxmemory, each node must free a part of the excess in proportion to
+    // its data.
     double share =
         Math.max(limit - remoteBytes, limit * hostedBytes / Math.max(1, hostedBytes + remoteBytes));
     if (evicts) {
-      // Otherwise the keys that were written first would keep their memory, however cold they
-      // become.
+      // Let a node grow towards an even share. Otherwise the nodes that filled first would keep
+      // their memory, however cold their keys become.
       share = Math.max(share, Math.min(even, limit - remoteBytes + limit / OVERDRAFT_DIVISOR));
     }
     return Math.max(1, (long) Math.ceil(share));

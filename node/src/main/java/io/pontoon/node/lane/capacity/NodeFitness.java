@@ -33,8 +33,9 @@ public final class NodeFitness {
   private volatile boolean isCold;
 
   /**
-   * {@code memoryMax} is the node's own limit. Its share of {@code maxmemory} does not make it
-   * unfit, because that limit is meant to stop the writes of the whole cluster.
+   * {@code memoryMax} is the node's own {@code memory.max}. Reaching the node's share of {@code
+   * maxmemory} does not make it unfit, because {@code maxmemory} is meant to stop the writes of the
+   * whole cluster.
    */
   public NodeFitness(
       DiskSpace disk,
@@ -51,7 +52,10 @@ public final class NodeFitness {
     this.nanos = nanos;
   }
 
-  /** {@code stalledMillis} is how long the lane has been waiting for a stalled write. */
+  /**
+   * Records the state of one lane. {@code stalledMillis} is how long the lane has been waiting for
+   * a stalled write.
+   */
   public void lane(Object lane, boolean behind, int stalledMillis) {
     lanes.put(lane, new LaneState(behind, stalledMillis));
   }
@@ -70,8 +74,9 @@ public final class NodeFitness {
   }
 
   /**
-   * Whether this node is cold and the given node is warm. A follower warms up only while its leader
-   * is warm, because its slow execution would otherwise delay commits when the leader is slowest.
+   * Whether this node is still warming up after its start, and the given node is not. A follower
+   * warms up only while its leader is warm, because the follower's slow execution would otherwise
+   * delay commits just when the leader is slowest.
    */
   public boolean isColderThan(int node) {
     return isCold && !of(node).has(Fitness.COLD);

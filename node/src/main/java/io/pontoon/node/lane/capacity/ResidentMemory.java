@@ -19,7 +19,10 @@ public final class ResidentMemory {
     /** The resident memory has reached {@code memory.max}. */
     URGENT,
 
-    /** Writers outrun the compaction, or the snapshots that hold old values, and must wait. */
+    /**
+     * Writes use memory faster than compaction and finishing snapshots free it, so writers must
+     * wait.
+     */
     CRITICAL
   }
 
@@ -38,8 +41,8 @@ public final class ResidentMemory {
   private static final long SPARSE_BYTES_MIN = 8 << 20;
   private static final double SPARSE_PART = 1 / 8.0;
 
-  // These are fractions of memory.max. A pass visits all keys, so it must free enough to be
-  // worthwhile.
+  // The resident and the reclaimable memory at which each pressure level begins, as fractions of
+  // memory.max. A compaction pass visits all keys, so it must free enough to be worthwhile.
   private static final double URGENT_RESIDENT = 1.0;
   private static final double URGENT_GAIN = 0.025;
   private static final double CRITICAL_RESIDENT = 1.06;

@@ -45,7 +45,10 @@ public final class SnapshotMemory {
     return true;
   }
 
-  /** Raises a reservation, if the group still has one; false if the node has no room for that. */
+  /**
+   * Raises a group's memory reservation, if it still has one. Returns false if the node has no room
+   * for the increase.
+   */
   public synchronized boolean raise(int group, long growth) {
     Long before = reserved.get(group);
     return before == null || growth <= before || reserve(group, growth);

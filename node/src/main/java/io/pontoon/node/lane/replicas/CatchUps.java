@@ -23,7 +23,8 @@ public final class CatchUps {
   private static final long CAUGHT_UP_NANOS = 500_000_000;
 
   /**
-   * In a catch-up by snapshot, the fraction of the progress that is assigned to the subsequent log.
+   * For a replica that catches up from a snapshot, the fraction of its reported progress that
+   * represents applying the log after the snapshot.
    */
   private static final double LOG_SHARE = 0.1;
 

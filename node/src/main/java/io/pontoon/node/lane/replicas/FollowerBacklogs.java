@@ -9,7 +9,8 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class FollowerBacklogs {
   /**
-   * A longer backlog is applied even while clients wait, because the lane may never become idle.
+   * A follower with more unapplied entries than this applies them even while clients wait, because
+   * the lane may never become idle.
    */
   private static final int POSTPONED_MAX = 2;
 
@@ -29,15 +30,19 @@ public final class FollowerBacklogs {
   }
 
   /**
-   * Whether to apply now. While a leader of this lane waits for an acknowledgement, applying would
-   * delay its clients; once they have their replies, the lane is idle until they send more.
+   * Whether the followers should apply their backlogs now. While a leader on this lane waits for a
+   * commit, that work would delay the leader's clients. Once the clients have their replies, the
+   * lane is idle until they send more.
    */
   public boolean isDue() {
     committing.removeIf(leader -> !leader.awaitsCommit());
     return isLong || committing.isEmpty();
   }
 
-  /** Applies all backlogs, each after {@code prepare}. Returns whether there were any. */
+  /**
+   * Applies the backlog of each follower, after passing the follower to {@code prepare}. Returns
+   * whether there was any backlog.
+   */
   public boolean apply(Consumer<Replica> prepare) {
     boolean any = false;
     isLong = false;

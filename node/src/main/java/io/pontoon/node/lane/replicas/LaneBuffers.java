@@ -7,9 +7,9 @@ import java.util.Arrays;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Keeps a lane's replicas within the node's {@link BufferBudget}. Above half of it, replicas that
- * have more than their share drop log tails and buffers. When it is used up, their batches are
- * refused, and routers send them again. Owned by the lane's thread.
+ * Keeps a lane's replicas within the node's {@link BufferBudget}. When more than half of the budget
+ * is used, replicas that exceed their share drop log tails and buffers. When all of it is used, the
+ * batches for those replicas are refused, and routers send them again. Owned by the lane's thread.
  */
 @NullMarked
 public final class LaneBuffers {
@@ -79,7 +79,10 @@ public final class LaneBuffers {
     }
   }
 
-  /** Drops the entries that a follower lacks last, because they must then be read from disk. */
+  /**
+   * Shrinks a replica's in-memory log. Entries that a follower still lacks are dropped last,
+   * because they must then be read from disk.
+   */
   private void shrinkLog(Replica replica) {
     replica.heap().shrinkLog(keptBytes() / 2, used() < budget.transientLimit() / 4 * 3);
   }
@@ -93,8 +96,8 @@ public final class LaneBuffers {
   }
 
   /**
-   * The bytes that each replica may keep without making the budget tight, even with the largest
-   * possible state.
+   * The bytes that each replica may always keep. This is small enough to leave room in the node's
+   * budget even if replicated state is at its maximum.
    */
   private long keptBytes() {
     return budget.share() / 4;

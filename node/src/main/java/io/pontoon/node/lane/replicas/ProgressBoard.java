@@ -24,7 +24,7 @@ public final class ProgressBoard {
   /** How long a peer's progress stays valid. A loading node repeats it every second. */
   private static final long VALID_NANOS = 3_000_000_000L;
 
-  /** The progress units of one replica. */
+  /** The number of progress units that one entire replica counts for. */
   private static final long REPLICA = 1_000_000;
 
   private record Told(NodeProgress progress, long at) {}

@@ -3,29 +3,37 @@ package io.pontoon.node.lane.replicas;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Makes one sync cover a whole round of a pipeline over several groups. The round's entries reach a
- * node from several leaders, itself included, a moment apart. A lane that synced the first at once
- * would need a second sync for the others, and the client would wait for both.
+ * Lets one WAL sync cover all entries of a client's pipeline over several groups. These entries,
+ * called a round, reach a node a moment apart from several leaders, including the node's own. If
+ * the lane synced the first entry immediately, the others would need a second sync, and the client
+ * would wait for both.
  *
- * <p>A reservation announces such a round. The lane then waits briefly for the leaders that took
- * part in both of the last two rounds. Writes without a reservation never wait. Owned by the lane.
+ * <p>A reservation of keys announces a round. The lane then waits briefly for entries from the
+ * leaders that took part in both of the last two rounds. Writes without a reservation never wait.
+ * Owned by the lane.
  */
 @NullMarked
 public final class SharedSync {
-  /** The wait is twice the time of a sync, within these bounds. */
+  /**
+   * A sync is delayed by at most twice the duration of a sync, but that limit is kept between this
+   * minimum and {@link #WAIT_MAX_NANOS}.
+   */
   static final long WAIT_MIN_NANOS = 500_000;
 
   static final long WAIT_MAX_NANOS = 3_000_000;
 
   /**
-   * After a useless wait, this many rounds skip the wait. The number doubles with each further
-   * useless wait.
+   * After a sync was delayed for entries that did not arrive, this many rounds sync without delay.
+   * The number doubles each time that happens again.
    */
   private static final int PAUSE_MIN = 1;
 
   private static final int PAUSE_MAX = 256;
 
-  /** The leaders' nodes in the current round and in the two before it, as bit sets. */
+  /**
+   * The nodes whose leaders have sent entries in the current round, as a bit set. The next two
+   * fields are for the two rounds before it.
+   */
   private long current;
 
   private long previous;

@@ -14,7 +14,8 @@ public record SnapshotSpace(long totalBytes, long largestBytes, long addedBytes)
   public static final SnapshotSpace NONE = new SnapshotSpace(0, 0, 0);
 
   /**
-   * {@code fileBytes} is negative right after a snapshot, until the file's size has been looked up.
+   * The space for one replica. {@code fileBytes} is the size of its snapshot file, and is negative
+   * right after a snapshot, until that size has been looked up.
    */
   public static SnapshotSpace of(long storedBytes, long fileBytes) {
     long added = fileBytes < 0 ? 0 : Math.max(0, storedBytes - fileBytes);

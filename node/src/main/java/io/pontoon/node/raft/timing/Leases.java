@@ -3,9 +3,10 @@ package io.pontoon.node.raft.timing;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The fractions of a voter's promise not to vote that a leader uses as its lease. A voter that has
- * lost contact with its leader's node waits only this long, which shortens a failover. The rest of
- * the promise keeps a slow leader from being replaced.
+ * Computes a leader's lease as a fraction of the time for which a voter has promised not to vote. A
+ * voter that has lost contact with its leader's node waits only for the lease, which shortens a
+ * failover. Otherwise it waits for the entire promise, which keeps a slow leader from being
+ * replaced.
  */
 @NullMarked
 public final class Leases {

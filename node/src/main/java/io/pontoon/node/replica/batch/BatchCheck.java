@@ -66,7 +66,7 @@ public final class BatchCheck {
     return grows;
   }
 
-  /** Whether the command, or one that it holds, may need more memory. */
+  /** Whether the command, or a command nested in it, may need more memory. */
   public static boolean grows(CompoundCommand compound, CommandSpec spec, Args args) {
     return spec.has(CommandSpec.Flag.DENYOOM) && (!compound.is(spec) || compound.grows(args));
   }

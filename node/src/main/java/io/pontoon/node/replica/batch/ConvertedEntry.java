@@ -35,7 +35,9 @@ public final class ConvertedEntry {
   private static final int SWEEP = 2;
   private static final int CLEAR_SLOT = 3;
 
-  /** The first format did not execute the rest of a batch whose replies were longer. */
+  /**
+   * The reply size in bytes after which the first format skipped the remaining commands of a batch.
+   */
   private static final int REPLIES_MAX = 32 << 20;
 
   private final LogPayload.Builder entry = new LogPayload.Builder();
@@ -69,14 +71,14 @@ public final class ConvertedEntry {
     }
   }
 
-  /** Removes those of the keys that have expired. */
+  /** Adds a section that removes each of these keys if it has expired. */
   public void addSweep(List<byte[]> keys) {
     section.putByte(SWEEP);
     keys.forEach(key -> section.putSized(key, 0, key.length));
     endSection();
   }
 
-  /** Removes all keys of a slot at once. */
+  /** Adds a section that removes all keys of a slot. */
   public void addClearSlot(int slot) {
     section.putByte(CLEAR_SLOT);
     section.putVarint(slot);
@@ -93,7 +95,7 @@ public final class ConvertedEntry {
   }
 
   /**
-   * Applies one section at the time and with the seed that {@code x} has.
+   * Applies one section, using the time and the random seed of {@code x}.
    *
    * @param execute runs the current command of {@code x}
    */

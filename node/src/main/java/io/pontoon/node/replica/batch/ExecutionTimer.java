@@ -22,12 +22,16 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public final class ExecutionTimer implements CallTimer {
-  /** The work of a plain command, in bytes of arguments and reply or in steps. */
+  /**
+   * The work that gives a command a weight of 1. Work is the sum of its argument bytes, reply bytes
+   * and counted steps.
+   */
   private static final int PLAIN_WORK = 512;
 
   /**
-   * A command of at least this weight ends the shared interval, and gets a share of it in
-   * proportion to its weight.
+   * A command whose work is at least this multiple of {@link #PLAIN_WORK} ends the interval in
+   * which commands are timed together, and is charged a share of that time in proportion to its
+   * work.
    */
   private static final int HEAVY = 8;
 
@@ -49,8 +53,8 @@ public final class ExecutionTimer implements CallTimer {
   private boolean isTiming;
 
   /**
-   * The commands since {@link #mark}: their row's ID, their count, and whether they may share an
-   * interval.
+   * The command table ID of the commands executed since {@link #mark}. The next fields are their
+   * number, and whether they may be timed together.
    */
   private int row;
 
@@ -58,7 +62,10 @@ public final class ExecutionTimer implements CallTimer {
   private boolean shares;
   private long mark;
 
-  /** For each row that the current command has called: its ID, calls, failures and time. */
+  /**
+   * Four values for each kind of command that the current transaction or script has called: its
+   * command table ID, calls, failures and time.
+   */
   private long[] calls = new long[CALL_FIELDS * 8];
 
   private int callsEnd;

@@ -54,7 +54,10 @@ public final class LongReplies {
       return head.length == 0 ? body.length() : 0;
     }
 
-    /** Gives views of a range, which must be within the reply, to {@code to}. */
+    /**
+     * Passes a byte range of the reply to {@code to}, as buffers that share its memory. The range
+     * must be within the reply.
+     */
     public void writeTo(int at, int count, Consumer<ByteBuffer> to) {
       int end = at + count;
       int bodyEnd = head.length + body.length();

@@ -80,9 +80,8 @@ final class AccessCheck {
   }
 
   /**
-   * The allowed keys of the current command and of the commands that enclose it. An access must be
-   * allowed by all of them. The guard is reused, because tests assert that commands allocate
-   * nothing.
+   * Checks each key access against the allowed keys of the current command, and of all commands
+   * that enclose it. The guard is reused, because tests assert that commands allocate nothing.
    */
   private static final class Guard implements KeyGuard {
     private static final class Frame {
@@ -92,7 +91,7 @@ final class AccessCheck {
       int count;
     }
 
-    /** The table is not reused after a command with more keys than this. */
+    /** A frame's key set is not reused after a command with more keys than this. */
     private static final int REUSED_KEYS_MAX = 64;
 
     private final List<Frame> frames = new ArrayList<>();
@@ -132,7 +131,10 @@ final class AccessCheck {
           : KeyHashes.access(crc, key, offset, length, true);
     }
 
-    /** Whether this is the hidden name that a staged value has during the command that uses it. */
+    /**
+     * Whether this is the hidden key under which a value that was uploaded in pieces is stored
+     * while a command uses it.
+     */
     private static boolean isStandIn(byte[] key, int offset, int length) {
       return Database.of(key, offset, length) == Database.SESSIONS
           && Database.hasPrefix(key, offset + Database.PREFIX, length - Database.PREFIX);

@@ -7,8 +7,9 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Committed entries that a replica has not applied yet. The commit index arrives with the next
- * entries, so a follower that applied first would add the apply to the latency of every round.
+ * Committed entries that a replica has not applied yet. A follower learns the commit index together
+ * with the next entries to append. If it applied the committed entries before it acknowledged the
+ * new ones, every write would take that much longer.
  */
 @NullMarked
 public final class ApplyBacklog {
@@ -43,7 +44,7 @@ public final class ApplyBacklog {
     return entries.size();
   }
 
-  /** Whether the entries must be applied now. */
+  /** Whether the backlog exceeds its limits, so that its entries must be applied now. */
   public boolean isOverBound() {
     return entries.size() > ENTRIES_MAX || bytes > BYTES_MAX;
   }

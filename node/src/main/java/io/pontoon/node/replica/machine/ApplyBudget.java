@@ -16,7 +16,10 @@ final class ApplyBudget {
   /** The work limit of one entry, a few tens of milliseconds. */
   private static final long ENTRY_STEPS = 2_000_000;
 
-  /** The bound for reserved runs in entries of cluster version 8. */
+  /**
+   * The work limit of an entry for pipelines with reserved keys. It applies only to entries of
+   * cluster version 8.
+   */
   private static final long STALL_STEPS = 32 * ENTRY_STEPS;
 
   private static final long READS_NANOS = 10_000_000;
@@ -27,15 +30,21 @@ final class ApplyBudget {
    */
   private static final long SILENT_NANOS = 100_000_000;
 
-  /** A command that has run this long may continue with work that reports no progress. */
+  /**
+   * A running command first warns the lane's peers after this much silence, because its remaining
+   * work may report no progress.
+   */
   private static final long RUNNING_NANOS = 20_000_000;
 
-  /** Uninterrupted work of this size is announced before it begins. */
+  /**
+   * Before uninterruptible work of at least this many steps, the lane warns its peers that it will
+   * pause.
+   */
   private static final long ANNOUNCED_STEPS = 5 * ENTRY_STEPS;
 
   /**
-   * A normally quick command, such as LPOP, counts as slow if its steps exceed its bytes by this
-   * much.
+   * A normally quick command, such as LPOP, counts as slow if its counted work exceeds its size in
+   * bytes by this many steps.
    */
   private static final long QUICK_STEPS = 20_000;
 
@@ -87,8 +96,8 @@ final class ApplyBudget {
   }
 
   /**
-   * Tracks whether the next command is in a reserved run. Such a run begins with {@code NO_WAIT} as
-   * the only flag.
+   * Tracks whether the next command belongs to a run of pipelined commands with reserved keys. The
+   * first command of such a run has {@code NO_WAIT} as its only flag.
    */
   void noteRun(int runFlags) {
     boolean isContinued = isInReservedRun && (runFlags & CommandCodec.NO_WAIT) != 0;
@@ -99,7 +108,7 @@ final class ApplyBudget {
     return isInReservedRun;
   }
 
-  /** Whether this command should wait for a later batch. */
+  /** Whether the budget is used up for this command, so that it should wait for a later batch. */
   boolean isSpent(CommandSpec spec) {
     return hasExecuted
         && (CommandCost.isVariable(spec) || (isLogged && defersAll && !isInReservedRun))
@@ -111,7 +120,10 @@ final class ApplyBudget {
     return steps > STALL_STEPS;
   }
 
-  /** Returns whether the lane has been silent for so long that it must tell its peers. */
+  /**
+   * Called before a command. Returns whether the lane has been silent for so long that it must warn
+   * its peers of a pause.
+   */
   boolean beginCommand(CommandSpec spec) {
     if (!CommandCost.isVariable(spec)) {
       return false;
@@ -124,7 +136,10 @@ final class ApplyBudget {
     return isSilent;
   }
 
-  /** Like {@link #beginCommand}, for a running command that reports {@code more} steps. */
+  /**
+   * Called when a running command reports {@code more} steps of work. Returns whether the lane must
+   * warn its peers of a pause.
+   */
   boolean progress(long more) {
     if (!isActive) {
       return false;
@@ -138,8 +153,9 @@ final class ApplyBudget {
   }
 
   /**
-   * Counts a write of size {@code bytes} that took {@code more} steps. For {@code countsAll}, see
-   * {@code ClusterVersion.COUNTED_WORK}.
+   * Counts the {@code more} steps of work that a write of size {@code bytes} has done. {@code
+   * countsAll} is true from {@code ClusterVersion.COUNTED_WORK} on, where normally quick commands
+   * can count as slow too.
    */
   void spend(CommandSpec spec, int bytes, long more, boolean countsAll) {
     steps += more;

@@ -59,14 +59,14 @@ final class BatchExecutor {
   private static final int KEPT_REPLIES_SOFT_MAX = 4 << 20;
 
   /**
-   * The size that is announced while a lane executes many slow commands. It corresponds to a pause
-   * of two seconds.
+   * Pauses are announced to peers as a command size. This size is announced while a lane executes
+   * many slow commands, and corresponds to a pause of two seconds.
    */
   private static final int SLOW_BATCH_BYTES = 4 << 20;
 
   /**
-   * The largest size that is announced for counted work. More would make other lanes wait for the
-   * heap.
+   * The largest command size that is announced to peers for a slow command. A larger size would
+   * count as a very large command, which only one lane at a time may run.
    */
   private static final int SLOW_BYTES_MAX = 15 << 20;
 
@@ -91,8 +91,9 @@ final class BatchExecutor {
       "TRYAGAIN CLIENT OUTCOME already reported this command as not executed";
 
   /**
-   * The same error in entries of cluster version 5, whose text must not change, because stored
-   * replies are part of the checksum.
+   * The error for a batch that arrives after CLIENT OUTCOME has reported it as not executed, in
+   * entries of cluster version 5. The text must not change, because stored replies are part of the
+   * checksum.
    */
   private static final String GIVEN_UP_VERSION_5 =
       "TRYAGAIN the command came after a client was told that it never would; not executed";
@@ -126,7 +127,7 @@ final class BatchExecutor {
   private final Runnable wakeBlocked = this::wakeBlocked;
   private ExecutionTimer timer = ExecutionTimer.disabled();
 
-  /** The execution time of the last command that has left a lock's queue. */
+  /** The execution time of the last command that was resumed after waiting for a lock. */
   private long resumedNanos;
 
   private RespWriter reply;
@@ -152,7 +153,10 @@ final class BatchExecutor {
    */
   private long readSeed;
 
-  /** The seed of the last applied batch, which differs between groups. */
+  /**
+   * The random seed of the last applied batch. It is mixed into the seed of plain reads, so that
+   * different groups make different random choices.
+   */
   private long entrySeed;
 
   /** {@link BatchOrigin#since} of the current batch. */
@@ -213,7 +217,10 @@ final class BatchExecutor {
     freshReply();
   }
 
-  /** Replaces the reply buffer, and takes over the group's current size limits. */
+  /**
+   * Replaces the reply buffer and the execution context, which gets the group's current size
+   * limits.
+   */
   void freshReply() {
     reply = new RespWriter(REPLY_BYTES);
     Limits current = limits.with(state.uploads.limits());
@@ -306,8 +313,8 @@ final class BatchExecutor {
   }
 
   /**
-   * Applies the outcome that a leader has resolved for a transaction whose router did not report
-   * one.
+   * Commits or aborts a transaction whose router did not finish it, according to the outcome that
+   * the leader has logged.
    */
   void endTransaction(ByteBuffer end, long seed) {
     Transactions.Id id = TransactionEnd.id(end);
@@ -364,8 +371,8 @@ final class BatchExecutor {
     seq = reader.seq();
     asLeader = batchOrigin != null;
     accounting.beginBatch(batchOrigin != null, inSession ? sessions.room() : 0);
-    // A read that was moved into the log precedes the entry's writes, and so must not overtake a
-    // reservation.
+    // A strong read that was moved into the log executes before the entry's writes, so it must
+    // still wait for reserved writes to its keys.
     strong = !inSession && batchOrigin != null && batchOrigin.strong();
     applied = entry - 1;
     timer.beginBatch(batchOrigin != null);
@@ -440,7 +447,7 @@ final class BatchExecutor {
     boolean checksSlots = slots.table().mustCheck(epoch);
     byte[] bytes = batch.bytes();
     int at = batch.from();
-    boolean stopped = true; // A first command that is marked FOLLOWS has no predecessor here.
+    boolean stopped = true; // FOLLOWS on the first command is never satisfied
     for (int i = 0; i < batch.count() && replies.length() < maxReplyBytes; i++) {
       if (i % KeyPrefetch.KEYS_MAX == 0 && batch.count() - i >= PREFETCHED_MIN) {
         prefetch(batch, at);
@@ -481,7 +488,7 @@ final class BatchExecutor {
       execution.database(flags >>> CommandCodec.DATABASE_SHIFT);
       execution.slicing(slicing(flags, runFlags, maxReplyBytes != Integer.MAX_VALUE));
       execute(spec, at - began, now, commandSeed(seed, i), overMemory);
-      // The reply to a read may differ between replicas, so it must not affect later commands.
+      // Only a refused write stops later commands: a read's reply may differ between replicas.
       stopped = spec.isWrite() && isRefusal(Signal.of(reply.array(), 0, reply.length()));
       afterCommand(now, seed + i);
     }
@@ -500,8 +507,9 @@ final class BatchExecutor {
   }
 
   /**
-   * The seed of a batch's command. Entries before cluster version 10 step it by the increment of
-   * {@code SplittableRandom}, so that neighbouring commands draw the same numbers, shifted by one.
+   * The random seed of the command at this position in a batch. Entries before cluster version 10
+   * only add the increment of {@code SplittableRandom} for each position, so neighboring commands
+   * draw the same sequence of numbers, shifted by one.
    */
   private long commandSeed(long batchSeed, int place) {
     long stepped = batchSeed + place * 0x9e3779b97f4a7c15L;
@@ -631,8 +639,8 @@ final class BatchExecutor {
    */
   private boolean isDeferred(int runFlags, boolean isSpent) {
     budget.noteRun(runFlags);
-    // Cluster version 8 defers a reserved run after a stall. Earlier versions defer it like any
-    // other run.
+    // Cluster version 8 defers a pipeline with reserved keys only after a very slow entry. Earlier
+    // versions defer it like any other pipeline.
     boolean isReserved = budget.isInReservedRun() && transactions.isStrict();
     boolean deferred =
         (runFlags & CommandCodec.DEFERRABLE) != 0
@@ -646,8 +654,8 @@ final class BatchExecutor {
   }
 
   /**
-   * Whether the current command of a run cannot be executed immediately; if so, writes the reply
-   * that says so.
+   * Whether the current pipelined command, which must not wait, cannot be executed now. If so,
+   * writes a reply that tells the router that it was not tried.
    */
   private boolean isNotTried(CommandSpec spec, int flags, int runFlags, boolean stopped, long now) {
     boolean notTried =
@@ -752,7 +760,7 @@ final class BatchExecutor {
       slots.refusedAllKeys();
     }
     if (compound.isPart(spec)) {
-      // The transaction restarts, so later commands are unaffected.
+      // The router restarts the transaction, so the batch's later commands need no redirect.
       reply.raw(Refusal.MOVED.reply());
       return true;
     }
@@ -777,7 +785,7 @@ final class BatchExecutor {
     // Groups that are read at the same times must not make the same random choices.
     int hashed = Math.min(batch.to() - batch.from(), READ_SEED_BYTES);
     readSeed = KeyHash.of(batch.bytes(), batch.from(), hashed, mix(readSeed + now + entrySeed));
-    // The keys of an open transaction no longer have their committed values.
+    // A running transaction has changed its keys in place, so reads must wait for its locks.
     boolean waitsForLocks = locks || transactions.open() != null;
     keyspace.expiry().beginLazyExpiry();
     timer.beginBatch(true);
@@ -785,7 +793,8 @@ final class BatchExecutor {
     timer.endBatch(replies);
     keyspace.expiry().endLazyExpiry();
     end();
-    // With lazy expiry the reads go through the log, so that their replies follow the removal.
+    // If a read found an expired key that is not removed yet, repeat the reads through the log, so
+    // that the removal precedes their replies.
     boolean awaitsSweep = keyspace.expiry().hasMetDueKeys() && now > state.stamp;
     // A key has expired by this machine's clock but not yet in log time, so a later leader with a
     // slower clock could still return it. Log time must therefore pass the expiry before any reply

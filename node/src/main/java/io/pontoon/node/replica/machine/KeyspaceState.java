@@ -82,7 +82,8 @@ final class KeyspaceState {
   }
 
   /**
-   * Extends the timeouts of the routers' state by a period in which they could not reach the group.
+   * Extends the timeouts of the state that the group keeps for routers by {@code millis}, a period
+   * in which they could not reach the group.
    */
   void postpone(long millis) {
     if (millis > 0) {
@@ -112,7 +113,10 @@ final class KeyspaceState {
         + transactions.bytes();
   }
 
-  /** Sets the bounds for the commands that follow, and drops what can be dropped above them. */
+  /**
+   * Sets the memory limits for the following commands, and drops watches and cached scripts that
+   * exceed them.
+   */
   void allow(Allowance allowance) {
     watches.trimTo(allowance.heapBytes());
     scripts.trimTo(allowance.heapBytes());

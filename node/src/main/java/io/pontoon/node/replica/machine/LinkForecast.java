@@ -17,12 +17,13 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Tells before a reservation which of its keys may make the group refuse a command, because they
- * link to other keys. The later commands of the run would overtake a refused one in other groups.
+ * Predicts which keys of a reservation request may make the group refuse a command, because their
+ * values link to other keys, as a time series does through a compaction rule. Such keys are not
+ * reserved: the pipeline's later commands in other groups would overtake the refused command.
  *
- * <p>The answer holds until the run's batch is applied, because only a transaction can change
- * whether a command needs a link, and a leader reserves no key that a transaction locks. Owned by
- * the group's lane.
+ * <p>The prediction holds until the reserved batch is applied, because only a transaction can
+ * change whether a command needs a link, and a leader reserves no key that a transaction locks.
+ * Owned by the group's lane.
  */
 @NullMarked
 public final class LinkForecast {
@@ -38,7 +39,8 @@ public final class LinkForecast {
   }
 
   /**
-   * Returns a test of the request's keys, by their position.
+   * Returns a predicate that tells, for a key's position in the request, whether the key's links
+   * may make the group refuse a command.
    *
    * @param commands those of the request, which have passed the state machine's check
    */
@@ -58,7 +60,8 @@ public final class LinkForecast {
         int access =
             KeyHashes.accessByName(crc, args.array(), args.offset(key), args.length(key), true);
         int linked = indexes.linkedKeys(access);
-        // A MOVE in the log may replace the key by a linked one of another database.
+        // With several linked keys of this name, an unapplied MOVE may replace the key by the one
+        // from another database.
         if (linked > 1 || (linked == 1 && needsLinks(spec, key, applied))) {
           reaching.add(access);
         }
@@ -72,7 +75,7 @@ public final class LinkForecast {
   }
 
   private boolean needsLinks(CommandSpec spec, int key, DataType.Period applied) {
-    // No key is due at this time, so the lookup does not start an expiry outside the log.
+    // Look up at the earliest possible time, so that the key is not expired outside the log.
     long entry = keyspace.find(args.array(), args.offset(key), args.length(key), Long.MIN_VALUE);
     return entry == Keyspace.ABSENT
         || !DataTypes.of(keyspace, entry).needsNoLink(keyspace, entry, spec, args, key, applied);

@@ -27,12 +27,16 @@ public final class ReplayCost {
    */
   private static final long CREDIT_NANOS = 100_000_000;
 
-  /** The most that one entry counts while its measured time may include other threads' work. */
+  /**
+   * The cap on the accumulated extra time while entries are timed by the monotonic clock, which may
+   * include the work of other threads.
+   */
   private static final long UNCONFIRMED_NANOS = 20_000_000;
 
   /**
-   * The replay time that all replicas of a lane may accumulate together, within the two bounds
-   * below.
+   * The replay time that a lane's replicas may accumulate in total before they take snapshots. Each
+   * replica's equal share is kept between {@link #REPLICA_NANOS_MIN} and {@link
+   * #REPLICA_NANOS_MAX}.
    */
   private static final long LANE_NANOS = 2_000_000_000;
 
@@ -40,13 +44,17 @@ public final class ReplayCost {
   private static final long REPLICA_NANOS_MAX = 250_000_000;
 
   /**
-   * The allowance is at least this multiple of a snapshot's own time, which bounds its overhead.
+   * A slow replay triggers a snapshot only if it would take this many times as long as the
+   * snapshot, which bounds the time spent on snapshots.
    */
   private static final long SNAPSHOT_FACTOR = 8;
 
   private static final long SNAPSHOT_NANOS_PER_KEY = 300;
 
-  /** A replay of this length counts as costly as a snapshot, however small the state is. */
+  /**
+   * A log that takes this long to replay counts as being as costly as a snapshot, however small the
+   * state is.
+   */
   private static final long CATCH_UP_NANOS = 5_000_000_000L;
 
   /** The size of a group's state. */

@@ -93,7 +93,10 @@ final class ReplyAccounting {
     return spec.isWrite() || replies.length() <= ORDERED_REPLIES_MAX || fetches();
   }
 
-  /** Whether routers can fetch replies, which they do once the log has set size limits. */
+  /**
+   * Whether routers can fetch long replies separately. That is the case once size limits have been
+   * written to the log.
+   */
   private boolean fetches() {
     return !state.uploads.limits().isNone();
   }
@@ -133,7 +136,10 @@ final class ReplyAccounting {
     return !execution.result.isAlike() && execution.hasConstantCharges();
   }
 
-  /** The remaining local space for replies that are larger than their charges. */
+  /**
+   * The bytes by which this replica's replies may still exceed what the session is charged for
+   * them.
+   */
   private long localRoom() {
     long uncharged = (long) replies.length() - replies.charge();
     return Math.max(FETCHED_MIN, state.sessions.longReadsRoom() - uncharged);
@@ -149,7 +155,10 @@ final class ReplyAccounting {
     return true;
   }
 
-  /** Moves the current reply off the heap. A read is refused when too many are held. */
+  /**
+   * Moves the current reply off the heap, for the router to fetch. The reply to a read becomes an
+   * error if too many reply bytes are held already.
+   */
   private void addLong() {
     int length = execution.reply.length();
     if (!execution.spec().isWrite() && !LongReplies.hasRoom(length)) {

@@ -42,7 +42,7 @@ public final class RunState {
   private KeyHashes locked = new KeyHashes(0);
   private boolean allLocked;
 
-  /** The keys of unapplied commands that may block on several. */
+  /** The keys of unapplied commands that may block on more than one key. */
   private KeyHashes linking = new KeyHashes(0);
 
   RunState(
@@ -92,12 +92,18 @@ public final class RunState {
     return applied > index && footprint.of(spec, 0, read).isChanged(changes, index);
   }
 
-  /** Whether a batch must wait for an open reservation up to this serial number. */
+  /**
+   * Whether a batch must wait for a reservation whose own batch has not arrived, among those with
+   * serial numbers up to {@code serial}.
+   */
   public boolean isBlocked(EncodedCommands commands, long serial) {
     return reservations.hasOpen() && any(commands, each -> reservations.blocks(each, serial));
   }
 
-  /** Begins {@link #keys} with the keys that are locked or awaited now. */
+  /**
+   * Starts collecting the locked keys for {@link #keys}, beginning with those that are locked or
+   * awaited now.
+   */
   public void beginLocks() {
     if (!locked.isEmpty()) {
       locked = new KeyHashes(0);
@@ -118,7 +124,8 @@ public final class RunState {
         key -> {
           int from = key.arrayOffset() + key.position();
           addLocked(key.array(), from, key.remaining());
-          // Reservations before cluster version 9 include the database, which a lock's name lacks.
+          // Before cluster version 9, reservations hash a key with its database prefix. A lock's
+          // name has no prefix, so add the key for every database.
           for (int database = 0; database < databases; database++) {
             byte[] name = Database.renamed(database, key.array(), from, key.remaining());
             addLocked(name, 0, name.length);
@@ -139,8 +146,8 @@ public final class RunState {
   }
 
   /**
-   * Adds a locked key. The commit that releases a linked key may wake a command that uses the other
-   * linked keys.
+   * Adds a locked key. If a blocked command names it together with other keys, those count as
+   * locked too, because the commit that releases the key may wake that command.
    */
   private void addLocked(byte[] name, int offset, int length) {
     int access = KeyHashes.access(crc, name, offset, length, true);
@@ -151,8 +158,8 @@ public final class RunState {
   }
 
   /**
-   * Adds the keys that unapplied commands may lock or wait for. A command that waits for one key
-   * queues at all its keys.
+   * Adds the keys that unapplied commands may lock or wait for. A command that must wait for one
+   * locked key joins the lock queues of all its keys.
    */
   public void addLocks(EncodedCommands commands) {
     int at = commands.from();
@@ -174,8 +181,8 @@ public final class RunState {
   }
 
   /**
-   * Adds all keys of a batch that waits for another reservation. It may enter the log before a new
-   * run, and reads would not wait for it.
+   * Treats all keys of a batch that waits for another reservation as locked. That batch may enter
+   * the log before a newly reserved one, and reads would not wait for it.
    */
   public void addParked(EncodedCommands commands) {
     allLocked |=
@@ -188,8 +195,8 @@ public final class RunState {
   }
 
   /**
-   * Returns what was collected since {@link #beginLocks}, with these conditions for slots; null
-   * when any key may be locked.
+   * Returns the locked keys collected since {@link #beginLocks}, together with the given
+   * predicates; null if any key may be locked. See {@link Reservations.Keys}.
    */
   public Reservations.@Nullable Keys keys(
       IntPredicate isAvailable, IntPredicate mayExpire, IntPredicate reachesOthers, long applied) {

@@ -20,7 +20,9 @@ public final class SnapshotEntries {
 
   private long index;
 
-  /** The payload of which only the first blocks have been read. */
+  /**
+   * The payload of the entry that is being loaded, while only some of its blocks have been read.
+   */
   private @Nullable ByteBuffer partial;
 
   /** The blocks of one {@code COMMANDS} entry. */

@@ -12,16 +12,20 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The keys that a leader's unapplied commands write. A reserved run follows these commands, so a
- * client that has seen the run in another group must see them too. The keys are collected only when
- * a read conflicts with a reservation, or is part of one. Owned by the group's lane.
+ * The keys that a leader's unapplied commands write. A pipeline with reserved keys is ordered after
+ * these commands, so a client that has seen the pipeline's effects in another group must see these
+ * writes too. The keys are collected only when a read conflicts with a reservation, or is part of
+ * one. Owned by the group's lane.
  */
 @NullMarked
 public final class UnappliedWrites {
   /** The leader's batches, in the order in which they will be applied. */
   @FunctionalInterface
   public interface Log {
-    /** Visits the batches in the entries after an index, then those for the next entry. */
+    /**
+     * Visits the batches in the log entries after index {@code after}, and then the batches
+     * collected for the next entry.
+     */
     void forEachBatch(long after, Consumer<EncodedCommands> action);
   }
 
@@ -39,7 +43,10 @@ public final class UnappliedWrites {
     this.footprint = footprint;
   }
 
-  /** Commands may have been added to this log. */
+  /**
+   * Called when commands may have been added to the leader's log, so that the keys are collected
+   * again.
+   */
   public void changed(Log changed) {
     log = changed;
     keys = null;

@@ -16,10 +16,16 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class Alterations {
-  /** Queries wait for this many bytes of a backfill, so that a small index switches immediately. */
+  /**
+   * After FT.ALTER, queries wait until the new index has read this many bytes of existing keys, so
+   * that a small index switches to its new schema immediately.
+   */
   private static final long AWAITED_BYTES = 128 << 10;
 
-  /** The backfill of a larger index cannot end within {@link #AWAITED_BYTES}. */
+  /**
+   * Queries do not wait for an altered index above this size, because its backfill cannot end
+   * within {@link #AWAITED_BYTES}.
+   */
   private static final long SMALL_INDEX_BYTES = 32 * AWAITED_BYTES;
 
   private Alterations() {}
@@ -32,7 +38,10 @@ final class Alterations {
             .extendsSchemaOf(IndexDefinition.parse(earlier.words()));
   }
 
-  /** Whether a backfill leaves out a key, because FT.CREATE and FT.ALTER have both skipped it. */
+  /**
+   * Whether the backfill of an altered index skips a key. It does if FT.ALTER had SKIPINITIALSCAN
+   * and the previous index does not have the key either.
+   */
   static boolean skips(Feed feed, String key, int slot) {
     Feed old = feed.predecessor;
     return old != null
@@ -46,8 +55,8 @@ final class Alterations {
   }
 
   /**
-   * Chooses the feed that answers a query: this one or its predecessor. {@code args} are those of
-   * the query's first step.
+   * Chooses the feed that answers a query: this one, or the one from before FT.ALTER. {@code args}
+   * are the arguments of the query's first step.
    */
   static Feed answering(Feed feed, Args args) {
     Feed old = feed.predecessor;

@@ -32,7 +32,7 @@ final class Backfill {
   /** The total number of slots that the scan has finished, over all cycles. */
   private long position;
 
-  /** No feed finishes its cycle before this position. */
+  /** A lower bound on the {@link #position} at which the next feed will have scanned all slots. */
   private long nextEnd = Long.MAX_VALUE;
 
   private long sumOfEnds;
@@ -68,8 +68,8 @@ final class Backfill {
   }
 
   /**
-   * Whether a feed accepts the next key. A paused feed misses it, and so needs a full cycle from
-   * here.
+   * Whether a feed accepts the next scanned key. A feed that is paused for lack of memory misses
+   * the key, and so must scan all slots again from here.
    */
   private boolean acceptsKey(Feed feed) {
     boolean isPaused = feed.isPaused() && !feed.equals(forcedFeed);
@@ -89,8 +89,8 @@ final class Backfill {
   }
 
   /**
-   * Whether a slot's values can be read. A hidden slot may lack some of their pages, except right
-   * after a piece that completes the copy.
+   * Whether a slot's values can be read. A slot that is still migrating here may lack pages of its
+   * large values, except right after a piece that completes the copy.
    */
   boolean isReadable(int slot) {
     if (!group.keyspace().hidden().contains(slot)) {
@@ -139,7 +139,10 @@ final class Backfill {
     return arrivals.get(slot);
   }
 
-  /** Whether one of these slots has arrived and is not indexed yet; null stands for all. */
+  /**
+   * Whether one of these slots has migrated here and is not indexed yet. A null argument means all
+   * slots.
+   */
   boolean isIndexingAny(@Nullable BitSet slots) {
     return slots == null ? !arrivals.isEmpty() : arrivals.intersects(slots);
   }

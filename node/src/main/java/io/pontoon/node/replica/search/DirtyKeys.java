@@ -62,8 +62,8 @@ final class DirtyKeys {
   }
 
   /**
-   * Computes the cost of the keys marked since the last call. That is done later, because marking a
-   * key must not read it.
+   * Estimates the indexing cost of the keys that were marked since the last call. This is separate
+   * from marking, which must not read the key.
    */
   void weigh(Function<String, Cost> scale) {
     if (unweighed.isEmpty()) {
@@ -132,8 +132,8 @@ final class DirtyKeys {
   }
 
   /**
-   * Returns the held keys to the queue. With {@code all}, it also returns those indexed with
-   * uncommitted values.
+   * Queues again the keys that were set aside because a transaction had changed them. With {@code
+   * all}, it also queues the keys that were indexed with uncommitted values.
    */
   void release(boolean all) {
     requeue(held);

@@ -12,7 +12,10 @@ import io.pontoon.node.transaction.Transactions;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** One replica's part of an index: its documents, and the changed keys that it has yet to read. */
+/**
+ * One replica's part of a search index: its documents, and the changed keys that the index has yet
+ * to read.
+ */
 @NullMarked
 final class Feed {
   /** The fixed cost of reading a key, in bytes. */
@@ -36,7 +39,10 @@ final class Feed {
   private final boolean isNew;
   private int source;
 
-  /** The database whose prefix stored the keys of database 0 when this feed was opened. */
+  /**
+   * The database number in the prefix of the keys of database 0, as of when this feed was opened.
+   * SWAPDB can change it.
+   */
   private final int storedDatabase;
 
   private IndexEntry entry;
@@ -47,13 +53,18 @@ final class Feed {
   /** Whether the group's catalog has the index. */
   boolean isListed;
 
-  /** The {@link Backfill} position at which this feed has seen all slots; 0 afterwards. */
+  /**
+   * The {@link Backfill} position at which this feed will have scanned all slots; 0 once it has.
+   */
   long scanEnd;
 
   /** The lane's {@link LaneIndexes#backfilledBytes} when this feed was opened. */
   final long backfilledBefore;
 
-  /** No query may begin before the keys up to this position are read. */
+  /**
+   * A position in the queue of changed keys. No query may begin before the keys up to it are
+   * indexed.
+   */
   private long floor;
 
   /** The open transaction that holds some of the dirty keys. */
@@ -135,9 +146,9 @@ final class Feed {
   }
 
   /**
-   * Whether the backfill is paused for lack of memory. A first backfill must stay within the limit,
-   * but a rebuild is known to fit. If a restart has made it unclear which applies, some excess is
-   * allowed.
+   * Whether the backfill is paused for lack of memory. A new index must stay within the memory
+   * limit, but one that is being rebuilt is known to fit. If a restart has made it unclear whether
+   * the index was ever complete, it may exceed the limit somewhat.
    */
   boolean isPaused() {
     LaneIndexes lane = owner.lane();
@@ -148,7 +159,7 @@ final class Feed {
             || (entry.partialUntil() != 0 && lane.isFarOver()));
   }
 
-  /** Whether the feed indexes the keys of this stored database. */
+  /** Whether the feed indexes the keys that are stored with the prefix of this database. */
   boolean follows(int database) {
     return database == storedDatabase;
   }
@@ -282,8 +293,8 @@ final class Feed {
   }
 
   /**
-   * Charges the group with the share of the index that it will have once the backlog is indexed, so
-   * that writes and evictions count immediately.
+   * Updates the index memory that is charged to the group. It includes an estimate for the keys
+   * that are not indexed yet, so that writes and evictions count immediately.
    */
   void measure() {
     double share = (double) size() / Math.max(1, index.index().size());

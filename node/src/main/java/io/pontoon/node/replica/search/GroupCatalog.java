@@ -43,7 +43,10 @@ final class GroupCatalog {
   /** The feeds that have a predecessor. */
   private final List<Feed> altered = new ArrayList<>(0);
 
-  /** The feeds that are not ready, although their indexes may have answered elsewhere. */
+  /**
+   * The feeds that are still being rebuilt, although their indexes may already have answered
+   * queries on other replicas.
+   */
   private final Set<Feed> rebuilding = new LinkedHashSet<>();
 
   private SearchCatalog catalog = SearchCatalog.EMPTY;
@@ -127,7 +130,10 @@ final class GroupCatalog {
     return own.subList(head, own.size() - tail);
   }
 
-  /** Marks the feeds of entries that are gone, and returns all feeds that the catalog lacks. */
+  /**
+   * Marks the feeds of the indexes that were removed from the catalog, and returns all feeds that
+   * the catalog lacks.
+   */
   private List<Feed> unlist(List<IndexEntry> old, List<IndexEntry> changed) {
     Set<Long> listed = changed.stream().map(IndexEntry::id).collect(Collectors.toSet());
     for (IndexEntry entry : old) {
@@ -166,7 +172,9 @@ final class GroupCatalog {
     return feed.isListed || unlisted.containsKey(feed.entry().id());
   }
 
-  /** Whether the feed is kept only until its successor is ready. */
+  /**
+   * Whether the feed is from before an FT.ALTER, and is kept only until the altered index is ready.
+   */
   boolean isPredecessor(Feed feed) {
     return altered.stream().anyMatch(each -> isNamed(each) && feed.equals(each.predecessor));
   }
@@ -185,7 +193,10 @@ final class GroupCatalog {
     switchWhere(each -> each.equals(feed) || feed.equals(each.predecessor));
   }
 
-  /** Detaches the due altered feeds from their predecessors, and returns whether there were any. */
+  /**
+   * Switches the altered indexes that {@code isDue} accepts to their new schema, by dropping the
+   * link to the feed from before FT.ALTER. Returns whether there were any.
+   */
   private boolean switchWhere(Predicate<Feed> isDue) {
     List<Feed> due = altered.isEmpty() ? List.of() : altered.stream().filter(isDue).toList();
     for (Feed feed : due) {
@@ -219,8 +230,8 @@ final class GroupCatalog {
   /** The feed for a query. It is opened if this replica does not have it yet. */
   Feed use(IndexEntry entry, long revision, long nanos) {
     Feed feed = feeds.get(entry.id());
-    // The group's catalog may have missed the end of the first backfill. That matters, because only
-    // a first backfill pauses for memory.
+    // The query may know that the index's first backfill has ended before the group's catalog does.
+    // That matters, because only a first backfill pauses for lack of memory.
     if (feed != null && entry.partialUntil() == 0 && feed.entry().partialUntil() != 0) {
       feed.entry(feed.entry().backfilled());
     }

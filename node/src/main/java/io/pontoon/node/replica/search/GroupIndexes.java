@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 public final class GroupIndexes implements KeyObserver {
   /**
-   * When the node's heap limit is reached, a feed whose changed keys take more than this is rebuilt
-   * instead.
+   * When the heap limit for search is reached, a feed whose queue of changed keys takes more bytes
+   * than this drops the queue and is rebuilt.
    */
   private static final long REBUILT_FROM_BYTES = 1 << 20;
 
@@ -43,7 +43,10 @@ public final class GroupIndexes implements KeyObserver {
   /** The feeds that may have changed keys. Only these cost time in a cycle. */
   private final LinkedHashSet<Feed> active = new LinkedHashSet<>();
 
-  /** The feeds by key prefix. It is null from a change of the feeds until the next key changes. */
+  /**
+   * The feeds by key prefix. It is reset to null when the feeds change, and rebuilt at the next
+   * change of a key.
+   */
   private @Nullable PrefixTable<Feed> byPrefix;
 
   /** The log time at the first tick. Older entries come from a replay or a catch-up. */
@@ -79,8 +82,8 @@ public final class GroupIndexes implements KeyObserver {
   }
 
   /**
-   * Called when the catalog changes. A replay can contain thousands of catalogs, so only the last
-   * is decoded.
+   * Called when the catalog of index definitions changes. A log replay can contain thousands of
+   * such changes, so it decodes only the last catalog.
    */
   private void onCatalog(boolean isFresh) {
     hasNewCatalog = isCatchingUp();
@@ -154,7 +157,8 @@ public final class GroupIndexes implements KeyObserver {
   public void changed(byte[] name, int offset, int length) {
     int database = Database.of(name, offset, length);
     if (database >= Database.COUNT) {
-      return; // The catalog's own key must not rebuild the table of prefixes with each new index.
+      // Skip internal keys early, or each write of the catalog would rebuild the prefix table.
+      return;
     }
     int prefix = Database.prefixLength(name, offset, length);
     PrefixTable.Row<Feed> row = byPrefix().longest(name, offset + prefix, length - prefix);
@@ -162,7 +166,8 @@ public final class GroupIndexes implements KeyObserver {
       for (Feed feed : row.owners()) {
         if (feed.follows(database)) {
           String key = feed.index().key(name, offset + prefix, length - prefix);
-          // The backfill finds the keys that a piece adds, but not those that it removes.
+          // During a slot migration, mark only keys that are already indexed. The backfill finds
+          // the keys that a piece adds, but not those that it removes.
           if (!appliesPiece || feed.contains(key)) {
             feed.mark(key);
           }
@@ -208,12 +213,18 @@ public final class GroupIndexes implements KeyObserver {
     return backfill.isIndexing(slot);
   }
 
-  /** Whether the source of an arriving slot should keep serving it for now. */
+  /**
+   * Whether a slot that is migrating here is still being indexed, so that its old group should keep
+   * serving it.
+   */
   public boolean delaysArrival(int slot) {
     return isIndexing(slot) || vectorSets.isBuilding(slot);
   }
 
-  /** Whether queries would wait long here, as after a start or a leader's snapshot. */
+  /**
+   * Whether queries on this replica would wait a long time for its indexes, as after a restart or
+   * after installing a leader's snapshot.
+   */
   public boolean isRestoring() {
     return (!isEmpty() && (catalog.isRebuilding() || backlogBytes() > FAR_BEHIND_BYTES))
         || vectorSets.isRestoring();

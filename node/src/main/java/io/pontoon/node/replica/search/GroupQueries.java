@@ -28,7 +28,10 @@ public final class GroupQueries {
 
   private static final long IDLE_NANOS = 5_000_000_000L;
 
-  /** The shorter idle timeout of a query under evaluation, which blocks updates of its index. */
+  /**
+   * The idle timeout of a query whose evaluation has begun. It is shorter than that of other
+   * queries, because an evaluation blocks updates of its index.
+   */
   private static final long IDLE_EVALUATION_NANOS = 500_000_000;
 
   /**

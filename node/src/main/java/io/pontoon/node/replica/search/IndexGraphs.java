@@ -51,7 +51,10 @@ final class IndexGraphs {
     return keys;
   }
 
-  /** The keys of the files that a group must keep, because no other group has newer ones. */
+  /**
+   * The keys of the graph files that this group must keep, because no other group is known to have
+   * newer ones.
+   */
   List<Long> keysOf(int group) {
     return IntStream.range(0, keys.size())
         .filter(i -> graphs.get(i).mayBeSavedWith(group))

@@ -42,7 +42,10 @@ final class KeyScan {
     found.clear();
   }
 
-  /** If {@code isUrgent} is set, a query is waiting, so the scan does not wait for the graphs. */
+  /**
+   * Whether the index of the next found key can take it now. If {@code isUrgent} is set, a query is
+   * waiting, so the scan continues even though many vectors are not yet linked into their graph.
+   */
   boolean canContinue(boolean isUrgent) {
     Found next = found.peek();
     return next == null

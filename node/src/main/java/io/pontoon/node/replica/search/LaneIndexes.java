@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 public final class LaneIndexes {
   /**
-   * A backfill whose index may have been complete before can exceed the memory limit by this
-   * fraction.
+   * The fraction by which a backfill may exceed the memory limit if its index may have been
+   * complete before a restart.
    */
   private static final double EXCESS_MAX = 0.2;
 
@@ -39,7 +39,10 @@ public final class LaneIndexes {
   private final LinkedHashSet<GroupIndexes> busy = new LinkedHashSet<>();
   private final LinkedHashSet<SetGraphs> busySets = new LinkedHashSet<>();
 
-  /** The replicas that have had a vector set. Their lane ticks for them even while they sleep. */
+  /**
+   * The replicas that have had a vector set. The lane ticks their graphs even while their groups
+   * hibernate.
+   */
   private final Set<SetGraphs> withSets = new LinkedHashSet<>();
 
   /** Dropped indexes, whose memory is freed in slices. */
@@ -192,7 +195,7 @@ public final class LaneIndexes {
     pendingBytes = 0;
     for (LiveIndex index : active) {
       if (usage.heapLeft() < 0) {
-        // Half-indexed large documents must not pile up on the heap, so this one is not sliced.
+        // The heap is over its limit, so finish any half-indexed document now instead of in slices.
         index.continueUpdate(new Budget(Long.MAX_VALUE));
       }
       ofIndexes = ofIndexes.replacing(index.figures(), index.measure());
@@ -217,7 +220,10 @@ public final class LaneIndexes {
     reported = all;
   }
 
-  /** Works for one slice. The kinds of work rotate in going first, as do replicas and indexes. */
+  /**
+   * Does background work for one time slice. The kinds of work, the replicas and the indexes each
+   * take turns going first.
+   */
   public void work(Slice slice) {
     while (!closing.isEmpty() && slice.take(Slice.STEP)) {
       if (closing.element().closeStep()) {
@@ -257,7 +263,8 @@ public final class LaneIndexes {
     isTouched |= !active.isEmpty() || !busy.isEmpty();
     withSets.forEach(sets -> sets.onLaneTick(now));
     for (LiveIndex index : withGraphs) {
-      // An altered index and its predecessor have the same files.
+      // An index and its version from before FT.ALTER share their graph files, so only the one in
+      // the catalog saves them.
       if (index.feeds().getFirst().isListed) {
         index.graphs().tick(now, index.groups().getFirst());
       }

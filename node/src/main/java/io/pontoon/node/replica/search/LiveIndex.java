@@ -28,7 +28,10 @@ final class LiveIndex {
   private static final int LAST_DOCUMENT_SLICES = 3;
   private static final int UNMEASURED_ONE_IN = 32;
 
-  /** The minimum cost of comparing with a pending vector, in bytes. */
+  /**
+   * The minimum size in bytes that an unlinked vector counts for, because comparing with a short
+   * vector has a fixed cost too.
+   */
   private static final int VECTOR_BYTES_MIN = 800;
 
   private final LaneIndexes lane;
@@ -49,8 +52,8 @@ final class LiveIndex {
   private int unmoved;
 
   /**
-   * The end of the IDs at the last renumbering, or 0 if the index has been dense since. If the end
-   * has not changed, another renumbering would not help.
+   * The upper bound of the document IDs at the last renumbering, or 0 if the IDs have been dense
+   * since. If that bound has not changed, another renumbering would not help.
    */
   private int movedEnd;
 
@@ -132,7 +135,7 @@ final class LiveIndex {
     return prefixes.stream().anyMatch(prefix -> PrefixTable.begins(name, 0, name.length, prefix));
   }
 
-  /** Returns the number under which the feed's documents are kept. */
+  /** Adds a feed, and returns the source number that identifies its documents in the index. */
   int attach(Feed feed) {
     int source = index.documents().sources().open(sources);
     sources.set(source);
@@ -234,8 +237,8 @@ final class LiveIndex {
   }
 
   /**
-   * Like {@link #isFree}. If the index is busy, the background work gets a turn before new queries
-   * begin.
+   * Whether background work may change the index now. If a query is using the index, this also
+   * makes new queries wait until the background work has had a turn.
    */
   boolean claim() {
     isWanted |= isInUse();
@@ -252,8 +255,8 @@ final class LiveIndex {
       yields = false;
       lane.work(slice.renewed(1));
     }
-    // Other queries would start further updates, so this query gets extra time to finish the
-    // current one.
+    // Other queries would start further updates, so this query gets extra time to finish the update
+    // in progress.
     yields = isUpdating() && !finishUpdate(slice.renewed(LAST_DOCUMENT_SLICES));
     if (yields) {
       lane.activate(this);
@@ -346,7 +349,10 @@ final class LiveIndex {
         && (isUpdating() || mayMaintain() || mayCompose() || mayPurge() || mayRenumber());
   }
 
-  /** A saved graph can be loaded only when all vectors are present and none is linked yet. */
+  /**
+   * Whether background work on the graphs may run. It waits for the backfill, because a saved graph
+   * can be loaded only when all vectors are present and none is linked yet.
+   */
   private boolean mayMaintain() {
     return needsMaintenance && (graphs.hasBegun() || scanningFeeds == 0);
   }
@@ -356,8 +362,8 @@ final class LiveIndex {
   }
 
   /**
-   * Whether documents of dropped feeds may be removed. A backfill goes first, because its vectors
-   * may inherit their links.
+   * Whether the documents of dropped feeds may be removed. A running backfill finishes first,
+   * because its vectors can inherit the graph links of equal vectors in those documents.
    */
   private boolean mayPurge() {
     return unpurged > 0 && failure == null && (scanningFeeds == 0 || lane.isFull()) && claim();

@@ -39,7 +39,10 @@ final class QueriedGroup {
    */
   private final List<Transactions.Id> prepared = new ArrayList<>(0);
 
-  /** The feed of the query's definition, and the one that answers, which may be its predecessor. */
+  /**
+   * The feed of the index definition that the query names. The next field is the feed that answers,
+   * which may be the one from before FT.ALTER.
+   */
   private Feed named;
 
   private Feed feed;
@@ -47,7 +50,10 @@ final class QueriedGroup {
   /** The slots that this replica answers for; null for all of the feed's documents. */
   private @Nullable BitSet slots;
 
-  /** The changed keys up to this position must be read first; -1 until that is known. */
+  /**
+   * The position in the feed's queue of changed keys up to which the query needs them indexed; -1
+   * until that is known.
+   */
   private long position = -1;
 
   private long slotChanges;
@@ -88,7 +94,10 @@ final class QueriedGroup {
     position = -1;
   }
 
-  /** Whether the router must name the slots, since the group may not have those of its map. */
+  /**
+   * Whether the router must list the slots to search, because the group may no longer own exactly
+   * the slots that the router's map gives it.
+   */
   boolean needsSlots(QueryStep step) {
     return asked.isWhole() && group.slots().mustCheck(step.epoch());
   }
@@ -96,7 +105,8 @@ final class QueriedGroup {
   /** Finds the slots that the group serves, and adds the others to {@code refused}. */
   void findSlots(QueryStep step, BitSet refused) {
     if (asked.isWhole()) {
-      // The documents of a slot that is no longer hidden must have left the index.
+      // If the group's slots have changed, wait for the changed keys again: a slot that has moved
+      // away is no longer hidden, so its documents must have left the index.
       position = slotChanges == indexes.slotChanges() ? position : -1;
       slotChanges = indexes.slotChanges();
       slots = unhiddenSlots();
@@ -190,8 +200,8 @@ final class QueriedGroup {
   }
 
   /**
-   * Whether the query must wait for the backfill. A deletion does not: it removes documents as they
-   * are found, so it needs no memory for the entire index.
+   * Whether the query must wait for the backfill. A query that lists keys for deletion does not
+   * wait: documents are removed as they are found, so the entire index never has to fit in memory.
    */
   private boolean awaitsBackfill(QueryStep step, Slice slice) {
     if (isComplete() || step.kind() == QueryKind.INFO || step.kind() == QueryKind.KEYS) {
@@ -220,8 +230,8 @@ final class QueriedGroup {
   }
 
   /**
-   * The time that deadlines are compared with: log time, or with {@code ofArrival} the query's
-   * arrival if that is later.
+   * The time against which documents are checked for expiry. It is log time or, if {@code
+   * ofArrival} is set, the later of log time and the query's arrival.
    */
   long expiryTime(boolean ofArrival) {
     long logTime = group.stamp().getAsLong();

@@ -18,7 +18,7 @@ final class QueryDocuments implements Documents {
   private final DirtyKeys dirty;
   private final QueryStep step;
 
-  /** The time at which the keys count as used. */
+  /** The time that is recorded as the last use of the keys that the query reads. */
   private final long millis;
 
   private StepReply.@Nullable Status obstacle;

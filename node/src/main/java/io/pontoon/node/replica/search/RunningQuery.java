@@ -31,13 +31,14 @@ final class RunningQuery {
   private static final int HEAP_BYTES = 4 << 10;
 
   /**
-   * An evaluation may block others for this many steps, which is about a tenth of a second of work.
+   * The number of task steps for which an evaluation may block other queries and updates, which is
+   * about a tenth of a second of work.
    */
   private static final int UNSPLIT_STEPS = 512;
 
   /**
-   * The length of a deletion's step, in slices. It is longer, because a paused backfill advances
-   * only in these steps.
+   * The number of time slices for which a query that lists keys for deletion runs the backfill in
+   * one step. It gets several, because a paused backfill advances only in these steps.
    */
   private static final int DELETION_SLICES = 4;
 
@@ -157,7 +158,10 @@ final class RunningQuery {
         : piece(Objects.requireNonNull(result), step.offset());
   }
 
-  /** Catches up with changes to the replicas since the last step. */
+  /**
+   * Takes into account what has changed in the replicas since the query's last step. Returns why
+   * the query cannot continue, or null if it can.
+   */
   private @Nullable Status review(QueryStep step, StepContext context) {
     for (QueriedGroup group : groups) {
       GroupIndexes indexes = group.proved.indexes();
@@ -219,7 +223,8 @@ final class RunningQuery {
   private static @Nullable Status catchUp(
       List<QueriedGroup> serving, LiveIndex index, QueryStep step, Slice slice) {
     Status worst = null;
-    // Every group fixes its position now, so that later writes cannot prolong the wait.
+    // Every group decides now which changed keys the query waits for, so that later writes cannot
+    // prolong the wait.
     for (QueriedGroup group : serving) {
       Status obstacle = group.prepare(step, slice);
       if (obstacle == Status.STALE) {
@@ -300,7 +305,10 @@ final class RunningQuery {
             < QueryTasks.batchSize(args);
   }
 
-  /** Continues the backfill, because the router would mistake a short batch for the last one. */
+  /**
+   * Continues the backfill to find more keys, because the router would mistake an incomplete batch
+   * of keys for the last batch.
+   */
   private Status findMoreKeys(Slice slice) {
     Slice further = slice.renewed(DELETION_SLICES);
     groups.forEach(group -> group.proved.indexes().backfill().hurry(further, group.feed()));

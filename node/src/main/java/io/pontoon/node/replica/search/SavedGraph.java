@@ -41,7 +41,10 @@ final class SavedGraph {
   private final VectorIndex index;
   private final Runnable resumeWork;
 
-  /** The group of the file that was read or written last; 0 before the first. */
+  /**
+   * The group under which the graph's file was last read or written; 0 if that has not happened
+   * yet.
+   */
   private volatile int group;
 
   private boolean isTransferring;
@@ -49,7 +52,10 @@ final class SavedGraph {
   private long insertionsSeen;
   private long changedAt;
 
-  /** {@code resumeWork} is called when a transfer ends, since the graph's work paused for it. */
+  /**
+   * {@code resumeWork} is called when a save or load ends, because the graph's background work
+   * pauses during both.
+   */
   SavedGraph(GraphFiles files, long key, VectorIndex index, Runnable resumeWork) {
     this.files = files;
     this.key = key;

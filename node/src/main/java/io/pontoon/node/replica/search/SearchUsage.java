@@ -10,7 +10,7 @@ public final class SearchUsage {
   public record Figures(long indexBytes, long heapBytes, long unindexedSlots, long pendingVectors) {
     static final Figures NONE = new Figures(0, 0, 0, 0);
 
-    /** Returns this sum with the term {@code old} replaced by {@code next}. */
+    /** Returns these totals with one replica's figures {@code old} replaced by {@code next}. */
     Figures replacing(Figures old, Figures next) {
       return new Figures(
           indexBytes + next.indexBytes - old.indexBytes,

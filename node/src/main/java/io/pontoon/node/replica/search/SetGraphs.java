@@ -56,7 +56,10 @@ final class SetGraphs implements SetKeeper {
     /** The graph's file; null until the graph has all vectors, and on a lane without a disk. */
     @Nullable SavedGraph file;
 
-    /** The set's size when the replica got it. Later additions do not prolong the wait for it. */
+    /**
+     * The set's size when the replica first got it. The graph counts as built after this many
+     * insertions, so later additions do not delay that.
+     */
     int firstSize;
 
     Tracked(SetGraph graph) {
@@ -78,8 +81,8 @@ final class SetGraphs implements SetKeeper {
   private final LinkedHashMap<Name, Tracked> graphs = new LinkedHashMap<>();
 
   /**
-   * The sets that may need work. Their graphs are built outside apply, because apply counts all
-   * reads.
+   * The sets whose graphs may need work. Graphs are not built while an entry is applied, because
+   * their reads would count as the entry's work.
    */
   private final LinkedHashSet<Name> active = new LinkedHashSet<>();
 
@@ -87,12 +90,12 @@ final class SetGraphs implements SetKeeper {
   private final Set<Name> restoring = new LinkedHashSet<>();
 
   /**
-   * The sets without a built graph in arriving slots whose copy is complete, and which their
-   * sources still serve.
+   * The vector sets that still need a graph, in migrating slots that are completely copied here but
+   * still served by their old group.
    */
   private final Set<Name> arriving = new LinkedHashSet<>();
 
-  /** The sets whose columns may hold summaries. */
+  /** The sets that have been searched with a filter, and so may have cached attribute columns. */
   private final Set<Name> filtered = new LinkedHashSet<>();
 
   private final ArrayDeque<VectorIndex> closing = new ArrayDeque<>(0);
@@ -129,8 +132,8 @@ final class SetGraphs implements SetKeeper {
   }
 
   /**
-   * Drops the set's columns and suspended searches. An undo needs neither, because it reverts only
-   * reported changes that no column holds.
+   * Drops a replaced set's cached attribute columns and suspended searches. Undoing a transaction
+   * needs neither, because it reverts only changes that were reported and that no column holds.
    */
   @Override
   public void replaced(long id) {
@@ -199,8 +202,8 @@ final class SetGraphs implements SetKeeper {
   }
 
   /**
-   * Updates a graph. Far above the memory limit it does not grow, and searches read the stored
-   * vectors instead.
+   * Copies a set's changed vectors into its graph, and returns whether the graph is current. Far
+   * above the memory limit the graph does not grow, and searches read the stored vectors instead.
    */
   private boolean catchUp(SetGraph graph, ElementPages elements, int most) {
     boolean mayCopy = !lane.isFarOver() || elements.size() <= graph.index.size();
@@ -220,7 +223,10 @@ final class SetGraphs implements SetKeeper {
     return isKept ? elements : null;
   }
 
-  /** Whether searches would scan here, as after a start or a leader's snapshot. */
+  /**
+   * Whether searches on this replica would have to scan because graphs are not built yet, as after
+   * a restart or after installing a leader's snapshot.
+   */
   boolean isRestoring() {
     VectorGraphs sets = hasReplayed ? null : VectorGraphs.of(keyspace);
     return !restoring.isEmpty() || (sets != null && sets.hasArrived());
@@ -232,8 +238,9 @@ final class SetGraphs implements SetKeeper {
   }
 
   /**
-   * Called after a migration piece was applied. A piece with subscriptions comes from a frozen
-   * slot, which must not wait.
+   * Called after a piece of a migrating slot was applied, to start the graphs of its sets once the
+   * copy is complete. A piece with subscriptions starts none: its slot is already frozen, and must
+   * not wait for graphs.
    */
   void onPiece(SlotChange.Piece piece) {
     arriving.removeIf(name -> name.slot == piece.slot());
@@ -270,7 +277,7 @@ final class SetGraphs implements SetKeeper {
   boolean tick(boolean isReplayed) {
     VectorGraphs sets = VectorGraphs.of(keyspace);
     if (sets != null) {
-      if (sets.keeper() == null) { // Changes have gone unreported since the keyspace was cleared.
+      if (sets.keeper() == null) { // The keyspace was cleared, and has reported no changes since.
         dropColumns(_ -> true);
         suspended.clear();
         sets.keeper(this);
@@ -293,7 +300,7 @@ final class SetGraphs implements SetKeeper {
         drop(next.getKey());
         continue;
       }
-      count(next.getValue(), graph.figures()); // Searches add columns.
+      count(next.getValue(), graph.figures()); // filters may have added columns
       if (!graph.catchUp(elements, 0) || graph.index.hasWork()) {
         activate(next.getKey());
       }
@@ -346,7 +353,7 @@ final class SetGraphs implements SetKeeper {
       drop(name);
       return false;
     }
-    // Between two complete copies, the pages of an arriving slot do not belong to one state.
+    // While a migrating slot's copy is incomplete, a set's pages may come from different moments.
     if (keyspace.hidden().contains(name.slot) && !arriving.contains(name)) {
       restoring.remove(name);
       return false;

@@ -31,12 +31,12 @@ public final class Slice {
     this.units = nanos / NANOS_OF_UNIT;
   }
 
-  /** A new slice that is {@code times} as long as usual. */
+  /** A new slice that starts now and lasts {@code times} the standard length. */
   Slice renewed(int times) {
     return new Slice(clock, times * NANOS);
   }
 
-  /** Counts a command that has run in this slice and has bounded its own work. */
+  /** Charges this slice for a command that has run in it and has limited its own work. */
   public void countCommand() {
     take(4 * STEP);
   }

@@ -15,7 +15,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public record StepContext(Slice slice, long nanos, boolean strong, List<Proved> groups) {
   /**
-   * A replica that may answer.
+   * A replica whose read is confirmed, so that it may answer the query.
    *
    * @param place its position in the {@link QueryGroups}
    * @param millis the time by which its clock judges expiry

@@ -19,15 +19,18 @@ public final class WriterDelay {
   static final long BACKLOG_BYTES_MAX = 64 << 10;
 
   /**
-   * Limits the pending vectors, because each query scans them. This amount takes a few
-   * milliseconds.
+   * The most bytes of vectors that may wait to be linked into a graph, because each query scans
+   * them. Scanning this amount takes a few milliseconds.
    */
   static final long PENDING_BYTES_MAX = 16 << 20;
 
-  /** The longest delay. Routers consider a leader lost after a second. */
+  /**
+   * The longest that a log entry is delayed for indexing. Routers consider a leader lost after a
+   * second.
+   */
   static final long DELAY_NANOS_MAX = 750_000_000;
 
-  /** Entries stay small for this long after the indexes last had work from one. */
+  /** Log entries are kept small for this long after the last entry that caused indexing work. */
   private static final long PRESSURE_NANOS = 200_000_000;
 
   /** The time that indexing one entry should take. */
@@ -36,7 +39,7 @@ public final class WriterDelay {
   private static final int ENTRY_BYTES_MIN = 16 << 10;
   private static final int ENTRY_BYTES_MAX = 1 << 20;
 
-  /** A batch below this size always joins the next entry. */
+  /** A batch below this size always joins the next log entry, even while entries are kept small. */
   private static final int SMALL_BYTES = 4 << 10;
 
   private long backlog;

@@ -24,8 +24,8 @@ public final class DocumentReader {
   private static final long STEPS_MAX = 5_000_000;
 
   /**
-   * The work from which reading a document is announced to the lane's peers, because it cannot be
-   * interrupted.
+   * The amount of work from which the lane warns its peers before it reads a document, because
+   * reading cannot be interrupted.
    */
   private static final long ANNOUNCED_FROM = 100_000;
 
@@ -54,7 +54,10 @@ public final class DocumentReader {
     this.tooLarge = tooLarge;
   }
 
-  /** Opens an entry; returns null if it is absent or of the other type. */
+  /**
+   * Opens the document in a keyspace entry. Returns null if the entry is absent, or is not of the
+   * index's type (hash or JSON).
+   */
   public @Nullable StoredDocument open(Keyspace keyspace, long entry, long now, long maxBytes) {
     boolean json = definition.json();
     if (entry == Keyspace.ABSENT
@@ -97,8 +100,8 @@ public final class DocumentReader {
   }
 
   /**
-   * Whether a path is in the schema. A query must then read it as the index did, whatever version
-   * is announced.
+   * Whether a path is in the schema. A query must parse such a path by the same rules as the index
+   * did, whichever Redis version the cluster announces.
    */
   private boolean isOfSchema(String path) {
     return definition.fields().stream().anyMatch(field -> field.identifier().equals(path));
@@ -118,7 +121,8 @@ public final class DocumentReader {
 
   /** Returns the units of work since the last call. */
   public long takeWork() {
-    // The document has been read, so its last steps must not count against the bound.
+    // The document has been read already, so the work that is settled here must not fail it for
+    // exceeding the limit.
     steps = 0;
     budget.settle();
     long units = work;

@@ -78,13 +78,16 @@ final class StoredHash implements StoredDocument {
   @Override
   public long lastsUntil() {
     if (!hasReadField && hashes.hasExpiry(entry)) {
-      // The key exists at least as long as any one of its fields.
+      // No field was read, so use the expiry of any live field: the key exists at least that long.
       hashes.visit(entry, _ -> !noteIfAlive());
     }
     return lastsUntil;
   }
 
-  /** Whether the current field has not expired; if so, the document depends on its deadline. */
+  /**
+   * Returns whether the current hash field has not expired. If so, the document's deadline is
+   * lowered to the field's expiry time.
+   */
   private boolean noteIfAlive() {
     long expireAt = hashes.expireAt();
     if (expireAt != Keyspace.NO_EXPIRY) {

@@ -8,8 +8,9 @@ import java.util.Deque;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The documents of each tag of one field, in the order of a numeric field. An entry's key has the
- * tag's ID and the upper bits of the number's code, so numbers that differ little share a key.
+ * The documents of each tag of one field, in the order of a numeric field. An entry's sort key
+ * consists of the tag's ID and the upper bits of the encoded number, so numbers that differ little
+ * share a key.
  */
 @NullMarked
 public final class CompositeIndex {
@@ -36,7 +37,9 @@ public final class CompositeIndex {
     return ((long) tag << (Long.SIZE - TAG_BITS)) | (code >>> TAG_BITS);
   }
 
-  /** The lowest or the highest code with this key. */
+  /**
+   * The lowest encoded number that has this sort key, or the highest if {@code greatest} is set.
+   */
   public static long code(long key, boolean greatest) {
     return (key << TAG_BITS) | (greatest ? TAGS_MAX - 1 : 0);
   }

@@ -76,7 +76,10 @@ public final class Composites {
     }
   }
 
-  /** Call this before a document's fields put their work at the front of {@code todo}. */
+  /**
+   * Queues the updates of a document in all composite indexes. Call it before the document's fields
+   * add their own work to the front of {@code todo}.
+   */
   void update(int document, Deque<Work> todo) {
     indexes.values().forEach(index -> todo.add(index.update(document, todo)));
   }

@@ -8,19 +8,25 @@ import java.util.function.IntPredicate;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Stores for each document the last millisecond before its key or an indexed field expires. Two
- * levels of lower bounds, for 64 documents and for a window, find the expired ones without a full
- * scan.
+ * Stores for each document the last millisecond before its key or an indexed field expires. Lower
+ * bounds for each block of 64 documents, and for each window of 16,384, find the expired documents
+ * without a full scan.
  */
 @NullMarked
 public final class Deadlines {
-  /** The columns store the distance from "never", so that a zeroed element means no deadline. */
+  /**
+   * The columns store {@code Long.MAX_VALUE} minus the deadline, so that a zeroed element means no
+   * deadline.
+   */
   private final Column documents;
 
   private final Column words;
   private final Column windows;
 
-  /** The documents whose deadline is that of a field, so that they must be indexed again then. */
+  /**
+   * The documents whose deadline is the expiry of a hash field instead of the key. They must be
+   * indexed again at that time.
+   */
   private final Bits ofFields;
 
   private int end;

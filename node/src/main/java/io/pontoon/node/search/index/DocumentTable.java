@@ -13,7 +13,10 @@ import java.util.List;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.NullMarked;
 
-/** The ID, key, place and score of each document. A document keeps its ID until it is removed. */
+/**
+ * The ID, key, score and place (source replica and slot) of each document. A document keeps its ID
+ * until it is removed.
+ */
 @NullMarked
 public final class DocumentTable {
 
@@ -48,7 +51,7 @@ public final class DocumentTable {
     sharedPrefix = shared;
   }
 
-  /** Packs a source and a slot into one number, a document's place. */
+  /** Packs a document's source replica and its slot into one number, which is called its place. */
   public static int place(int source, int slot) {
     return source * Slots.COUNT + slot;
   }
@@ -123,7 +126,10 @@ public final class DocumentTable {
     return order != 0 ? order : keys.compare(key(one), other);
   }
 
-  /** Clears the bits of documents whose keys are certainly greater than that of {@code last}. */
+  /**
+   * Filters {@code candidates}, a bit mask of the 64 documents from {@code first} on. It clears
+   * those whose keys are certainly greater than the key of document {@code last}.
+   */
   public long keysUpTo(int last, int first, long candidates) {
     return heads.select(first, candidates, 1, heads.get(last));
   }

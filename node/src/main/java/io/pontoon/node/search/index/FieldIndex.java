@@ -48,7 +48,10 @@ public final class FieldIndex {
     return tags == null ? null : tags.terms();
   }
 
-  /** Keeps those of the first {@code count} documents that have a tag, and returns how many. */
+  /**
+   * Filters the first {@code count} documents in place to those with this tag, and returns how many
+   * remain.
+   */
   public int retainTagged(int tag, int[] documents, int count) {
     return tags == null ? 0 : tags.retain(tag, documents, count);
   }

@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 public final class IndexContents implements AutoCloseable {
   private static final int UNITS_OF_DOCUMENT = 60;
 
-  /** The heap per byte that analyzing a text of short words takes. */
+  /** The bytes of heap that analyzing one byte of text takes, if the words are short. */
   private static final int HEAP_OF_BYTE = 16;
 
   private final IndexDefinition definition;
@@ -95,7 +95,8 @@ public final class IndexContents implements AutoCloseable {
       reader.path(field.identifier());
     } catch (SearchException e) {
       if (!definition.has(IndexDefinition.Option._STRICT_ARRAYS)) {
-        // The index is defined under Redis 7.4, so this throws the error of release 0.5.0.
+        // The index was defined with Redis 7.4 behavior, so parse again to throw the error text of
+        // release 0.5.0.
         reader.parse(field.identifier(), PathRules.REDIS_7);
       }
       throw new SearchException(

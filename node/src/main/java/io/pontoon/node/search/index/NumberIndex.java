@@ -25,7 +25,8 @@ public final class NumberIndex {
   private final OrderedIds ordered;
 
   /**
-   * Holds a document's only code, or a cell with a count and codes if it is in {@link #several}.
+   * For each document, its only encoded value. For a document in {@link #several}, it instead
+   * refers to a memory cell with a count and the values.
    */
   private final CodeColumn codes;
 
@@ -92,14 +93,16 @@ public final class NumberIndex {
     return false;
   }
 
-  /** The bits of the documents with several codes among the 64 from {@code first} on. */
+  /**
+   * A bit mask of the documents with several values, among the 64 documents from {@code first} on.
+   */
   public long several(int first) {
     return several.word(first >>> 6);
   }
 
   /**
-   * Narrows candidates among the 64 documents from {@code first} on to those whose only code is in
-   * a range, and those that have several.
+   * Filters {@code candidates}, a bit mask of the 64 documents from {@code first} on. It keeps
+   * those whose only value is from {@code min} to {@code max}, and all that have several values.
    */
   public long select(int first, long candidates, long min, long max) {
     return codes.select(first, candidates, min, max) | (candidates & several(first));

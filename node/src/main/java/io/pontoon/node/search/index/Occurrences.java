@@ -136,7 +136,10 @@ final class Occurrences {
     }
   }
 
-  /** Returns what the occurrence adds to the term's frequency, which is an integer as in Redis. */
+  /**
+   * Records an occurrence of a term, and returns what it adds to the term's frequency. That is an
+   * integer, as in Redis.
+   */
   private int addTerm(Field field, int term, float weight) {
     if (count == keys.length) {
       keys = Arrays.copyOf(keys, 2 * count);

@@ -40,7 +40,8 @@ final class Stems {
   /** Interns the stem of a word that has just been interned as {@code id}. */
   int intern(int id, String word, Language language) {
     fit();
-    // A term without documents is new, and may have taken the ID of another word.
+    // Do not trust the cache for a term without documents: it is new, and may have reused the ID of
+    // another word.
     if (remembers && terms.postings().size(id) > 0 && known.getInt(id) != 0) {
       return known.getInt(id) - BIAS;
     }

@@ -72,7 +72,8 @@ final class AndMatcher extends Matcher {
   @Override
   List<Matcher> matchedChildren() {
     if (scored.isEmpty()) {
-      // Redis measures distances between neighbors in this order: intersections, then rare clauses.
+      // Redis measures word distances between neighboring clauses after sorting them: intersections
+      // first, then the rarest clauses.
       scored.addAll(children);
       if (!inOrder
           && (evaluation.scoring.query.followsRedis8() || evaluation.scoring.usesSpread())) {

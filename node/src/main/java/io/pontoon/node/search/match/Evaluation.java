@@ -16,13 +16,19 @@ final class Evaluation {
   final IndexContents contents;
   final Scoring scoring;
 
-  /** A bitmap whose content is valid only until a matcher returns. */
+  /**
+   * A scratch bitmap that all matchers share. Its content is valid only until the matcher that
+   * wrote it returns.
+   */
   final long[] scratch;
 
   /** The budget of the current slice. */
   Budget budget = new Budget(0);
 
-  /** The number of window bitmaps that ranges have reserved to list their documents. */
+  /**
+   * The number of bitmaps, of one window of documents each, that this query's numeric and geo
+   * ranges have reserved to list their matches.
+   */
   long listedWindows;
 
   private final List<long[]> bitmaps = new ArrayList<>();

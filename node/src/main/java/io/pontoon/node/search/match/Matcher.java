@@ -39,12 +39,18 @@ abstract class Matcher {
     return evaluation.contents.documents().size();
   }
 
-  /** Adds conditions that every match meets, and returns whether they are sufficient too. */
+  /**
+   * Adds to {@code required} the conditions that every match of this clause meets. Returns whether
+   * meeting them all also implies a match.
+   */
   boolean addRequired(List<Listable> required) {
     return false;
   }
 
-  /** Like {@link #estimate}, but for all groups, so that a score may depend on it. */
+  /**
+   * Like {@link #estimate}, but computed from the statistics of all groups, so that it is the same
+   * everywhere and may affect a score.
+   */
   long commonness() {
     return evaluation.scoring.statistics.documents();
   }

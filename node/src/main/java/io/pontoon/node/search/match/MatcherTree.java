@@ -49,7 +49,10 @@ final class MatcherTree {
    */
   private final Deque<BooleanSupplier> preparations = new ArrayDeque<>();
 
-  /** The inner intersections with a vector range, by the name of its distance. */
+  /**
+   * For each vector range within a nested intersection, that intersection's matcher, by the name of
+   * the range's distance field.
+   */
   private final Map<String, Matcher> aroundRanges = new TreeMap<>();
 
   private final Matcher root;
@@ -217,7 +220,7 @@ final class MatcherTree {
     preparations.add(
         () -> {
           int points = matcher.prepare();
-          size += points; // A prepared point takes about the heap of a matcher.
+          size += points; // a point takes about as much heap as a matcher
           shapePoints += points;
           if (shapePoints > Shapes.POINTS_MAX) {
             throw new SearchException(

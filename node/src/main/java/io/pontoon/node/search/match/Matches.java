@@ -43,8 +43,8 @@ public final class Matches {
   private static final int BYTES_OF_NEIGHBOR = 24;
 
   /**
-   * A KNN query over a smaller share of the index, such as slots that have just moved, lists its
-   * documents.
+   * A KNN query that sees less than this fraction of the index, such as a few slots that have just
+   * moved, first lists the visible documents and uses them as a filter.
    */
   private static final double LISTED_SHARE = 0.05;
 
@@ -56,9 +56,9 @@ public final class Matches {
   }
 
   /**
-   * The first rows in the order of a numeric field.
+   * Describes a query that needs only the first rows in the order of a numeric field.
    *
-   * @param wanted whether a document with this code could still be among them
+   * @param wanted whether a document with this encoded value could still be among those rows
    * @param countsAll whether the total must include the other matches
    */
   public record Top(
@@ -82,7 +82,10 @@ public final class Matches {
   /** The neighbors that earlier searches of this query have returned; null during the first. */
   private @Nullable RoaringBitmap returned;
 
-  /** How many neighbors are wanted beyond k, and how many the last search was asked for. */
+  /**
+   * How many nearest neighbors are wanted beyond the query's k. The next field is how many the last
+   * vector search was asked for.
+   */
   private int spareNeighbors;
 
   private int searched;
@@ -198,8 +201,8 @@ public final class Matches {
   }
 
   /**
-   * A match's value for the distance at this position in the query's list of distance names, or
-   * NaN.
+   * A match's vector distance for the clause at this position in the query's list of distances; NaN
+   * if it has none.
    */
   public double distance(int document, int position) {
     VectorClause clause = query.distances().get(position);

@@ -27,7 +27,10 @@ record RangeList(
     this(numbers, min, max, estimate, null, null);
   }
 
-  /** The intersection with a tag, if the index has a composite one for both fields; else null. */
+  /**
+   * Intersects this range with a tag, using the composite index of both fields; null if there is no
+   * such index.
+   */
   @Nullable RangeList with(TermList term, Composites composites) {
     Terms tags = term.tags() == null ? null : term.tags().tags();
     CompositeIndex index =
@@ -46,7 +49,10 @@ record RangeList(
     return inOrder(false, _ -> true);
   }
 
-  /** Lists the range in approximate code order, as long as the best remaining code is wanted. */
+  /**
+   * Lists the range's documents in approximate order of their values. The listing ends when {@code
+   * wanted} rejects the best remaining value.
+   */
   Listing inOrder(boolean descending, LongPredicate wanted) {
     OrderedIds ordered = composite == null ? numbers.ordered() : composite.ordered();
     long least = tag == null ? min : CompositeIndex.key(tag.term(), min);
@@ -72,7 +78,8 @@ record RangeList(
           to = descending ? position : to;
           from = descending ? from : ordered.next(position);
         }
-        // The first and the last key of a composite range can include codes outside it.
+        // A composite index rounds values, so the documents at both ends of the range may be
+        // outside it and must be checked.
         boolean isAtBound = isBound(first) || isBound(ordered.key(position));
         return tag != null && isAtBound ? numbers.retain(into, count, min, max) : count;
       }

@@ -17,7 +17,10 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 final class RangeMatcher extends Matcher {
-  /** Bounds the heap of all lists of one query to 8 MiB. */
+  /**
+   * The most window bitmaps that all ranges of one query may fill with their documents, which is 8
+   * MiB of heap.
+   */
   private static final int LISTED_WINDOWS_MAX = 4096;
 
   /** The cost of listing a document, relative to comparing one. */
@@ -122,7 +125,8 @@ final class RangeMatcher extends Matcher {
   }
 
   /**
-   * Returns false if it has kept documents with several values, which must be tested individually.
+   * Narrows a window's bitmap by the field's column of values. Returns false if it has kept
+   * documents with several values, which must be tested individually.
    */
   private boolean select(long[] bits, int window) {
     long several = 0;

@@ -107,8 +107,8 @@ final class Scoring {
   }
 
   /**
-   * Divides a score by the best one. The result is capped, because a document written since then
-   * may score higher.
+   * Divides a score by the query's top score. The result is capped at 1, because a document that
+   * was written after the top score was found may score higher.
    */
   double normalized(double score) {
     double top = query.settings().topScore();

@@ -30,7 +30,7 @@ final class Selection {
   private final Listable.Listing listing;
   private final List<Listable> others;
 
-  /** The matcher for the remaining clauses; null if the query has only listable conditions. */
+  /** The matcher for the clauses that cannot be tested in batches; null if there are none. */
   private final @Nullable Matcher rest;
 
   private final int[] batch = new int[BATCH];

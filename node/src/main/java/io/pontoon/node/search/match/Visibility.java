@@ -24,8 +24,8 @@ public final class Visibility {
   private static final int SAMPLES = 256;
 
   /**
-   * A term with fewer documents per window than this is counted document by document instead of by
-   * bitmap.
+   * If a term has fewer documents per window than this, its visible documents are counted one by
+   * one instead of with bitmaps.
    */
   private static final int LISTED_OF_WINDOW = 32;
 
@@ -33,7 +33,9 @@ public final class Visibility {
   private final DocumentTable documents;
   private final BitSet sources = new BitSet();
 
-  /** The visible slots of each source. The times are indexed by source too. */
+  /**
+   * The visible slots, by source replica. The next field has each source's time for expiry checks.
+   */
   private final @Nullable BitSet[] slots;
 
   private final long[] times;
@@ -88,7 +90,10 @@ public final class Visibility {
     return summedWindows == hidden.size();
   }
 
-  /** Subtracts the hidden documents of a window, or adds up the visible ones if those are few. */
+  /**
+   * Updates the total text length of the visible documents for one window: it subtracts the hidden
+   * documents or, if few are visible, adds up the visible ones.
+   */
   private void sumLengths(int window, Budget budget) {
     boolean addsVisible = checksSlots && count < documents.size() / 8;
     long[] bits = hidden.get(window);
@@ -205,7 +210,8 @@ public final class Visibility {
     hidden.add(null);
     budget.spend(1);
     if (checksSlots || checksSources) {
-      // This also fills the cache of the sources' bitmaps within the budget.
+      // Copy each window's bitmap of the query's sources here, so that filling their cache is
+      // charged to the budget.
       allocateBitmaps();
       copySources(window, scratch, budget);
     }

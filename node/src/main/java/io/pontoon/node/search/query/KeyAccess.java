@@ -84,7 +84,10 @@ final class KeyAccess {
     }
   }
 
-  /** Opens a key's current value; null if it is gone. {@code usedBytes} count against the bound. */
+  /**
+   * Opens a key's current value; null if it is gone. {@code usedBytes} is subtracted from the limit
+   * on the bytes that may be read.
+   */
   @Nullable StoredDocument open(byte[] key, long usedBytes) {
     Scope.Part part = partOf(key);
     Documents keys = part.documents();

@@ -125,7 +125,10 @@ final class Passages {
     currentTerms.clear();
   }
 
-  /** A passage with whole words around it, from the bytes {@code floor} to {@code ceiling}. */
+  /**
+   * Returns a passage with whole words of context around it. The context stays between the byte
+   * offsets {@code floor} and {@code ceiling}.
+   */
   private String withContext(Passage passage, int floor, int ceiling, int words) {
     int from = start(passage);
     int to = end(passage);
@@ -150,7 +153,9 @@ final class Passages {
     return at < text.length() && (text.charAt(at) & 0xc0) == 0x80;
   }
 
-  /** Moves towards {@code limit} over a word that may be cut, and the separators next to it. */
+  /**
+   * Moves a byte offset towards {@code limit}, past a partial word and the separators next to it.
+   */
   private int skipWord(int from, int limit, int direction) {
     int at = from;
     while ((limit - at) * direction > 0 && !mayCutAt(at)) {
@@ -219,7 +224,7 @@ final class Passages {
     int at = from;
     for (int match = firstMatch; match < firstMatch + count; match++) {
       if (match > firstMatch && at == bounds[2 * match]) {
-        out.setLength(out.length() - close.length()); // Adjacent Chinese words share their tags.
+        out.setLength(out.length() - close.length()); // merge adjacent Chinese words
       } else {
         out.append(text, at, bounds[2 * match]).append(open);
       }

@@ -23,7 +23,10 @@ final class Ranking {
   private final TopRows rows;
   private final Matches.Pruner pruner = this::keep;
 
-  /** The match whose key is still held, or the cursor's status if there is no match. */
+  /**
+   * The match that waits because a transaction holds its key; otherwise the status that {@link
+   * Matches#next} last returned.
+   */
   private int current = Matches.PAUSED;
 
   Ranking(
@@ -47,8 +50,8 @@ final class Ranking {
   }
 
   /**
-   * Whether a row with this code could be among the best. A tie with the worst row counts, because
-   * the key breaks ties.
+   * Whether a row with this encoded sort value could be among the best rows. A tie with the worst
+   * of them counts, because the key breaks ties.
    */
   private boolean wants(long code) {
     if (!rows.isFull()) {
@@ -83,7 +86,8 @@ final class Ranking {
   }
 
   /**
-   * Compares 64 documents at a time with the worst row, so that most of them never reach the heap.
+   * Compares 64 documents at a time with the worst of the best rows so far, and returns those that
+   * may beat it. Most documents therefore never reach the binary heap.
    */
   private long keep(int first, long candidates) {
     if (!rows.isFull()) {
@@ -107,7 +111,10 @@ final class Ranking {
         : numbers.select(first, candidates, LEAST_CODE, worst);
   }
 
-  /** Returns false if the document's key must be read, but is held. */
+  /**
+   * Offers a match to the best rows. Returns false if its sort value must be read from its key, and
+   * a transaction holds that key.
+   */
   private boolean offer(int document, Budget budget) {
     if (values.mustWait(document)) {
       return false;

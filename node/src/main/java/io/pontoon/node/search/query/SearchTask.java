@@ -52,7 +52,10 @@ public final class SearchTask implements QueryTask {
   private @Nullable RowLoad load;
   private int next;
 
-  /** The ranked rows that no longer match, and those that match with another sort value. */
+  /**
+   * The number of ranked rows that no longer match. The next field counts those that still match,
+   * but with a different sort value.
+   */
   private int dropped;
 
   private int moved;
@@ -66,8 +69,8 @@ public final class SearchTask implements QueryTask {
     maxBytes = scope.maxBytes();
     loads = request.loadsContents() && round.kind() != Round.Kind.KEYS;
     access = new KeyAccess(contents, request.query(), scope);
-    // Without a total, the cost is proportional to the rows, so spare rows are ranked only when
-    // needed.
+    // If no total is needed, ranking costs in proportion to the rows, so spare rows are ranked only
+    // after a row has dropped out.
     spareRows = loads && request.rowsPerGroup() > 0 && request.countsAll() ? SPARE_ROWS : 0;
     begin();
   }
@@ -139,7 +142,9 @@ public final class SearchTask implements QueryTask {
     return next - dropped - moved < request.rowsPerGroup();
   }
 
-  /** Reads the next row, unless it no longer matches. Returns false if its key is held. */
+  /**
+   * Reads the next row, unless it no longer matches. Returns false if a transaction holds its key.
+   */
   private boolean beginRow(Budget budget) {
     int document =
         ranking == null

@@ -36,12 +36,15 @@ public final class SpellingTask implements QueryTask {
 
   private int lookedUp;
 
-  /** The word of the index, and the checked word, that are compared next. */
+  /**
+   * The position of the next indexed word to compare. The next field is the index of the checked
+   * word to compare it with.
+   */
   private long position;
 
   private int next;
 
-  /** Where the search for an occurrence in the wanted fields continues. */
+  /** The document at which {@link #occursIn} resumes in the next time slice. */
   private int document;
 
   public SpellingTask(IndexContents contents, SpellCheck check, Scope scope) {

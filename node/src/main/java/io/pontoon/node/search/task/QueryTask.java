@@ -9,7 +9,8 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public interface QueryTask {
   /**
-   * Works until the budget is spent, or a key that it needs is held; returns true when done.
+   * Works until the budget is spent, or a transaction holds a key that the task needs. Returns true
+   * when done.
    *
    * @throws io.pontoon.common.search.SearchException if the query exceeds a bound
    */

@@ -20,7 +20,10 @@ final class Copies {
   /** A linear hash table of the originals. All three arrays store node numbers plus one. */
   private final NativeInts buckets = new NativeInts();
 
-  /** For an original, the next one in its bucket; for a copy, its negated predecessor. */
+  /**
+   * For an original, the next original in its hash bucket. For a copy, the negated previous node
+   * with the same vector.
+   */
   private final NativeInts chain = new NativeInts();
 
   private final NativeInts nextCopy = new NativeInts();

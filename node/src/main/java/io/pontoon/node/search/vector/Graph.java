@@ -30,7 +30,7 @@ final class Graph {
   /** For each level, the live nodes that are linked and have it as their highest. */
   private final RoaringBitmap[] byLevel = new RoaringBitmap[Links.MAX_LEVEL + 1];
 
-  /** The deleted nodes that no repair has taken yet. */
+  /** The deleted nodes that are not yet part of any {@link Repair}. */
   private RoaringBitmap unrepaired = new RoaringBitmap();
 
   private int unrepairedCount;
@@ -119,7 +119,8 @@ final class Graph {
   void delete(int node) {
     int copy = copies.isCopy(node) ? Nodes.NONE : copies.next(node);
     if (copy != Nodes.NONE) {
-      // This node has the links, so it stays and takes over a copy's document.
+      // This node has the graph links for its vector, so it stays, and takes over the document of
+      // an equal vector whose node is deleted instead.
       nodes.substitute(copy, node);
       delete(copy);
       return;

@@ -90,7 +90,8 @@ public final class GraphLoader extends GraphTransfer {
         case HEADER -> {
           require(piece.getInt() == links.capacity(1));
           savedLimit = piece.getInt();
-          // A much larger graph would be mostly holes, and its table would waste memory.
+          // Reject a saved graph with far more nodes than the index has now. Most of them would be
+          // deleted, and the table that maps their numbers would waste memory.
           require(savedLimit / 64 <= end);
         }
         case NODES -> readNodes(piece);

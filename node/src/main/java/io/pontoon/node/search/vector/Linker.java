@@ -37,7 +37,10 @@ final class Linker {
     zeroHash = hash;
   }
 
-  /** Whether a link to a candidate at this distance adds nothing to the first chosen targets. */
+  /**
+   * Whether a link to a candidate at this distance is redundant, because the candidate equals or is
+   * nearer to one of the first {@code count} targets in {@code chosen}.
+   */
   boolean isRedundant(int candidate, float distance, int[] chosen, int count) {
     space.setOrigin(nodes.vector(candidate));
     long hash = links.hash(candidate);

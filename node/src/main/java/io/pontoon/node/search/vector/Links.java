@@ -195,7 +195,7 @@ final class Links {
     return lastRow * (row + 1) * Integer.BYTES;
   }
 
-  /** The bytes of the tables that keep the places of freed nodes. */
+  /** The bytes of the tables that do not shrink when nodes are freed. */
   long tableBytes() {
     return rowOfNode.bytes() + pool.bytes();
   }

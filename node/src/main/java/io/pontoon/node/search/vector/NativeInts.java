@@ -52,7 +52,10 @@ public final class NativeInts {
     }
   }
 
-  /** Copies reserved elements, and sets the source to zero. The ranges are equal or disjoint. */
+  /**
+   * Copies elements within the allocated part of the array, and sets the source to zero. The two
+   * ranges must be equal or disjoint.
+   */
   void move(long from, long to, long count) {
     NativeMemory.copy(
         address + from * Integer.BYTES, address + to * Integer.BYTES, count * Integer.BYTES);

@@ -11,7 +11,10 @@ public final class NearestSearch extends VectorSearch {
   private static final int HEAP_WORK = 200;
   private static final int MAX_WIDENINGS = 3;
 
-  /** A node with more copies than this is assumed to have a candidate among them. */
+  /**
+   * If more nodes than this share one vector, one of them is assumed to pass the search's filter,
+   * without testing the rest.
+   */
   private static final int COPIES_TESTED = 16;
 
   private final int k;
@@ -137,7 +140,8 @@ public final class NearestSearch extends VectorSearch {
 
   @Override
   boolean isSatisfied(Walk walk) {
-    // Pending vectors can fill the heap although the walk found too few documents.
+    // Count only the documents that the graph walk has found. The result heap may also be full of
+    // unlinked vectors, which says nothing about the walk.
     NodeSet found = new NodeSet(k);
     for (int i = 0; i < walk.best().size() && found.size() < k; i++) {
       int node = NodeHeap.node(walk.best().get(i));

@@ -10,8 +10,8 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class Pruning {
   /**
-   * The narrowest walk that is pruned. A narrower one has too few samples, and too few spare
-   * candidates to absorb a wrong guess.
+   * The smallest number of kept candidates (ef) at which a walk is pruned. With fewer, it has too
+   * few samples, and too few spare candidates to absorb a wrong guess.
    */
   private static final int EF_MIN = 32;
 

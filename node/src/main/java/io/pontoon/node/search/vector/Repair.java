@@ -54,7 +54,8 @@ final class Repair {
       }
       swept = next >= nodes.nodeLimit();
     }
-    // A node of the batch keeps its number until the others no longer link to it.
+    // A deleted node is freed, and its number reused, only after the sweep has removed all links to
+    // it.
     while (swept && !batch.isEmpty() && space.work() < limit) {
       int node = batch.first();
       int count = links.read(node, 0, behind);
@@ -130,8 +131,9 @@ final class Repair {
   }
 
   /**
-   * Adds as many links as were lost: diverse ones first, then the nearest of the others. Without
-   * the latter, every repair would shorten the lists and lower the recall.
+   * Gives a node as many new links as it has lost: first those that satisfy the diversity rule,
+   * then the nearest of the redundant ones. Without the redundant ones, every repair would shorten
+   * the lists and lower the recall.
    */
   private void replace(int node, int level, int keptCount, int lostCount) {
     int count = keptCount;

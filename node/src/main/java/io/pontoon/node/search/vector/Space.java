@@ -59,7 +59,10 @@ final class Space {
   private final short[] halves;
   private final float[] widened;
 
-  /** Native memory for a query, followed by the origin and one other vector widened to floats. */
+  /**
+   * Native scratch memory. It holds a query vector, followed by the origin and one other vector,
+   * both converted to floats.
+   */
   private long scratch;
 
   private long origin;

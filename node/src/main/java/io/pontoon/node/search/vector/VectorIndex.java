@@ -62,7 +62,8 @@ public final class VectorIndex implements AutoCloseable {
         continue;
       }
       if (node != Nodes.NONE && graph != null && graph.copies().isCopy(node)) {
-        // Copies are deleted first, so that no original takes over a copy that has no document.
+        // Delete duplicates of a vector before their original, which would otherwise take the place
+        // of a duplicate that has lost its document.
         replaced.addFirst(node);
       } else if (node != Nodes.NONE) {
         replaced.addLast(node);
@@ -122,8 +123,8 @@ public final class VectorIndex implements AutoCloseable {
    */
   public NearestSearch nearest(
       byte[] blob, int k, int efRuntime, Candidates candidates, IntBinaryOperator tieOrder) {
-    // Other lanes return the remaining neighbors, so this walk needs only its share of the
-    // candidates.
+    // If only a share of the documents is visible, other lanes search the rest, so this walk keeps
+    // proportionally fewer candidates.
     double kept = candidates.share() * (efRuntime > 0 ? efRuntime : options.efRuntime());
     int ef = Math.max(Math.max(1, k), (int) Math.ceil(kept));
     return new NearestSearch(this, blob, k, ef, candidates, tieOrder);

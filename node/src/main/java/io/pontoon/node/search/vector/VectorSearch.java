@@ -46,7 +46,7 @@ public abstract sealed class VectorSearch permits NearestSearch, RangeSearch {
   private final @Nullable Graph graph;
   private final byte[] query;
 
-  /** For each offered node with copies, the next copy to offer. */
+  /** For each offered node whose vector has duplicates, the next duplicate to offer. */
   private final Deque<Integer> copies = new ArrayDeque<>(0);
 
   private @Nullable Walk walk;
@@ -183,8 +183,8 @@ public abstract sealed class VectorSearch permits NearestSearch, RangeSearch {
   }
 
   /**
-   * Scans the pending vectors. This precedes the walk, which then finds the nodes that were linked
-   * in between.
+   * Compares the query with the vectors that are not yet linked into the graph. This precedes the
+   * graph walk, so that the walk finds any vector that is linked in between.
    */
   private void scanPending(Graph graph, long limit) {
     PeekableIntIterator pending = graph.pending().getIntIterator();

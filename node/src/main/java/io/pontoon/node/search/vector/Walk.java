@@ -89,8 +89,8 @@ final class Walk {
       visited.add(NodeHeap.node(start));
       consider(NodeHeap.node(start), NodeHeap.distance(start));
     }
-    // The start nodes can be freed between two steps. The entry point is expanded only as a last
-    // resort.
+    // Also queue the graph's entry point, to be expanded last, because the start nodes may be freed
+    // between two steps.
     if (graph.entry() != Nodes.NONE) {
       frontier.push(NodeHeap.entry(Float.POSITIVE_INFINITY, graph.entry()));
     }

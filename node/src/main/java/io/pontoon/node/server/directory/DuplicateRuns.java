@@ -6,9 +6,10 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * Recognizes two processes that run as one node, on a data directory and on its copy. That happens
- * when the copy could not reach the original at its start. The run that announced itself first
+ * when the copy could not reach the original at its start. The process that announced itself first
  * continues. A restart after a power failure looks the same until the old connections time out, so
- * the later run is a duplicate only if the first one keeps announcing itself. Owned by one thread.
+ * the later process is a duplicate only if the first one keeps announcing itself. Owned by one
+ * thread.
  */
 @NullMarked
 public final class DuplicateRuns {
@@ -16,9 +17,9 @@ public final class DuplicateRuns {
   public enum Verdict {
     /** The sender is the node, or may be the node after a restart. */
     ACCEPTED,
-    /** The sender has just appeared while another run is known. */
+    /** The sender is a new process of a node for which another process is already known. */
     NEW,
-    /** The other run has announced itself since the sender appeared. */
+    /** The node's earlier process has announced itself again since the sender appeared. */
     CONTESTED,
     /** The sender is a duplicate and must stop. */
     DUPLICATE
@@ -47,7 +48,10 @@ public final class DuplicateRuns {
 
   private final Map<Integer, Runs> byNode = new HashMap<>();
 
-  /** Takes an announcement of a node's run. */
+  /**
+   * Records an announcement from the process {@code runId} of a node, and returns what it shows
+   * about that process.
+   */
   public Verdict heard(int node, long runId, long now) {
     Runs runs = byNode.get(node);
     if (runs == null || (runId != runs.first && now - runs.firstHeardAt >= SILENT_NANOS)) {
@@ -78,7 +82,7 @@ public final class DuplicateRuns {
     return runs.overlaps < OVERLAPS_MAX ? Verdict.CONTESTED : Verdict.DUPLICATE;
   }
 
-  /** Whether two runs of this node may be alive. */
+  /** Whether two processes may be running as this node. */
   public boolean isDoubled(int node, long now) {
     Runs runs = byNode.get(node);
     return runs != null && runs.isDoubled(now);

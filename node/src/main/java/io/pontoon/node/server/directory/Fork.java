@@ -29,7 +29,10 @@ public final class Fork {
             .formatted(files.describe(), node, evidence, REMEDY));
   }
 
-  /** The error with which the later of two processes stops, which may be the original. */
+  /**
+   * The error with which the later of two processes of one node stops. That process may be the one
+   * on the original directory.
+   */
   public static IOException duplicateError(int node, long witness) {
     return new IOException(
         "node %d is connected to another process that runs as node %d, on a copy of the same data directory. %s"
@@ -58,8 +61,8 @@ public final class Fork {
           "data directory %s belongs to a fork of its cluster: start it with --cluster.fork %s"
               .formatted(files.describe(), before));
     }
-    // The nodes' copies were taken at different times, so the later ones would quarantine the
-    // earlier ones.
+    // Forget what is known about the peers' progress. The nodes' directories were copied at
+    // different times, so the later copies would quarantine the earlier ones.
     OldCopyCheck.forgetPeers(files);
     Refill.forgetQuarantine(files);
     files.write(FILE, new Stored(name));

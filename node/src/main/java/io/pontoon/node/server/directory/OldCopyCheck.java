@@ -68,7 +68,7 @@ public final class OldCopyCheck {
     RunHistory begun = earlier.begin(runId, wal.syncedEnd());
     if (earlier.isAheadOf(wal.recoveredEnd())) {
       isOld("its WAL is older than its other files");
-      refill.save(); // before the new run overwrites the evidence
+      refill.save(); // before this start overwrites the evidence
     }
     this.recorded = save(RUNS, begun);
     this.history = recorded ? begun : earlier;
@@ -83,7 +83,9 @@ public final class OldCopyCheck {
     }
   }
 
-  /** This node's mark, or none. May be called on any thread. */
+  /**
+   * This node's current progress {@link Mark}; empty if it has none. May be called on any thread.
+   */
   public List<Mark> own() {
     if (!recorded) {
       return List.of();
@@ -93,7 +95,10 @@ public final class OldCopyCheck {
         new Mark(self, store, run.number(), run.id(), wal.syncedEnd(), maps.agreedEpoch()));
   }
 
-  /** The stored mark of a peer, or none. May be called on any thread. */
+  /**
+   * The progress {@link Mark} that is stored for a peer; empty if there is none. May be called on
+   * any thread.
+   */
   public List<Mark> of(int node) {
     Mark mark = peers.get(node);
     return mark == null ? List.of() : List.of(mark);
@@ -104,7 +109,8 @@ public final class OldCopyCheck {
    * a quarantine applies to the next frame.
    */
   public void check(int peer, Mark mark) {
-    // The replicas that the node had up to listedAt have been quarantined already.
+    // A mark from a map epoch up to listedAt needs no check: the replicas that the node had until
+    // then are already quarantined.
     if (mark.epoch() > quarantine.state().listedAt() && isOlderThan(mark)) {
       isOld("node " + peer + " has seen it with newer data");
     }

@@ -60,8 +60,8 @@ public final class Refill {
   private final NodeFiles files;
 
   /**
-   * Whether this is a new fork, in which a replica conflicts with its group only because it was
-   * copied later.
+   * Whether the directory has just become part of a forked cluster. A replica then conflicts with
+   * its group only because it was copied later, so it may be replaced.
    */
   private final boolean forked;
 

@@ -44,7 +44,10 @@ import org.slf4j.LoggerFactory;
 final class RouterWarmUp {
   private static final Logger log = LoggerFactory.getLogger(RouterWarmUp.class);
 
-  /** The minimum activity, in log entries or keys read, for which a warm-up is worth its delay. */
+  /**
+   * The warm-up is worth its delay only if the cluster's nodes have together handled at least this
+   * many log entries and key reads.
+   */
   private static final long USED_FROM = 50_000;
 
   /**
@@ -81,7 +84,7 @@ final class RouterWarmUp {
   /**
    * Whether clients need this router now. A load balancer sends no clients to a router that is
    * warming up. The oldest live router therefore skips the warm-up, or an outage of all routers
-   * would last until one has ended.
+   * would last until a warm-up has ended.
    */
   private static boolean isNeeded(RouterCore real) {
     RouterMembership membership = real.membership();
@@ -128,7 +131,10 @@ final class RouterWarmUp {
     return entries + node.totals().lastIndexes() + node.data().hits() + node.data().misses();
   }
 
-  /** Runs the workload until {@code isDone}; returns its rounds. */
+  /**
+   * Runs the warm-up workload until {@code isDone}, and returns the number of rounds that were
+   * answered.
+   */
   static long onScratchCluster(BooleanSupplier isDone) throws IOException, StartupException {
     String host = InetAddress.getLoopbackAddress().getHostAddress();
     String name = "warm-up-" + Long.toHexString(Randomness.system().nextLong());

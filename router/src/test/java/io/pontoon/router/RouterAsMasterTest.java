@@ -9,7 +9,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a router tells cluster clients when they cannot go to the nodes. */
+/**
+ * Tests the cluster topology that a router reports to cluster-aware clients that cannot connect to
+ * the nodes directly.
+ */
 @Tag("integration")
 class RouterAsMasterTest {
   @ParameterizedTest(name = "{0} of 3 nodes have client ports")

@@ -15,8 +15,8 @@ record ClientRank(long unreadBytes, long heldBytes, long commands) {
           .reversed();
 
   /**
-   * Held bytes are compared in this unit. Any busy client briefly holds a few bytes, which must not
-   * reorder the list.
+   * Clients are ranked by the memory that the router holds for them, counted in multiples of this
+   * size. Any busy client briefly holds a few bytes, which must not reorder the list.
    */
   private static final int HELD_BYTES_UNIT = 64 << 10;
 

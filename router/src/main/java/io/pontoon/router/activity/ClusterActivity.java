@@ -25,7 +25,10 @@ import org.jspecify.annotations.Nullable;
 public final class ClusterActivity {
   public static final int COUNT_MAX = 1_000;
 
-  /** Each process is asked for fewer entries if all would send more than this together. */
+  /**
+   * The most entries that all processes together send for one survey. Each process is asked for
+   * fewer entries if the sum would be higher.
+   */
   private static final int ENTRIES_MAX = 10_000;
 
   private static final int SURVEYS_MAX = 16;
@@ -54,7 +57,7 @@ public final class ClusterActivity {
   /**
    * Starts sending and answering requests over this gossip network.
    *
-   * @param knowsAll whether {@code members} has received the cluster's list
+   * @param knowsAll whether {@code members} returns the complete member list of the cluster yet
    */
   public void join(
       GossipNetwork network, Supplier<List<Member>> members, BooleanSupplier knowsAll) {
@@ -136,7 +139,8 @@ public final class ClusterActivity {
     if (known == null || source.member().equals(known.self)) {
       report = local.report(request.view(), request.count());
     } else {
-      // Gossip opens only a few links itself, but uses any that the loops have.
+      // Open a link to the node. Gossip opens only a few links itself, but it also uses the links
+      // that router loops have opened.
       loop.clusterClient().admin().connect(source.node());
       report =
           known

@@ -6,9 +6,11 @@ import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * One router's part of a {@link View}, as a message. Only the list of that view has entries.
+ * One router's part of a {@link View}, as a message. Of the three lists, only the one for the
+ * requested view has entries.
  *
- * @param total the length of the log, the commands with keys per second, or the number of clients
+ * @param total depending on the view: the length of the slow log, the commands with keys per
+ *     second, or the number of clients
  */
 @NullMarked
 record Report(

@@ -5,8 +5,9 @@ import java.util.Comparator;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The slowest entries of the last minute come first, then older ones by age. The newest alone would
- * often span less than a second, and miss a stall that recurs.
+ * Orders slow log entries: those of the last minute come first, slowest first, then older ones by
+ * age. A list of only the newest entries would often span less than a second, and miss a stall that
+ * recurs.
  *
  * @param now Unix seconds
  */

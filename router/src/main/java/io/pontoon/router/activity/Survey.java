@@ -94,8 +94,8 @@ public final class Survey {
   }
 
   /**
-   * Formats a slow log entry. Its abbreviated arguments do not show reliably whose keys they hold,
-   * so either all or none are shown.
+   * Formats a slow log entry. The log abbreviates arguments, so it cannot be determined reliably
+   * which of them the user may see. Therefore either all arguments are shown or none.
    */
   private static Map<String, Object> slow(
       Source source, SlowLog.Numbered numbered, boolean withArguments) {

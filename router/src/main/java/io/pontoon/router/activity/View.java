@@ -4,8 +4,8 @@ import java.util.Locale;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The kinds of reports that a router can request from the others. Requests name these, so add new
- * ones at the end.
+ * The kinds of reports that a router can request from the others. The constants are encoded in
+ * requests between routers, so add new ones at the end.
  */
 @NullMarked
 public enum View {
@@ -26,7 +26,8 @@ public enum View {
   }
 
   /**
-   * The command that shows the same data for one router. A user needs its permission for this view.
+   * The command that shows this view's data for a single router. A user may see the view only if it
+   * may run that command.
    */
   public String counterpart() {
     return counterpart;

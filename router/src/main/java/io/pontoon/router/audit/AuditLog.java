@@ -24,17 +24,26 @@ public final class AuditLog {
   /** The period for which repeats are limited, and after which summaries are written. */
   static final long WINDOW_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-  /** Changes are summarized only while this many are waiting to be written. */
+  /**
+   * The most records of cluster changes that wait to be written. While the queue is full, further
+   * changes are only counted in summaries.
+   */
   static final int WAITING_CHANGES_MAX = 4096;
 
   /** The destination of the log's lines. */
   @FunctionalInterface
   public interface Output {
-    /** Writes the whole line or none of it. Changes are kept apart from all other records. */
+    /**
+     * Writes the complete line or none of it. Lines with {@code isChange}, which record changes to
+     * the cluster, are stored separately from all other lines.
+     */
     void append(boolean isChange, String line) throws IOException;
   }
 
-  /** A run of {@code count} equal records, between two Unix times in milliseconds. */
+  /**
+   * Represents {@code count} equal records, which occurred between the Unix times {@code first} and
+   * {@code last}, in milliseconds.
+   */
   record Entry(AuditRecord record, long first, long last, long count) {
     Entry plus(Entry other) {
       return new Entry(
@@ -109,7 +118,7 @@ public final class AuditLog {
   /**
    * Writes the waiting records, and the summaries if their window has ended or {@code isLast}.
    *
-   * @throws IOException from the output; the line that has failed is the first of the next call
+   * @throws IOException from the output; the next call begins by writing the failed line again
    */
   public void drain(Output output, boolean isLast) throws IOException {
     writeWaiting(output);

@@ -12,15 +12,18 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The audited commands that wait for one outcome: a command by itself, or those of a transaction or
- * a script. Used on one loop.
+ * The audited commands whose outcome one pending reply will decide: a single command, or the
+ * commands of a transaction or a script. Used on one loop.
  */
 @NullMarked
 public final class PendingCalls {
   /** The position of a command that is not an element of EXEC's reply. */
   public static final int WHOLE = -1;
 
-  /** Further calls are only counted, by command, and share the outcome of the whole. */
+  /**
+   * The most calls that are kept individually. Further calls are only counted by command, and are
+   * recorded with the outcome of the enclosing transaction or script.
+   */
   private static final int CALLS_MAX = 1024;
 
   private static final int CODE_BYTES_MAX = 32;
@@ -46,7 +49,7 @@ public final class PendingCalls {
       this.isOnlyForDenial = isOnlyForDenial;
     }
 
-    /** Receives the command's own reply. */
+    /** Takes this command's error code, if any, from the reply to this individual command. */
     public void replied(byte[] from, int offset) {
       error = codeOf(from, offset);
     }
@@ -118,7 +121,10 @@ public final class PendingCalls {
     surplus.clear();
   }
 
-  /** The arguments of a failed command are left out: a secret may be in the wrong place. */
+  /**
+   * Adds a call to the audit log. The arguments of a failed command are left out, because a
+   * mistyped command may have a password in a position that is normally safe to log.
+   */
   private void record(Call call, @Nullable String error) {
     Outcome outcome =
         switch (error) {

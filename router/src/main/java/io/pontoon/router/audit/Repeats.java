@@ -17,7 +17,10 @@ final class Repeats {
   /** The limit for all sources together, as a multiple of the limit for one source. */
   private static final int FULL_SOURCES = 5;
 
-  /** Beyond this many summaries, new ones omit the host; beyond twice as many, also the user. */
+  /**
+   * With more than this many summaries in a window, new summaries omit the client's host. With more
+   * than twice as many, they also omit the user.
+   */
   private static final int SUMMARIES_MAX = 100;
 
   private final int ofSourceMax;

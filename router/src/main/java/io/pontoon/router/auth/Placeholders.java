@@ -8,8 +8,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Finds passwords that look like an unexpanded variable. They only get a warning: releases have
- * taken them literally, so clients may log in with exactly this text.
+ * Finds configured passwords that look like an unexpanded variable. Such a password causes only a
+ * warning, because earlier releases accepted it literally, so clients may be logging in with
+ * exactly that text.
  */
 @NullMarked
 final class Placeholders {

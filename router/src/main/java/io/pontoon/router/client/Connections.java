@@ -155,7 +155,8 @@ final class Connections implements RouterLoop.Front {
       ClientConnection connection = paused.get(i);
       connection.waiting = false;
       connection.resume();
-      // A blocked client is resumed by its reply: thousands of them must not cost each tick.
+      // A blocked client is resumed when its reply arrives. It stays off the list of paused
+      // connections, so that thousands of blocked clients add no work to each tick.
       if (connection.isPaused() && connection.client().blocked().waiting() == null) {
         await(connection);
       }
@@ -171,9 +172,9 @@ final class Connections implements RouterLoop.Front {
   }
 
   /**
-   * Called when the unread replies of all clients exceed {@code maxmemory-clients}. Disconnects
-   * this loop's client with the most, as Redis does. If that client is below the average, it is
-   * kept, because the worst one is on another loop.
+   * Called when the unread replies of all clients exceed {@code maxmemory-clients}. Disconnects the
+   * client of this loop that has the most unread bytes, as Redis does. If it has fewer than the
+   * average client, it is kept, because a client of another loop must have more.
    */
   private void disconnectLargest() {
     // CLIENT NO-EVICT is honored only up to 1.5 times the limit, so that memory cannot run out.
@@ -202,8 +203,9 @@ final class Connections implements RouterLoop.Front {
   }
 
   /**
-   * Reserves memory for bytes that a client has sent; frees it when negative. Above the limit the
-   * client with the most is disconnected; if that is the caller, this returns false instead.
+   * Reserves memory for bytes that a client has sent, or frees memory if {@code bytes} is negative.
+   * While the limit would be exceeded, the client with the most buffered input is disconnected. If
+   * that client is {@code asking}, this method returns false instead.
    */
   boolean takeQueryBytes(ClientConnection asking, long bytes) {
     while (bytes > 0 && queryBytes + bytes > loop.limits().queryBytes()) {

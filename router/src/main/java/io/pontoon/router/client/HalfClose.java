@@ -4,9 +4,10 @@ import io.pontoon.router.request.ClientTransport;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Guesses whether a client whose input has ended still reads its replies. TCP does not tell. One
- * that closes only its output, as {@code nc -N} does, does so right after its commands; one that
- * gives up closes after it has waited.
+ * Guesses whether a client whose input has ended still reads its replies. TCP does not distinguish
+ * a half-close from a full close. A client that closes only its output, like {@code nc -N}, closes
+ * right after sending its commands, while a client that gives up closes after waiting for some
+ * time.
  */
 @NullMarked
 final class HalfClose {

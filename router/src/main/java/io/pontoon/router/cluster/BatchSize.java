@@ -7,7 +7,10 @@ import org.jspecify.annotations.NullMarked;
 public final class BatchSize {
   public static final int ANY = Integer.MAX_VALUE;
 
-  /** A larger size replaces a smaller one only after this time, since leaders may disagree. */
+  /**
+   * How long the smallest requested batch size is kept before a request for a larger size may
+   * replace it. Different leaders may request different sizes.
+   */
   private static final long HELD_NANOS = 100_000_000;
 
   /**

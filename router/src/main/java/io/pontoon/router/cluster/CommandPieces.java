@@ -14,7 +14,10 @@ final class CommandPieces {
   private final int headLength;
   private final int length;
 
-  /** The argument in which the last range ended, and where its encoding begins. */
+  /**
+   * The index of the argument in which the last copied range ended, and that argument's offset in
+   * the encoded command.
+   */
   private int argument;
 
   private int argumentAt;

@@ -21,7 +21,10 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 
-/** One event loop's requests to nodes that are not commands of groups. Used on that loop only. */
+/**
+ * Sends one event loop's administrative requests to nodes, as opposed to commands that groups
+ * execute. Used on that loop only.
+ */
 @NullMarked
 public final class ControlClient {
   private static final int DETAILED_GROUPS_MAX = 8;
@@ -95,8 +98,8 @@ public final class ControlClient {
   }
 
   /**
-   * Sends a change of users to the meta group's leader. The result has the revision that the leader
-   * found.
+   * Sends a change of users to the meta group's leader. The result includes the revision of the
+   * user list that the leader found.
    */
   public void askForChange(UserChange users, Consumer<AdminResult> then) {
     changes.ask(users, clock.monotonicNanos(), then);

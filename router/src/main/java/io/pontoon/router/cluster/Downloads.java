@@ -21,7 +21,10 @@ import org.jspecify.annotations.Nullable;
 final class Downloads {
   private static final int WINDOW = 4 * LongReply.PIECE_BYTES;
 
-  /** A reply that waits for heap is requested at this interval, or its node would free it. */
+  /**
+   * While a reply waits for free heap in the router, the router requests it again at this interval.
+   * Otherwise the node that holds the reply would discard it.
+   */
   private static final long KEEP_NANOS = 1_000_000_000L;
 
   /** The longest wait for heap, in multiples of the deadline. */
@@ -153,7 +156,7 @@ final class Downloads {
   private void end(Download download) {
     downloads.remove(download);
     fetch(download, LongReply.GONE, 0);
-    if (download.room != null) { // the client's connection counts it from now on
+    if (download.room != null) { // the client's connection accounts for the heap from now on
       cluster.later(() -> cluster.large().giveBack(download.heap()));
     }
   }

@@ -16,7 +16,10 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 final class GroupDemand {
-  /** The links of a group in use are marked this often, far more often than they expire. */
+  /**
+   * The interval at which the links of a group in use are marked as still needed. It is much
+   * shorter than the time after which an unused link expires.
+   */
   private static final long PERIOD_NANOS = 1_000_000_000;
 
   private final NodeLinks nodes;
@@ -69,9 +72,10 @@ final class GroupDemand {
   }
 
   /**
-   * The group's leader; 0 when none is known. {@code cached} is current only while a replica's node
-   * reports to this loop. Otherwise the answer is the first voter that is not down: the map names
-   * the intended leader first, and any other replica redirects to the real one.
+   * Returns the group's leader; 0 when none is known. The {@code cached} leader is current only
+   * while this loop has a link to one of the group's nodes. Otherwise the result is the first voter
+   * that is not down: the map names the intended leader first, and any other replica redirects to
+   * the real one.
    */
   int leader(int group, int cached) {
     if (map == null

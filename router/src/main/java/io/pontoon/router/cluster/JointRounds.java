@@ -9,15 +9,16 @@ import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * One loop's joint rounds that their lane has neither taken nor refused yet. They all go to the
- * same lane, and each names the one before it, so the lane refuses all that follow a refused one.
- * Times are monotonic nanoseconds.
+ * Tracks the joint rounds that one loop has sent and that the receiving lane has neither accepted
+ * nor refused yet. A joint round is a single message with both key reservations and commands. All
+ * tracked rounds go to the same lane, and each names its predecessor, so the lane refuses all
+ * rounds after a refused one. Times are monotonic nanoseconds.
  */
 @NullMarked
 final class JointRounds {
   /**
-   * The number of rounds after a refusal that reserve their keys in a separate message. It doubles
-   * with each further refusal.
+   * After a lane has refused a joint round, at least this many rounds reserve their keys in a
+   * separate message instead. The number doubles with each further refusal.
    */
   private static final int PAUSE_MIN = 2;
 
@@ -50,7 +51,10 @@ final class JointRounds {
     return undecided.isEmpty() ? 0 : undecided.getFirst().lane;
   }
 
-  /** The round that the next one must follow; 0 for none. */
+  /**
+   * The ID of the newest undecided round, which the next round names as its predecessor; 0 if there
+   * is none.
+   */
   long last() {
     return undecided.isEmpty() ? 0 : undecided.getLast().id;
   }
@@ -59,7 +63,10 @@ final class JointRounds {
     undecided.add(new Round(id, lane, links));
   }
 
-  /** Whether refusals have been so frequent that the next round should reserve its keys first. */
+  /**
+   * Whether joint rounds are suspended after a refusal, so that the next round should reserve its
+   * keys in a separate message.
+   */
   boolean isPaused() {
     return paused > 0;
   }

@@ -31,10 +31,13 @@ public final class ReserveRound {
   /** A leader that has not answered within this time counts as having refused. */
   private static final long TIMEOUT_NANOS = 300_000_000;
 
-  /** A grant is not used after this time. Leaders keep it for twice as long. */
+  /**
+   * How long the router may use a granted reservation. Leaders keep the reservation for twice as
+   * long.
+   */
   private static final long VALID_NANOS = 500_000_000;
 
-  /** A silent leader is not asked again for this long. */
+  /** A leader that has not answered a reservation request is not asked again for this long. */
   private static final long SILENT_NANOS = 1_000_000_000;
 
   private final GroupLinks groups;
@@ -146,7 +149,10 @@ public final class ReserveRound {
         : (long) node.node() << Integer.SIZE | ClientPorts.lane(group, node.lanes());
   }
 
-  /** The lane that may still refuse joint rounds, to which all others must go too; 0 for none. */
+  /**
+   * The lane that has yet to accept or refuse earlier joint rounds; 0 if there is none. Until it
+   * has decided, new rounds may go only to that lane.
+   */
   public long undecidedLane(long now) {
     return joint.lane(now);
   }
@@ -168,7 +174,8 @@ public final class ReserveRound {
   }
 
   /**
-   * Sends the requests together with the commands on the {@link #link}s, if it {@link #fitsFrame}.
+   * Sends the reservation requests in one message with the commands that were added to the {@link
+   * #link}s. The round must have passed {@link #fitsFrame}.
    */
   public void sendJointly(long lane, long slotsEpoch, long now) {
     List<GroupLink> links = new ArrayList<>();
@@ -296,13 +303,19 @@ public final class ReserveRound {
     return true;
   }
 
-  /** Whether the group's leader has reserved the key of an access that was added. */
+  /**
+   * Whether the group's leader has reserved a key. {@code access} is the encoded key access that
+   * was added to this round.
+   */
   public boolean isReserved(int group, int access) {
     Part part = part(group);
     return part.state == State.GRANTED && !part.refused.conflicts(access);
   }
 
-  /** Whether the key of an access was refused because a command on it reaches linked keys. */
+  /**
+   * Whether the leader refused to reserve the key of {@code access} because a command on that key
+   * also touches keys that are linked to it.
+   */
   public boolean reachesLinks(int group, int access) {
     return part(group).reaching.conflicts(access);
   }
@@ -312,7 +325,10 @@ public final class ReserveRound {
     return part(group).link;
   }
 
-  /** Sends the batches, and cancels the reservations that got none. */
+  /**
+   * Sends each group's batch of commands, and cancels the reservations of groups that received no
+   * command.
+   */
   public void finish(long now) {
     for (Part part : parts) {
       if (part.state == State.GRANTED && !part.link.hasOpenBatch()) {

@@ -58,7 +58,8 @@ final class RoutingMap {
   }
 
   void onNodeUp(NodeLink node) {
-    // Without a map, each answer is a complete map, so only the first few nodes are asked.
+    // While the router has no map, each node would answer with a complete map, so only the first
+    // few nodes that connect are asked.
     if (table != null || nodes.up() <= FIRST_SOURCES) {
       node.askForMap();
     }

@@ -16,15 +16,19 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sends one large command to a group in pieces, and then has the group execute it; see {@link
- * UploadHeader}. Each piece is an ordinary write with its own deadline, so it follows a new leader,
- * and other clients' commands pass between the pieces. Until the last step nothing is executed.
+ * UploadHeader}. Each piece is an ordinary write with its own deadline, so it is resent to a new
+ * leader, and other clients' commands pass between the pieces. Until the last step nothing is
+ * executed.
  *
  * <p>Commands added to the link later overtake it. A caller that needs ordering must wait for its
  * reply.
  */
 @NullMarked
 final class Upload {
-  /** Pieces are added while the link's unanswered bytes amount to fewer than this many pieces. */
+  /**
+   * Further pieces are sent only while the unanswered bytes on the group's link amount to fewer
+   * than this many pieces.
+   */
   private static final int WINDOW = 3;
 
   private static final int PIECE = CommandTable.standard().internal("upload").id();
@@ -44,7 +48,10 @@ final class Upload {
   private final byte[] buffer;
   private final Args piece = new Args();
 
-  /** The deadline for following a moved slot; null until the command has encountered one. */
+  /**
+   * The command's original deadline if it is being resent because its slot has moved; otherwise
+   * null.
+   */
   private final @Nullable Long followsUntil;
 
   private int sent;
@@ -175,7 +182,10 @@ final class Upload {
       fail(failure.isIndeterminate() ? Failure.silent(link.group()) : failure);
     }
 
-    /** Called when the piece was returned because it followed a command whose slot has moved. */
+    /**
+     * Called when the group has returned this piece unexecuted, because the slot of an earlier
+     * command has moved.
+     */
     @Override
     public void onMoved() {
       gap = true;
@@ -232,12 +242,12 @@ final class Upload {
   private final class Dropped implements ReplySink {
     @Override
     public void onReply(byte[] from, int offset, int length) {
-      // nobody waits for it
+      // nobody waits for the reply to the drop request
     }
 
     @Override
     public void onError(Failure failure) {
-      // the pieces expire
+      // the group frees the pieces when they expire
     }
 
     @Override

@@ -33,7 +33,10 @@ final class BlockContents {
   /** Whether the block has a command such as LMOVE, which needs only elements of its source. */
   boolean takesElements;
 
-  /** Whether each group can execute its part of every command without the others. */
+  /**
+   * Whether every command of the block can be split by key, so that each group executes its share
+   * without data from other groups.
+   */
   boolean isOnlySplit = true;
 
   /** Whether a SCAN follows a write. */
@@ -66,7 +69,10 @@ final class BlockContents {
     }
   }
 
-  /** Whether a node's own port serves it as Redis Cluster does, if all its keys are in one slot. */
+  /**
+   * Whether a node's client port can serve the block as Redis Cluster would, provided that all its
+   * keys are in one slot.
+   */
   boolean isPlain() {
     return !hasScripts && !isOfAllKeys && !followsLinks;
   }

@@ -16,8 +16,8 @@ sealed interface CommandPath {
   /**
    * The command's groups lock the keys, prepare their parts and commit.
    *
-   * @param isByKeys whether only the current placement of its keys makes it a transaction. It can
-   *     then share one with its neighbours in a pipeline
+   * @param isByKeys whether the command needs a transaction only because its keys are currently in
+   *     several groups. It can then share one transaction with adjacent commands of its pipeline
    */
   record Transaction(boolean isByKeys, @Nullable Planned fallback) implements CommandPath {}
 
@@ -31,7 +31,8 @@ sealed interface CommandPath {
     /** The command reaches keys that are linked to its own. */
     LINKS,
     /**
-     * The command moves elements between groups, for which a transaction would fetch whole values.
+     * The command moves elements between groups. An ordinary transaction would have to fetch the
+     * entire values.
      */
     ELEMENTS,
     /** A SCAN in the block must see the values that the block has moved between groups. */
@@ -43,7 +44,10 @@ sealed interface CommandPath {
     }
   }
 
-  /** A router built the command for one group, but slots have moved. The sender gets the signal. */
+  /**
+   * The router built the command for one group, but slots have moved since. The command is not
+   * executed, and the code that sent it receives {@code signal}.
+   */
   record Bounce(Signal signal) implements CommandPath {
     @Override
     public @Nullable CommandPath fallback() {
@@ -70,7 +74,7 @@ sealed interface CommandPath {
     EVERY_GROUP,
     /** The groups answer one after the other, as the cursor directs. */
     SCAN,
-    /** A random group that has keys answers. */
+    /** A randomly chosen group that has keys answers the command. */
     RANDOM_KEY,
     /** The command's arguments are invalid and name no key, so any group can return the error. */
     NO_KEYS,

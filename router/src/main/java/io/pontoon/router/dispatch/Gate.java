@@ -135,7 +135,8 @@ final class Gate {
   }
 
   private @Nullable String cluster(CommandSpec spec) {
-    // The router answers its older commands without a map; scripts and subscriptions need one.
+    // The router's own commands that every supported cluster version has need no cluster map.
+    // Scripts and subscriptions do need one.
     if (spec.route() == CommandSpec.Route.ROUTER && spec.clusterVersion() < ClusterVersion.FLOOR) {
       return null;
     }

@@ -154,13 +154,19 @@ final class GroupRouting implements Routing {
 
   /** How a command keeps its place among those of its client. */
   private enum Order {
-    /** The command's path waits for the earlier commands, or queues it. */
+    /**
+     * The code of the command's {@link CommandPath} keeps the order itself, by waiting for the
+     * earlier commands or by queuing the command.
+     */
     BY_PATH,
-    /** As a step of its pipeline. */
+    /** The command is queued as a step of its connection's pipeline. */
     QUEUED,
     /** The connection is held until all earlier commands have their replies. */
     AFTER_EARLIER,
-    /** Only by the order of each group's batches. */
+    /**
+     * The command is sent immediately. It is ordered only against other commands for the same
+     * group, by the order of that group's batches.
+     */
     AT_ONCE
   }
 
@@ -179,7 +185,8 @@ final class GroupRouting implements Routing {
     Level level = session.consistency().level();
     boolean relaxed = session.takesReplica(spec) && level != Level.QUORUM;
     boolean hasRuns = routes().map().version() >= ClusterVersion.RUNS;
-    // Outside a pipeline, a command for several groups would hold its connection in any order mode.
+    // Without a pipeline, a command for several groups would block its connection until the reply,
+    // so it is queued even if the client does not ask for ordering.
     boolean keepsOrder =
         client.hasQueued()
             ? !relaxed || level != Level.ANY

@@ -57,7 +57,8 @@ final class KeySampler {
     if (!names.isEmpty()) {
       rates.add(names, !spec.has(CommandSpec.Flag.READONLY), meanGap);
     }
-    // A command with several keys costs more, and so brings the next round closer.
+    // Sampling a command with several keys costs more, so each key counts as one sample of the
+    // round.
     samples += Math.max(1, names.size());
     if (samples >= SAMPLES_A_ROUND) {
       samples = 0;

@@ -23,8 +23,9 @@ import io.pontoon.router.request.Request;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * A command or a MULTI block without scripts that never blocks, as a step of a pipeline. If it may
- * reach linked keys, it travels like any other until a group refuses it. It is then planned.
+ * A command or a MULTI block without scripts that never blocks, as a step of a pipeline. A step
+ * that may touch linked keys is first sent like any other step. If a group refuses it, the router
+ * plans it.
  */
 @NullMarked
 final class KeyStep extends Step {
@@ -59,7 +60,7 @@ final class KeyStep extends Step {
     return request.session().consistency().level() == Level.STRONG ? Origin.STRONG : Origin.RELAXED;
   }
 
-  /** Whether a command has this path because its keys are in several groups. */
+  /** Whether this path was chosen because the command's keys are in several groups. */
   static boolean spansGroups(CommandPath path) {
     return path instanceof Transaction || path == Fixed.SNAPSHOT_READ || path == Fixed.SPLIT;
   }
@@ -77,8 +78,9 @@ final class KeyStep extends Step {
   }
 
   /**
-   * Whether the step may travel in an ordinary run. A step that a group may refuse is queued even
-   * if it is not a plain command of its client.
+   * Whether the step may be sent in an ordinary run with other steps. Not every queued step may: a
+   * step that a group may refuse is queued even if it is a numbered write, part of another command,
+   * or a read for a follower.
    */
   private boolean maySharePlainRun() {
     return !request.spec().equals(COMPOUND.once())
@@ -123,7 +125,8 @@ final class KeyStep extends Step {
   }
 
   /**
-   * A read that may be refused ends its run, because its refusal would not stop the steps after it.
+   * A read that may need linked keys must be the last step of its run. If the group refused the
+   * read, it would still execute the later steps.
    */
   @Override
   protected boolean endsRun() {
@@ -178,7 +181,10 @@ final class KeyStep extends Step {
         && spec.has(Trait.NAMED_KEYS);
   }
 
-  /** Receives the reply to the step outside a run. */
+  /**
+   * Receives the reply to a step that was sent outside a run, and has the step planned if its group
+   * reports that it needs other keys.
+   */
   private final class UnlessRefused implements ReplySink {
     @Override
     public Timing timing() {

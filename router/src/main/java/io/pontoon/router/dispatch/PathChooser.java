@@ -33,7 +33,10 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 final class PathChooser {
-  /** A longer block fetches whole values instead of taking a round trip for each command. */
+  /**
+   * The most commands in a MULTI block that is planned in order to move single elements. A longer
+   * block fetches entire values instead, which avoids a round trip for each command.
+   */
   private static final int PLANNED_COMMANDS_MAX = 256;
 
   /** The paths of plain commands, by group, so that choosing one allocates nothing. */
@@ -46,9 +49,15 @@ final class PathChooser {
     STRONG,
     /** A client's command at another level. */
     RELAXED,
-    /** A block whose watched keys were in several groups. No group has seen all their changes. */
+    /**
+     * A MULTI block whose watched keys were in several groups, so that no single group has seen all
+     * changes to them.
+     */
     SPREAD_WATCH,
-    /** Returned by a leader after a slot move. Repeated reads would lose its order. */
+    /**
+     * A command that a leader has returned after a slot move. It cannot become a snapshot read,
+     * whose retries would break the client's order.
+     */
     MOVED_FROM_LEADER,
     /** A read that a replica has returned after a slot move. */
     MOVED_FROM_REPLICA
@@ -98,8 +107,8 @@ final class PathChooser {
   }
 
   /**
-   * The last step of {@link #of}, for a command whose own handling has begun: a blocking command's
-   * attempt, or one that a group has returned.
+   * Chooses the path from the command's keys alone, which is the last step of {@link #of}. It is
+   * used for an attempt of a blocking command, and for a command that a group has returned.
    */
   CommandPath byKeys(CommandSpec spec, Args args, Origin origin, RouteTable routes) {
     return byKeys(spec, args, origin, routes, null);
@@ -109,7 +118,7 @@ final class PathChooser {
       CommandSpec spec, Args args, Origin origin, RouteTable routes, @Nullable Planned fallback) {
     if (spec.has(Trait.MERGES)
         && LongMerge.of(spec, args, routes.map().effectiveVersion()) != null) {
-      return new Transaction(false, null); // its keys must stay locked between slices
+      return new Transaction(false, null); // a long merge keeps its keys locked between slices
     }
     int group = keyGroups.of(spec, args, routes);
     if (group == KeyGroups.SEVERAL) {
@@ -180,7 +189,8 @@ final class PathChooser {
     }
     CommandPath path = byKeys(spec, args, origin, routes, block.renames ? forLinks(routes) : null);
     if (block.followsLinks) {
-      // A group can undo a script or a prepared part when it meets a link, but no plain block.
+      // When a command turns out to need a linked key of another group, a group can undo a script
+      // or a prepared transaction part, but not a plain MULTI block.
       boolean isInOneGroup = path instanceof OneGroup || path == Fixed.NO_KEYS;
       return maySendWhole && isInOneGroup
           ? Fixed.SCRIPT

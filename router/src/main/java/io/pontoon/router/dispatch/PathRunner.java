@@ -32,7 +32,8 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * Executes a command on its {@link CommandPath}, or on that path's fallback. It makes no routing
- * decision, and no earlier command of the client is in the way. One for each loop.
+ * decision, and expects the caller to have ensured the order of the client's commands. One for each
+ * loop.
  */
 @NullMarked
 final class PathRunner {
@@ -124,7 +125,9 @@ final class PathRunner {
     ClientSession session = own.session();
     Level level = session.consistency().level();
     boolean hasMarks = loop.clusterClient().table().map().version() >= ClusterVersion.RUNS;
-    // Lagging replicas have no common snapshot, and a transaction would not wait for all voters.
+    // At levels ANY and SESSION the groups are read independently, because lagging replicas have no
+    // common snapshot. The same holds for level ALL in older clusters, where the only alternative
+    // is a transaction, which would not wait for all voters.
     boolean sent =
         (level == Level.ANY || level == Level.SESSION || (level == Level.ALL && !hasMarks))
             ? snapshotReads.tryEachGroup(session, own.spec(), own.args(), own.reply())
@@ -136,7 +139,7 @@ final class PathRunner {
 
   private void transact(Request request, Transaction path) {
     if (request.spec().route() == CommandSpec.Route.EVERY_GROUP
-        && request.session().groups().length == 0) { // a node's port may lead no group
+        && request.session().groups().length == 0) { // a node may lead no group
       fanOut.every(request.spec(), request.args(), request.session(), request.holdUntilReply());
     } else {
       request.afterEarlier(own -> begin(own, path));
@@ -150,7 +153,8 @@ final class PathRunner {
       loop.cachedReads().wrote(spec, own.args());
       sink = loop.cachedReads().afterWrite(spec, own.args(), sink);
     }
-    // A single command falls back as a step of its pipeline, where its neighbours can join it.
+    // Only a MULTI block falls back to a plan here. A single command falls back as a step of its
+    // pipeline, where adjacent commands can share its plan.
     Planned fallback = compound.isTransaction(spec, own.args()) ? path.fallback() : null;
     lock(own.session(), spec, own.args(), fallback == null ? sink : orPlan(own, fallback, sink));
   }

@@ -117,8 +117,9 @@ final class AvailabilityChecks {
 
   /**
    * Whether a group may really lack a leader. The nodes' reports are up to a second apart, so
-   * during a handover no node may claim to lead. So a replica must also report that it has no
-   * leader, or a node must be unable to report that.
+   * during a leadership transfer it can happen that no report names a leader. This method therefore
+   * also requires that some replica reports having no leader, or that some node's report is
+   * missing.
    */
   private boolean mayLackLeaders() {
     return answering.size() < cluster.nodes().size()
@@ -136,7 +137,8 @@ final class AvailabilityChecks {
         WARNING,
         facts.nodesWith(node -> node.raft().slowClock() && !isAlone(node)),
         "the clock of {} runs slower than most others, so reads need an extra round trip");
-    // A node that is cut off receives no reports from routers either.
+    // Isolated nodes are excluded, because their isolation already explains why they receive no
+    // reports from routers.
     if (facts.isNodePort()
         && facts
             .nodes()

@@ -47,7 +47,10 @@ public record HealthFacts(
     return nodes().map(NodeStatus::vitals).mapToLong(figure).sum();
   }
 
-  /** The newest report of each router, this one included, unless it is quiet. */
+  /**
+   * The newest report of each router, including this one, except reports that contain nothing that
+   * could lead to a finding.
+   */
   List<RouterVitals> routers() {
     Map<Long, RouterVitals> newest = new TreeMap<>();
     nodes()

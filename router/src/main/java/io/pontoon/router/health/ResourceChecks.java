@@ -185,7 +185,8 @@ record ResourceChecks(HealthFacts facts, AvailabilityChecks availability) {
         WARNING,
         facts.nodes().flatMap(node -> node.vitals().placement().hotSlots().stream()).toList(),
         "slot {} takes more than half of a lane's time, and cannot be split; find its hot keys");
-    // A group is oversized at three times the mean of the others, if that is large for a node.
+    // A group counts as oversized if it has three times the mean size of the other groups, and that
+    // size is also large compared with a node's memory.
     long skewed = 3 * availability.dataBytes() / (facts.cluster().map().groups().size() + 1);
     long large =
         facts

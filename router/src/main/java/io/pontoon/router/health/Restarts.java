@@ -45,8 +45,9 @@ final class Restarts {
   }
 
   /**
-   * Routers that listen on all interfaces announce the same address. Only their crashes count, or a
-   * rolling restart of three would look like a loop.
+   * Records that a router has ended, if it has. Routers that listen on all interfaces all announce
+   * the same address, so for them only crashes count. Otherwise a rolling restart of three routers
+   * would look like one router that keeps restarting.
    */
   private void observeRouter(Member router) {
     String address = router.about().clientAddress();

@@ -23,7 +23,7 @@ public final class Thresholds {
   public static final double CROSS_GROUP_RATIO = 0.1;
   public static final int CROSS_GROUP_PER_SECOND = 100;
 
-  /** With a larger share of slow commands or syncs, the 99th percentile is slow. */
+  /** The fraction of commands or syncs that may be slow. Above it, the 99th percentile is slow. */
   static final double SLOW_RATIO = 0.01;
 
   /** The threshold for refused logins in five minutes. */

@@ -15,7 +15,10 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 
-/** The checks that precede the login: who may reach the API, and that no web page drives it. */
+/**
+ * The checks that precede the login: whether the client may reach the API, and that the request was
+ * not forged by a foreign web page.
+ */
 @NullMarked
 final class AccessGuard {
   private static final List<String> PROXY_HEADERS =
@@ -71,8 +74,8 @@ final class AccessGuard {
   }
 
   /**
-   * Checks the Host header. With DNS rebinding, a page whose name resolves to this machine sends
-   * that name.
+   * Checks the Host header. This stops DNS rebinding, in which a foreign page's host name resolves
+   * to this machine: the browser still sends the foreign name.
    */
   private void checkHost(String header) {
     String host = withoutPort(header.toLowerCase(Locale.ROOT));

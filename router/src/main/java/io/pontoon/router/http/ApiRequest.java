@@ -170,8 +170,9 @@ final class ApiRequest {
 
   /** The body as an object with no other fields than these. */
   JsonObject json(String... fields) {
-    // A web page can send this type to another origin only after a preflight, which fails.
-    // With seed-compat only the check of the origin stops such a page.
+    // Requiring the JSON content type stops pages of other origins: a browser sends that type only
+    // after a CORS preflight, which fails. With seed-compat, only the Origin check stops such
+    // pages.
     if (!hasType(JSON) && !isSeedCompatible) {
       throw new ApiException(415, "the body must be JSON; send Content-Type: " + JSON);
     }

@@ -63,7 +63,10 @@ final class ClusterApi {
         .thenApply(body -> Responses.counted(client.map(), body, 1, List.of()));
   }
 
-  /** Probes rely on the status code, so it depends only on the meta group's leader. */
+  /**
+   * Reports the node's health. Health probes rely on the HTTP status code, so the code depends only
+   * on whether the meta group has a leader.
+   */
   static CompletableFuture<FullHttpResponse> nodeHealth(ApiRequest request, GateClient client) {
     return leaderOf(GroupInfo.META, client)
         .thenCompose(
@@ -151,7 +154,8 @@ final class ClusterApi {
               + "; /api/v1/cluster/members lists the addresses");
     }
     if (!leader.isEmpty() && request.text("node_id").isEmpty()) {
-      // The request is about this process, which has joined that cluster at its start.
+      // Without a node_id the request refers to this process, which already joined the leader's
+      // cluster when it started.
       return completedFuture(Responses.success("Successfully added node " + SELF));
     }
     return add(client, request.text("node_id"), request.text("address"));
@@ -163,7 +167,10 @@ final class ClusterApi {
     return add(client, ApiRequest.scalar(body, "node_id"), ApiRequest.scalar(body, "address"));
   }
 
-  /** A node asks to join when it starts. This waits for that, and makes a leaving node active. */
+  /**
+   * Adds a node. A node asks to join by itself when it starts, so this method only waits until the
+   * node is in the map, and reactivates it if it was leaving.
+   */
   private static CompletableFuture<FullHttpResponse> add(
       GateClient client, String name, String address) {
     int id = nodeId(name, "node_id");
@@ -209,7 +216,8 @@ final class ClusterApi {
             _ ->
                 await(client, REMOVAL_POLLS, isEmpty)
                     .thenCompose(_ -> client.call(words("NODE", "REMOVE", id)))
-                    // The node is leaving by now, so an error would wrongly claim no change.
+                    // The node is already marked as leaving. An error response would wrongly claim
+                    // that nothing has changed.
                     .handle(
                         (_, e) -> e == null || client.map().node(id) == null ? removed : leaving));
   }

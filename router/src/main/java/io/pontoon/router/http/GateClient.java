@@ -152,7 +152,7 @@ final class GateClient implements ClientTransport {
         parts = new String(decoded, ISO_8859_1).split(":", 2);
       }
     } catch (IllegalArgumentException notBase64) {
-      // Reported below.
+      // Invalid Base64 is reported by the check below.
     }
     if (parts.length != 2) {
       loop.auditor().refusedLogin(client, "ERR");

@@ -9,7 +9,10 @@ import java.util.Queue;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 
-/** The HTTP clients of one router loop, as a front that takes part in its ticks. */
+/**
+ * The HTTP clients of one router loop. The loop calls this class at each tick, as it does for its
+ * RESP connections.
+ */
 @NullMarked
 final class GateClients implements RouterLoop.Front {
   private final RouterLoop loop;

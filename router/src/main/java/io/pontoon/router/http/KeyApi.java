@@ -59,7 +59,8 @@ final class KeyApi {
         errors.add(notFound(request, keys.get(i)));
       } else {
         JsonObject pair = pair(request, keys.get(i), values.get(i).bytes());
-        // Clients of this form expect the fields; keys have no revisions here.
+        // Clients of this response format expect these fields, although Pontoon's keys have no
+        // revisions.
         pair.addProperty("create_revision", 0);
         pair.addProperty("mod_revision", 0);
         pair.addProperty("version", 0);
@@ -110,7 +111,8 @@ final class KeyApi {
     if (condition == Precondition.IMPOSSIBLE) {
       throw condition.failed();
     }
-    // A key that must be absent leaves nothing to delete.
+    // If the precondition requires the key to be absent, there is nothing to delete, so only check
+    // whether it exists.
     String command = condition == Precondition.ABSENT ? "EXISTS" : "DEL";
     return client
         .call(write(request, words(command, request.key())))
@@ -172,7 +174,7 @@ final class KeyApi {
           .call(write(request, command("DEL", keys)))
           .thenApply(_ -> done(client, keys.size(), List.of()));
     }
-    // Built first: once keys are deleted, the request must not fail.
+    // Build the messages first, because the request must not fail once keys have been deleted.
     List<String> messages = keys.stream().map(key -> notFound(request, key)).toList();
     return transaction(request, client, keys.stream().map(key -> words("DEL", key)).toList())
         .thenApply(
@@ -191,7 +193,10 @@ final class KeyApi {
     return request.choice("error_on_not_exists", "true", "false").equals("true");
   }
 
-  /** Each command is sent after the reply to the one before, so a refusal ends it before EXEC. */
+  /**
+   * Executes the commands in MULTI and EXEC. Each command is sent after the reply to the previous
+   * one, so EXEC is never sent if a command is refused.
+   */
   private static CompletableFuture<List<CommandReply>> transaction(
       ApiRequest request, GateClient client, List<List<byte[]>> commands) {
     List<byte[]> exec = write(request, words("EXEC"));
@@ -204,7 +209,10 @@ final class KeyApi {
         .thenApply(replies -> replies.elements().stream().map(CommandReply::orThrow).toList());
   }
 
-  /** Every write is committed by a majority, so weaker and stronger levels are refused. */
+  /**
+   * Returns the command after checking the request's consistency parameter. Every write is
+   * committed by a majority, so levels that promise less or more are refused.
+   */
   private static List<byte[]> write(ApiRequest request, List<byte[]> command) {
     var _ = request.choice("consistency", "strong", "quorum", "session");
     return command;

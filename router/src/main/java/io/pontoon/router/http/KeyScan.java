@@ -34,8 +34,9 @@ final class KeyScan {
   private static final int CURSOR_KEY_BYTES_MAX = 256;
 
   /**
-   * The format of a cursor: the SCAN cursor at which a call starts. In the middle of a call, its
-   * COUNT and its end follow, and then the last key returned or a tilde and that key's digest.
+   * The format of a page cursor. It begins with the SCAN cursor for the next SCAN call. If the page
+   * ended in the middle of a call's results, three fields follow: the call's COUNT, the cursor that
+   * the call returned, and either the last key of the page or a tilde and that key's digest.
    */
   private static final Pattern CURSOR =
       Pattern.compile("([0-9]{1,20})(?:\\.([1-9][0-9]{0,3})\\.([0-9]{1,20})\\.(~?)([\\w-]*))?");
@@ -49,7 +50,10 @@ final class KeyScan {
   private int count = COUNT;
   private int calls;
 
-  /** Where the interrupted call ended; empty unless the next call repeats one. */
+  /**
+   * The cursor that the previous page's last SCAN call returned; empty unless that call must be
+   * repeated.
+   */
   private String end = "";
 
   private byte[] lastKey = {};

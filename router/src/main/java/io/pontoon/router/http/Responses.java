@@ -69,14 +69,17 @@ final class Responses {
     return json(HttpResponseStatus.OK, body);
   }
 
-  /** A counted response with these fields. With errors it is a partial result. */
+  /**
+   * Builds a response of {@link Route.Form#COUNTED} with the fields of {@code body}. If there are
+   * errors, it reports a partial result.
+   */
   static FullHttpResponse counted(
       ClusterMap map, JsonObject body, int successes, List<String> errors) {
     JsonObject header = new JsonObject();
     header.addProperty("cluster_id", Long.toHexString(map.clusterId()));
     header.addProperty("node_id", ClusterApi.SELF);
     header.addProperty("revision", map.epoch());
-    header.addProperty("raft_term", 0); // each group has its own
+    header.addProperty("raft_term", 0); // each group has its own term
     body.add("header", header);
     addCounts(body, successes, errors);
     body.addProperty("code", errors.isEmpty() ? 0 : CODE_PARTIAL);

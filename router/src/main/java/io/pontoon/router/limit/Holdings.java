@@ -5,15 +5,21 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Tracks how much the connections of each private keyspace, on all loops of a router, use of the
- * tables that groups share among all users. Thread-safe.
+ * Tracks how many bytes each private keyspace occupies, through this router, in the tables that all
+ * users share: watched keys, subscriptions and blocked commands. Thread-safe.
  */
 @NullMarked
 public final class Holdings {
-  /** A small memory quota lowers the shares, but not below this. */
+  /**
+   * The minimum share of a table, in bytes, to which a small memory quota can lower a keyspace's
+   * share.
+   */
   private static final long SHARE_MIN = 1 << 20;
 
-  /** The tables. Each share is at most a quarter of what a group's table holds by default. */
+  /**
+   * The shared tables. One keyspace's share of each is at most a quarter of that table's default
+   * capacity in a group.
+   */
   public enum Kind {
     WATCHED("watched keys", 4 << 20, 160),
     SUBSCRIBED("subscriptions", 16 << 20, 160),
@@ -36,7 +42,10 @@ public final class Holdings {
       return entries * overhead + bytes;
     }
 
-    /** The share of a keyspace whose memory quota is {@code quota}, or 0 for none. */
+    /**
+     * The bytes of this table that a keyspace may use. {@code quota} is the keyspace's memory
+     * quota, or 0 if it has none.
+     */
     public long share(long quota) {
       return quota > 0 ? Math.min(Math.max(quota, SHARE_MIN), share) : share;
     }

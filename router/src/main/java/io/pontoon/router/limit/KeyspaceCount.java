@@ -18,10 +18,13 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public final class KeyspaceCount {
-  /** A write that begins below the quota may end this far above it. */
+  /** A write that begins below the quota may exceed the quota by this many bytes. */
   private static final long OVERSHOOT = 4 << 20;
 
-  /** Smaller extents are not remembered by key, which bounds the number of remembered keys. */
+  /**
+   * The smallest estimated value size (extent) that is remembered by key. This minimum bounds the
+   * number of remembered keys.
+   */
   private static final long EXTENT_MIN = 16 << 10;
 
   private static final int USERS_MAX = 4096;
@@ -29,10 +32,15 @@ public final class KeyspaceCount {
   /** Before the first measurement, a value is assumed to fill at most 1/n of the quota. */
   private static final int UNKNOWN_SHARE = 4;
 
-  /** The estimates of one transaction's copies may add up to this many quotas. */
+  /**
+   * The bytes that one transaction is estimated to copy may add up to this multiple of the quota.
+   */
   private static final int TRANSACTION_QUOTAS = 4;
 
-  /** The identities of its users, under which groups count their retry sessions. */
+  /**
+   * The identities of the keyspace's users. Groups account for the memory of client sessions by
+   * these identities.
+   */
   final Set<String> users = new LinkedHashSet<>();
 
   long usedAt;
@@ -48,7 +56,10 @@ public final class KeyspaceCount {
   private long written;
   private long estimated;
 
-  /** The parts of {@link #written} and {@link #estimated} that the request in flight covers. */
+  /**
+   * The portions of {@link #written} and {@link #estimated} that had been counted when the
+   * measurement in flight began.
+   */
   private long coveredWritten;
 
   private long coveredEstimated;
@@ -60,8 +71,8 @@ public final class KeyspaceCount {
   private long extentSum;
 
   /**
-   * The bytes that the last report should have covered. The report may have missed some of those
-   * writes.
+   * The bytes written shortly before the last measurement. They are kept because the groups'
+   * figures may have missed some of those writes.
    */
   private long recent;
 
@@ -82,14 +93,16 @@ public final class KeyspaceCount {
   /** Counts a write if it fits below the limit, and returns whether it does. */
   public boolean admit(CommandSpec spec, Args args, long limit) {
     boolean buildsIndex = buildsIndex(spec);
-    // Two attributes for one field are common, and take less than the field's document twice.
+    // A new index is estimated at the size of the keyspace for every two attributes on one field.
+    // Two attributes on a field are common, and take less than twice the size of the document.
     long extent =
         buildsIndex
             ? (measured + written) * Math.ceilDiv(WriteSize.attributesOfOneField(args), 2)
             : WriteSize.extent(spec, args);
     long more =
         extent < EXTENT_MIN ? extent : Math.max(0, extent - extents.getOrDefault(args.text(0), 0L));
-    // Values with these extents may be part of what is measured; new indexes are not.
+    // The values counted in extentSum may already be included in the measured bytes, but a new
+    // index is not, so an index gets a limit of its own.
     long room = buildsIndex ? 2 * limit - measured - pending : limit;
     long copied = copied(spec, args, limit);
     if ((more > 0 && extentSum + more > room + OVERSHOOT)
@@ -118,7 +131,10 @@ public final class KeyspaceCount {
     return Math.max(stored, recent) + written + extentSum;
   }
 
-  /** The bound on {@link #copied} within a transaction or script, which cannot be measured. */
+  /**
+   * The limit on the sum of {@link #copied} within one transaction or script. The keyspace cannot
+   * be measured between its commands.
+   */
   public static long copiedMax(long limit) {
     return TRANSACTION_QUOTAS * (limit + OVERSHOOT);
   }
@@ -136,8 +152,8 @@ public final class KeyspaceCount {
   }
 
   /**
-   * Applies the groups' figures, in the order of {@link KeyspaceSizes}. A sum that lacks a group,
-   * or some of its keys, can only raise the count.
+   * Applies the figures that the groups have measured, in the order of {@link KeyspaceSizes}. If
+   * the figures lack a group or some keys, they may raise the measured size but not lower it.
    */
   void endMeasurement(long[] figures, boolean allReplied) {
     boolean isComplete = allReplied && figures[KeyspaceSizes.INCOMPLETE] == 0;

@@ -29,7 +29,7 @@ import org.jspecify.annotations.NullMarked;
 public final class KeyspaceUsage {
   private static final long INTERVAL_NANOS = 200_000_000;
 
-  /** The interval while a connection waits for a measurement. */
+  /** The interval between measurements while a connection is waiting for one. */
   public static final long AWAITED_INTERVAL_NANOS = 10_000_000;
 
   /** A keyspace is measured for this long after its last write, so that deletions show. */
@@ -114,7 +114,10 @@ public final class KeyspaceUsage {
     final List<Runnable> waiting = List.copyOf(waiters);
     final List<byte[]> names = new ArrayList<>();
 
-    /** For each name, the sums of the keyspace to which it is charged. */
+    /**
+     * For each name in the request, the array that sums the figures of the keyspace to which the
+     * name belongs.
+     */
     final List<long[]> owners = new ArrayList<>();
 
     private final Map<KeyspaceCount, long[]> sums = new LinkedHashMap<>();

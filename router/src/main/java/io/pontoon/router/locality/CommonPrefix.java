@@ -29,8 +29,8 @@ final class CommonPrefix {
   }
 
   /**
-   * Adds a key. If a rule already places it, there is no common prefix, since a shorter rule would
-   * not apply to it.
+   * Adds a key. If an existing prefix rule already matches the key, the common prefix becomes
+   * empty, because a new rule with a shorter prefix would not apply to that key.
    */
   void add(byte[] key) {
     byte[] subject = PrefixRules.subject(key);

@@ -44,7 +44,7 @@ final class SlotSet {
     return size;
   }
 
-  /** Whether one pin could hold the set, and it has more than one slot. */
+  /** Whether the set has more than one slot, and few enough slots for one pin. */
   boolean isPinnable() {
     return size > 1 && !overflow;
   }

@@ -32,8 +32,9 @@ final class UsageCounter {
   }
 
   /**
-   * The upper halves of recent fingerprints, indexed by their lower bits. The lowest bit is set
-   * once one has repeated.
+   * A table of recently seen fingerprints. It stores the upper half of each fingerprint, at an
+   * index given by its lower bits. An entry's lowest bit is set once its fingerprint has been seen
+   * twice.
    */
   private final int[] seen = new int[FINGERPRINTS];
 

@@ -20,13 +20,19 @@ import org.jspecify.annotations.NullMarked;
 public final class UsageObserver {
   private static final long PERIOD_NANOS = 1_000_000_000;
 
-  /** The period while commands span groups, because they are slow until their slots are pinned. */
+  /**
+   * The shorter reporting period that applies while commands span groups. Such commands are slow
+   * until their slots are pinned to one group.
+   */
   private static final long SHORT_PERIOD_NANOS = 190_000_000;
 
-  /** Requests to the controller in one period; the rarest sets are dropped beyond that. */
+  /**
+   * The most requests to the controller in one period. If the slot sets need more, the least used
+   * sets are dropped.
+   */
   private static final int REPORTS_MAX = 4;
 
-  /** Commands over several groups whose common prefix is counted in one period. */
+  /** The most commands over several groups whose common key prefix is counted in one period. */
   private static final int SAMPLES_MAX = 100;
 
   private final ClusterClient cluster;
@@ -77,7 +83,7 @@ public final class UsageObserver {
   public void endPipeline() {
     if (cluster.table().groups().length > 1) {
       hasSpanned |= slots.spansGroups(cluster.table());
-      count(slots, false); // none of its commands spans groups
+      count(slots, false); // no single command of the pipeline spans groups
     }
   }
 
@@ -86,7 +92,10 @@ public final class UsageObserver {
     return new ScriptUsage(spec, args);
   }
 
-  /** The keys of a script's calls. Its declared keys have passed {@link #observe} already. */
+  /**
+   * Collects the keys that a script's calls use. The script's declared keys have already been
+   * counted by {@link #observe}.
+   */
   public final class ScriptUsage {
     private final SlotSet all = new SlotSet();
     private final int declared;

@@ -10,10 +10,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Pipelines whose first command a group has deferred because its log entry was full of slow
- * commands. They are sent again in rounds, oldest first, each round with about as many as the group
- * last executed in one entry. So a flood has one slow entry in flight, and other commands wait for
- * that alone. Used on one loop.
+ * Holds the pipelines whose first command a group has deferred because its log entry was full of
+ * slow commands. The pipelines are resent in rounds, oldest first. Each round has about as many
+ * pipelines as the group last executed in one entry. So a flood of slow commands has only one slow
+ * entry in flight, and other commands wait for only that entry. Used on one loop.
  */
 @NullMarked
 final class DeferredRuns {
@@ -21,8 +21,8 @@ final class DeferredRuns {
   private static final int WINDOW_MAX = 1 << 16;
 
   /**
-   * The timeout of a round. A slower one is waiting for a lock or a leader, and no longer delays
-   * the next.
+   * How long a round of resent pipelines may delay the next round. A round that takes longer is
+   * waiting for a lock or a leader.
    */
   private static final long ROUND_NANOS = 500_000_000;
 
@@ -112,7 +112,7 @@ final class DeferredRuns {
       }
     }
     if (size > 0 && backlog.round.running == 0) {
-      loop.wake(); // their clients have left
+      loop.wake(); // the clients of all these pipelines have left
     }
     return size > 0;
   }

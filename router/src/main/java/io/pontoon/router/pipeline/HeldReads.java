@@ -6,8 +6,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Bounds the time for which a {@link ReadRun} holds its first replies, so that one socket write can
- * serve the entire run, but a slow group does not delay the reads before its own.
+ * Limits how long a {@link ReadRun} holds back its first replies. Holding them lets one socket
+ * write carry all replies of the run, and the limit keeps a slow group from delaying the replies to
+ * earlier reads.
  */
 @NullMarked
 final class HeldReads {

@@ -6,35 +6,45 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Lets the next run of a shared connection wait a moment for the callers that have just got their
- * replies. They would otherwise form two halves that take turns, and a run over several groups
- * costs a log entry in each, however short it is.
+ * Delays the next run of a connection that several application threads (callers) share, until the
+ * callers that have just got their replies have sent their next commands. Otherwise the callers
+ * would split into two halves that take turns. That is expensive, because even a short run over
+ * several groups costs a log entry in each group.
  */
 @NullMarked
 final class Linger {
-  /** A run waits at most as long as the last one took, within these bounds. */
+  /**
+   * The next run waits for callers at most as long as the previous run took, clamped between
+   * NANOS_MIN and NANOS_MAX.
+   */
   private static final long NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(2);
 
   private static final long NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(8);
 
   /**
-   * A run waits only if it had at least RUN_MIN steps and at most QUEUED_MAX are queued. Otherwise
-   * waiting gains little.
+   * The next run waits for callers only if the previous run had at least RUN_MIN steps and at most
+   * QUEUED_MAX steps are queued. Otherwise waiting gains little.
    */
   private static final int RUN_MIN = 8;
 
   private static final int QUEUED_MAX = 128;
 
-  /** With up to this many groups on one lane, a second round costs less than a wait. */
+  /**
+   * If one lane leads all groups and there are at most this many, sending an extra run costs less
+   * than waiting for more callers.
+   */
   private static final int PACKED_GROUPS_MAX = 8;
 
-  /** The number of runs that do not wait after a wait has gained nothing. */
+  /** After a wait for callers has timed out, this many runs are sent without waiting. */
   private static final int PAUSED_RUNS = 4;
 
   private final RouterLoop loop;
   private final Runnable timedOut;
 
-  /** The steps that were queued when the run in flight began; 0 unless it spans groups. */
+  /**
+   * The number of steps that were queued when the run in flight began; 0 unless that run spans
+   * groups.
+   */
   private int queuedAtStart;
 
   /** Whether commands have arrived while a run was in flight, as they do from several callers. */
@@ -80,8 +90,9 @@ final class Linger {
   }
 
   /**
-   * Whether another round would cost less than a wait. The entries of one node share frames and
-   * syncs, so only many of them justify waiting.
+   * Whether sending an extra run would cost less than waiting for more callers. Log entries for the
+   * groups of one node share network frames and disk syncs, so waiting pays only if there are many
+   * such groups.
    */
   private boolean isCheap(Run ended) {
     RouteTable routes = loop.clusterClient().table();
@@ -90,8 +101,8 @@ final class Linger {
   }
 
   /**
-   * Whether the run in flight has waited for its callers. Late callers are counted only if the
-   * socket is read.
+   * Whether the run in flight has waited for callers before it was sent. The socket must then be
+   * read during the run, or the callers that missed the run could not be counted.
    */
   boolean countsCallers() {
     return countsCallers;
@@ -102,7 +113,10 @@ final class Linger {
     return expected;
   }
 
-  /** Whether the next run will wait for the callers of the one that has just ended. */
+  /**
+   * Whether the next run will wait for new commands from the callers that the run that has just
+   * ended has answered.
+   */
   boolean expectsCallers() {
     return expected > 0;
   }
@@ -124,7 +138,7 @@ final class Linger {
     return isWaiting;
   }
 
-  /** How long the current wait may still last. */
+  /** The nanoseconds until the current wait for callers times out. */
   long nanosLeft() {
     return waitEnds - loop.now();
   }

@@ -16,9 +16,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Executes the reads of one {@link ReadRun} that need linked keys, without locks. Their calls are
- * plain reads in several rounds, each marked with the log index that was known when the run was
- * sent. If no key has changed since, the reply shows that moment.
+ * Executes the reads of one {@link ReadRun} that need linked keys, without locks. Each is executed
+ * as several rounds of plain reads, which carry the group's log index as it was known when the run
+ * was sent. If no key has changed after that index, the reply is a consistent snapshot of that
+ * moment.
  */
 @NullMarked
 final class LinkedReads {

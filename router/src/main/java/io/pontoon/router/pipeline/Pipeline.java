@@ -39,7 +39,10 @@ final class Pipeline implements CommandQueue {
   /** Whether the pipeline is in its loop's list of pipelines to examine. */
   boolean scheduled;
 
-  /** The round of its run in flight, if that was deferred before. */
+  /**
+   * The round of {@link DeferredRuns} that has resent the run in flight; null unless a group had
+   * deferred that run.
+   */
   DeferredRuns.@Nullable Round retry;
 
   /** The group that has deferred its run in flight; 0 for none. */
@@ -56,7 +59,10 @@ final class Pipeline implements CommandQueue {
 
   private boolean hasTimedOut;
 
-  /** The group of the step that left last, or is failing now. */
+  /**
+   * The group of the step that was most recently removed from the pipeline, or that is currently
+   * failing.
+   */
   private int lastGroup;
 
   Pipeline(Pipelines pipelines, ClientContext client) {
@@ -144,9 +150,9 @@ final class Pipeline implements CommandQueue {
   }
 
   /**
-   * After a timeout, fails the first steps that are overdue and would fail for the same reason.
-   * Each would otherwise get a deadline of its own, one after the other. Returns whether any has
-   * failed.
+   * After a timeout, fails the leading steps that are past their deadline and would time out for
+   * the same reason. Otherwise each would be sent with a new deadline, one after the other. Returns
+   * whether any step was failed.
    */
   boolean failOverdue(ClusterClient cluster, long now) {
     int count = 0;
@@ -202,7 +208,7 @@ final class Pipeline implements CommandQueue {
     mayReserve &= !step.equals(steps.getFirst());
   }
 
-  /** Called when a group has left the first step for a later log entry. */
+  /** Called when a group has postponed the run's first step to a later log entry. */
   void deferred(Step step) {
     deferredBy = step.group;
     client.admission().deferred();
@@ -236,7 +242,10 @@ final class Pipeline implements CommandQueue {
     }
   }
 
-  /** Publishes the messages of the first steps in order, until one step has to send in parts. */
+  /**
+   * Finishes the first {@code count} steps in order, which publishes their messages. Stops after a
+   * step that could not send all its messages immediately.
+   */
   private void finishSteps(int count) {
     for (int i = 0; i < count && (steps.get(i).done || steps.get(i).finishes); i++) {
       Step step = steps.get(i);
@@ -250,7 +259,7 @@ final class Pipeline implements CommandQueue {
     }
   }
 
-  /** Removes those of the first {@code count} steps that are done. */
+  /** Removes the steps that are done from among the first {@code count} steps. */
   void remove(int count) {
     int kept = 0;
     for (int i = 0; i < count; i++) {

@@ -27,8 +27,8 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class Pipelines {
   /**
-   * The longest pipeline whose keys count as used together. A longer one is a batch of unrelated
-   * work.
+   * The longest pipeline whose keys count as used together. A longer pipeline is assumed to be a
+   * batch of unrelated commands.
    */
   private static final int OBSERVED_STEPS_MAX = 8;
 
@@ -123,7 +123,7 @@ public final class Pipelines {
     }
     int limit = steps.size() == 1 ? 1 : runLimit(pipeline);
     if (limit == 1 && steps.getFirst().isPlain() && !steps.getFirst().needsPlan()) {
-      steps.getFirst().group = steps.getFirst().route(cluster.table()); // in case it times out
+      steps.getFirst().group = steps.getFirst().route(cluster.table()); // for timeouts
       endFullBatch(steps.getFirst().group);
       alone(pipeline);
       return;
@@ -152,8 +152,8 @@ public final class Pipelines {
   }
 
   /**
-   * Runs the first step outside a run. It remains a step if its group may defer it, or if it may
-   * read linked keys.
+   * Executes the pipeline's first step by itself. The step is still sent as a run of one if its
+   * group may defer it, or if it may read linked keys.
    */
   private void alone(Pipeline pipeline) {
     Step step = pipeline.steps.getFirst();
@@ -180,9 +180,10 @@ public final class Pipelines {
   }
 
   /**
-   * Reports a pipeline's keys as used together. A short pipeline of one caller uses its keys
-   * together, as a MULTI block does: Sidekiq enqueues that way. On a shared connection,
-   * neighbouring commands may have nothing in common.
+   * Reports a pipeline's keys as used together, so that placement can keep them in one group. The
+   * commands of one caller's short pipeline usually belong together, like those of a MULTI block;
+   * Sidekiq, for example, enqueues jobs with such pipelines. On a shared connection, neighbouring
+   * commands may have nothing in common.
    */
   private void observe(Pipeline pipeline) {
     List<Step> steps = pipeline.steps;
@@ -204,8 +205,9 @@ public final class Pipelines {
   }
 
   /**
-   * The most steps in a run. Runs are limited when replies are traced, since each names its own
-   * source, and with NOLOOP, which sends a marker after each write.
+   * The most steps in this pipeline's next run. Runs are limited when the client traces its
+   * replies, since each reply names the replica that sent it, and with CLIENT TRACKING NOLOOP,
+   * which sends a marker after each write.
    */
   private int runLimit(Pipeline pipeline) {
     ClientContext client = pipeline.client;
@@ -234,8 +236,8 @@ public final class Pipelines {
   }
 
   /**
-   * Sends a run to one group. The first step may wait for locks and follow its slot, as any command
-   * does.
+   * Sends a run to one group. Like any single command, its first step may wait for locks, and is
+   * rerouted if its slot has moved.
    */
   private void toGroup(Pipeline pipeline, int count) {
     GroupLink link = cluster.link(pipeline.steps.getFirst().group);
@@ -287,7 +289,10 @@ public final class Pipelines {
     return commands;
   }
 
-  /** A step of a transaction. If that fails as a whole, each of its steps runs alone. */
+  /**
+   * Receives the reply to a step that is sent in a shared transaction. If the transaction fails as
+   * a whole, each of its steps is then executed alone.
+   */
   private record Joined(Step step) implements ReplySink {
     @Override
     public Timing timing() {

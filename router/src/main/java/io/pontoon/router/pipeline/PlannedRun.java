@@ -21,7 +21,8 @@ record PlannedRun(List<Command> commands) implements ReplySink {
     Command first = commands.getFirst();
     List<KnownCommands.Command> calls = commands.stream().map(PlannedRun::call).toList();
     if (commands.size() == 1) {
-      // Without an array for its reply, it can share a transaction with those of other clients.
+      // A single command needs no array around its reply, so it can share a transaction with the
+      // commands of other clients.
       Procedure only = procedure(calls.getFirst());
       return new PlannedTransaction(
           first.session(), first.spec(), first.args(), only, first.sink());
@@ -63,7 +64,10 @@ record PlannedRun(List<Command> commands) implements ReplySink {
     }
   }
 
-  /** An error that one command or their number may have caused makes each of them run alone. */
+  /**
+   * Handles a failure of the entire transaction. If a single command, or the number of commands,
+   * may have caused it, each command is executed again by itself.
+   */
   @Override
   public void onError(Failure failure) {
     byte[] error = failure.reply();

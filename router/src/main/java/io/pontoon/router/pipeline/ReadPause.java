@@ -12,17 +12,20 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class ReadPause {
   /**
-   * The longest pause. A stalled run must not hide later commands, because their deadlines start
-   * when they are read.
+   * The longest time for which the socket is left unread. A stalled run must not keep later
+   * commands unread, because their deadlines start only when they are read.
    */
   private static final long NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(10);
 
-  /** The fewest steps for a pause, which costs two system calls and a turn of the loop. */
+  /**
+   * The fewest steps in a run for which pausing the socket is worthwhile. A pause costs two system
+   * calls and a turn of the loop.
+   */
   private static final int STEPS_MIN = 8;
 
   /**
-   * The most steps for a pause. A bulk load already has large reads, and its parsing should overlap
-   * the run in flight.
+   * The socket is not paused if more than this many steps are queued. That indicates a bulk load,
+   * which already has large socket reads, and whose parsing should overlap the run in flight.
    */
   private static final int STEPS_MAX = 128;
 
@@ -50,7 +53,8 @@ final class ReadPause {
       return;
     }
     set(true);
-    // One timer bounds all pauses until it fires, since a timer for each would wake the loop.
+    // A single timer ends whichever pause is active when it fires. A timer for each pause would
+    // wake the loop too often.
     if (!hasBoundTimer) {
       hasBoundTimer = true;
       client.loop().later(NANOS_MAX, this::onBound);
@@ -75,8 +79,9 @@ final class ReadPause {
   }
 
   /**
-   * The length of a pause. It ends well before the wait does, or punctual callers would count as
-   * late.
+   * How many nanoseconds to leave the socket unread while {@code callers} more commands are
+   * expected; 0 for no pause. The pause ends well before the {@code nanosLeft} of the run's wait,
+   * or commands that arrived in time would be read too late to join the run.
    */
   static long nanosFor(int callers, long nanosLeft) {
     long nanos = Math.min(callers * CALLER_NANOS, Math.min(CALLERS_NANOS_MAX, nanosLeft / 2));

@@ -12,14 +12,19 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Pipelined reads, sent to all their leaders at once and checked afterwards. A read whose keys have
- * not changed since before the run was sent takes effect at that moment, ahead of all later reads.
- * After a read whose keys have changed, only reads of the same batch, or of the same cycle of one
- * lane, are known to be as new. The run ends there, and the rest is read again.
+ * Pipelined reads that are sent to all their leaders in parallel, and whose order is checked
+ * afterwards. A read whose keys have not changed since before the run was sent takes effect at the
+ * moment of sending, before all later reads. After a read whose keys have changed, a later read is
+ * known to be at least as recent only if it was in the same batch, or in the same cycle of the same
+ * lane. The run ends at the first read for which that is not known, and the remaining reads are
+ * repeated.
  */
 @NullMarked
 final class ReadRun {
-  /** The longest reply that is held. Copying a longer one costs more than a socket write. */
+  /**
+   * The size of the largest reply that is held back to share a socket write. Copying a larger reply
+   * costs more than a separate write.
+   */
   private static final int HELD_BYTES_MAX = 1024;
 
   private final Pipeline pipeline;
@@ -29,37 +34,55 @@ final class ReadRun {
   private int awaited;
   private boolean isHolding = true;
 
-  /** Null unless some read may need linked keys, and can get them without a plan. */
+  /**
+   * Executes the reads that need linked keys. Null unless some read may need such keys, and can get
+   * them without a plan.
+   */
   private @Nullable LinkedReads linked;
 
-  /** Whether the run has ended early for a reason that its repetition will not encounter. */
+  /**
+   * Whether the pipeline's limit on reads per run stays unchanged, because this run has ended early
+   * for a reason that will not recur.
+   */
   private boolean keepsLimit;
 
-  /** How many replies have been delivered to the client, and how many may be. */
+  /**
+   * The number of replies that have been delivered to the client, and the number that may be
+   * delivered.
+   */
   private int delivered;
 
   private int valid;
 
-  /** Whether a delivered read had changed keys. */
+  /** Whether the keys of an already delivered read may have changed after the run was sent. */
   private boolean isBehindChange;
 
-  /** The group of all reads since the first changed one; 0 if they went to several. */
+  /**
+   * The group that has served all reads since the first read with changed keys; 0 if several groups
+   * have.
+   */
   private int changedGroup;
 
-  /** The moment that all these reads show; 0 if they have none in common. */
+  /**
+   * The moment (see {@code GroupReply.moment}) that all reads since the first read with changed
+   * keys have in common; 0 if there is none.
+   */
   private long changedMoment;
 
-  /** The latest moment of any of them. */
+  /** The latest moment of any read since the first read with changed keys. */
   private long latestMoment;
 
   private enum State {
     AWAITED,
     UNCHANGED,
-    /** Its keys have changed, and it was read together with the other reads of its batch. */
+    /**
+     * The read's keys may have changed since the run was sent. It was executed together with the
+     * other reads of its batch.
+     */
     CHANGED,
     /** The read has failed. An error shows no data, so it does not constrain the later reads. */
     FAILED,
-    /** Sent again by itself, after a lock, a reservation or a slot move. */
+    /** The read was resent by itself, because of a lock, a reservation or a slot move. */
     LATE,
     /** The read needs linked keys, which could not be read as one snapshot. */
     UNRESOLVED
@@ -80,7 +103,8 @@ final class ReadRun {
   void send(FanOut fanOut) {
     for (Read read : reads) {
       Request request = read.step.request;
-      // A client that tracks keys would be told of changes to those that it has not named.
+      // Not for a client with CLIENT TRACKING, which would get invalidations for linked keys that
+      // it has never named.
       if (linked == null && read.step.mayReach() && pipeline.client.tracking() == null) {
         linked = new LinkedReads(pipeline.client.clusterClient());
       }
@@ -151,12 +175,13 @@ final class ReadRun {
     }
     Step step = read.step;
     if (step.group == Step.SEVERAL && read.state == State.LATE) {
-      step.goesAlone = true; // its parts may show different moments
+      step.goesAlone = true; // its groups may have answered at different moments
       valid = delivered;
       return;
     }
     if (read.state == State.UNRESOLVED) {
-      // The router's indexes may have been old, so the first failure is no sign of a busy key.
+      // Plan the read only after its second failure. The first may be caused by outdated log
+      // indexes in the router, and does not show that a key changes often.
       if (step.hasMissedLinks || linked == null) {
         step.fallBack();
       }
@@ -178,7 +203,10 @@ final class ReadRun {
     step.request.reply().onReply(from, offset, length);
   }
 
-  /** Whether the read is as new as those before it. If so, later reads are compared with it. */
+  /**
+   * Whether the data of this read is at least as recent as that of the earlier reads. If so, the
+   * read is recorded for comparison with later reads.
+   */
   private boolean isInOrder(Read read) {
     int group = read.isLinked ? 0 : Math.max(0, read.step.group);
     if (read.state == State.FAILED || (!isBehindChange && read.state != State.CHANGED)) {
@@ -194,7 +222,7 @@ final class ReadRun {
       }
       changedGroup = 0;
     } else if (read.moment != 0 && read.moment < latestMoment) {
-      return false; // Its batch has overtaken an earlier one.
+      return false; // This read's batch has overtaken an earlier batch.
     } else if (read.moment != changedMoment) {
       changedMoment = 0;
     }
@@ -204,7 +232,7 @@ final class ReadRun {
 
   private static final byte[] NONE = {};
 
-  /** Receives the result of a read that has followed links. */
+  /** Receives the result of a read that needed linked keys. */
   private final class Resolved implements ReplySink {
     private final Read read;
 

@@ -38,12 +38,15 @@ final class ReservedRuns {
   private static final int BYTES_MAX = 3 * RunPlan.BYTES_MAX;
 
   /**
-   * While this many rounds are in the logs, the next one waits and collects more runs. An entry
-   * costs about as much as fifty commands.
+   * While this many rounds are being replicated, the next round waits and collects more runs. A log
+   * entry costs about as much as fifty commands.
    */
   private static final int ROUNDS_MAX = 2;
 
-  /** The timeout of a round. A slower one has a slow group, and no longer delays the next. */
+  /**
+   * How long a sent round may delay the next round. A round that takes longer is waiting for a slow
+   * group.
+   */
   private static final long ROUND_NANOS = 20_000_000;
 
   private final RouterLoop loop;
@@ -61,16 +64,25 @@ final class ReservedRuns {
   private long epoch;
   private boolean isSent;
 
-  /** Whether the collected round has {@link ClusterVersion#RESERVED_NAMES}. */
+  /**
+   * Whether the round being collected may use the features of {@link
+   * ClusterVersion#RESERVED_NAMES}.
+   */
   private boolean byName;
 
-  /** Whether the collected round has {@link ClusterVersion#RESERVED_LINKS}. */
+  /**
+   * Whether the round being collected may use the features of {@link
+   * ClusterVersion#RESERVED_LINKS}.
+   */
   private boolean namesLinks;
 
   /** The lane that leads all groups of the collected runs; 0 if there is no such lane. */
   private long lane;
 
-  /** Whether a run for other lanes waits until the joint rounds are decided. */
+  /**
+   * Whether a run for other lanes is waiting until the joint rounds in flight have been accepted or
+   * refused.
+   */
   private boolean isDraining;
 
   /** The rounds whose commands have been sent, oldest first. */
@@ -111,8 +123,9 @@ final class ReservedRuns {
   }
 
   /**
-   * Whether the round has room for the next {@code count} steps. After an undecided joint round it
-   * takes only steps for the same lane, because a refusal leaves a gap in the groups' sessions.
+   * Whether the round has room for the next {@code count} steps. While a lane has yet to accept or
+   * refuse a joint round, only steps for that lane are admitted, because a refusal would leave a
+   * gap in the sequence numbers of the groups' batches.
    */
   boolean hasRoom(Pipeline pipeline, int count, long now) {
     if (!hasRoom(now)) {
@@ -149,8 +162,8 @@ final class ReservedRuns {
   }
 
   /**
-   * Adds up to {@code count} steps to the next round. Returns false, and adds nothing, when the
-   * leaders of the first two are not ready for it.
+   * Adds up to {@code count} steps to the next round. Returns false, and adds nothing, unless the
+   * leaders of at least the first two steps can take part in the round.
    */
   boolean add(Pipeline pipeline, int count, long now) {
     List<Step> steps = pipeline.steps;
@@ -283,7 +296,8 @@ final class ReservedRuns {
       for (cursor.reset(keys.spec(), keys.args()); !step.mayFollowRun() && cursor.next(); ) {
         int access = access(step, keys.args());
         if (!round.isReserved(step.group, access)) {
-          // Older leaders reserve no key that has links, and give no reason.
+          // Leaders at older cluster versions refuse every key that has links without saying why,
+          // so any step that may need linked keys is planned.
           if (namesLinks
               ? round.reachesLinks(step.group, access) && step.mayBePlanned()
               : step.mayReach()) {

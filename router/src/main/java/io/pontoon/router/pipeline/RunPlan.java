@@ -16,14 +16,15 @@ final class RunPlan {
   static final int BYTES_MAX = 256 << 10;
 
   /**
-   * Up to this many reads before a write go through the log with it. More are sent separately
-   * first.
+   * If at most this many reads precede a write, they go through the log together with the write. If
+   * there are more, they are first sent as a separate run.
    */
   private static final int LEADING_READS_MAX = 64;
 
   /**
-   * Up to this many reads after the last write go through the log with it. The log executes them
-   * all in one piece, however large their replies, while plain reads are served in parts.
+   * The most reads after a run's last write that go through the log together with the write. Reads
+   * in the log are executed in one piece, however large their replies are, while plain reads can be
+   * served in parts.
    */
   private static final int TRAILING_READS_MAX = 32;
 
@@ -35,7 +36,10 @@ final class RunPlan {
 
   private static final int JOINED_MAX = 256;
 
-  /** The most slow reads in a planned run, whose commands a group executes in one piece. */
+  /**
+   * The most reads of variable cost in a planned run. They are limited because a group executes all
+   * commands of such a run without interruption.
+   */
   private static final int PLANNED_SLOW_READS_MAX = 64;
 
   /** The ways in which a run keeps its order, the cheapest first. */
@@ -44,7 +48,9 @@ final class RunPlan {
     ALONE,
     /** Plain reads at their leaders; see {@link ReadRun}. */
     READS,
-    /** Steps for one group, which stops at the first that it cannot execute immediately. */
+    /**
+     * Steps for one group. The group stops at the first step that it cannot execute immediately.
+     */
     GROUP,
     /** Steps for several groups, sent when all keys are reserved; see {@link ReservedRuns}. */
     RESERVED,
@@ -57,7 +63,10 @@ final class RunPlan {
   Kind kind = Kind.ALONE;
   int count;
 
-  /** A lower limit than {@link #BYTES_MAX}, while leaders ask for small batches. */
+  /**
+   * The byte limit of a run. It is lower than {@link #BYTES_MAX} while leaders ask for small
+   * batches.
+   */
   int preferredBytes = BYTES_MAX;
 
   /**
@@ -109,7 +118,7 @@ final class RunPlan {
     for (int i = 0; i < Math.min(limit, steps.size()); i++) {
       Step step = steps.get(i);
       if (i > 0 && steps.get(i - 1).request.reply().hasUnqueuedBefore(step.request.reply())) {
-        return i; // that read could otherwise see this step's write
+        return i; // a read in flight outside the queue must not see this step's write
       }
       step.group = step.target(routes);
       boolean fits =
@@ -160,7 +169,7 @@ final class RunPlan {
         return i;
       }
       if (messageFollows && !step.isCertain()) {
-        return i; // A script would publish first if the channel's slot has reached its group.
+        return i; // A script could publish before the earlier step's message is sent.
       }
       messageFollows |= isElsewhere;
       if (step.endsRun()) {

@@ -45,7 +45,7 @@ public abstract class Step implements ReplySink {
   /** Whether the step has left the pipeline. */
   boolean done;
 
-  /** Whether {@link #finish} is due when the steps before it are done. */
+  /** Whether {@link #finish} must be called for this step once the steps before it are done. */
   boolean finishes;
 
   /**
@@ -104,9 +104,10 @@ public abstract class Step implements ReplySink {
   protected abstract void runAlone();
 
   /**
-   * Returns the command that its group gets, with this step's request as the default.
+   * Returns the command that is sent to the step's group; by default, the step's own request.
    *
-   * @param reserved whether later commands in other groups run even if this one is refused
+   * @param reserved whether the step is in a reserved run, in which later commands for other groups
+   *     are executed even if this one is refused
    */
   protected Request command(boolean reserved) {
     return request;
@@ -135,7 +136,10 @@ public abstract class Step implements ReplySink {
     return true;
   }
 
-  /** Whether the step only reads and may be repeated; for {@link #SEVERAL}, also split by key. */
+  /**
+   * Whether the step only reads and may be repeated. If its keys are in {@link #SEVERAL} groups, it
+   * must also be possible to split it by key.
+   */
   protected boolean isRead() {
     return false;
   }
@@ -155,23 +159,27 @@ public abstract class Step implements ReplySink {
     return false;
   }
 
-  /** Whether {@link #runAlone} sends it as a run would, so that a run of one needs no step. */
+  /**
+   * Whether {@link #runAlone} sends the command exactly as a run would, so that a step without
+   * neighbours can be sent directly instead of as a run.
+   */
   protected boolean isPlain() {
     return false;
   }
 
   /**
-   * Whether the step is a message that can follow a run for other groups instead of being part of
-   * it. It is then sent by {@link #finish}, so it is never delivered before the run's writes are
-   * done.
+   * Whether the step publishes a message that can be sent after a run for other groups, instead of
+   * as part of the run. {@link #finish} then sends it, so it is never delivered before the run's
+   * writes are done.
    */
   protected boolean mayFollowRun() {
     return false;
   }
 
   /**
-   * Whether this step must be the last of a run for one group, because its refusal would not stop
-   * later steps, or their messages could overtake its own.
+   * Whether this step must be the last of a run for one group, because the group would execute
+   * later steps even after refusing this one, or because their messages could overtake this step's
+   * messages.
    */
   protected boolean endsRun() {
     return false;
@@ -217,7 +225,10 @@ public abstract class Step implements ReplySink {
     pipeline().addFirst(this);
   }
 
-  /** Sends this step as a run by itself, so a read need not go through the log. */
+  /**
+   * Sends this step as a run of one. Unlike in a longer run, a read then need not go through the
+   * log.
+   */
   final void send(int flags) {
     Request command = command(false);
     mayBeDeferred = (flags & CommandCodec.DEFERRABLE) != 0;
@@ -256,8 +267,8 @@ public abstract class Step implements ReplySink {
   }
 
   /**
-   * Called when the step is sent as part of a transaction, which itself reports its writes to the
-   * session.
+   * Called when the step is sent as part of a transaction. The transaction reports the writes to
+   * the client's session, so the step must not.
    */
   final void joined() {
     isWrite = false;
@@ -294,7 +305,7 @@ public abstract class Step implements ReplySink {
 
   @Override
   public final void onError(Failure failure) {
-    if (failure.is(Failure.Kind.NEEDS_OTHER_KEYS)) { // the step was part of a transaction
+    if (failure.is(Failure.Kind.NEEDS_OTHER_KEYS)) { // from a shared transaction
       byte[] refusal = failure.reply();
       onReply(refusal, 0, refusal.length);
       return;

@@ -26,8 +26,8 @@ public final class Auditor {
   private final AuditLog log;
 
   /**
-   * Whether each command is watched, by row ID. All are false while auditing is off, so the check
-   * costs one load.
+   * Whether each command may need an audit record, indexed by row ID. All entries are false while
+   * auditing is off, so the check costs only one array access.
    */
   private final boolean[] watched;
 

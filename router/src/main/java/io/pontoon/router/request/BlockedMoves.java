@@ -38,7 +38,10 @@ public final class BlockedMoves {
       return destination;
     }
 
-    /** Whether the router moves the element by a transaction, instead of the source's group. */
+    /**
+     * Whether the router moves the element in a transaction, as opposed to the source key's group
+     * moving it by itself.
+     */
     public boolean isRouterDriven() {
       return isRouterDriven;
     }

@@ -27,7 +27,7 @@ public final class ClientCensus {
   private final Set<ByteBuffer> watched = ConcurrentHashMap.newKeySet();
   private final Set<ByteBuffer> awaited = ConcurrentHashMap.newKeySet();
 
-  /** The keys whose deletion ends a wait: those of XREADGROUP. */
+  /** The keys that blocked XREADGROUP commands wait for. Deleting such a key ends the wait. */
   private final Set<ByteBuffer> required = ConcurrentHashMap.newKeySet();
 
   private ClientCensus() {}

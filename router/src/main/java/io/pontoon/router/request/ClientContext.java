@@ -58,13 +58,16 @@ public final class ClientContext {
   /** How many commands that went into the queue have no reply yet. */
   private int queued;
 
-  /** The reply to the client's running large command, if any, and the heap reserved for it. */
+  /**
+   * The pending reply to the client's large command, if one is running, and the bytes of heap that
+   * are reserved for that command.
+   */
   private @Nullable PendingReply large;
 
   private long largeHeap;
   private boolean closed;
 
-  /** Index in the loop's list of clients. */
+  /** This client's index in its loop's list of clients. */
   int place;
 
   ClientContext(RouterLoop loop, ClientTransport transport, ClientState state, ClientQuota quota) {
@@ -84,7 +87,7 @@ public final class ClientContext {
   public void close() {
     closed = true;
     loop.auditor().left(this);
-    if (large != null) { // a command that has not begun will get no reply
+    if (large != null) { // free its heap: if not started, the command gets no reply
       long heap = largeHeap;
       largeHeap = 0;
       loop.later(loop.clusterClient().deadline(), () -> clusterClient().large().giveBack(heap));
@@ -122,7 +125,11 @@ public final class ClientContext {
         && !loop.isFull();
   }
 
-  /** A planned run names no group. Its time must count, or a pipeline would keep an old limit. */
+  /**
+   * Whether the reply is for a queued command that may touch linked keys. Such a command may be
+   * planned, in which case its reply names no group. Its latency must still count, or the limit on
+   * pipelined commands would never be updated.
+   */
   private static boolean isLinked(PendingReply reply) {
     return reply.queued && CommandTable.standard().byId(reply.command).has(Trait.FOLLOWS_LINKS);
   }
@@ -132,7 +139,8 @@ public final class ClientContext {
   }
 
   /**
-   * Holds the client's next commands until this reply, which releases {@code heap} reserved bytes.
+   * Holds back the client's next commands until {@code reply} is complete. The {@code heap} bytes
+   * that are reserved for the command are then released.
    */
   public void awaitLarge(PendingReply reply, long heap) {
     large = reply;
@@ -248,8 +256,8 @@ public final class ClientContext {
   }
 
   /**
-   * Called when a wait ends without a result. If {@link #endWaitIfLeft} ended it, the connection
-   * closes before this reply.
+   * Called when a blocking command's wait ends without a result. If the client's input has ended,
+   * the connection is closed without sending this reply.
    */
   public void waitedInVain(PendingReply pendingReply) {
     if (!closed && transport.isInputEnded()) {

@@ -50,7 +50,10 @@ public final class Request {
     return this;
   }
 
-  /** Replaces the arguments by those with the keys as they are stored. */
+  /**
+   * Replaces the arguments with {@code stored}, in which the keys have the form that nodes store,
+   * including any prefixes.
+   */
   public void useStoredKeys(Args stored) {
     args = stored;
   }
@@ -66,7 +69,7 @@ public final class Request {
     return client;
   }
 
-  /** Sends to groups at this command's consistency level, in its database. */
+  /** The session that sends to groups at this command's consistency level and in its database. */
   public ClientSession session() {
     return session;
   }
@@ -104,7 +107,10 @@ public final class Request {
     return new Request(client, session, other, its, client.partOf(reply, sink));
   }
 
-  /** Continues when the client's earlier commands have their replies; holds it until then. */
+  /**
+   * Runs {@code then} when the client's earlier commands have their replies. The client's later
+   * commands are held back meanwhile.
+   */
   public void afterEarlier(Handler then) {
     Request own = keep();
     client.afterAll(reply, () -> then.run(own));

@@ -12,8 +12,8 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * Receives the replies to a read that may run in slices. Its first slice travels with other reads.
- * While it is unfinished it is sent to the same replica again, in a batch of its own, as the steps
- * of a search query are. Each slice has a deadline of its own.
+ * While the read is unfinished, it is resent to the same replica in a separate batch. Each slice
+ * has a deadline of its own.
  */
 @NullMarked
 final class SlicedRead implements ReplySink {
@@ -37,7 +37,10 @@ final class SlicedRead implements ReplySink {
   private final long since;
   private int slices;
 
-  /** {@code since} is the group's log index after which changes are marked, or -1 for none. */
+  /**
+   * The group reports whether the read's keys have changed after the log index {@code since}; -1
+   * asks for no such report.
+   */
   SlicedRead(
       ClientSession session,
       int group,
@@ -70,7 +73,10 @@ final class SlicedRead implements ReplySink {
     }
   }
 
-  /** A later slice has not been read together with the first one's batch, so it loses its mark. */
+  /**
+   * Only a result of the first slice is passed on as changed. A later slice was not read together
+   * with the rest of the original batch, so its result is passed on as a plain reply.
+   */
   @Override
   public void onChanged(byte[] from, int offset, int length, long moment) {
     if (slices > 0) {
@@ -80,7 +86,9 @@ final class SlicedRead implements ReplySink {
     }
   }
 
-  /** Returns whether this is the read's result, and otherwise asks for the next slice. */
+  /**
+   * Returns whether this reply is the read's final result. If it is not, requests the next slice.
+   */
   private boolean isFinal(byte[] from, int offset, int length) {
     if (!(Signal.of(from, offset, length) instanceof Signal.NotTried)) {
       return true;

@@ -17,12 +17,16 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Enforces a private keyspace's memory quota, and its share of the tables that all users fill, on
- * one connection. It admits everything for other connections. Used on the connection's loop.
+ * Enforces a private keyspace's memory quota, and its share of the tables in {@link Holdings}, for
+ * one connection. A connection without a private keyspace is always admitted. Used on the
+ * connection's loop.
  */
 @NullMarked
 public final class TenantAdmission implements MemoryQuota {
-  /** The longest pause for a measurement, which a group without a leader would prolong. */
+  /**
+   * The longest time for which a connection waits for its keyspace to be measured. A group without
+   * a leader could otherwise prolong the wait.
+   */
   private static final long PAUSE_NANOS_MAX = 1_000_000_000;
 
   /** Commands that are needed to drain a full keyspace may use another quarter of the quota. */
@@ -104,8 +108,8 @@ public final class TenantAdmission implements MemoryQuota {
   }
 
   /**
-   * Scripts and cursors may use the reserve, so that a client can start and read in a full
-   * keyspace.
+   * Counts the memory of a script or a cursor. These may use the reserve above the quota, so that a
+   * client can still start up and read when its keyspace is full.
    */
   @Override
   public @Nullable String keep(long bytes) {
@@ -142,7 +146,8 @@ public final class TenantAdmission implements MemoryQuota {
   }
 
   /**
-   * Whether a paused connection may continue. The measurement begins when its commands have ended.
+   * Whether a paused connection may continue. Once the connection has no command in flight, this
+   * also starts waiting for a measurement of its keyspace.
    */
   boolean mayResume(int inFlight) {
     if (mustPause() && inFlight == 0 && pause == null) {

@@ -73,7 +73,10 @@ public record FetchedValues(TransactionParts parts) {
     return values;
   }
 
-  /** The command with all keys and their values. */
+  /**
+   * Returns the arguments that make a replica execute {@code command} on the fetched values: the
+   * encoded command, then each key and its value.
+   */
   public Args withValues(byte[] command) {
     List<ByteBuffer> words = new ArrayList<>(List.of(ByteBuffer.wrap(command)));
     values().forEach((key, value) -> Collections.addAll(words, key, value));
@@ -81,7 +84,10 @@ public record FetchedValues(TransactionParts parts) {
     return args(words);
   }
 
-  /** Makes the parts assign the values that the command has changed, and returns its reply. */
+  /**
+   * Adds commands to the parts that store the values changed by the evaluated command, and returns
+   * that command's reply.
+   */
   public byte[] take(byte[] evaluated, CommandSpec assign, CommandSpec notify) {
     int reply = ReplyScan.afterLine(evaluated, 0);
     int end = ReplyScan.after(evaluated, reply);
@@ -105,8 +111,9 @@ public record FetchedValues(TransactionParts parts) {
   }
 
   /**
-   * The value to assign to a key. Removing an absent key would report no change, so a temporary key
-   * gets a marker.
+   * Returns the value to assign to a key, given its values before and after the command. A key that
+   * the command has created and deleted again gets a marker, because deleting an absent key would
+   * not be reported as a change.
    */
   private ByteBuffer assigned(@Nullable ByteBuffer before, ByteBuffer after) {
     boolean isTemporary = before != null && !before.hasRemaining() && !after.hasRemaining();
@@ -119,7 +126,10 @@ public record FetchedValues(TransactionParts parts) {
     parts.add(spec, args, parts.partOf(args.bytes(0)));
   }
 
-  /** Each keyspace event, of three words, is emitted by the group of its key. */
+  /**
+   * Adds each keyspace event to the part of the group that owns its key. An event takes three
+   * elements of {@code words}.
+   */
   private void addEvents(List<ByteBuffer> words, CommandSpec notify) {
     EventOrder order = parts.eventOrder();
     if (order != null) {
@@ -135,9 +145,10 @@ public record FetchedValues(TransactionParts parts) {
   }
 
   /**
-   * Has the groups execute commands that concern all keys on their other keys, after the execution
-   * on the fetched values. Only SCAN runs before the fetched keys are removed, because it must find
-   * every key that exists throughout.
+   * Adds the commands on all keys, such as DBSIZE, to the parts, so that each group executes them
+   * on the keys that were not fetched. The fetched keys are removed first, since these commands
+   * have already been executed on them. Only SCAN runs before that removal, because it must find
+   * every key that exists throughout the scan.
    */
   private void addOfOtherKeys(CommandSpec assign) {
     parts.changes = true;

@@ -68,7 +68,10 @@ public final class KeySplit {
     return partOfKey;
   }
 
-  /** Whether this MSETEX has all its pairs, and sets each one regardless of the other keys. */
+  /**
+   * Whether this MSETEX has all the key-value pairs that it announces, and has neither NX nor XX,
+   * so that each pair can be set independently.
+   */
   boolean hasIndependentPairs() {
     int options = 1 + 2 * partOfKey.length;
     return options <= args.count()
@@ -100,7 +103,7 @@ public final class KeySplit {
         some.add(args.offset(cursor.index() + word), args.length(cursor.index() + word));
       }
     }
-    if (spec.across() == Across.SPLIT) { // such as the path of JSON.MGET
+    if (spec.across() == Across.SPLIT) { // shared arguments, such as the path of JSON.MGET
       for (int i = args.count() + spec.lastKey() + 1; spec.lastKey() < 0 && i < args.count(); i++) {
         some.add(args.offset(i), args.length(i));
       }

@@ -11,10 +11,11 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends the parts of one read over several groups, and fails it unless they show one moment. Each
- * part names the highest log index of its group that the router knows. If no key has changed after
- * that index, all values existed together when the parts were sent. All parts must be submitted in
- * one call of the loop, so that none names an index that was learned later.
+ * Sends the parts of one read over several groups, and fails the read unless the replies form a
+ * consistent snapshot. Each part names the highest log index of its group that the router knows. If
+ * no key has changed after that index, all values existed together when the parts were sent. All
+ * parts must be submitted in one call of the loop, so that none names an index that was learned
+ * later.
  *
  * <p>Changed keys do not matter if one lane has served all parts in the same cycle.
  */
@@ -47,7 +48,10 @@ public final class MarkedParts implements Submitter {
     return isChanged;
   }
 
-  /** The moment that all replies so far show; 0 if they have none in common. */
+  /**
+   * The moment (see {@code GroupReply.moment}) that all replies so far have in common; 0 if there
+   * is none.
+   */
   public long moment() {
     return moment;
   }

@@ -45,7 +45,10 @@ public final class Part {
     return remembers;
   }
 
-  /** The error when the client's session cannot keep the reply; else null. */
+  /**
+   * The error if the client's session could not store the reply of a numbered write; otherwise
+   * null.
+   */
   public @Nullable Failure sessionError() {
     if (!remembers) {
       return null;

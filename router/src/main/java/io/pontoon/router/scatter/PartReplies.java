@@ -71,8 +71,9 @@ public final class PartReplies {
   }
 
   /**
-   * Writes the replies of a transaction that was executed on fetched values. For commands that
-   * concern all keys, the groups have answered for the other keys.
+   * Writes the replies of a transaction that was executed on fetched values, with the result {@code
+   * onValues}. For a command on all keys, that result is combined with the groups' replies for the
+   * keys that were not fetched.
    */
   public void write(byte[] onValues, Randomness randomness, RespWriter to) {
     record Answered(Shared command, List<byte[]> replies) {}

@@ -18,7 +18,10 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 public final class ReplyRecipe {
-  /** The first byte of a recipe. */
+  /**
+   * The values of a recipe's first byte, which tells whether the reply is a single reply, an array
+   * of replies, or already known.
+   */
   private static final int ALONE = 0;
 
   private static final int IN_ARRAY = 1;
@@ -39,7 +42,10 @@ public final class ReplyRecipe {
     return to.toBytes();
   }
 
-  /** The recipe of a transaction, counted from 0; {@code reply} is null unless it is known. */
+  /**
+   * Returns the recipe for the transaction with the index {@code transaction}, counted from 0.
+   * {@code reply} is its reply if that is already known, and otherwise null.
+   */
   public static byte[] of(
       TransactionParts parts, int transaction, boolean inArray, byte @Nullable [] reply) {
     if (!parts.ofAllKeys.isEmpty()) {

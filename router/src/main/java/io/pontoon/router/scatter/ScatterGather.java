@@ -21,7 +21,10 @@ public final class ScatterGather {
   private final List<Part> parts = new ArrayList<>();
   private Runnable finish = () -> {};
 
-  /** Counts the parts without a reply, plus one until {@link #finish} is set. */
+  /**
+   * Counts the parts that have no reply yet. It is one higher until {@link #finish} has been set,
+   * so that it cannot reach zero early.
+   */
   private final Countdown missing = new Countdown(1, () -> finish.run());
 
   private Consumer<byte[]> observer = reply -> {};
@@ -167,8 +170,8 @@ public final class ScatterGather {
     }
 
     private void failed(Failure cause) {
-      // A request to repeat a part must not hide a real error, or each try would get a new
-      // deadline.
+      // A real error replaces a failure that only asks for the read to be repeated. Otherwise the
+      // read would be retried, each time with a new deadline.
       if (failure == null || cause.isIndeterminate() || MarkedParts.mustRepeat(failure)) {
         failure = cause;
       }

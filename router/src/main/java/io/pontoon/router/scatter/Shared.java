@@ -25,7 +25,7 @@ record Shared(
     int @Nullable [] partOfKey,
     List<byte[]> streams,
     @Nullable AllKeysCommand ofAllKeys) {
-  /** Takes its reply from each of its parts. */
+  /** Takes this command's reply from each of the parts that execute it. */
   List<byte[]> next() {
     List<byte[]> replies = new ArrayList<>();
     of.forEach(part -> replies.add(part.next()));

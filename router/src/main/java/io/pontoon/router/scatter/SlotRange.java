@@ -9,7 +9,7 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
-/** Adjacent slots of one group, from a position in the first of them. */
+/** A range of adjacent slots that one group owns. It may begin in the middle of its first slot. */
 @NullMarked
 record SlotRange(int group, ScanRange range) {
   /**

@@ -14,15 +14,18 @@ import org.jspecify.annotations.NullMarked;
 /**
  * A call of SCAN in the order of slots, which does not depend on placement. The cursor holds a
  * marker bit, the revision of the prefix rules and a {@link ScanRange} position, in at most 14
- * digits. Other rules put keys in other slots, so a cursor of another revision starts the scan
- * again, as does one from before cluster version 7.
+ * digits. Different prefix rules put keys in different slots, so a cursor with another revision
+ * restarts the scan. So does a cursor from before cluster version 7.
  */
 @NullMarked
 final class SlotScan implements ScanCall {
   private static final int POSITION_BITS = 30;
   private static final int REVISION_BITS = 14;
 
-  /** Marks a cursor of this kind. No {@link ScanCursor} has this bit as its highest. */
+  /**
+   * The bit that marks a cursor of a scan in slot order. It is never the highest set bit of a
+   * {@link ScanCursor}.
+   */
   private static final long MARKER = 1L << 46;
 
   /**
@@ -35,14 +38,14 @@ final class SlotScan implements ScanCall {
   private final List<byte[]> options;
   private final long count;
 
-  /** The cursor of position 0. */
+  /** The cursor for position 0: the marker bit and the revision of the prefix rules. */
   private final long base;
 
   private final int start;
   private final List<byte[]> page = new ArrayList<>();
   private List<SlotRange> asked = List.of();
 
-  /** Where the range after the last round begins. */
+  /** The start position of the first range that the last round has not requested. */
   private int afterAsked;
 
   /** All keys before this position have been scanned. */
@@ -58,20 +61,25 @@ final class SlotScan implements ScanCall {
     long revision = table.map().rules().revision() % (1 << REVISION_BITS);
     this.base = MARKER | revision << POSITION_BITS;
     boolean continues = cursor >>> POSITION_BITS == base >>> POSITION_BITS;
-    // As in Redis, a cursor such as -1 is at the end: it names a group that never existed.
+    // A cursor such as -1, which names a group that never existed, counts as the end of the scan,
+    // as in Redis.
     boolean isBeyond = cursor >>> GroupCursor.BITS >= table.map().nextGroup();
     this.start = continues ? (int) (cursor - base) : isBeyond ? ScanRange.END - 1 : 0;
     this.position = start;
   }
 
-  /** Whether a cursor has this form, which a router may get before it learns of the upgrade. */
+  /**
+   * Whether the cursor belongs to a scan in slot order. A router may receive such a cursor before
+   * it learns of the upgrade that has enabled them.
+   */
   static boolean isOwn(long cursor) {
     return cursor >>> (POSITION_BITS + REVISION_BITS) == MARKER >>> (POSITION_BITS + REVISION_BITS);
   }
 
   @Override
   public List<Request> next(int most) {
-    // A range in which the last page ended most likely fills this page too.
+    // If the previous page ended within a range, the rest of that range will probably fill this
+    // page too, so request only one range.
     int wanted = isWithinRange() ? 1 : Math.min(most, ScanCursor.atOnce(count));
     List<SlotRange> ranges = SlotRange.of(table, groups, position, Slots.COUNT, wanted + 1);
     asked = ranges.subList(0, Math.min(wanted, ranges.size()));
@@ -91,7 +99,8 @@ final class SlotScan implements ScanCall {
       byte[] reply = replies.get(i);
       ScanRange range = asked.get(i).range();
       long reached = ScanReply.cursor(reply);
-      // A full page still takes empty ranges, so that the page with the last key ends the scan.
+      // Even a full page advances over empty ranges, so that the page with the last key also ends
+      // the scan.
       if (keys >= count && ScanReply.keys(reply) > 0) {
         position = range.from();
         return false;

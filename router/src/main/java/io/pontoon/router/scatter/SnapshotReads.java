@@ -50,7 +50,7 @@ public final class SnapshotReads {
   private boolean tryRun(
       Submitter session, CommandSpec spec, Args command, ReplySink sink, int tries) {
     if (session.clusterClient().transfers().isSplit(command)) {
-      return false; // its parts may be uploaded through the log, where nothing is marked
+      return false; // a large read is uploaded through the log, which reports no key changes
     }
     MarkedParts marked = new MarkedParts(session, session::submitMarked);
     ReplySink checked =
@@ -67,7 +67,7 @@ public final class SnapshotReads {
                 locking.run(session, spec, command, sink);
               }
             } else if (spec.across() == Across.GATHER && failure.is(Failure.Kind.TOO_LARGE)) {
-              locking.run(session, spec, command, sink); // a transaction can stage the values
+              locking.run(session, spec, command, sink); // it can copy values in pieces
             } else {
               sink.onError(failure);
             }

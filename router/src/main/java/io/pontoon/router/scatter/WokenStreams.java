@@ -22,7 +22,8 @@ public final class WokenStreams {
   private WokenStreams() {}
 
   /**
-   * Returns the command with the ids that it has been waiting after.
+   * Returns the XREAD for all streams, each with the entry ID after which the client has been
+   * waiting for new entries.
    *
    * @param parts the XREAD of each group, in which the group's answer has replaced {@code $}
    * @param reply the reply of the group that has woken the command
@@ -46,7 +47,8 @@ public final class WokenStreams {
     for (byte[] name : names) {
       List<byte[]> ids = Objects.requireNonNull(idsByStream.get(ByteBuffer.wrap(name)));
       if (ids.stream().allMatch(id -> Arrays.equals(id, UNRESOLVED))) {
-        // The reply may have overtaken the answer in which its group resolved the id.
+        // The wake-up reply may have overtaken the group's earlier answer that resolved $ to an ID,
+        // so derive the ID from the returned entries.
         byte[] resolved = idBeforeEntries(name, reply);
         ids.replaceAll(_ -> resolved);
       }

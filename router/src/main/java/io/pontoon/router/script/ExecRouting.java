@@ -65,7 +65,8 @@ public final class ExecRouting {
       return null;
     }
     int group = group(keys, !scripts.isEmpty(), context.routes());
-    // A script's SPUBLISH is posted at once, so it would overtake a queued one that is returned.
+    // A group publishes a script's SPUBLISH immediately, so it would overtake an SPUBLISH of the
+    // MULTI block that the group returns to the router for publishing.
     boolean mayReorder = !scripts.isEmpty() && mayReturnQueuedMessages(group, context);
     if (group == ROUTER || (mayReorder && hasShardMessage(exec))) {
       return null;
@@ -74,10 +75,11 @@ public final class ExecRouting {
   }
 
   /**
-   * Whether the group may return queued messages to the router, as one without slot 0 does. At
-   * cluster versions 7 and 8 that includes a group that loses the slot while the transaction is in
-   * flight, yet keeps the channel. With one group, atomicity matters more than that race, which
-   * needs a split in the same moment.
+   * Whether the group may return a transaction's queued messages to the router instead of
+   * publishing them. A group that does not own slot 0 always does. At cluster versions 7 and 8, so
+   * does a group that loses slot 0 while the transaction is in flight but keeps the channel's slot.
+   * That race is ignored in a cluster with one group, where it would need a simultaneous split, and
+   * where atomicity matters more.
    */
   private static boolean mayReturnQueuedMessages(int group, ScriptContext context) {
     int version = context.version();

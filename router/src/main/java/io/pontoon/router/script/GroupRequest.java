@@ -19,8 +19,8 @@ public final class GroupRequest {
   private final List<Use> scripts;
 
   /**
-   * One of the request's scripts. {@code source} is the header's {@code STORE} or {@code STORED},
-   * or 0.
+   * One of the request's scripts. {@code source} is the header flag about the script's source code:
+   * {@code STORE}, {@code STORED} or 0.
    */
   record Use(ScriptHistory history, int source) {}
 

@@ -22,9 +22,9 @@ import org.jspecify.annotations.Nullable;
  * costs time.
  *
  * <p>The scout stops at a call whose reply it cannot guess, or when its window is full, and
- * continues when the real run has that reply. If the two never meet, a new scout starts once the
- * round trips have cost as much as it takes to catch up. {@link PageReads} need no scout. Owned by
- * one loop.
+ * continues when the real run has that reply. If the real run never makes that call, a new scout
+ * starts once the round trips have cost as much as replaying the script up to the current call.
+ * {@link PageReads} need no scout. Owned by one loop.
  */
 @NullMarked
 final class Lookahead {
@@ -36,16 +36,25 @@ final class Lookahead {
   private static final int PATIENCE_MAX = 1024;
   private static final int EARLY_MEETINGS_MAX = 3;
 
-  /** The cost of a replayed call and of a round trip, in Lua steps. */
+  /**
+   * The estimated costs of replaying one call and of one round trip, in instructions of the Lua
+   * interpreter.
+   */
   private static final long STEPS_OF_CALL = 100;
 
   private static final long STEPS_OF_ROUND_TRIP = 20_000;
   private static final long SLICE = 100_000;
 
-  /** A longer array for the same key is probably a page of it, and the next one will differ. */
+  /**
+   * An array reply longer than this many bytes is probably one page of a key's elements, so it is
+   * not used as a guess for the next call on the same key.
+   */
   private static final int PAGE_BYTES = 256;
 
-  /** The real run, as a lookahead uses it. */
+  /**
+   * The script's real run, which provides what the lookahead needs to start a scout and prefetch
+   * its calls.
+   */
   interface Origin {
     /** Starts the script again, with the same seed. */
     ScriptRun start();
@@ -79,13 +88,16 @@ final class Lookahead {
    */
   private int patience = 1;
 
-  /** The counts of calls and of the planner's trials when the scout last started. */
+  /**
+   * The number of the real run's calls, and of the planner's trials, at the time when the scout
+   * last started.
+   */
   private long callsAtStart;
 
   private long trialsAtStart;
   private long trials;
 
-  /** The calls that the scout has made since then. */
+  /** The number of calls that the scout has made since it last started. */
   private int ahead;
 
   Lookahead(Planner planner, Origin origin) {
@@ -100,8 +112,8 @@ final class Lookahead {
   }
 
   /**
-   * Records the reply that the real run is about to get. If it returns true, the run must wait for
-   * {@code then}, which is called in a later turn.
+   * Records the reply that the real run is about to get. If this method returns true, the real run
+   * must wait for {@code then}, which is called in a later turn of the loop.
    */
   boolean replied(ScriptRun run, byte[] reply, Runnable then) {
     boolean wasTried = planner.trials() > trials;
@@ -119,7 +131,8 @@ final class Lookahead {
         && (wasTried || calls - callsAtStart > ahead)
         && scout.command().id() == run.command().id()
         && scout.args().isSameAs(run.args())) {
-      // In a loop of equal calls, the runs also meet immediately if the prefetch was useless.
+      // Count how often the real run reaches the scout's call suspiciously early. In a loop of
+      // identical calls that happens even if the prefetch was useless.
       earlyMeetings = calls - callsAtStart <= ahead / 8 ? earlyMeetings + 1 : 0;
       if (earlyMeetings < EARLY_MEETINGS_MAX) {
         scout.reply(reply, 0, reply.length);
@@ -154,7 +167,10 @@ final class Lookahead {
     }
   }
 
-  /** Starts the scout. {@code replayed} is the offset of the first reply that it has not seen. */
+  /**
+   * Starts or resumes the scout. {@code replayed} is the offset of the first recorded reply that
+   * the scout has not seen.
+   */
   private void setOut(boolean widens, int replayed, Runnable then) {
     window = widens ? Math.min(WINDOW_MAX, 4 * window) : window;
     callsAtStart = calls;
@@ -163,7 +179,10 @@ final class Lookahead {
     planner.later(new Advance(Objects.requireNonNull(scout), replayed, then));
   }
 
-  /** Runs the scout in slices, through the recorded replies and one window. */
+  /**
+   * Advances the scout in time slices: first through the recorded replies, then through one window
+   * of calls with guessed replies.
+   */
   private final class Advance implements Runnable {
     private final ScriptRun script;
     private final Prefetch prefetch = planner.prefetch();
@@ -200,7 +219,10 @@ final class Lookahead {
       }
     }
 
-    /** Returns false if the scout stops at its call. */
+    /**
+     * Answers the scout's current call with a recorded or guessed reply. Returns false if the scout
+     * must stop at this call.
+     */
     private boolean answer() {
       if (replayed < replies.length()) {
         int end = ReplyScan.after(replies.array(), replayed);

@@ -25,7 +25,10 @@ final class PageReads {
   /** The number of keys that the script must read before the reads of the others are predicted. */
   private static final int KEYS_SEEN = 2;
 
-  /** A read of the page's first key, which is the argument at this index. */
+  /**
+   * A read that the script has made of the page's first key. {@code key} is the index of that key
+   * in {@code args}.
+   */
   private record Read(CommandSpec spec, Args args, int key, boolean resp3) {
     Args of(ByteBuffer other) {
       List<byte[]> words = new ArrayList<>(args.count());

@@ -17,8 +17,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The scripts of private keyspaces. Each keyspace has its sources in a hash that no client can
- * name, so they count against its memory quota and evict no other user's scripts. A loop trusts
- * what it has read for the time of a lease, and SCRIPT FLUSH replies when all leases have ended.
+ * name, so they count against its memory quota and evict no other user's scripts. A loop uses its
+ * cached copy of a script for a limited time (a lease), and SCRIPT FLUSH replies when all leases
+ * have ended.
  */
 @NullMarked
 final class PrivateScripts {
@@ -37,7 +38,10 @@ final class PrivateScripts {
    */
   private static final String EVALUATED_SECONDS = "3600";
 
-  /** Up to this size SCRIPT LOAD succeeds in a full keyspace, so that clients can start. */
+  /**
+   * SCRIPT LOAD of a script with up to this many bytes succeeds even if a full keyspace cannot
+   * store it, so that clients can start up.
+   */
   private static final int UNSTORED_MAX = 64 << 10;
 
   private record Name(String keyspace, String sha1) {}
@@ -78,7 +82,10 @@ final class PrivateScripts {
         error -> then.accept(null));
   }
 
-  /** Compiles and stores a script. EVAL continues if it cannot be stored. */
+  /**
+   * Compiles and stores a script. For EVAL, as opposed to SCRIPT LOAD, a failure to store it is
+   * ignored.
+   */
   void add(
       ScriptOwner owner,
       byte[] source,
@@ -130,7 +137,10 @@ final class PrivateScripts {
     }
   }
 
-  /** SCRIPT FLUSH. The wait allows for clocks whose rates differ by a quarter. */
+  /**
+   * Executes SCRIPT FLUSH: deletes the scripts, and waits until the leases of all loops have ended.
+   * The wait is a quarter longer than a lease, to allow for clocks that run at different rates.
+   */
   void flush(ScriptOwner owner, Runnable then, Consumer<String> failed) {
     store.call("del", List.of(key(owner)), reply -> loop.later(LEASE_NANOS * 5 / 4, then), failed);
   }

@@ -4,17 +4,23 @@ import io.pontoon.common.command.wire.ScriptRefusal;
 import java.util.BitSet;
 import org.jspecify.annotations.NullMarked;
 
-/** How groups have dealt with one script or function, as one loop has seen it. */
+/**
+ * One loop's record of how groups have handled one script or function: which have its source, and
+ * how often they have refused to run it.
+ */
 @NullMarked
 final class ScriptHistory {
-  /** With this many strikes, a script is not sent to groups for {@link #AVOIDED_NANOS}. */
+  /**
+   * Once refusals have added up to this many penalty points (strikes), the script is not sent to
+   * groups for {@link #AVOIDED_NANOS}.
+   */
   private static final int STRIKES_AVOIDED = 8;
 
   private static final int STRIKES_MAX = 2 * STRIKES_AVOIDED;
 
   /**
-   * The strikes for an exceeded budget. That wastes milliseconds on every replica, while other
-   * refusals are cheap.
+   * The strikes that a script gets for exceeding its execution budget. Such an attempt wastes
+   * milliseconds on every replica, while other refusals are cheap.
    */
   private static final int STRIKES_OVER_BUDGET = 3;
 
@@ -58,7 +64,10 @@ final class ScriptHistory {
     return isLong;
   }
 
-  /** Whether trying it in one log entry first would probably be wasted. */
+  /**
+   * Whether the script has needed slices and has never finished within one log entry, so that
+   * trying a single entry first would probably be wasted.
+   */
   boolean isAlwaysLong() {
     return isLong && !hasFinished;
   }

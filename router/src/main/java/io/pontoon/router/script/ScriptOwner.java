@@ -4,7 +4,7 @@ import io.pontoon.router.limit.MemoryQuota;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The owner of the scripts that a command uses.
+ * The keyspace whose stored scripts a command uses, and the quota that they count against.
  *
  * @param keyspace the client's private keyspace; empty for the common one
  */

@@ -18,12 +18,12 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 public final class SlicedProcedure implements Procedure {
-  /** The most slices of one script. Each has two million steps. */
+  /** The most slices of one script. Each slice executes two million Lua instructions. */
   private static final int SLICES_MAX = 1000;
 
   /**
-   * After this many slices that stopped at another transaction's key, the script locks all keys
-   * first.
+   * After this many slices have stopped at a key that another transaction has locked, the script
+   * locks all keys before it runs.
    */
   private static final int STALLS_MAX = 64;
 
@@ -39,7 +39,7 @@ public final class SlicedProcedure implements Procedure {
   private boolean isRefused;
 
   /**
-   * @param requests gives {@link ScriptRouting#sliced} for each attempt
+   * @param requests supplies the result of {@link ScriptRouting#sliced} for each attempt
    */
   public SlicedProcedure(
       Invocation invocation,
@@ -67,7 +67,7 @@ public final class SlicedProcedure implements Procedure {
     }
   }
 
-  /** One run from the script's beginning. */
+  /** One attempt to run the script from its beginning. */
   private final class Pass {
     private final Planner planner;
     private final GroupRequest request;

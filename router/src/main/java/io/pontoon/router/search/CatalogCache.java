@@ -32,11 +32,13 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One loop's copy of the search catalog. It may be out of date: each command confirms it. A query
- * does so within its request to the group that has the {@link SearchKey}.
+ * One loop's copy of the search catalog. The copy may be out of date, so each command checks that
+ * it is current. A query includes that check in its request to the group that has the {@link
+ * SearchKey}.
  *
- * <p>Groups have copies too, by which all their replicas build the indexes ahead of queries. These
- * are sent after each change, to new groups, and to a group that reports an older one.
+ * <p>Groups have copies too, by which all their replicas build the indexes ahead of queries. A copy
+ * is sent to all groups after each change, to new groups, and to a group that reports an outdated
+ * copy.
  */
 @NullMarked
 final class CatalogCache {
@@ -48,7 +50,7 @@ final class CatalogCache {
   private final CommandTable commands;
   private final Map<Long, IndexDefinition> parsed = new TreeMap<>();
 
-  /** When each group was last sent this copy by {@link #refresh}. */
+  /** The time at which each group was last sent the catalog or a change of it, by group ID. */
   private final Map<Integer, Long> sentAt = new TreeMap<>();
 
   /** The groups that may have missed a copy. */
@@ -81,7 +83,11 @@ final class CatalogCache {
     return draft == null ? current : draft.catalog();
   }
 
-  /** Whether changes are appended. Another router may have learned of that version first. */
+  /**
+   * Whether changes are appended to the stored catalog as records. That is also true if the catalog
+   * already has records, because another router may have learned of the required cluster version
+   * first.
+   */
   boolean isLogged(SearchCatalog stored) {
     return stored.log().hasRecords()
         || loop.clusterClient().table().map().effectiveVersion() >= ClusterVersion.CATALOG_LOG;
@@ -152,7 +158,8 @@ final class CatalogCache {
       Runnable then) {
     byte[] content = difference == null ? copyOf(committed).encode() : difference.content();
     Args args = Args.of(creates ? List.of(content, new byte[0]) : List.of(content));
-    // A query that overtakes the change must not cause a second, complete copy.
+    // Record the time first. Otherwise a query that overtakes this change would make the router
+    // send the group a complete copy as well.
     sentAt.put(group, loop.now());
     if (difference == null) {
       send(group, args, then);
@@ -175,8 +182,8 @@ final class CatalogCache {
   }
 
   /**
-   * Reads the catalog for a command that must also answer during an outage. The result is then
-   * empty.
+   * Reads the catalog for a command that must also answer during an outage. The result is empty if
+   * the catalog cannot be read within a short time.
    */
   void readSoon(Consumer<Optional<SearchCatalog>> then) {
     AtomicBoolean isAnswered = new AtomicBoolean();

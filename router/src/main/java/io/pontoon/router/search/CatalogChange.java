@@ -32,7 +32,10 @@ final class CatalogChange implements Procedure {
   /** What the latest run has written. */
   private @Nullable CatalogWrite written;
 
-  /** A repeated run does not trust the loop's copy, which may be why the first has failed. */
+  /**
+   * Whether the procedure has run before. A repeated run does not use the loop's cached catalog,
+   * because a stale cache may have made the first run fail.
+   */
   private boolean hasRun;
 
   private boolean creates;

@@ -53,7 +53,8 @@ record CatalogWrite(
       CommandTable table, SearchCatalog before, SearchCatalog next, long random) {
     boolean concernsGroups = !next.forGroups().hasSameContent(before.forGroups());
     byte[] record = CatalogLog.record(before, next, random);
-    // A flush cuts off the records, and must keep the settings.
+    // A flush removes the appended records but must keep the settings, so a change of the settings
+    // rewrites the entire value.
     if (!next.settings().equals(before.settings()) || !CatalogLog.hasRoom(next, record)) {
       byte[] value = CatalogLog.compacted(next, random);
       return new CatalogWrite(
@@ -78,7 +79,10 @@ record CatalogWrite(
         SearchCall.keyAnd(SearchCall.bytes(Integer.toString(offset)), bytes));
   }
 
-  /** Combines this write with an earlier one of its transaction, for the groups. */
+  /**
+   * Merges this write with an earlier write of the same transaction. The groups then get a complete
+   * copy of the catalog instead of a difference.
+   */
   CatalogWrite after(CatalogWrite earlier) {
     return new CatalogWrite(catalog, calls, null, concernsGroups || earlier.concernsGroups);
   }

@@ -11,7 +11,10 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class ClusterTime {
-  /** How long a reading is trusted. The monotonic clock drifts. */
+  /**
+   * How long a reading of the groups' time is trusted. The limit is needed because the local
+   * monotonic clock drifts.
+   */
   private static final long TRUSTED_NANOS = 60_000_000_000L;
 
   private final TransactionLoop loop;
@@ -31,7 +34,10 @@ final class ClusterTime {
     readAt = loop.now();
   }
 
-  /** The current time, for a transaction that has been passed to {@link #read}. */
+  /**
+   * The groups' current Unix time in milliseconds. Valid only within a transaction that has been
+   * passed to {@link #read}.
+   */
   long now() {
     return reading + (loop.now() - readAt) / 1_000_000;
   }

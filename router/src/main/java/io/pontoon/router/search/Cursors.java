@@ -30,7 +30,10 @@ public final class Cursors {
 
   private final MemoryPool pool;
 
-  /** Counts all cursors a second time, so that they leave a quarter to running aggregations. */
+  /**
+   * A second pool, in which only cursors are counted. Its lower limit reserves a quarter of the
+   * heap for running aggregations.
+   */
   private final MemoryPool ofCursors;
 
   private final Map<User, MemoryPool> ofUsers = new ConcurrentHashMap<>();

@@ -54,7 +54,10 @@ record GroupSlots(int group, BitSet slots, int count, boolean isWhole) {
         .toList();
   }
 
-  /** Maps a number for each lane to the groups that it can search together. */
+  /**
+   * Partitions the groups by the lane that can search them in one request. The keys of the result
+   * identify the lanes.
+   */
   static Map<Long, List<GroupSlots>> byLane(
       List<GroupSlots> groups, ClusterClient cluster, SearchPort port) {
     ClusterMap map = cluster.table().map();
@@ -73,8 +76,8 @@ record GroupSlots(int group, BitSet slots, int count, boolean isWhole) {
   }
 
   /**
-   * Hashes the group's nodes. A collision is harmless, because a lane returns the groups that it
-   * lacks.
+   * Hashes the IDs of the nodes that have the group's replicas. A collision is harmless, because a
+   * lane reports the requested groups that it does not have.
    */
   private static long nodesOf(GroupInfo group) {
     long hash = 0;

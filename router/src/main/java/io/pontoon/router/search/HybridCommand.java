@@ -57,7 +57,7 @@ final class HybridCommand {
   }
 
   private void start() {
-    // The vector comes first, because its arguments have not all been checked yet.
+    // Run the vector subquery first, because some of its arguments have not been validated yet.
     rank(
         "VSIM",
         request.vectorWords(),

@@ -106,8 +106,8 @@ final class IndexCommands {
   }
 
   /**
-   * Whether the command has the option that forces keeping the documents. An import's source sends
-   * it to its replicas.
+   * Whether the command has the option _FORCEKEEPDOCS. A Redis server that is being imported sends
+   * that option in its replication stream.
    */
   private static boolean isForcedToKeep(SearchCall call) {
     return call.words().size() == 2 && call.words().get(1).equalsIgnoreCase("_FORCEKEEPDOCS");
@@ -118,7 +118,10 @@ final class IndexCommands {
     drop(call, !isForcedToKeep(call) && !hasOption(call, "KEEPDOCS"));
   }
 
-  /** Old clients send an empty argument in place of the option. */
+  /**
+   * Whether the command has this option. Old clients send an empty argument when they omit the
+   * option.
+   */
   private static boolean hasOption(SearchCall call, String option) {
     List<String> words = call.words();
     if (words.size() > 2) {

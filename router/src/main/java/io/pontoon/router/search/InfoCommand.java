@@ -18,7 +18,10 @@ import org.jspecify.annotations.NullMarked;
 final class InfoCommand {
   private static final int OWN_PAIRS = 9;
 
-  /** The number of entries for the statistics of dialects and fields, which release 0.5.0 lacks. */
+  /**
+   * The number of entries in FT.INFO's reply that hold the statistics of dialects and fields.
+   * Release 0.5.0 does not report them.
+   */
   private static final int PAIRS_OF_REDIS_8 = 2;
 
   private static final List<String> COLLECTOR_FIGURES =
@@ -44,7 +47,10 @@ final class InfoCommand {
   private long unindexedSlots;
   private long pendingVectors;
 
-  /** A group answers more than once if slots reach it during the command. */
+  /**
+   * Sums the groups' results. A group may have several results if slots have moved to it during the
+   * command, so its index figures are counted only once.
+   */
   private InfoCommand(List<byte[]> results) {
     BitSet groups = new BitSet();
     for (byte[] result : results) {
@@ -144,7 +150,10 @@ final class InfoCommand {
     call.reply(out);
   }
 
-  /** Clients expect these entries, although Pontoon has no index collector. */
+  /**
+   * Writes the entries for which Pontoon has no measurements, such as those of Redis's index
+   * garbage collector. Clients expect them to be present.
+   */
   private static void writeUnmeasured(RespWriter out) {
 
     out.simple("cleaning");

@@ -78,7 +78,8 @@ public final class PlannedPort implements SearchPort {
 
   @Override
   public void saw(int group, long index) {
-    // The session sees the later indexes at which the transaction is prepared.
+    // Nothing to record: the client's session learns the later log indexes at which the transaction
+    // is prepared.
   }
 
   @Override
@@ -110,7 +111,7 @@ public final class PlannedPort implements SearchPort {
     }
   }
 
-  /** The pause renews the transaction's locks. */
+  /** Continues after a delay, and renews the transaction's locks before it does. */
   @Override
   public void later(long nanos, Runnable then) {
     loop.later(

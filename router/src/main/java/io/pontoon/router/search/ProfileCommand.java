@@ -41,7 +41,7 @@ final class ProfileCommand {
     if (!searches && !isHybrid && !words.accept("AGGREGATE")) {
       throw new SearchException("No `SEARCH` or `AGGREGATE` provided, nor `HYBRID`");
     }
-    words.accept("LIMITED"); // The terms of a pattern are always only counted.
+    words.accept("LIMITED"); // Ignored: a pattern's terms are never listed, only counted.
     if (!words.accept("QUERY") || !words.hasNext()) {
       throw new SearchException("The QUERY keyword is expected, followed by a query");
     }

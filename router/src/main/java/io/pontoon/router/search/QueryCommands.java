@@ -82,7 +82,9 @@ final class QueryCommands {
         Consumer<RespWriter> then) {
       this.out = out;
       this.then = then;
-      // RESP3 warns of a pattern that was cut, which only the statistics show.
+      // A query with a single partial result needs no round for statistics, unless it has patterns
+      // and uses RESP3: only the statistics show that a pattern's expansion was truncated, of which
+      // RESP3 warns.
       this.skipsStatistics =
           call.expectsOneResult()
               && (!call.caller().resp3() || request.query().patterns().isEmpty());

@@ -78,8 +78,8 @@ public final class SearchCall {
   private boolean hasWritten;
 
   /**
-   * @param args are kept
-   * @param done takes the reply
+   * @param args are kept without copying, so they must not change
+   * @param done receives the reply
    */
   public SearchCall(
       SearchContext context,
@@ -108,7 +108,7 @@ public final class SearchCall {
   public void start() {
     port.onGiveUp(this::release);
     if (isInTransaction()) {
-      readCatalog(); // the transaction may have changed it
+      readCatalog(); // the transaction may have changed the catalog
     } else {
       runHandler();
     }
@@ -213,8 +213,8 @@ public final class SearchCall {
   }
 
   /**
-   * Declares that the command has checked its own arguments, and derives queries that need the
-   * lenient rules.
+   * Declares that the command has validated its own arguments, and generates queries from them that
+   * must be parsed with the lenient rules.
    */
   void generatesQueries() {
     hasGeneratedQueries = true;
@@ -239,7 +239,8 @@ public final class SearchCall {
     long chosen = millis > 0 ? millis : SearchSetting.TIMEOUT.number(catalog.settings());
     timeoutNanos = Math.min(chosen, TIMEOUT_MILLIS_MAX) * 1_000_000;
     if (hasTimeout() && !context.setting(SearchSetting.ON_TIMEOUT, catalog).equals("fail")) {
-      // The client wants rows and no error. A result is never partial, so the query continues.
+      // Unless ON_TIMEOUT is "fail", the client wants rows instead of an error. Results are never
+      // partial, so the query continues past its timeout and adds a warning.
       warnAfterNanos = timeoutNanos;
       timeoutNanos = Math.max(timeoutNanos, context.loop.clusterClient().deadline());
     }
@@ -280,8 +281,9 @@ public final class SearchCall {
   }
 
   /**
-   * Selects the {@link #keyspace} of an index's name, and returns the name within it. Users of the
-   * common keyspace reach a private index as they reach a private key: by its prefix.
+   * Determines the {@link #keyspace} to which an index name refers, and returns the name without
+   * that keyspace's prefix. Users of the common keyspace address a private index as they address a
+   * private key: with the keyspace's prefix.
    */
   String enter(String name) {
     keyspace = caller.permissions().keyspace();
@@ -301,8 +303,9 @@ public final class SearchCall {
   }
 
   /**
-   * Called for a name that does not exist. In a private keyspace that the user may not read, it
-   * gets the same error as a name that does, so that names cannot be probed.
+   * Called for an index name that does not exist. If the name is in a private keyspace that the
+   * user may not read, throws the same permission error as for an existing index, so that names
+   * cannot be probed.
    */
   void checkMayLearnOfAbsence() {
     if (!keyspace.equals(caller.permissions().keyspace())
@@ -370,7 +373,10 @@ public final class SearchCall {
     port.later(nanos, () -> guarded(port.isOver() ? this::abandon : then));
   }
 
-  /** Continues when the catalog is confirmed, for a handler that must not be run again. */
+  /**
+   * Runs {@code then} once the loop's copy of the catalog is confirmed to be current. A handler
+   * calls this before a step that must not be repeated.
+   */
   public void whenConfirmed(Runnable then) {
     if (isConfirmed) {
       guarded(then);
@@ -480,8 +486,8 @@ public final class SearchCall {
   }
 
   /**
-   * Records that an index has had its first backfill. {@code then} learns whether it is now certain
-   * that no later answer is partial.
+   * Records that an index has had its first backfill. {@code then} receives whether later queries
+   * are now guaranteed never to return partial results.
    */
   void markBackfilled(IndexEntry index, Consumer<Boolean> then) {
     boolean isOld = context.unixMillis() > index.partialUntil();

@@ -18,7 +18,7 @@ public final class SearchCommands {
   private final SearchContext context;
   private final Map<Integer, SearchCommand> handlers = new TreeMap<>();
 
-  /** The start of the error that an idempotent command replaces by OK, by the command's ID. */
+  /** For each idempotent command, by ID, the prefix of the error that is replaced with OK. */
   private final Map<Integer, String> harmless = new TreeMap<>();
 
   public SearchCommands(SearchContext context) {
@@ -89,7 +89,7 @@ public final class SearchCommands {
                     : reply));
   }
 
-  /** Runs a command of another kind with the given handler. */
+  /** Runs a command with the given handler, instead of one of the registered FT handlers. */
   public void run(
       SearchPort port,
       Caller caller,

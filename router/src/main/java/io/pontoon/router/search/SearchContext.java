@@ -41,7 +41,7 @@ public final class SearchContext {
 
   private final LongSupplier unixMillis;
 
-  /** The slots of each group by the map of {@link #epoch}. */
+  /** The slots of each group, cached for the cluster map with the epoch {@link #epoch}. */
   private List<GroupSlots> slots = List.of();
 
   private long epoch = -1;
@@ -75,7 +75,7 @@ public final class SearchContext {
     return randomness;
   }
 
-  /** Whether all members know what cluster version 9 has added to search. */
+  /** Whether all members support the search features that cluster version 9 has added. */
   boolean hasFeatures() {
     return loop.clusterClient().table().map().effectiveVersion() >= ClusterVersion.SEARCH_FEATURES;
   }
@@ -90,8 +90,8 @@ public final class SearchContext {
   }
 
   /**
-   * Whether the replies are those of release 0.5.0. At cluster version 9 they are not, because
-   * nodes of release 0.6.0 would order their rows in another way than the router.
+   * Whether replies have the Redis 7 format of release 0.5.0. At cluster version 9 they never do,
+   * because nodes of release 0.6.0 would then order their rows differently from the router.
    */
   boolean repliesAsRedis7() {
     int version = loop.clusterClient().table().map().effectiveVersion();

@@ -35,7 +35,10 @@ public interface SearchPort {
    */
   boolean step(int group, int node, CommandSpec spec, Args args, ReplySink sink);
 
-  /** The read terms that a replica of this group must meet for a step. */
+  /**
+   * The consistency conditions that a replica of this group must meet before it executes a step of
+   * the query.
+   */
   ReadTerms terms(int group);
 
   /**

@@ -34,20 +34,26 @@ import org.jspecify.annotations.Nullable;
 /**
  * Runs one query on every slot exactly once. Each lane answers for the slots that its groups serve
  * and names the others, which are then requested from their new owners. In each round every
- * unfinished lane gives it one slice of time, so a query whose client has left simply stops.
+ * unfinished lane works on the query for one slice of time, so a query whose client has left simply
+ * stops.
  */
 @NullMarked
 final class SlotQuery {
   private static final long PAUSE_NANOS_MIN = 200_000;
   private static final long PAUSE_NANOS_MAX = 20_000_000;
 
-  /** A new index returns partial results after its backfill has been awaited for this long. */
+  /**
+   * A query on a new index returns partial results after it has waited this long for the backfill.
+   */
   private static final long PARTIAL_AFTER_NANOS = 1_000_000_000;
 
   /** Without a TIMEOUT, a query waits this long for an index that no replica has ready. */
   private static final long BACKFILL_NANOS_MAX = 600_000_000_000L;
 
-  /** A transaction releases its locks if a backfill takes longer. */
+  /**
+   * A query in a transaction waits this long for a backfill. After that, the transaction releases
+   * its locks.
+   */
   private static final long LOCKED_BACKFILL_NANOS = 5_000_000;
 
   private static final Failure BUILDING =
@@ -58,10 +64,12 @@ final class SlotQuery {
 
   private static final int SPLIT_PARTS = 16;
 
-  /** Parts are split in half until there are this many. */
+  /** The most parts into which a query is split by repeatedly halving its parts. */
   private static final int PARTS_MAX = 256;
 
-  /** Longer results are reserved in the router's heap. */
+  /**
+   * The size of the largest result that is accepted without reserving heap for it in the router.
+   */
   private static final int UNRESERVED_MAX = 64 << 10;
 
   private final SearchCall call;
@@ -70,7 +78,7 @@ final class SlotQuery {
   private final IndexEntry index;
   private final QueryKind kind;
 
-  /** The arguments of each step after its slots. */
+  /** The arguments that every step's request has after the list of slots. */
   private final List<byte[]> body = new ArrayList<>();
 
   private final Consumer<List<byte[]>> then;
@@ -92,7 +100,10 @@ final class SlotQuery {
 
   private long advancedAt;
 
-  /** Whether a part has waited for its backfill, since when, and whether in the last round. */
+  /**
+   * Whether any part has waited for a backfill. The next two fields tell since when, and whether a
+   * part did so in the last round.
+   */
   private boolean awaitedBackfill;
 
   private long backfillSince;
@@ -151,7 +162,7 @@ final class SlotQuery {
       return;
     }
     if (routes.map().rules().revision() != rulesRevision) {
-      start(); // the results so far cover other slots
+      start(); // new prefix rules have put keys in other slots
       return;
     }
     if (!missing.isEmpty()) {
@@ -262,7 +273,10 @@ final class SlotQuery {
     reserved = 0;
   }
 
-  /** Some slots of the groups of one lane. Its steps go to the first of them. */
+  /**
+   * A part of the query: some slots of the groups that one lane searches. Its requests are
+   * addressed to the first of these groups.
+   */
   private final class Part implements ReplySink {
     private static final byte[] NONE = {};
 
@@ -450,8 +464,8 @@ final class SlotQuery {
     }
 
     /**
-     * Splits the part. Smaller parts finish sooner, which avoids further slot moves and lets the
-     * index be updated in between.
+     * Splits this part into about {@code count} smaller ones. Smaller parts finish sooner, so they
+     * are less likely to be interrupted by slot moves, and the index can be updated between them.
      */
     private void split(int count, boolean isFinal) {
       for (GroupSlots each : groups) {

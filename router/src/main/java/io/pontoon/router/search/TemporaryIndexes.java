@@ -24,7 +24,10 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class TemporaryIndexes {
-  /** The expiry of an index that has lost documents, and so cannot be renewed any more. */
+  /**
+   * The expiry time that marks an index whose documents are being deleted. Such an index can no
+   * longer be renewed.
+   */
   private static final long DOOMED = 0;
 
   private static final long SLACK_MILLIS_MIN = 500;
@@ -43,7 +46,10 @@ final class TemporaryIndexes {
     this.context = context;
   }
 
-  /** An index gets a quarter more than its idle time, so that few uses rewrite the catalog. */
+  /**
+   * Returns the expiry time of an index that was used at {@code usedAt}. A quarter is added to the
+   * configured idle time, so that only few uses have to rewrite the catalog.
+   */
   static long expiry(IndexDefinition definition, long usedAt) {
     long idle = definition.idleSeconds() * 1000;
     return usedAt + idle + Math.max(SLACK_MILLIS_MIN, idle / 4);
@@ -95,8 +101,8 @@ final class TemporaryIndexes {
   }
 
   /**
-   * Whether an import has paused all expiry. That time counts as use, because queries still go to
-   * its source.
+   * Whether an import has paused all expiry. Indexes count as used during the pause, because
+   * clients still send their queries to the server that is being imported.
    */
   private boolean isPaused() {
     return context.loop.clusterClient().table().map().settings().number("expiry-paused-until")

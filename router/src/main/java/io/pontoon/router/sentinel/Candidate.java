@@ -27,8 +27,8 @@ record Candidate(
       Comparator.comparingLong(Candidate::startedAt).thenComparing(Candidate::id);
 
   /**
-   * A flag before the gossiped client address. Release 0.4.0 reads only the port of that address,
-   * so flags can precede it.
+   * A flag that is put before the gossiped client address to show that the router sends reports.
+   * Release 0.4.0 reads only the port of that address, so it ignores such flags.
    */
   private static final String REPORTS = "reports/";
 
@@ -73,7 +73,10 @@ record Candidate(
     return sentinel.host() + " " + clientPort;
   }
 
-  /** This router for a client that has reached this machine at {@code host}. */
+  /**
+   * Returns this candidate as seen by a client that has connected to this machine at {@code host}.
+   * A router that knows only its loopback address is given that host.
+   */
   Candidate seenAt(String host) {
     return isLocal
         ? new Candidate(

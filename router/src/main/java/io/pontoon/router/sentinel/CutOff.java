@@ -20,7 +20,10 @@ final class CutOff {
 
   private static final long MAJORITY_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-  /** A router that returns needs this long to learn of a newer master. */
+  /**
+   * How long a router that was cut off must be reconnected before it serves again. It needs this
+   * time to learn of a newer master.
+   */
   private static final long RETURN_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   private boolean isCutOff;
@@ -42,7 +45,8 @@ final class CutOff {
   /** Updates the decision. {@code wasAsked} is whether a client has ever queried this Sentinel. */
   void update(Reach own, List<Peer> peers, boolean wasAsked, long now) {
     List<Peer> living = peers.stream().filter(peer -> !peer.isGone).toList();
-    // The clients of a single router may know of routers that have started since it was cut off.
+    // A router without known peers counts as cut off only if it reaches no node and has Sentinel
+    // clients. Those clients may know of routers that have started since it was cut off.
     boolean seems =
         living.isEmpty()
             ? own.reached() == 0 && wasAsked

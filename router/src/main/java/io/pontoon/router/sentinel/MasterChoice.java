@@ -23,7 +23,10 @@ final class MasterChoice {
   /** The wait after the first member list, to discover routers that start at the same moment. */
   private static final long SETTLE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-  /** How long older routers get to claim the role, and how long a lost master is still named. */
+  /**
+   * How long a router waits for older routers to claim the master role, and how long it keeps
+   * reporting a master that it has lost.
+   */
   private static final long VACANCY_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   /** After a router was cut off or paused, gossip needs this long to be accurate again. */
@@ -123,7 +126,8 @@ final class MasterChoice {
     }
     Candidate oldest = serving.stream().min(Candidate.OLDEST_FIRST).orElse(null);
     if (!serving.stream().allMatch(Candidate::sendsReports)) {
-      // Routers of release 0.4.0 always name the oldest, and clients must find it a master.
+      // Routers of release 0.4.0 always report the oldest router as the master, so that router must
+      // really act as the master when clients connect.
       epoch = highest;
       return !self.equals(oldest) || claims() || mayClaim() ? oldest : null;
     }
@@ -156,8 +160,8 @@ final class MasterChoice {
   }
 
   /**
-   * Whether the peer can serve. Gossip runs on a loop that serves clients, so it also reveals when
-   * only that loop hangs.
+   * Whether the peer can serve clients. Its gossip state is checked too, because gossip runs on a
+   * loop that serves clients, and so reveals a hang of that loop while the peer's reports continue.
    */
   private boolean serves(Peer peer) {
     Report report = peer.report(now);

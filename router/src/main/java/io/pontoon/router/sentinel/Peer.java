@@ -56,7 +56,10 @@ final class Peer {
     return gossip == Member.State.ALIVE || gossip == Member.State.SUSPECT;
   }
 
-  /** Whether its first report may still arrive. */
+  /**
+   * Whether the peer has not sent a report yet, but has not been silent for long enough to count as
+   * down.
+   */
   boolean isAwaited(long now) {
     return report == null && !isSilent(now);
   }

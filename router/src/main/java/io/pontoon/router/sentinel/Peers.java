@@ -76,7 +76,8 @@ final class Peers {
 
   private boolean isReplaced(Peer peer, List<Peer> known, long now) {
     Candidate old = peer.router;
-    // A router that sends no reports cannot be distinguished from its successor by its connection.
+    // A router that sends no reports never appears silent once it has restarted, because its
+    // successor accepts connections at the same address.
     return (peer.isSilent(now) || !old.sendsReports())
         && (replaces(self, old) || known.stream().anyMatch(other -> replaces(other.router, old)));
   }

@@ -39,7 +39,10 @@ public final class Sentinel {
   private static final Logger log = LoggerFactory.getLogger(Sentinel.class);
   private static final int TICK_MILLIS = 200;
 
-  /** The time that clients get to move before a former master closes their connections. */
+  /**
+   * How long a former master waits for its clients to switch to the new master before it closes
+   * their connections.
+   */
   private static final long HAND_OVER_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /**
@@ -48,10 +51,16 @@ public final class Sentinel {
    */
   private static final long DISCONNECT_AGAIN_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-  /** How long clients wait for a router that has just started, and may be about to get the map. */
+  /**
+   * How long the commands of Sentinel clients are held while a newly started router has no cluster
+   * map yet.
+   */
   private static final long FIRST_MAP_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /** How long clients wait for a router that has the map, and is about to know the master. */
+  /**
+   * How long the commands of Sentinel clients are held while a newly started router has the cluster
+   * map, but knows no master yet.
+   */
   private static final long FIRST_ANSWER_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   private final RouterConfig config;

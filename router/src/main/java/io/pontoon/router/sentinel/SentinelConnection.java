@@ -53,10 +53,10 @@ final class SentinelConnection extends SimpleChannelInboundHandler<ByteBuf> {
   private static final Pattern COMMANDS =
       Pattern.compile("sentinel|p?(un)?subscribe|ping|client|info|command|role");
 
-  /** The time that a library gets to finish connecting. */
+  /** The time that a client library is assumed to need to finish connecting. */
   private static final long CONNECTING_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /** The time in which a busy application reconnects all its clients. */
+  /** The time that a busy application is assumed to need to reconnect all its clients. */
   private static final long RECONNECTING_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   private final Channel channel;
@@ -101,7 +101,8 @@ final class SentinelConnection extends SimpleChannelInboundHandler<ByteBuf> {
   }
 
   /**
-   * Holds or releases the connection. A held one is not read beyond its first commands, which wait.
+   * Suspends or resumes executing this connection's commands. While suspended, the first input is
+   * buffered and the socket is not read further.
    */
   void hold(boolean holds) {
     isHeld = holds;
@@ -142,7 +143,7 @@ final class SentinelConnection extends SimpleChannelInboundHandler<ByteBuf> {
     }
   }
 
-  /** A client that does not read its replies is not read either. */
+  /** Stops reading from a client while it does not read its replies. */
   @Override
   public void channelWritabilityChanged(ChannelHandlerContext context) {
     channel.config().setAutoRead(channel.isWritable());
@@ -191,9 +192,10 @@ final class SentinelConnection extends SimpleChannelInboundHandler<ByteBuf> {
   }
 
   /**
-   * Called on the master while another router can serve. node-redis listens to one Sentinel only,
-   * without a timeout, and this one would hang together with the master. When its subscription is
-   * closed, it moves to another Sentinel, but only after it has finished connecting.
+   * Closes a node-redis subscription to failure events. Called on the master while another router
+   * can serve. node-redis listens to only one Sentinel, without a timeout, and this Sentinel would
+   * hang together with the master. node-redis moves to another Sentinel when its subscription is
+   * closed, but only if it has finished connecting.
    */
   void sendWatcherElsewhere(long now) {
     if (library.startsWith("node-redis") && subscribed.hasPattern("[-+]sdown")) {
@@ -232,7 +234,8 @@ final class SentinelConnection extends SimpleChannelInboundHandler<ByteBuf> {
     }
     SentinelView view = source.views().apply(local);
     if (view == null && (name.equals("hello") || name.equals("client"))) {
-      // Lettuce asks only the first Sentinel whose handshake succeeds.
+      // Fail the handshake while no master is known, because Lettuce asks only the first Sentinel
+      // whose handshake succeeds.
       to.error(SentinelView.NO_MASTER);
       isEnding = true;
       return;

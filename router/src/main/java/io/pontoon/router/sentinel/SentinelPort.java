@@ -30,15 +30,19 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The sockets of a Sentinel: its clients, and the routers that read its reports. Those need neither
- * TLS nor the password, like {@code /ready}: they can send nothing, and a report names no address.
- * Used on the Sentinel's event loop, except for {@link #bind}.
+ * The sockets of a Sentinel: its clients, and the routers that read its reports. Like {@code
+ * /ready}, reading reports needs neither TLS nor the password: such a connection can send no
+ * commands, and a report names no address. Used on the Sentinel's event loop, except for {@link
+ * #bind}.
  */
 @NullMarked
 final class SentinelPort {
   private static final int READERS_MAX = 1_024;
 
-  /** After this silence a connection counts as a client, to which TLS's timeout applies. */
+  /**
+   * A new connection that sends nothing for this long is treated as a client rather than a router,
+   * and the TLS handshake timeout then applies.
+   */
   private static final int FIRST_BYTE_SECONDS = 5;
 
   private final EventLoop loop;
@@ -135,8 +139,8 @@ final class SentinelPort {
   }
 
   /**
-   * Distinguishes a router that asks for reports from a client. It stays in the pipeline only for a
-   * router.
+   * Uses a connection's first byte to distinguish a router that asks for reports from a client. The
+   * handler stays in the Netty pipeline only for a router.
    */
   private final class FirstByte extends ChannelInboundHandlerAdapter {
     private @Nullable Future<?> timeout;

@@ -32,7 +32,10 @@ record SentinelView(
     }
   }
 
-  /** This view for a client that is connected to {@code local}, the port of {@code asked}. */
+  /**
+   * Returns this view as seen by a client that is connected to the address {@code local}, which
+   * belongs to the Sentinel {@code asked}.
+   */
   SentinelView seenAt(InetSocketAddress local, Candidate asked) {
     if (local.getAddress().isLoopbackAddress()) {
       return new SentinelView(name, asked, master, replicas, sentinels, epoch);
@@ -166,7 +169,10 @@ record SentinelView(
     describe(other.router.id(), other, other.router.sentinel().port(), "sentinel", more, to);
   }
 
-  /** The fields are Sentinel's, in its order. Those about its own pings have no meaning here. */
+  /**
+   * Writes the fields that Redis's Sentinel reports for an instance, in the same order. The fields
+   * about Sentinel's pings have no meaning in Pontoon.
+   */
   private static void describe(
       String title, Watched watched, int port, String role, List<String> more, RespWriter to) {
     Candidate router = watched.router;

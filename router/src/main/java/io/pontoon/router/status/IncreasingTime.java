@@ -11,8 +11,8 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class IncreasingTime {
   /**
-   * If the wall clock is further than this behind the last reply, it has been set back, and replies
-   * follow it.
+   * If the wall clock is more than this many microseconds behind the last reply, it is assumed to
+   * have been set back, and replies go back with it.
    */
   private static final long SET_BACK_MICROS = 1_000_000;
 
@@ -25,8 +25,8 @@ public final class IncreasingTime {
 
   /** Microseconds of Unix time. */
   public long next() {
-    // The clock is read after the last value, so a stalled thread cannot conclude that it was set
-    // back.
+    // Read the clock only after reading the previous value. Otherwise a thread that stalls between
+    // the two could wrongly conclude that the clock was set back.
     return last.updateAndGet(
         before -> {
           long now = clock.wallMicros();

@@ -21,9 +21,15 @@ public final class NodeHistory {
 
   private final AtomicReference<Offset> offset = new AtomicReference<>(new Offset(0, 0, 0));
 
-  /** The offset, and the last sum of totals with the signature of the groups in it. */
+  /**
+   * The replication offset that the router reports. {@code sum} is the last sum of log indexes in
+   * the nodes' totals, and {@code groups} is a signature of the groups that it covered.
+   */
   private record Offset(long value, long groups, long sum) {
-    /** Advances the offset by a new sum. Only sums over the same groups can be subtracted. */
+    /**
+     * Advances the offset by the growth of the sum of log indexes. The growth can be computed only
+     * if both sums cover the same groups.
+     */
     Offset with(long nextGroups, long nextSum) {
       return nextGroups == groups
           ? new Offset(value + Math.max(0, nextSum - sum), groups, Math.max(sum, nextSum))
@@ -41,7 +47,7 @@ public final class NodeHistory {
 
     Reports with(NodeData data) {
       if (data.run() == previousRun) {
-        return this; // another loop has already heard from the restarted node
+        return this; // a late report from before the node's restart
       }
       if (data.run() != thisRun.run()) {
         long ended = thisRun.run() == 0 ? previousRun : thisRun.run();
@@ -64,7 +70,10 @@ public final class NodeHistory {
     }
   }
 
-  /** The counters of all runs of all nodes, with this status; its bytes have no meaning. */
+  /**
+   * Records this status, and returns the counters summed over all nodes, including their values
+   * from before restarts. The byte sizes in the result have no meaning.
+   */
   NodeData counters(ClusterStatus cluster) {
     cluster.nodes().forEach(this::latest);
     NodeData sum = NodeData.NONE;

@@ -27,7 +27,10 @@ public final class ProtocolSamples {
     return to.toBytes();
   }
 
-  /** The values are Redis's, since tests compare with them. */
+  /**
+   * Writes the sample of a type. The values are the same as in Redis, because client test suites
+   * compare against them.
+   */
   public static void write(String type, RespWriter to) {
     switch (type.toLowerCase(Locale.ROOT)) {
       case "string" -> to.bulk("Hello World");

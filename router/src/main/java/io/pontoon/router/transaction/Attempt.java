@@ -27,7 +27,7 @@ public abstract class Attempt<T extends QueuedTransaction<T>> implements Prepare
   /** When the attempt began, in monotonic nanoseconds. */
   protected final long began;
 
-  /** The reason to which the time until the next attempt is attributed. */
+  /** The kind of delay to which the time between this attempt and the next one is attributed. */
   private Timing.Wait waitsFor = Timing.Wait.RETRY;
 
   @SuppressWarnings("this-escape") // The round calls its owner only after a part has been sent.
@@ -48,7 +48,10 @@ public abstract class Attempt<T extends QueuedTransaction<T>> implements Prepare
     }
   }
 
-  /** The timing for replies. Replies to an attempt that is over say nothing about the next one. */
+  /**
+   * The timing that receives the times of the groups' replies. Once the attempt is over it discards
+   * them, because late replies say nothing about the next attempt.
+   */
   @Override
   public final Timing timing() {
     return isOver() ? Timing.NONE : ofMembers;
@@ -73,7 +76,10 @@ public abstract class Attempt<T extends QueuedTransaction<T>> implements Prepare
   /** Called when the attempt has been aborted, before the batch continues. */
   protected void aborted() {}
 
-  /** Called for each reply to a request other than the parts. */
+  /**
+   * Called for each reply to a request of this attempt that is not a transaction part, such as a
+   * trial.
+   */
   protected void progressed() {}
 
   public final boolean isOver() {
@@ -166,8 +172,9 @@ public abstract class Attempt<T extends QueuedTransaction<T>> implements Prepare
   }
 
   /**
-   * The sink of a trial, an evaluation or a staged piece. No final part is in flight meanwhile, so
-   * whatever goes wrong, nothing is done.
+   * Returns the sink for the reply to a trial, an evaluation on fetched values, or a staged piece
+   * of a value. The transaction cannot commit while such a request is in flight, so a failure
+   * leaves no effect.
    *
    * @param rejected receives the error with which the group replies
    */

@@ -37,7 +37,8 @@ record JointTiming(List<Member> members) implements Timing {
     for (int i = 0; i < members.size(); i++) {
       Member member = members.get(i);
       List<SlowCall> own = take(left, i == members.size() - 1 ? any -> true : member.causes);
-      // The calls are only counted, so it does not matter whose they are.
+      // The list of ordinary calls only feeds counters, so all of it can be attributed to the first
+      // member.
       member.timing.replied(
           times.share(shared + nanos(own), i == 0 ? times.calls() : List.of(), own));
     }

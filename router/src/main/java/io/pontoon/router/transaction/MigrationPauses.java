@@ -15,8 +15,8 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class MigrationPauses {
   /**
-   * A transaction requests a pause after trying for this long. The leaders' pause lasts four times
-   * as long.
+   * A transaction requests a pause of slot migrations after it has tried for this long. The leaders
+   * then pause for four times as long.
    */
   private static final long PATIENCE_NANOS = 500_000_000;
 
@@ -36,12 +36,13 @@ public final class MigrationPauses {
   }
 
   /**
-   * Records that a move has aborted an attempt. One slot that cannot arrive is no reason to stop
-   * the others, unless it has cost a long attempt.
+   * Records that a slot move has aborted an attempt, and requests a pause of migrations if needed.
+   * Aborts by a single stuck slot do not justify pausing all moves, unless the aborted attempt was
+   * long.
    *
-   * @return the time of a long attempt, which should not count against the deadline. The first is
-   *     returned in full, and further ones up to one deadline in all, because a slot may never
-   *     arrive
+   * @return the nanoseconds by which to extend the deadline. The first long attempt is refunded in
+   *     full, and later ones only until the refunds total one deadline, because the slot may never
+   *     finish moving
    */
   long aborted(Aborts aborts, long deadline, long attemptNanos) {
     ClusterClient cluster = loop.clusterClient();
@@ -63,8 +64,9 @@ public final class MigrationPauses {
   }
 
   /**
-   * Renews the pause until an attempt is over, since it may wait for locks for longer than that. An
-   * attempt that begins just before its deadline gets as much time as any other.
+   * Keeps renewing the pause of migrations until the attempt is over, since the attempt may wait
+   * for locks for longer than one pause. Renewal continues for one more deadline period, so that an
+   * attempt that begins just before {@code deadline} gets as much time as any other.
    */
   void renew(Aborts aborts, long deadline, BooleanSupplier isOver) {
     long end = deadline + loop.clusterClient().deadline();

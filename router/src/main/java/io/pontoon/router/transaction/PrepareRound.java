@@ -34,11 +34,14 @@ public final class PrepareRound {
   /** The pause before a part or a transaction is sent again. */
   public static final long PAUSE_NANOS = 2_000_000;
 
-  /** {@link #mayBecome} has all legal transitions. */
+  /** The phases of a round. {@link #mayBecome} defines all legal transitions. */
   enum Phase {
     /** No group has been asked. */
     NEW,
-    /** Parts are in flight, and at least one only holds its keys: the groups cannot commit. */
+    /**
+     * Parts are in flight, and at least one of them only locks its keys, so the groups cannot
+     * commit.
+     */
     LOCKING,
     /** All parts so far are granted, and the groups still cannot commit. */
     LOCKED,
@@ -68,9 +71,12 @@ public final class PrepareRound {
     }
   }
 
-  /** When the groups are asked, and which of them may make its part wait for locks. */
+  /**
+   * The order in which groups are sent their parts, and which groups may make a part wait for
+   * locks.
+   */
   public enum Order {
-    /** All groups in parallel; only the highest may wait. */
+    /** All groups are asked in parallel. Only the group with the highest ID may wait for locks. */
     PARALLEL,
     /**
      * Like {@link #PARALLEL}, but groups without a leader are asked first, so that other groups
@@ -78,12 +84,12 @@ public final class PrepareRound {
      * uploaded.
      */
     LEADERLESS_FIRST,
-    /** One at a time, ascending; all may wait. */
+    /** The groups are asked one at a time, in ascending order of ID. All may wait for locks. */
     ASCENDING,
     /**
-     * All groups in parallel, and none may wait. It is the order of every phase after keys were
-     * locked: a part may need more keys, or its group may have released them while the router was
-     * unreachable.
+     * All groups are asked in parallel, and none may wait for locks. Every phase after keys were
+     * locked uses this order, since waiting could then deadlock: a part may need additional keys,
+     * or its group may have released its keys while the router was unreachable.
      */
     NO_WAIT
   }
@@ -133,9 +139,9 @@ public final class PrepareRound {
   private final long slotsEpoch;
 
   /**
-   * The participants, each with an index of its log from before any group was told that it is one.
-   * A leader may have a group abort before its part is sent; by this index the group refuses the
-   * part even when it has forgotten that.
+   * Maps each participating group to an index of its log from before any other group learned that
+   * it participates. Another group's leader may make the group abort before its part is even sent.
+   * The index lets the group refuse the late part even after it has forgotten that abort.
    */
   private final TreeMap<Integer, Long> known = new TreeMap<>();
 
@@ -209,7 +215,10 @@ public final class PrepareRound {
     return List.copyOf(known.keySet());
   }
 
-  /** Asks all participants for parts of which at least one only holds its keys. */
+  /**
+   * Sends all participants their parts, at least one of which only locks its keys, so that the
+   * transaction cannot commit yet. Runs {@code granted} when all parts are granted.
+   */
   public void lock(Order how, Runnable granted) {
     enter(Phase.LOCKING);
     hasLocked = true;
@@ -217,8 +226,8 @@ public final class PrepareRound {
   }
 
   /**
-   * Asks these participants for their last parts; all others have granted theirs. {@code granted}
-   * must commit.
+   * Sends these participants their final parts; all other participants must have granted theirs.
+   * {@code granted} runs when all are granted, and must commit.
    */
   public void prepare(List<Integer> groups, Order how, Runnable granted) {
     enter(Phase.PREPARING);

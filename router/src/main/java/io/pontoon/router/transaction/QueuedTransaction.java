@@ -33,8 +33,9 @@ public abstract class QueuedTransaction<T> implements TransactionQueue.Member<T>
   }
 
   /**
-   * Finds the timing. A command that was sent to one group before its slots moved apart has it in
-   * its sink.
+   * Returns the timing of a client's command: that of the sink if it has one, and otherwise that of
+   * the session. The sink has it if the command was first sent to one group, before its slots moved
+   * to different groups.
    */
   static Timing timingOf(Submitter session, ReplySink sink) {
     return (sink.timing().equals(Timing.NONE) ? session.timing() : sink.timing()).keep();

@@ -41,7 +41,10 @@ public final class RetryDriver<T extends QueuedTransaction<T>> {
   final Policy<T> policy;
   private final TransactionQueue<T> queue = new TransactionQueue<>();
 
-  /** The batches for which others may wait, the oldest first, each with when it left the queue. */
+  /**
+   * The running batches for which other transactions may be waiting, oldest first, each with the
+   * time at which it left the queue.
+   */
   private final Map<TransactionBatch<T>, Long> turns = new LinkedHashMap<>();
 
   private boolean timerArmed;
@@ -61,7 +64,8 @@ public final class RetryDriver<T extends QueuedTransaction<T>> {
    * Runs a transaction.
    *
    * @param since the time from which its deadline counts
-   * @param queued if not, it neither waits for others in this router nor makes them wait
+   * @param queued whether it goes through the queue; if not, it neither waits for this router's
+   *     other transactions nor makes them wait
    */
   void run(T transaction, long since, boolean queued) {
     transaction.deadline = since + loop.clusterClient().deadline();
@@ -96,7 +100,7 @@ public final class RetryDriver<T extends QueuedTransaction<T>> {
 
   private void start(List<TransactionQueue.Batch<T>> ready) {
     if (!policy.deferred() && !endings.areCommitsHeld()) {
-      endings.sendCommits(); // the groups free the keys only then
+      endings.sendCommits(); // the groups release the keys only at the commit
     }
     ready.forEach(claim -> batchOf(claim).follow(policy.timedOut()));
   }

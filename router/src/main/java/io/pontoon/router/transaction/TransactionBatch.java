@@ -39,7 +39,10 @@ public final class TransactionBatch<T extends QueuedTransaction<T>> {
     return members.getFirst();
   }
 
-  /** Whether others in this router may be waiting for it. */
+  /**
+   * Whether the batch came through the queue, so that other transactions of this router may be
+   * waiting for it.
+   */
   public boolean isQueued() {
     return claim != null;
   }
@@ -65,7 +68,10 @@ public final class TransactionBatch<T extends QueuedTransaction<T>> {
     }
   }
 
-  /** Begins its first attempt because another batch has ended; see {@link RetryDriver.Policy}. */
+  /**
+   * Begins this batch's first attempt after the batch that it was waiting for has ended; see {@link
+   * RetryDriver.Policy}.
+   */
   void follow(Failure late) {
     if (driver.policy.deferred()) {
       retry(0, late);

@@ -26,8 +26,8 @@ public sealed interface Veto {
   record QueueFull() implements Veto {}
 
   /**
-   * Slots have moved since a transaction over all keys began: a slot could count twice, or not at
-   * all.
+   * Slots have moved since a transaction over all keys began, so it could process a slot twice or
+   * not at all.
    */
   record Outdated() implements Veto {}
 
@@ -35,8 +35,8 @@ public sealed interface Veto {
   record NoGroup() implements Veto {}
 
   /**
-   * Reads a group's reply to a part or a trial; returns null if it holds the replies to the
-   * commands.
+   * Decodes a group's reply to a part or a trial as a veto. Returns null if the group has instead
+   * returned the replies to the commands.
    */
   static @Nullable Veto in(byte[] from, int offset, int length) {
     if (Signal.of(from, offset, length) instanceof Refusal refusal) {

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** ACL files that other servers and editors have written. */
+/** Tests the parsing of ACL files that other servers or text editors have written. */
 class AclFileTest {
   @TempDir private Path dir;
 

@@ -15,7 +15,10 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** Each field of {@code CLIENT LIST} is measured, or the manual lists it as a constant. */
+/**
+ * Checks that each field of {@code CLIENT LIST} either shows a measured value or is listed in the
+ * manual as a constant.
+ */
 class ClientFieldsTest {
   private static final String OF_REDIS_8_8 =
       "id addr laddr fd name age idle flags db sub psub ssub multi watch qbuf qbuf-free argv-mem"
@@ -24,8 +27,9 @@ class ClientFieldsTest {
           + " avg-pipeline-len-sum avg-pipeline-len-cnt";
 
   /**
-   * These need sockets, loops, users or replicas that this world lacks. ActivityTest sees the first
-   * four change, and ConsistencyTest the last.
+   * The fields that cannot change in this test, because its simulated router lacks the sockets,
+   * loops, users or replicas that they need. ConsistencyTest covers {@code read-cached}, and
+   * ActivityTest covers the others.
    */
   private static final Set<String> MEASURED_ELSEWHERE =
       Set.of("laddr", "io-thread", "user", "redir", "read-cached");

@@ -54,7 +54,10 @@ class PipelinedClientTest {
     assertEquals(0, context.pushes().bytes());
   }
 
-  /** The replies to a command that fails after twice the deadline, and to the one after it. */
+  /**
+   * Pipelines a PUBLISH and an INCR, makes the PUBLISH fail with {@code error} after twice the
+   * router's deadline, and returns both replies.
+   */
   private String repliesBehindLate(String error) {
     world.internal(
         (group, name, args) -> {

@@ -9,7 +9,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Commands that arrive one by one during a run stay in the socket until they can be sent. */
+/**
+ * Tests that commands which arrive one by one, while earlier commands of the connection are in
+ * flight, stay in the socket until the router can forward them.
+ */
 class SharedConnectionReadsTest {
   private static final String INCR = "INCR n\r\n";
   private static final int CALLERS = 10;

@@ -22,7 +22,10 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** A front without a Netty channel gets the same gate and handlers as the RESP port. */
+/**
+ * Tests that a client transport without a Netty channel gets the same command checks and handlers
+ * as the RESP port.
+ */
 @NullMarked
 class SocketlessFrontTest {
   private final RouterWorld world = new RouterWorld();

@@ -8,7 +8,10 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class ExpiredMovedWriteTest {
-  /** A group refuses every part of a transaction in a closed session, so it must not be reused. */
+  /**
+   * The router must not reuse a session that the group has closed, because the group would refuse
+   * every transaction part that is sent in it.
+   */
   @Test
   void opensANewSessionWhenTheGroupReturnsAnExpiredWrite() {
     MovingWorld world = new MovingWorld(1, ClientSettings.withDeadline(1_000));

@@ -25,7 +25,10 @@ class EventLogTest {
     log.observe(map, _ -> 1, List.of(members), 0);
   }
 
-  /** Oldest first, without the event of the connection. */
+  /**
+   * The texts of the events that a user with these ACL rules sees, oldest first, without the
+   * initial event for connecting to the cluster.
+   */
   private List<String> shownTo(String... rules) {
     return log.toJson(User.stored("u", List.of(rules)).permissions()).asList().reversed().stream()
         .skip(1)

@@ -9,7 +9,10 @@ import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Limits that all loops of a router draw from give out exactly what they have. */
+/**
+ * Tests that the limits which all loops of a router share grant exactly their capacity, neither
+ * more nor less.
+ */
 class SharedByLoopsTest {
   private static long granted(int requests, IntPredicate request) {
     return IntStream.range(0, requests).parallel().filter(request).count();

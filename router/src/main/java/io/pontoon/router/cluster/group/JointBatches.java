@@ -13,8 +13,8 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class JointBatches {
   /**
-   * After this long, not counting the pauses that it announces, the lane counts as stalled. Batches
-   * are then resent as after any fault.
+   * If the lane has neither accepted nor refused a round after this long, not counting pauses that
+   * it has announced, it counts as stalled. The batches are then resent as after any other fault.
    */
   static final long DECISION_NANOS = 500_000_000;
 
@@ -44,8 +44,8 @@ public final class JointBatches {
   }
 
   /**
-   * Whether an empty batch has no reply yet. The lane may have refused its round because the
-   * session has expired, and a reservation after it would not notice that.
+   * Whether an empty batch is still unanswered. Such a batch belongs to a refused round. The cause
+   * may be an expired router session, which a later reservation would not detect.
    */
   boolean hasEmptyBatch() {
     for (int i = 0; i < ordered.size(); i++) {

@@ -7,12 +7,15 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Which commands travel in pieces, and how much of a router's heap large commands and replies may
- * take together. Shared by all loops, and thread-safe.
+ * Decides which commands are sent in pieces, and how much of a router's heap large commands and
+ * replies may take together. Shared by all loops, and thread-safe.
  */
 @NullMarked
 public final class LargeLimits {
-  /** With this piece size, exactly the commands above {@code ClientBatch.COMMAND_MAX} are split. */
+  /**
+   * The size of the pieces of a large command. It is chosen so that exactly the commands above
+   * {@code ClientBatch.COMMAND_MAX} are split.
+   */
   public static final int PIECE_BYTES = 1 << 20;
 
   /** The number of simultaneous heap copies of a command or reply that is split up or rewritten. */
@@ -41,7 +44,8 @@ public final class LargeLimits {
   }
 
   /**
-   * The size above which a client's command or transaction may be split once it has been wrapped.
+   * The size in bytes above which a client's command or transaction counts as large, because it may
+   * have to be sent in pieces once the router has wrapped it in an internal command.
    */
   public int largeFrom() {
     return wholeMax / 4;
@@ -62,8 +66,8 @@ public final class LargeLimits {
   }
 
   /**
-   * Allocates an array for reserved heap. A long one takes about a millisecond per megabyte, which
-   * must not hold up a loop, so another thread does that.
+   * Allocates an array whose heap has already been reserved. Allocation takes about a millisecond
+   * per megabyte, so a large array is allocated on another thread to avoid stalling a router loop.
    */
   public static CompletableFuture<byte[]> allocate(int length) {
     return length <= ALLOCATED_AT_ONCE

@@ -21,8 +21,9 @@ final class LockedReads {
   private static final long POLL_NANOS = 50_000_000;
 
   /**
-   * The longest reply that is held. Held replies do not count against the router's memory, so
-   * longer ones are read again.
+   * The size of the largest reply that is kept while a read at level ALL is sent a second time.
+   * Kept replies do not count against the router's memory limit, so a larger reply is discarded and
+   * read again.
    */
   private static final int HELD_BYTES_MAX = 64 << 10;
 
@@ -53,7 +54,10 @@ final class LockedReads {
     return true;
   }
 
-  /** Sends the taken reads together, so that they keep their order. */
+  /**
+   * Sends the reads that {@link #take} has queued to the leader's log, all together so that they
+   * keep their order.
+   */
   void flush(long now) {
     if (!taken.isEmpty()) {
       List<MovedCommand> reads = List.copyOf(taken);
@@ -63,9 +67,9 @@ final class LockedReads {
   }
 
   /**
-   * Receives the reply from the log, which meets every level but ALL. At ALL it is held while the
-   * read is sent once more. Even if the keys are locked again, that round proves that all voters
-   * have caught up.
+   * Receives the reply to a read that went through the log, which satisfies every consistency level
+   * except ALL. At ALL the reply is kept while the read is sent once more. Even if that second read
+   * finds the keys locked again, it proves that all voters have caught up.
    */
   private final class Queued implements ReplySink {
     private final MovedCommand read;

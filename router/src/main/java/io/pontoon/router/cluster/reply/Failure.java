@@ -32,7 +32,10 @@ public record Failure(Kind kind, String text) {
         .forEach(kind -> BY_CODE.remove(kind.name()));
   }
 
-  /** All but the last four are named as their error code. */
+  /**
+   * The kinds of failure. Each constant is named after its error code, except for SLOTS_MOVED,
+   * TOO_LARGE, NEEDS_OTHER_KEYS and OTHER.
+   */
   public enum Kind {
     /** A group or the router is overloaded, or keys are locked for too long. */
     BUSY,
@@ -137,8 +140,8 @@ public record Failure(Kind kind, String text) {
   }
 
   /**
-   * Whether a private keyspace has reached its own limit. These errors share their code with those
-   * of the cluster's memory, none of which mentions a keyspace.
+   * Whether a private keyspace has reached its own memory limit. The cluster's memory limit gives
+   * the same code, OOM, but none of its error texts mentions a keyspace.
    */
   public boolean isKeyspaceLimit() {
     return kind == Kind.OOM && text.contains(" keyspace");

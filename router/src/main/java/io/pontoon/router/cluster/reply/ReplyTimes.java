@@ -14,8 +14,8 @@ import org.jspecify.annotations.NullMarked;
  * @param retries the time lost before the transmission that was answered
  * @param replication {@link BatchTimes#UNKNOWN} if the node has not reported it
  * @param execution also UNKNOWN if not reported
- * @param calls the calls within the command; this list and the next are valid only while the reply
- *     is delivered
+ * @param calls the calls within the command; this list and {@code slowCalls} are valid only while
+ *     the reply is delivered
  */
 @NullMarked
 public record ReplyTimes(
@@ -57,12 +57,18 @@ public record ReplyTimes(
         report.slowCalls());
   }
 
-  /** Whether it has lists, which are valid only while the reply is delivered. */
+  /**
+   * Whether these times list any inner calls or slow calls. Both lists are valid only while the
+   * reply is being delivered.
+   */
   public boolean hasCalls() {
     return !calls.isEmpty() || !slowCalls.isEmpty();
   }
 
-  /** Returns one command's share of a part that a group has executed for several commands. */
+  /**
+   * Returns a copy of these times with one command's share of the execution time and of the calls,
+   * for a transaction part that has executed several commands.
+   */
   public ReplyTimes share(long nanos, List<BatchTimes.Calls> own, List<SlowCall> slow) {
     return new ReplyTimes(group, node, now, isLogged, retries, replication, nanos, own, slow);
   }

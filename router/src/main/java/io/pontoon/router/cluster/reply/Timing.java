@@ -31,12 +31,18 @@ public interface Timing {
     work.run();
   }
 
-  /** Returns this timing for a holder that may use it after the command has its reply. */
+  /**
+   * Returns a reference to this timing that the caller may still use after the command has been
+   * answered.
+   */
   default Timing keep() {
     return this;
   }
 
-  /** Returns a sink whose reply, and the work that it does with it, count for this timing. */
+  /**
+   * Wraps a sink so that the times of its reply, and the time that the sink spends handling the
+   * reply, are added to this timing.
+   */
   default ReplySink timed(ReplySink sink) {
     return equals(NONE) || !sink.timing().equals(NONE) ? sink : new TimedSink(sink, keep());
   }

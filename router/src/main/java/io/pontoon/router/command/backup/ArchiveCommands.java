@@ -35,7 +35,7 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * {@code ARCHIVE}: the commands by which the archiver follows the groups' logs. One for each loop.
+ * {@code ARCHIVE}: the commands with which the archiver reads the groups' logs. One for each loop.
  */
 @NullMarked
 public final class ArchiveCommands {
@@ -61,8 +61,9 @@ public final class ArchiveCommands {
   }
 
   /**
-   * A fork inherits the original's timeline and run with its data. Its own timelines begin with a
-   * hash of its name, which distinguishes them from inherited ones.
+   * Returns the prefix for the names of a forked cluster's timelines: a hash of the fork's name. A
+   * fork inherits the original cluster's timeline and archiver run with the data, and the prefix
+   * distinguishes its own timelines from inherited ones.
    */
   private static String timelinePrefix(String fork) {
     CRC32C hash = new CRC32C();
@@ -83,7 +84,10 @@ public final class ArchiveCommands {
     bindForRun(handlers, "archive|stored", this::stored);
   }
 
-  /** Binds a command whose first argument must be the current run. */
+  /**
+   * Registers the handler of a command whose first argument must be the ID of the current archiver
+   * run, as returned by ARCHIVE START.
+   */
   private void bindForRun(Handlers handlers, String name, BiConsumer<Args, ReplySink> command) {
     handlers.bind(
         name,
@@ -170,9 +174,9 @@ public final class ArchiveCommands {
   }
 
   /**
-   * Pauses slot moves while cuts keep failing. Moves load the leaders and change the map, and
-   * either can invalidate a cut. They still get an occasional turn, since the cuts may fail for
-   * another reason.
+   * Pauses slot moves while attempts at a consistent cut keep failing. Moves load the leaders and
+   * change the map, and either can invalidate a cut. The pause is lifted periodically, since the
+   * cuts may be failing for another reason.
    */
   private void yieldMoves(CutRound.Result result) {
     voidsInRow = result.cut().consistent() ? 0 : voidsInRow + 1;
@@ -211,7 +215,10 @@ public final class ArchiveCommands {
     }
   }
 
-  /** Sends the archiver's report to the nodes, each with the marks of its own groups. */
+  /**
+   * Forwards the archiver's progress report to the nodes. Each node gets only the archived log
+   * positions of its own groups.
+   */
   private void stored(Args args, ReplySink sink) {
     ArchiveReport report;
     try {

@@ -21,9 +21,10 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One attempt at a cut. A probe finds a leader for every group, so that no write is delayed
- * needlessly. Then all leaders hold, and are released when the last has answered. The holds
- * overlap, so the cut contains everything that its writes depend on.
+ * One attempt to find a cut: one log index for each group, all from the same instant. A probe first
+ * finds a leader for every group, so that no write is delayed needlessly. Then all leaders are
+ * asked to pause their logs, and are released when the last one has answered. The pauses overlap,
+ * so the cut contains everything that its writes depend on.
  */
 @NullMarked
 final class CutRound {
@@ -111,7 +112,7 @@ final class CutRound {
     } else if (step == Kind.HOLD) {
       held.put(leader.group(), leader);
     } else if (!leader.equals(held.get(leader.group()))) {
-      return; // Another leader's hold need not have overlapped the others.
+      return; // The leader has changed; its hold may not have overlapped the others.
     }
     awaited.remove(leader.group());
   }

@@ -10,7 +10,10 @@ import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
 
-/** Stores a run ID in the cluster's settings, or removes it, and waits until the map shows that. */
+/**
+ * Stores the ID of an archiver run in the cluster's settings, or removes the ID, and waits until
+ * the cluster map shows the change.
+ */
 @NullMarked
 final class RunChange {
   private static final String UNCONFIRMED =
@@ -23,7 +26,10 @@ final class RunChange {
   private final ReplySink sink;
   private final long deadline;
 
-  /** {@code timelineAndRun} is called again if another change came first. */
+  /**
+   * {@code timelineAndRun} computes the values to store. It is called again if a concurrent change
+   * of the settings was committed first.
+   */
   RunChange(
       RouterLoop loop,
       Function<ClusterSettings, List<String>> timelineAndRun,

@@ -18,8 +18,8 @@ final class Await {
   private Await() {}
 
   /**
-   * Returns the arguments for each group that the command takes from: the key type, the keys and
-   * the timeout.
+   * Returns the arguments of {@code await} for each group that has a source key of the blocking
+   * command: the key type, the keys and the timeout.
    */
   static List<Args> byGroup(CommandSpec spec, Args command, RouteTable table) {
     List<byte[]> sources = new ArrayList<>();

@@ -56,7 +56,10 @@ final class BlockedCommand implements BlockedClient.Waiting, StartQueue.Starter 
     WAIT,
     /** A pop or a transaction is in flight. It may have taken an element, so its result decides. */
     TAKE,
-    /** Popped elements are held until the client's earlier commands have their replies. */
+    /**
+     * The command has popped elements, which the router keeps until the client's earlier commands
+     * have their replies.
+     */
     DELIVER,
     ENDED;
 
@@ -72,12 +75,17 @@ final class BlockedCommand implements BlockedClient.Waiting, StartQueue.Starter 
     }
   }
 
-  /** The command's turn at one key, or at all its keys if the key is null. */
+  /**
+   * An opportunity for the command to take an element from one key, or from any of its keys if
+   * {@code key} is null.
+   */
   private static final class Turn {
     final @Nullable BlockedPart at;
     final byte @Nullable [] key;
 
-    /** Whether the keys before {@link #key} are tried first, as Redis does. */
+    /**
+     * Whether the keys that the command lists before {@link #key} are tried first, as Redis does.
+     */
     final boolean withEarlier;
 
     Turn(@Nullable BlockedPart at, byte @Nullable [] key, boolean withEarlier) {
@@ -113,7 +121,10 @@ final class BlockedCommand implements BlockedClient.Waiting, StartQueue.Starter 
   private final List<BlockedPart> parts = new ArrayList<>();
   private final ArrayDeque<Turn> turns = new ArrayDeque<>();
 
-  /** The XREAD for each group. Its part replaces {@code $} with the ID that the group resolved. */
+  /**
+   * The XREAD that is sent to each group. A {@code $} in it is replaced with the stream ID to which
+   * the group has resolved it.
+   */
   private List<Args> streams;
 
   /** The reply of the group that has woken an XREAD; null until then. */
@@ -122,7 +133,10 @@ final class BlockedCommand implements BlockedClient.Waiting, StartQueue.Starter 
   private Phase phase = Phase.NEW;
   private boolean isDirect;
 
-  /** The turn that is being probed or taken; {@link #FIRST} while the command waits. */
+  /**
+   * The turn for which the command is currently probing or taking an element; {@link #FIRST} while
+   * the command waits.
+   */
   private Turn tried = FIRST;
 
   /** The attempt in flight to take an element; null if there is none. */
@@ -143,7 +157,7 @@ final class BlockedCommand implements BlockedClient.Waiting, StartQueue.Starter 
 
   private @Nullable String endError;
 
-  /** A direct command's nil, as its group has encoded it. */
+  /** The nil reply for a timeout, as encoded by the group that stores a direct command. */
   private byte @Nullable [] nil;
 
   private int probes;
@@ -151,7 +165,7 @@ final class BlockedCommand implements BlockedClient.Waiting, StartQueue.Starter 
   /** The entry in {@link BlockedMoves}; null unless the command is a move that has blocked. */
   private BlockedMoves.@Nullable Move move;
 
-  /** Stops counting this client as a use of its keys. */
+  /** Stops counting this blocked client in the key usage statistics that guide slot placement. */
   private Runnable endUsage = () -> {};
 
   /** See {@link BlockingCommands#countActivePops}. */
@@ -176,7 +190,8 @@ final class BlockedCommand implements BlockedClient.Waiting, StartQueue.Starter 
     this.streams = List.of(command);
     this.numbered = numbered;
     this.pendingReply = own.reply();
-    // A numbered write's reply stays in its session, where the client can ask for it again.
+    // A numbered write needs no put-back: its reply stays in the client session, where the client
+    // can ask for it again.
     this.popForm = numbered == null ? PopForm.of(spec, command, session.database()) : null;
   }
 
@@ -300,8 +315,8 @@ final class BlockedCommand implements BlockedClient.Waiting, StartQueue.Starter 
   }
 
   /**
-   * Whether the command may still retry. The normal deadline applies until it blocks at a group,
-   * and its own timeout afterwards.
+   * Whether there is time left for a retry. The router's deadline applies until the command has
+   * blocked at a group, and the client's timeout applies afterwards.
    */
   private boolean hasTime() {
     return timeout.isRunning()
@@ -310,7 +325,8 @@ final class BlockedCommand implements BlockedClient.Waiting, StartQueue.Starter 
   }
 
   /**
-   * Whether the command is one of very many that start together. It then retries after timeouts.
+   * Whether the command is one of very many blocking commands that start together. Such a command
+   * may retry beyond the router's normal deadline.
    */
   private boolean isInBurst() {
     return blocking.startQueue().patienceLeft(pendingReply.since) > 0;
@@ -330,8 +346,8 @@ final class BlockedCommand implements BlockedClient.Waiting, StartQueue.Starter 
   }
 
   /**
-   * Tries to take an element. Keys that the turn does not need are left out, so one group is often
-   * enough.
+   * Tries to take an element. A pop for one key's turn omits the keys that it does not need, so it
+   * can often be executed by a single group.
    */
   private void take(Turn turn) {
     enter(Phase.TAKE);
@@ -360,13 +376,16 @@ final class BlockedCommand implements BlockedClient.Waiting, StartQueue.Starter 
   }
 
   /**
-   * Receives the result of one attempt to take an element. A pop is followed past its deadline
-   * until its result is known.
+   * Receives the result of one attempt to take an element. The router keeps waiting for the result
+   * of a pop even after its deadline.
    */
   private final class TakeAttempt implements PendingReply.Follower {
     private final PutBacks.@Nullable Pop pop = blocking.putBacks().track(popForm);
 
-    /** The error for a client that stops waiting before the result is known; null if on time. */
+    /**
+     * The error for the client if it stops waiting before the result is known; null while the
+     * attempt is within its deadline.
+     */
     private @Nullable Failure overdue;
 
     @Override
@@ -383,13 +402,16 @@ final class BlockedCommand implements BlockedClient.Waiting, StartQueue.Starter 
       } else if (!ReplyScan.isNil(from, offset)) {
         deliver(pop, from, offset, length);
       } else if (wokenWith != null) {
-        deliver(null, wokenWith, 0, wokenWith.length); // The entries were deleted since.
+        deliver(null, wokenWith, 0, wokenWith.length); // The entries have been deleted.
       } else {
         foundNothing();
       }
     }
 
-    /** A client that has been waiting keeps waiting until its own timeout. */
+    /**
+     * Called when the attempt has passed its deadline. A client that was already blocked keeps
+     * waiting until its own timeout.
+     */
     @Override
     public @Nullable ReplySink onOverdue(Failure failure) {
       if (pop == null) {
@@ -489,7 +511,7 @@ final class BlockedCommand implements BlockedClient.Waiting, StartQueue.Starter 
     if (!turns.isEmpty()) {
       takeNextTurn();
     } else if (last.withEarlier) {
-      take(FIRST); // another client has emptied that key, but perhaps not the later ones
+      take(FIRST); // another client emptied the turn's key; later keys may have elements
     } else if (last.at == null && last.key != null && probes < PROBES_MAX) {
       probe();
     } else if (parts.isEmpty()) {
@@ -508,9 +530,9 @@ final class BlockedCommand implements BlockedClient.Waiting, StartQueue.Starter 
       return;
     }
     if (!at.equals(tried.at) && turns.stream().noneMatch(other -> at.equals(other.at))) {
-      // The probe misses the writes of an acknowledged transaction whose commit is in flight. So a
-      // key on which the command has not blocked, and earlier keys, may have had elements all
-      // along.
+      // A probe does not see the writes of an acknowledged transaction whose commit is still in
+      // flight. So if the command has not blocked at this group yet, this key and the keys listed
+      // before it may have had elements all along.
       turns.add(new Turn(at, key, pops() && !at.hasBlocked() && !blocking.isCongested()));
     }
     if (phase == Phase.WAIT) {
@@ -526,7 +548,10 @@ final class BlockedCommand implements BlockedClient.Waiting, StartQueue.Starter 
     }
   }
 
-  /** Queues the command to take by a transaction, after the commands that were woken before it. */
+  /**
+   * Adds the command to the {@link TakeQueue} of its key, so that its transaction runs after those
+   * of the commands that were woken earlier.
+   */
   private void queueToTake() {
     if (place == null) {
       KeyCursor keys = new KeyCursor();
@@ -598,8 +623,8 @@ final class BlockedCommand implements BlockedClient.Waiting, StartQueue.Starter 
   }
 
   /**
-   * Whether this is an XREADGROUP for which the groups can wait. At older cluster versions it waits
-   * for new entries with XREAD.
+   * Whether this is an XREADGROUP, and the cluster version lets nodes wait for new entries of a
+   * consumer group. At older versions the router waits for new entries with an XREAD instead.
    */
   private boolean awaitsGroup() {
     return isStream()
@@ -624,7 +649,7 @@ final class BlockedCommand implements BlockedClient.Waiting, StartQueue.Starter 
       awaitArgsByGroup().forEach(each -> addPart(blocking.await, each));
     }
     for (BlockedPart each : List.copyOf(parts)) {
-      if (parts.contains(each)) { // an earlier part may have been refused
+      if (parts.contains(each)) { // a refusal of an earlier part may have removed this one
         each.send();
       }
     }
@@ -660,7 +685,7 @@ final class BlockedCommand implements BlockedClient.Waiting, StartQueue.Starter 
     } else if (isRead()) {
       // One group's reply may show half a transaction, so all streams are read again.
       wokenWith = Arrays.copyOfRange(from, offset, offset + length);
-      session.answered(); // The client gets this reply if that read fails.
+      session.answered(); // The client gets this reply if the second read fails.
       abandonParts();
       take(FIRST);
     } else {
@@ -682,7 +707,10 @@ final class BlockedCommand implements BlockedClient.Waiting, StartQueue.Starter 
     all.forEach(BlockedPart::abandon);
   }
 
-  /** Sends a part that its group no longer has. Its keys may be in several groups by now. */
+  /**
+   * Resends a part that its group no longer stores. After slot moves, the part's keys may be in
+   * several groups.
+   */
   void resend(BlockedPart part) {
     if (isDirect) {
       endMove();
@@ -741,8 +769,8 @@ final class BlockedCommand implements BlockedClient.Waiting, StartQueue.Starter 
   }
 
   /**
-   * Ends the wait. The reply comes from whatever may hold an element: the group of a direct
-   * command, or else the attempt in flight.
+   * Ends the command's wait. If an element may already have been taken, the reply still comes from
+   * the group that stores a direct command, or from the attempt in flight.
    */
   @Override
   public void end(@Nullable String text) {
@@ -778,7 +806,10 @@ final class BlockedCommand implements BlockedClient.Waiting, StartQueue.Starter 
     }
   }
 
-  /** Enters one of the last two phases, and releases the command's waits and places in queues. */
+  /**
+   * Enters {@link Phase#DELIVER} or {@link Phase#ENDED}, cancels the command's waits at the groups,
+   * and removes the command from the router's queues.
+   */
   private void finish(Phase next) {
     boolean wasOver = isOver();
     enter(next);

@@ -55,12 +55,15 @@ final class BlockedPart implements GroupWait.Owner {
     blocking.send(request, wait);
   }
 
-  /** Resumes waiting after another client has taken the element of this part's turn. */
+  /**
+   * Resumes waiting after the group had announced an element for this part, but another client took
+   * it first.
+   */
   void waitOn() {
     if (wait != null && wait.isOpen()) {
       wait.waitOn();
     } else {
-      send(); // it was not queued yet
+      send(); // the part is not waiting at its group yet
     }
   }
 
@@ -88,7 +91,10 @@ final class BlockedPart implements GroupWait.Owner {
     retryIfClaiming();
   }
 
-  /** No write announces that a pending entry has become idle, so XREADGROUP CLAIM is retried. */
+  /**
+   * Schedules a retry of an XREADGROUP with CLAIM. A pending entry becomes idle without any write,
+   * so the group would never wake the command for it.
+   */
   private void retryIfClaiming() {
     CommandSpec spec = request.spec();
     boolean readsStreams = spec.across() == Across.STREAMS || spec.equals(blocking.awaitGroup);

@@ -24,7 +24,10 @@ final class ClientTimeout {
     return state != State.NOT_STARTED;
   }
 
-  /** Returns whether the timeout bounds the wait; otherwise the deadline of any command does. */
+  /**
+   * Returns whether the client's timeout limits the wait. If not, the router's normal command
+   * deadline does.
+   */
   boolean isRunning() {
     return state == State.SOME_GROUPS || state == State.ALL_GROUPS;
   }
@@ -35,7 +38,10 @@ final class ClientTimeout {
     }
   }
 
-  /** Defers a timeout that has passed, and returns false if no group is left to wait for. */
+  /**
+   * Postpones an expired timeout until all groups have stored their parts. Returns false if there
+   * is no group to wait for.
+   */
   boolean defer() {
     if (state == State.SOME_GROUPS) {
       state = State.DEFERRED;

@@ -14,9 +14,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Tracks a command that may block at one group, until that group no longer holds its wait.
  *
- * <p>The object can outlive the client. Once it is {@linkplain #abandon abandoned} it follows the
- * command past any deadline, cancels the wait, retries the cancellation until the group has applied
- * it, and has popped elements put back.
+ * <p>The object can outlive the client. Once it is {@linkplain #abandon abandoned} it tracks the
+ * command beyond any deadline, cancels the wait, retries the cancellation until the group has
+ * applied it, and has popped elements put back.
  */
 @NullMarked
 final class GroupWait implements PendingReply.Follower, LateCommands.Receiver {
@@ -62,17 +62,20 @@ final class GroupWait implements PendingReply.Follower, LateCommands.Receiver {
     }
 
     /**
-     * Called when the group does not respond. The wait is abandoned, unless the owner {@link
-     * #follows} it.
+     * Called when the group does not respond. The wait is then abandoned, unless {@link #follows}
+     * returns true.
      */
     void failed(Failure failure);
 
-    /** Whether the owner still wants the result after {@link #failed}, which may then repeat. */
+    /**
+     * Whether the owner still wants the result after a call of {@link #failed}. If so, {@link
+     * #failed} may be called again.
+     */
     default boolean follows() {
       return false;
     }
 
-    /** See {@link ReplySink#isForClient}; asked only for a lasting effect. */
+    /** See {@link ReplySink#isForClient}. Called only for a command with {@link Effect#LASTING}. */
     default boolean isForClient() {
       return true;
     }
@@ -156,9 +159,13 @@ final class GroupWait implements PendingReply.Follower, LateCommands.Receiver {
     }
   }
 
-  /** Resumes waiting after another client has taken the element of this command's turn. */
+  /**
+   * Resumes waiting after the group had announced an element for this command, but another client
+   * took it first.
+   */
   void waitOn() {
-    // The turn may have overtaken the reply that names the group.
+    // Retry later if the group is still unknown: the notice of the turn may have overtaken the
+    // reply that names the group.
     if (isOpen() && !(isBlocked() && late.waitOn(group, id, new WaitOn()))) {
       loop.later(RETRY_NANOS, this::waitOn);
     }
@@ -271,7 +278,7 @@ final class GroupWait implements PendingReply.Follower, LateCommands.Receiver {
       if (pop != null && !done) {
         pop.lost(failure.text());
       }
-      group = token.group(); // it may be blocked there
+      group = token.group(); // the command may be blocked at this group
       cancel();
     } else {
       byte[] line = failure.reply();
@@ -361,7 +368,7 @@ final class GroupWait implements PendingReply.Follower, LateCommands.Receiver {
   private final class WaitOn implements ReplySink {
     @Override
     public void onReply(byte[] from, int offset, int length) {
-      // The command keeps its place in the queue.
+      // Nothing to do: the command keeps its place in the key's queue at the group.
     }
 
     @Override

@@ -66,7 +66,8 @@ final class KeptOutcomes {
       if (outcome == null || length > REPLY_BYTES_MAX) {
         late.mayForget(group, id);
       } else if (outcome != Outcome.FORGOTTEN) {
-        // While this loop asks about the result, the group does not treat the router as gone.
+        // Keep polling the group for the result. As long as this loop polls, the group does not
+        // treat the router as gone.
         late.expect(id, this);
         late.waits(group, id);
         kept.add(this);
@@ -86,7 +87,7 @@ final class KeptOutcomes {
     @Override
     public boolean onLate(byte[] from, int offset, int length) {
       if (Signal.of(from, offset, length) instanceof Signal.Resend) {
-        forget(); // it has expired
+        forget(); // the group's stored result has expired
       }
       return false;
     }

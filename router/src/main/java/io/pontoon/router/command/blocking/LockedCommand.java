@@ -23,12 +23,15 @@ final class LockedCommand implements GroupWait.Owner {
   private final boolean resp3;
   private final GroupWait wait;
 
-  /** The command's own sink, or the one that follows it once it is overdue. */
+  /**
+   * The command's original sink, or the sink that takes over the result once the deadline has
+   * passed.
+   */
   private ReplySink sink;
 
   private boolean isOverdue;
 
-  /** Whether the command is overdue, and nothing follows it. */
+  /** Whether the command's deadline has passed, and no sink waits for its result any more. */
   private boolean isDropped;
 
   LockedCommand(RouterLoop loop, LateCommands late, int group, long id, MovedCommand command) {
@@ -131,7 +134,7 @@ final class LockedCommand implements GroupWait.Owner {
   }
 
   private void leaveLink() {
-    if (!isOverdue) { // A reply to another part of the command may have ended the wait's account.
+    if (!isOverdue) { // Another part's reply may have reset the timing's wait reason.
       sink.timing().waits(Timing.Wait.LOCK);
     }
     GroupLink link = cluster.link(group);

@@ -66,8 +66,8 @@ final class MoveBatch implements BlockedClient.Waiting {
   }
 
   /**
-   * Whether a batch may begin. Copies bypass the gate, and a stopping router should start no more
-   * work than it must.
+   * Whether this request may begin a batch. The batched copies skip the gate's checks, so no quota,
+   * tracking or monitor may apply to them. A stopping router should also start no extra work.
    */
   private static boolean mayBegin(Request request) {
     ClientContext client = request.client();
@@ -152,7 +152,7 @@ final class MoveBatch implements BlockedClient.Waiting {
 
   @Override
   public void left() {
-    // The moved elements stay in their destination, as on Redis.
+    // The client has left. The moved elements stay in their destination, as in Redis.
   }
 
   @Override

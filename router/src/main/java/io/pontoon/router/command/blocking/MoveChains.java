@@ -33,10 +33,16 @@ public final class MoveChains {
 
   private static final long POLL_NANOS = 1_000_000;
 
-  /** Bounds the lists that one write follows, and the clients that it waits for at each. */
+  /**
+   * The most lists in the chain of moves that one write waits for, and the most blocked clients
+   * that it waits for at each list.
+   */
   private static final int FOLLOWED_MAX = 16;
 
-  /** Further replies are not delayed, so that a long pipeline of pushes causes few reads. */
+  /**
+   * The most replies that are delayed at a time. Further replies are sent immediately, so that a
+   * long pipeline of pushes causes few extra reads.
+   */
   private static final int DELAYED_MAX = 64;
 
   /** A list, and the clients that were blocked on it when the write arrived. */
@@ -92,9 +98,10 @@ public final class MoveChains {
   }
 
   /**
-   * Waits at one list after the other until it is empty or its clients are served. Each list is
-   * read at least once: the read waits for the lock of the move into it, and that move's commit
-   * also runs the moves within the list's own group.
+   * Delays one reply. It polls each list of the chain in turn, until the list is empty or its
+   * blocked clients have been served. Each list is read at least once, because the read waits for
+   * the lock of the transaction that moves an element into the list. That transaction's commit also
+   * runs the blocked moves within the list's own group.
    */
   private final class Delay implements ReplySink {
     private final ArrayDeque<Link> links;

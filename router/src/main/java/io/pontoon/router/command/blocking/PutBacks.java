@@ -25,10 +25,10 @@ import org.slf4j.LoggerFactory;
  * Returns elements that were popped for clients that cannot be answered to the keys they came from.
  * One for each loop.
  *
- * <p>A put-back is an ordinary write, so it follows slot moves, waits for locks and wakes other
- * blocked clients. It is sent again only when it was certainly not executed. Put-backs are sent in
- * the reverse order of their pops, which restores the order of a list; for that they wait briefly
- * for other abandoned pops whose results are still unknown.
+ * <p>A put-back is an ordinary write, so it is rerouted after slot moves, waits for locks and wakes
+ * other blocked clients. It is sent again only when it was certainly not executed. Put-backs are
+ * sent in the reverse order of their pops, which restores the order of a list; for that they wait
+ * briefly for other abandoned pops whose results are still unknown.
  */
 @NullMarked
 public final class PutBacks {
@@ -162,8 +162,9 @@ public final class PutBacks {
     }
 
     /**
-     * Sends the put-back in a transaction, because only there can a command be exempt from the
-     * memory limit. One that is too large for that is sent alone, and retried while memory is full.
+     * Sends the put-back in a transaction, because only a command in a transaction can be exempt
+     * from the memory limit. A put-back that is too large for a transaction is sent as a plain
+     * command, and retried while memory is full.
      */
     void send() {
       int flags = form.database() << CommandCodec.DATABASE_SHIFT;

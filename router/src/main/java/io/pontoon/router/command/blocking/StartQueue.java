@@ -6,15 +6,19 @@ import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Paces the start of blocking commands over several groups. Each sends two requests to each of its
- * groups, so thousands at once would queue there beyond the deadline. Such a burst can still slow
- * the nodes down, so its commands get several deadlines to start. One for each loop.
+ * Paces the start of blocking commands over several groups. Each command sends two requests to each
+ * of its groups, so thousands of simultaneous commands would queue at the groups beyond their
+ * deadline. Even a paced burst can slow the nodes down, so its commands get several times the
+ * normal deadline to start. One for each loop.
  */
 @NullMarked
 final class StartQueue {
   private static final int STARTING_MAX = 512;
 
-  /** After this time a command gives up its place, so that a silent group delays no others. */
+  /**
+   * After this time a starting command no longer counts against the limit on simultaneous starts,
+   * so that an unresponsive group does not delay other commands.
+   */
   private static final long PLACE_NANOS = 1_000_000_000;
 
   private static final int BURST_DEADLINES = 4;
@@ -31,7 +35,8 @@ final class StartQueue {
   private final RouterLoop loop;
 
   /**
-   * The starting and the waiting commands, each with the time at which it entered, oldest first.
+   * The commands that are starting, and those that wait to start. Each maps to the time at which it
+   * was added, oldest first.
    */
   private final LinkedHashMap<Starter, Long> starting = new LinkedHashMap<>();
 
@@ -56,7 +61,10 @@ final class StartQueue {
     }
   }
 
-  /** For how much longer a command that arrived at this time may retry; 0 outside of a burst. */
+  /**
+   * The nanoseconds for which a command that arrived at {@code since} may still retry; 0 if there
+   * has been no recent burst of starts.
+   */
   long patienceLeft(long since) {
     long now = loop.now();
     return hadBurst && now - burstAt < patience() ? Math.max(0, since + patience() - now) : 0;

@@ -15,12 +15,15 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class TakeQueue {
-  /** The next command does not wait longer than this for a slow one. */
+  /**
+   * How long the next command in a key's queue waits for a slow predecessor before it starts
+   * anyway.
+   */
   private static final long TURN_NANOS = 1_000_000_000;
 
   private final RouterLoop loop;
 
-  /** The queue of each key. Its first command is the one that is taking. */
+  /** The queue for each key. The command at its head is currently trying to take an element. */
   private final Map<ByteBuffer, ArrayDeque<Place>> queues = new HashMap<>();
 
   TakeQueue(RouterLoop loop) {
@@ -38,7 +41,9 @@ final class TakeQueue {
       this.take = take;
     }
 
-    /** Joins the queue; the command takes at once if it is the first. */
+    /**
+     * Joins the queue. If the queue was empty, the command immediately tries to take an element.
+     */
     void enter() {
       ArrayDeque<Place> queue = queues.computeIfAbsent(key, none -> new ArrayDeque<>());
       queue.add(this);

@@ -14,11 +14,11 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The masters that one client is shown, as those of a Redis Cluster. Each is an address at which
- * clients are served: a lane of a node, or the process that was asked.
+ * The masters that one client is shown when it asks for the Redis Cluster topology. Each is an
+ * address at which clients are served: a lane of a node, or the process that answers this client.
  *
- * <p>Unless all nodes have client ports, a router is the only master. A node's port stands in for
- * leaders without one, since it forwards their commands.
+ * <p>Unless all nodes have client ports, a router is the only master. A node with a client port is
+ * also reported in place of leaders that have no client port, since it forwards their commands.
  */
 @NullMarked
 final class ClusterMasters {
@@ -65,7 +65,10 @@ final class ClusterMasters {
     }
   }
 
-  /** The id of the process that was asked, or of its lane. */
+  /**
+   * The ID under which this process lists itself: the router's run ID, or the ID of the lane at a
+   * node's client port.
+   */
   static String selfId(ClusterMap map, RouterFacts facts) {
     return facts.isNodePort() ? NodeNames.hex(map, facts.node(), facts.lane()) : facts.runId();
   }
@@ -100,7 +103,10 @@ final class ClusterMasters {
     return all;
   }
 
-  /** The process that was asked. A router that names the nodes is not among {@link #all}. */
+  /**
+   * The master that represents this process. It is not among {@link #all} if this is a router that
+   * directs clients to the nodes.
+   */
   Master self() {
     return self;
   }

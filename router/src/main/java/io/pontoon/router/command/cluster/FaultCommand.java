@@ -21,8 +21,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * One execution of {@code FAULT}. A command that adds something first asks all nodes whether they
- * allow it, so that an error means that nothing was done.
+ * One execution of {@code FAULT}. A subcommand that injects a fault first asks all nodes whether
+ * they allow faults, so that an error reply guarantees that nothing was injected.
  */
 @NullMarked
 final class FaultCommand {
@@ -147,8 +147,8 @@ final class FaultCommand {
   }
 
   /**
-   * Returns the faults in force. Every node lists every fault, but a partition lasts only while its
-   * own node has it.
+   * Returns the faults in force. Every node lists every fault, but a fault that targets one node,
+   * such as a partition, counts only while that node lists it.
    */
   private static Collection<LinkFault> active(Result status) {
     Map<String, LinkFault> faults = new TreeMap<>();
@@ -187,7 +187,7 @@ final class FaultCommand {
     fields.put("total_faults", max(replies, FaultReply::injected));
     fields.put("network_delays", replies.stream().mapToLong(FaultReply::delayed).sum());
     fields.put("packets_dropped", replies.stream().mapToLong(FaultReply::dropped).sum());
-    fields.put("disk_failures", 0); // no subcommand injects these two
+    fields.put("disk_failures", 0); // no subcommand injects disk failures or leader kills
     fields.put("partitions", max(replies, FaultReply::partitions));
     fields.put("leader_kills", 0);
     fields.put("active_faults", active(status).size());

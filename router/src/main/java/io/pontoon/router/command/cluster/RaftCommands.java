@@ -149,7 +149,10 @@ public final class RaftCommands {
     routing.runInstead(request.with(write, keyNames.of(client.state().database, write, stored)));
   }
 
-  /** With {@code seed-compat}, a node that does not lead the key's group names no other node. */
+  /**
+   * Returns the error for the client. With {@code seed-compat}, a MOVED redirect is replaced by a
+   * "Not leader" error that names no other node.
+   */
   private byte[] failure(byte[] error) {
     boolean isRedirect = new String(error, StandardCharsets.ISO_8859_1).startsWith("-MOVED ");
     return isRedirect && facts.settings().get().isSeedCompatible()

@@ -23,7 +23,10 @@ final class RuleRequest {
       "INDETERMINATE the meta group has not confirmed the change; check LOCALITY LIST, or repeat"
           + " the command";
 
-  /** How long a request waits: long enough for another client's change and then this one. */
+  /**
+   * How long a request waits for its outcome: long enough for another client's rule change to
+   * finish, followed by this request's change.
+   */
   private static final long PATIENCE_NANOS =
       TimeUnit.MILLISECONDS.toNanos(2 * (RuleChange.SURVEY_MILLIS + RuleChange.COPY_MILLIS));
 
@@ -35,7 +38,9 @@ final class RuleRequest {
   private final ClusterRules atStart;
   private final long deadline;
 
-  /** The deadline for all groups to switch after the commit. The reply waits no longer. */
+  /**
+   * The monotonic time until which the reply waits for all groups to switch to the committed rules.
+   */
   private long switchedBy;
 
   RuleRequest(boolean adds, String pattern, ClusterClient cluster, Clock clock, ReplySink sink) {
@@ -53,7 +58,10 @@ final class RuleRequest {
     return cluster.table().map().rules();
   }
 
-  /** The request names the latest change that it has found, so it may be repeated. */
+  /**
+   * Sends the request to the meta group. The request names the latest rule change that this router
+   * knows of, which makes it safe to repeat.
+   */
   void send() {
     try {
       (adds ? rules().current() : PrefixRules.NONE).with(pattern);

@@ -10,9 +10,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * {@code UPGRADE STATUS} and {@code UPGRADE FINISH}. The leader of the meta group executes them,
- * but one of an earlier release compares the members with its own build, and so mistakes a
- * half-done upgrade for a finished one. The router therefore checks first what the leader knows.
+ * {@code UPGRADE STATUS} and {@code UPGRADE FINISH}. The leader of the meta group executes them. A
+ * leader that still runs an earlier release compares the members with its own build, and so
+ * mistakes a half-done upgrade for a finished one. The router therefore first checks which cluster
+ * version the leader knows.
  */
 @NullMarked
 final class UpgradeRequests {

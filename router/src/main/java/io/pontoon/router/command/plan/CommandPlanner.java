@@ -101,7 +101,11 @@ public final class CommandPlanner {
     found.run();
   }
 
-  /** A block that follows links is prefetched, or each command would take several round trips. */
+  /**
+   * Combines the steps of a block into one procedure. If a command may touch linked keys, the
+   * block's calls are prefetched, because each such command would otherwise take several round
+   * trips.
+   */
   private static Procedure sequence(List<Procedure> steps, List<KnownCommands.Command> forGroups) {
     boolean followsLinks =
         forGroups.stream()
@@ -136,8 +140,8 @@ public final class CommandPlanner {
   }
 
   /**
-   * Returns a procedure that fails. An error of the cluster ends the whole transaction; any other
-   * is this command's reply.
+   * Returns a procedure that fails with {@code error}. An error caused by the cluster's state ends
+   * the entire transaction; any other error becomes the reply to this one command.
    */
   private static Procedure failing(String error) {
     RespWriter to = new RespWriter(64);

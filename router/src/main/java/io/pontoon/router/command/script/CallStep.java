@@ -13,15 +13,12 @@ import org.jspecify.annotations.Nullable;
 /** One EVAL or FCALL outside a transaction. */
 @NullMarked
 final class CallStep extends ScriptStep {
-  /**
-   * The longest source that is sent with the call. The rest of the limit is left for the request's
-   * header.
-   */
+  /** The most bytes of script source that are counted in the size of a call's request. */
   private static final int SOURCE_BYTES_MAX = 4 << 10;
 
   private static final int HEADER_BYTES = 128;
 
-  /** Null until the router has its source. */
+  /** The script call; null until the router has the script's source. */
   private @Nullable Invocation invocation;
 
   private int target;

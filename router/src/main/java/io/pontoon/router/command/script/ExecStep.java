@@ -13,13 +13,19 @@ import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** A MULTI block that its group must be able to undo, or that has PUBLISH. */
+/**
+ * A pipeline step for a MULTI block that contains PUBLISH, or that its group may have to undo, such
+ * as a block with scripts.
+ */
 @NullMarked
 final class ExecStep extends ScriptStep {
   /** The scripts that its EVALs and FCALLs run; null until the router has all their sources. */
   private @Nullable List<Invocation> invocations;
 
-  /** The request for the table {@link #routedBy}; null if no group can run the block. */
+  /**
+   * The request that was built with the route table {@link #routedBy}; null if no single group can
+   * run the block.
+   */
   private @Nullable GroupRequest routed;
 
   private @Nullable RouteTable routedBy;
@@ -53,7 +59,7 @@ final class ExecStep extends ScriptStep {
 
   @Override
   GroupRequest groupRequest(boolean reserved) {
-    routedBy = null; // a second attempt may have to send sources
+    routedBy = null; // rebuild next time: a retry may have to include script sources
     return routed();
   }
 
@@ -90,8 +96,9 @@ final class ExecStep extends ScriptStep {
   }
 
   /**
-   * False for a block that publishes in the channels' group, which would deliver the message
-   * immediately, perhaps before earlier writes are done.
+   * Returns false for a block that publishes and runs in the group that owns the pub/sub channels.
+   * That group would deliver the message immediately, perhaps before the client's earlier writes to
+   * other groups are done.
    */
   @Override
   protected boolean isCertain() {
@@ -102,8 +109,9 @@ final class ExecStep extends ScriptStep {
   }
 
   /**
-   * A block with SPUBLISH ends its run. A group without slot 0 returns that message to the router,
-   * but would publish a later step's message immediately.
+   * A block with SPUBLISH must be the last step of its run. A group that does not own slot 0
+   * returns the block's message to the router for publishing, but would publish a later step's
+   * message immediately, out of order.
    */
   @Override
   protected boolean endsRun() {

@@ -31,7 +31,10 @@ abstract class ScriptStep extends Step {
 
   private @Nullable GroupRequest sent;
 
-  /** Whether the steps after {@link #sent} are executed even if the group refuses it. */
+  /**
+   * Whether the later steps of the run are executed even if the group refuses the request {@link
+   * #sent}.
+   */
   private boolean mayBeOvertaken;
 
   /** The group's reply, while its messages have yet to be published. */
@@ -44,7 +47,7 @@ abstract class ScriptStep extends Step {
     this.scripts = scripts;
   }
 
-  /** Returns its group, or {@link #ALONE}. */
+  /** Returns the group that can execute this step, or {@link #ALONE}. */
   abstract int group(ScriptContext context);
 
   /** Returns the request for the group. For {@code reserved}, see {@link #command}. */
@@ -75,7 +78,7 @@ abstract class ScriptStep extends Step {
     ClientContext client = request.client();
     client.loop().counters().scriptSent();
     if (client.isSubscribed()) {
-      client.pushes().awaitReply(request.reply()); // its own messages follow the reply
+      client.pushes().awaitReply(request.reply()); // its messages must come after its reply
     }
     return request.with(its.row(), its.args());
   }
@@ -90,7 +93,7 @@ abstract class ScriptStep extends Step {
       if (!sent.refused(refusal, request.client().now())) {
         fallBack();
       }
-      if (mayBeOvertaken && isFollowed()) { // Executing it now would reorder the connection.
+      if (mayBeOvertaken && isFollowed()) { // A retry would run after the later steps.
         byte[] error = failure(Failure.of(OVERTAKEN)).reply();
         answer(error, 0, error.length);
         return Result.ANSWERED;

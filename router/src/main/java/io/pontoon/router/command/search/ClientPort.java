@@ -64,7 +64,7 @@ final class ClientPort implements SearchPort {
 
   @Override
   public void onGiveUp(Runnable action) {
-    // This port never drops a callback.
+    // The action is never needed, because this port always calls its callbacks.
   }
 
   @Override

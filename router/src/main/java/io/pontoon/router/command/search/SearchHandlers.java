@@ -98,7 +98,10 @@ public final class SearchHandlers {
         reply -> sink.onReply(reply, 0, reply.length));
   }
 
-  /** Adds the options of search, which are in the catalog, to the handler of CONFIG SET. */
+  /**
+   * Returns a handler for CONFIG SET that sets the search options, which are stored in the search
+   * catalog, and leaves all other options to {@code others}.
+   */
   public Handler configSet(Handler others) {
     return request -> {
       Args args = request.args();
@@ -115,8 +118,9 @@ public final class SearchHandlers {
   }
 
   /**
-   * The handler of CONFIG GET. Operators need the other options during an outage too, so a pattern
-   * that matches some of them leaves out the options of search if the catalog cannot be read.
+   * Returns a handler for CONFIG GET that adds the search options to those of {@code others}. If
+   * the search catalog cannot be read and the pattern also matches other options, the search
+   * options are left out, because operators need the others during an outage too.
    */
   public Handler configGet(BiConsumer<Args, RespWriter> others) {
     return request -> {
@@ -150,7 +154,10 @@ public final class SearchHandlers {
     commands.setOptions(values, sink);
   }
 
-  /** Passes on the fields of INFO about the catalog; none if it cannot be read soon. */
+  /**
+   * Passes the INFO fields about search indexes to {@code then}; no fields if the catalog cannot be
+   * read within a short time.
+   */
   public void describeIndexes(Consumer<Map<String, Object>> then) {
     if (hasCatalog()) {
       commands.describeIndexes(then);
@@ -194,7 +201,10 @@ public final class SearchHandlers {
                     reply -> sink.onReply(reply, 0, reply.length)));
   }
 
-  /** Runs a command of a MULTI block or a script. A failure of the cluster ends all of that. */
+  /**
+   * Runs a search command within a MULTI block or a script. A failure of the cluster aborts the
+   * entire block or script.
+   */
   public void plan(
       Planner planner, Caller caller, CommandSpec spec, Args args, Consumer<byte[]> then) {
     if (LabelCommands.takes(spec)) {

@@ -42,7 +42,9 @@ final class LabelCall {
   private final String prefix;
   private final List<byte[]> words = new ArrayList<>();
 
-  /** {@code later} continues in another turn of the loop, and {@code done} takes the reply. */
+  /**
+   * {@code later} schedules work for another turn of the loop, and {@code done} receives the reply.
+   */
   LabelCall(
       Groups groups,
       boolean inSlices,
@@ -81,7 +83,10 @@ final class LabelCall {
     new LabelPhase(groups, inSlices, words, phase, done, then).start(before);
   }
 
-  /** As in Redis, TS.QUERYINDEX lists keys that the user may not read, like KEYS. */
+  /**
+   * Builds the reply. As in Redis, TS.QUERYINDEX also lists keys that the user may not read, just
+   * as KEYS does.
+   */
   private void reply(LabelQuery query, List<Found> found) {
     found.replaceAll(
         each -> new Found(each.key.substring(prefix.length()), each.text, each.payload));

@@ -50,7 +50,10 @@ public final class LabelCommands {
     return spec.group().equals(ModuleType.TIME_SERIES.commandGroup());
   }
 
-  /** Runs a command on its own. Each group answers for one moment, and takes no locks. */
+  /**
+   * Runs a label query outside MULTI and scripts. Each group answers from its state at a single
+   * moment, and takes no locks.
+   */
   public void run(Request own, Caller caller, ReplySink sink) {
     new LabelCall(
             (args, then) -> ask(own, args, 1, then, sink),

@@ -36,7 +36,7 @@ final class LabelPhase {
       "ERR TSDB: the result is too large for the router's heap; use COUNT, AGGREGATION or narrower"
           + " filters";
 
-  /** The maximum number of payloads of the previous phase in one slice. */
+  /** The most results of the previous phase that are sent to the groups as input for one slice. */
   private static final int SLICE_INPUTS = 4096;
 
   private final LabelCall.Groups groups;
@@ -47,12 +47,12 @@ final class LabelPhase {
   private final Consumer<List<Found>> then;
   private final List<Found> found = new ArrayList<>();
 
-  /** The payloads of the phase before that no finished slice has covered, by key. */
+  /** The results of the previous phase that no finished slice has processed yet, sorted by key. */
   private List<Found> inputs = List.of();
 
   private long bytes;
 
-  /** {@code failed} takes an error reply, and {@code then} the results in the order of keys. */
+  /** {@code failed} receives an error reply; {@code then} receives the results, sorted by key. */
   LabelPhase(
       LabelCall.Groups groups,
       boolean inSlices,
@@ -121,7 +121,10 @@ final class LabelPhase {
     }
   }
 
-  /** Keeps the results up to a key. Copies let the rest of the replies be freed. */
+  /**
+   * Keeps a slice's results up to and including the key {@code end}, or all of them if it is null.
+   * The results of a partial slice are copied, so that the groups' replies can be freed.
+   */
   private void keep(List<Found> slice, @Nullable String end) {
     slice.sort(Comparator.comparing(Found::key));
     for (Found each : slice) {

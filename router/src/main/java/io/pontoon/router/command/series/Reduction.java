@@ -36,7 +36,10 @@ final class Reduction {
   private int start;
   private int rows;
 
-  /** The unread samples of a series. The rank keeps the order of a sum's terms the same. */
+  /**
+   * The unread samples of a series. {@code rank} orders series with equal timestamps, so that the
+   * terms of a sum are always added in the same order.
+   */
   private record Cursor(int rank, ByteBuffer samples, boolean isReverse) {
     private int at() {
       return isReverse ? samples.limit() - SAMPLE_BYTES : samples.position();

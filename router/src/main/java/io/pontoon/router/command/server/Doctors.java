@@ -7,8 +7,8 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * {@code MEMORY DOCTOR} and {@code LATENCY DOCTOR}. Both show the whole verdict, because a doctor
- * that finds nothing must not suggest that the cluster is well.
+ * {@code MEMORY DOCTOR} and {@code LATENCY DOCTOR}. Both show all problems of the cluster, because
+ * a report without memory or latency problems must not suggest that the cluster is healthy.
  */
 @NullMarked
 final class Doctors {

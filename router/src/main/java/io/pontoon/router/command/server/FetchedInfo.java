@@ -18,14 +18,14 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 record FetchedInfo(CommandTable table, SearchHandlers search, ScriptCommands scripts) {
   /**
-   * How long INFO waits for the counts of functions. It must answer during an outage too, and then
-   * leaves them out.
+   * How long INFO waits for the counts of Lua functions. INFO must also answer during an outage, so
+   * it omits the counts after this time.
    */
   private static final long PATIENCE_NANOS = 250_000_000;
 
   /**
-   * Returns those of the sections that have such fields. A private keyspace learns nothing about
-   * others' data.
+   * Returns those of the requested INFO sections for which this class must fetch fields. A user
+   * with a private keyspace gets no section that reveals other users' data.
    */
   static List<String> among(Set<String> sections, ClientContext client) {
     List<String> all =

@@ -144,10 +144,11 @@ record InfoCommand(RouterFacts facts, InfoReply info, FanOut fanOut, FetchedInfo
   }
 
   /**
-   * Whether this INFO is a library's handshake. Monitoring reads a missing key count as zero, so
-   * INFO normally fails without one. But some libraries send a plain INFO on each new connection,
-   * and must succeed while other groups serve. redis_exporter sends a plain INFO only after its
-   * INFO ALL has failed, and is refused again.
+   * Whether this INFO is probably part of a client library's connection handshake, and so should
+   * succeed without a key count. INFO normally fails if the keys cannot be counted, because
+   * monitoring reads a missing count as zero. But some libraries send a plain INFO on each new
+   * connection, which must work while other groups still serve. redis_exporter sends a plain INFO
+   * only after its INFO ALL has failed, and is refused again.
    */
   private static boolean isHandshake(Set<String> sections, @Nullable ClusterStatus cluster) {
     if (!InfoReply.areDefault(sections) || cluster == null || cluster.map() == null) {
@@ -157,7 +158,10 @@ record InfoCommand(RouterFacts facts, InfoReply info, FanOut fanOut, FetchedInfo
     return groups.groups() - groups.withoutLeader() > 1;
   }
 
-  /** Each group is asked for its keys only if some leader could not count them at once. */
+  /**
+   * Collects the data for INFO from the nodes' totals. The groups are asked for their key counts
+   * separately only if the totals lack them.
+   */
   private void reportTotals(Set<String> sections, ClientContext client, Collected then) {
     client
         .clusterClient()

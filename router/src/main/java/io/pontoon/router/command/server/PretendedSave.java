@@ -11,8 +11,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One of Redis's commands for saving. It keeps its reply, since libraries send it, but logs once an
- * hour that it makes no backup. One for each command and loop.
+ * Handles a Redis command that would save a dump, such as SAVE. It gives Redis's usual reply, since
+ * libraries send such commands, but logs once an hour that no backup was made. One for each command
+ * and loop.
  */
 @NullMarked
 final class PretendedSave implements LocalCommand.Writing {

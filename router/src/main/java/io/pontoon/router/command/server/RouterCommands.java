@@ -23,8 +23,8 @@ import io.pontoon.router.status.RouterFacts;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Binds the commands that the router answers from its own state, and adds to some of them what they
- * do to the client's connection. One for each loop.
+ * Binds the commands that the router answers from its own state, including their effects on the
+ * client's connection. One for each loop.
  */
 @NullMarked
 public final class RouterCommands {
@@ -87,7 +87,7 @@ public final class RouterCommands {
   /** PING without an argument is answered without a copy; a subscriber in RESP2 gets an array. */
   private void ping(Request request) {
     if (loop.clusterClient().table() == null) {
-      request.fail(NOT_READY); // scripts that wait for PONG would continue too early
+      request.fail(NOT_READY); // a PONG would tell startup scripts that the router is ready
       return;
     }
     Args args = request.args();

@@ -34,7 +34,8 @@ public final class StartOptions {
   private static final long RETRY_NANOS = 400_000_000;
 
   /**
-   * The most options in one request to the meta group. Each takes four of its at most 512 words.
+   * The most options in one request to the meta group. Each option takes four words, and a request
+   * has at most 512.
    */
   private static final int BATCH_MAX = 100;
 
@@ -56,8 +57,9 @@ public final class StartOptions {
   }
 
   /**
-   * The loop must have a map. Runs {@code then} when the values are in force, or when they have
-   * failed for the router's deadline. Further attempts follow until the router stops.
+   * Applies the start values; the loop must have a cluster map. Runs {@code then} when the values
+   * are in force, or when attempts have failed for as long as the router's deadline. Failed
+   * attempts are repeated until the router stops.
    */
   public void apply(Runnable then) {
     serveClients = then;
@@ -91,7 +93,10 @@ public final class StartOptions {
     }
   }
 
-  /** Options of search come last: their catalog takes no writes until a new limit has made room. */
+  /**
+   * Applies the next batch of pending options. Search options come last, because a full cluster
+   * accepts no write to the search catalog until a new memory limit has made room.
+   */
   private void applyBatch() {
     SortedMap<String, String> batch = new TreeMap<>();
     pending.entrySet().stream()
@@ -108,7 +113,8 @@ public final class StartOptions {
         ofSearch.put(option, pending.get(option.configName()));
       }
     }
-    // The catalog is changed first: after a crash between the two steps, both are repeated.
+    // Change the search catalog first, and record the start values afterwards. After a crash
+    // between the two steps, both are then repeated.
     search.setOptions(ofSearch, new Step(() -> change(new TreeMap<>(pending))));
   }
 

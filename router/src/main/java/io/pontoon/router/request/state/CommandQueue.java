@@ -12,7 +12,8 @@ public interface CommandQueue {
   long bytes();
 
   /**
-   * Called when a command has its reply. {@code timedOut} means a cluster error after a long wait.
+   * Called when a command has its reply. {@code timedOut} is true if the reply is a cluster error
+   * that arrived after a long wait.
    */
   void answered(boolean timedOut);
 

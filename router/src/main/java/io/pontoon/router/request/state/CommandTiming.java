@@ -12,8 +12,9 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The breakdown of one command's time, in nanoseconds. Each reply of a group accounts for the
- * interval since the one before, so that parts which wait in parallel count once.
+ * The breakdown of one command's time, in nanoseconds. Each reply from a group accounts for the
+ * interval since the previous reply, so time in which several parts wait in parallel is counted
+ * only once.
  */
 @NullMarked
 public final class CommandTiming implements Timing {
@@ -27,7 +28,7 @@ public final class CommandTiming implements Timing {
   private long lock;
   private long retries;
 
-  /** The group and node of the reply with the longest execution, and that execution. */
+  /** The group and node whose reply has reported the longest execution time, and that time. */
   private int group;
 
   private int node;

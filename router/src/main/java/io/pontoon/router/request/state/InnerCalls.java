@@ -38,7 +38,10 @@ final class InnerCalls {
   private final Tally read = new Tally();
   private final Tally logged = new Tally();
 
-  /** The calls that the router has executed itself, in addition to the logged or read ones. */
+  /**
+   * The calls that the router has executed itself, as opposed to those that groups have executed in
+   * the log or in a read.
+   */
   private final Tally own = new Tally();
 
   void add(boolean isLogged, List<Calls> calls, List<SlowCall> slow) {

@@ -33,7 +33,9 @@ public final class Stopwatch {
     }
   }
 
-  /** Adds the time so far to this timing, if it is running. */
+  /**
+   * If the stopwatch is currently running for {@code timing}, adds the time elapsed so far to it.
+   */
   void update(CommandTiming timing) {
     if (timing.equals(current)) {
       switchTo(timing);

@@ -11,14 +11,17 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * A procedure whose commands are known in advance: those of a MULTI block or of a pipeline. Their
- * calls are prefetched in rounds, each of which follows all commands' links by one step. So the
- * number of round trips does not depend on the number of commands.
+ * calls are prefetched in rounds, each of which resolves one more level of linked keys for all
+ * commands. So the number of round trips does not depend on the number of commands.
  *
  * @param procedure executes the commands in their order
  */
 @NullMarked
 public record KnownCommands(List<Command> commands, Procedure procedure) implements Procedure {
-  /** After this many rounds, each call that is still unknown takes a trial of its own. */
+  /**
+   * The most rounds of prefetching. After them, each call whose reply is still unknown needs a
+   * separate trial.
+   */
   private static final int ROUNDS_MAX = 32;
 
   private static final byte[] OK = "+OK\r\n".getBytes(StandardCharsets.US_ASCII);
@@ -48,7 +51,10 @@ public record KnownCommands(List<Command> commands, Procedure procedure) impleme
     prefetch.send(() -> prefetch(planner, left, then));
   }
 
-  /** Answers the calls whose replies are known. A command stops at its first unknown one. */
+  /**
+   * Adds a command's calls to a prefetch, and answers those whose replies are already known. The
+   * command stops at the first call whose reply it needs and that is unknown.
+   */
   private record Ahead(Planner planner, Prefetch prefetch, int flags) implements Calls {
     @Override
     public void call(CommandSpec spec, Args args, boolean isReplyUsed, Consumer<byte[]> then) {

@@ -14,7 +14,10 @@ import org.jspecify.annotations.Nullable;
 /** Answers a read of what the plan has just written, such as GET after SET, without a trial. */
 @NullMarked
 final class OwnWrites {
-  /** Maps a read's ID to the write that takes the same arguments followed by the value. */
+  /**
+   * Maps the ID of a read command to the write command that takes the same arguments followed by a
+   * value: GET to SET, and HGET to HSET.
+   */
   private final Map<Integer, CommandSpec> writes;
 
   OwnWrites(CommandTable table) {

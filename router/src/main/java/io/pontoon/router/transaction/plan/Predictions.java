@@ -73,7 +73,10 @@ final class Predictions {
     return call.keys.size() == 1 ? call.keys : new LinkedHashSet<>(call.keys);
   }
 
-  /** The equal expected call, if it is next for all its keys. */
+  /**
+   * Returns the expected call that equals {@code call}, provided that it is the next expected call
+   * for each of its keys; otherwise null.
+   */
   private @Nullable Call find(Call call) {
     Call found = next(call.keys.getFirst(), call::isSameAs);
     for (int i = 1; found != null && i < call.keys.size(); i++) {
@@ -82,7 +85,10 @@ final class Predictions {
     return found;
   }
 
-  /** The first match among the calls expected for a key, if no write comes before it. */
+  /**
+   * Returns the first expected call for this key that matches; null if there is none, or if an
+   * expected write or too many reads precede it.
+   */
   private @Nullable Call next(ByteBuffer key, Predicate<Call> matches) {
     ArrayDeque<Call> queue = expected.get(key);
     if (queue == null) {

@@ -88,7 +88,10 @@ public final class Prefetch {
     return reply;
   }
 
-  /** Answers a transfer's reads by the previous prefetch or by guesses; false if it cannot. */
+  /**
+   * Adds the reads that a transfer between groups will make, and answers them with replies of the
+   * previous prefetch or with guesses. Returns false if some read has neither.
+   */
   private boolean addQuestions(TransactionParts parts, int flags) {
     for (Part part : parts.parts()) {
       RespWriter replies = new RespWriter(64);
@@ -176,7 +179,10 @@ public final class Prefetch {
         });
   }
 
-  /** Records a group's replies to these calls. It may have left out the last ones, or all. */
+  /**
+   * Records a group's replies to these calls. The group may have omitted the replies to the last
+   * calls, or to all of them.
+   */
   private void take(List<Call> its, byte[] replies) {
     int at = 0;
     for (Call call : its) {

@@ -21,7 +21,10 @@ final class StreamProbes {
   private static final byte[] LAST = "+".getBytes(US_ASCII);
   private static final byte[] NONE = "0".getBytes(US_ASCII);
 
-  /** The most probes that run on one stack. Those that need no trial answer synchronously. */
+  /**
+   * The most nested probes on one call stack. A probe that needs no trial is answered
+   * synchronously, so the next probe recurses.
+   */
   private static final int DEPTH = 32;
 
   private final Planner planner;
@@ -41,7 +44,7 @@ final class StreamProbes {
   /** Runs {@code passed}, or gives {@code failed} the error of the first stream that has one. */
   void run(Runnable passed, Consumer<byte[]> failed) {
     if (StreamParts.consumerGroup(args) < 0) {
-      passed.run(); // Every group returns the same syntax error.
+      passed.run(); // A syntax error, which every group will report itself.
     } else {
       run(StreamParts.byStream(spec, args), 0, passed, failed);
     }

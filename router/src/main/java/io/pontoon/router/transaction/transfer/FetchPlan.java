@@ -24,7 +24,8 @@ final class FetchPlan implements Transfer {
   private CommandSpec fetch;
 
   /**
-   * @param unnamed keys to fetch that the command does not name; it adds those that it finds
+   * @param unnamed keys to fetch that the command does not name; this plan adds any further such
+   *     keys that it finds
    * @param smallOnly whether the groups are to refuse values that should be staged
    */
   FetchPlan(
@@ -69,7 +70,7 @@ final class FetchPlan implements Transfer {
   private byte[] encodedCommand() {
     Args alone = command;
     if (rows.compound().isTransaction(spec) && command.length(0) > 0) {
-      alone = new Args(); // without the watch, which the groups have checked
+      alone = new Args(); // omit the watch; the groups have checked it
       alone.reset(command.array());
       alone.add(0, 0);
       for (int i = 1; i < command.count(); i++) {

@@ -30,7 +30,10 @@ final class MergePlan implements Transfer {
 
   private static final int SLICE_SOURCES_MAX = 2048;
 
-  /** The limit on a round's states, one from each group, which must fit in a part. */
+  /**
+   * The limit on the total size of the sketch states that the groups export in one round. All of
+   * them must fit in one transaction part.
+   */
   private static final long STATES_BYTES_MAX = 8 << 20;
 
   private final TransferRows rows;
@@ -45,7 +48,7 @@ final class MergePlan implements Transfer {
   /** The number of sources in a slice; 0 until they have been inspected. */
   private int sliceSources;
 
-  /** The sources that the groups are exporting. */
+  /** The start and end of the range of source keys that the groups are currently exporting. */
   private int from;
 
   private int to;
@@ -153,7 +156,10 @@ final class MergePlan implements Transfer {
     return export();
   }
 
-  /** The keys and words of a range of sources, by part. */
+  /**
+   * Returns each source key from {@code first} to {@code end}, exclusive, followed by its argument
+   * for the merge, grouped by transaction part.
+   */
   private Map<Part, List<byte[]>> byPart(int first, int end) {
     Map<Part, List<byte[]>> pairs = new LinkedHashMap<>();
     for (int source = first; source < end; source++) {

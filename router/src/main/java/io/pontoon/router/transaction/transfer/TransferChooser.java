@@ -86,7 +86,7 @@ public final class TransferChooser {
     return true;
   }
 
-  /** Whether a piece that arrives postpones the deadline. */
+  /** Whether each transferred piece of a value extends the transaction's deadline. */
   public boolean extendsDeadline() {
     return stagings <= STAGINGS_MAX;
   }

@@ -75,7 +75,8 @@ function summarizeExecutions(recent) {
   return `Of those listed from the last minute, ${name} took the most: ${duration(timeIn("execution", entries))} in ${entries.length} of ${recent.length} entries.`;
 }
 
-// Counts entries instead of adding times, or one long script would outweigh all its victims.
+// Counts the entries in which each part was the largest, instead of adding up their times.
+// Otherwise one long script would outweigh all the commands that it has delayed.
 function summarizeReplies(recent) {
   const byPart = [...Map.groupBy(recent, (entry) => largestPart(entry) ?? "not measured")].toSorted(([, a], [, b]) => b.length - a.length);
   return `The largest part of those listed from the last minute: ${byPart.map(([part, all]) => `${part} in ${all.length}`).join(", ")}.`;

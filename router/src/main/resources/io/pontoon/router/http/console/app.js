@@ -12,7 +12,8 @@ const PLOT = { left: 56, right: 432, top: 10, bottom: 168 };
 
 const colour = (group) => `oklch(68% 0.13 ${(110 + group * 137.5) % 360})`;
 
-// A figure is missing if the node does not answer, or is too old to report it.
+// Builds the table cells for a node's resources. A figure is missing if the node does not answer,
+// or runs a release that does not report it.
 function resourceCells({ memoryUsed, memoryLimit, diskFree, diskSize, syncMillis, version }) {
   const cell = (figure, text) => (figure === undefined ? styled("muted", "missing") : text());
   return [
@@ -132,7 +133,7 @@ function drawHealth(level, sentence) {
   const health = byId("health");
   health.className = level;
   if (health.textContent !== sentence) {
-    health.textContent = sentence; // a screen reader announces each assignment
+    health.textContent = sentence; // only on a change: screen readers announce each assignment
   }
 }
 
@@ -175,7 +176,8 @@ function draw(user, received) {
   byId("placement").replaceChildren(...warnings.map((text) => html("li", {}, html("strong", {}, text))), ...[...reasons, ...decisions].map((text) => html("li", {}, text)));
 }
 
-// Not relative to the document's URL: fetch refuses one that contains a password.
+// Fetches the state. The URL is not relative to the document's URL, which may contain a password,
+// because fetch refuses such URLs.
 async function load() {
   try {
     const url = new URL("console/state", location.origin + location.pathname);

@@ -6,7 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.pontoon.common.script.Invocation;
 import org.junit.jupiter.api.Test;
 
-/** What a client gets for a script that a full disk has turned into a read. */
+/**
+ * Tests the reply to a script that the router has resent as a read because a full disk kept it out
+ * of the log.
+ */
 final class ScriptAsReadTest implements ReplySink {
   private static final String DISK_FULL = "MISCONF the disk is full";
 

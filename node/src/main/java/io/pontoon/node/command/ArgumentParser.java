@@ -67,7 +67,7 @@ public final class ArgumentParser {
     }
     timeoutMillis = seconds.thousandfold();
     if (timeoutMillis < 0 || timeoutMillis == Long.MAX_VALUE) {
-      reply.error("ERR timeout is negative"); // Redis also uses this text on overflow
+      reply.error("ERR timeout is negative"); // also on overflow, as in Redis
       return false;
     }
     return true;
@@ -109,7 +109,8 @@ public final class ArgumentParser {
   }
 
   /**
-   * Whether argument {@code i} names a stand-in: a key that holds a value staged for a transaction.
+   * Whether argument {@code i} names a stand-in key: the hidden name under which a transaction's
+   * command finds a value that was sent from another group.
    */
   public boolean isStandIn(int i) {
     return Database.of(args.array(), args.offset(i), args.length(i)) == Database.SESSIONS;

@@ -5,7 +5,10 @@ import io.pontoon.common.command.CommandSpec.Route;
 import io.pontoon.common.command.CommandTable;
 import org.jspecify.annotations.NullMarked;
 
-/** Collects the command functions and checks that each row of the table has exactly one. */
+/**
+ * Collects the functions that implement commands, and checks that each command of the command table
+ * has exactly one.
+ */
 @NullMarked
 public final class Binder {
   private final CommandTable table;

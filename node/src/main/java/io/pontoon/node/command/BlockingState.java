@@ -46,8 +46,8 @@ public final class BlockingState {
   }
 
   /**
-   * Records that a blocking command found no data. The reply that it has written is the one for a
-   * timeout.
+   * Records that a blocking command found no data. The command must have written the reply that the
+   * client gets if it times out.
    */
   public void findNothing() {
     foundNothing = true;
@@ -58,8 +58,8 @@ public final class BlockingState {
   }
 
   /**
-   * After {@link #findNothing}, sets the arguments that the command is stored with while it is
-   * blocked.
+   * Sets the arguments with which the blocked command is executed again when it is woken, such as
+   * XREAD with {@code $} resolved. Call it after {@link #findNothing}.
    */
   public void waitsAs(Args other) {
     waitsAs = other;

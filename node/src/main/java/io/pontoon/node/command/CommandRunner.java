@@ -2,7 +2,10 @@ package io.pontoon.node.command;
 
 import org.jspecify.annotations.NullMarked;
 
-/** Executes any command of the table; used by commands that contain other commands. */
+/**
+ * Executes any command of the command table. Transactions and scripts use it for the commands that
+ * they contain.
+ */
 @NullMarked
 public interface CommandRunner {
   /** Executes the command that {@code x} has {@linkplain Execution#begin begun}. */

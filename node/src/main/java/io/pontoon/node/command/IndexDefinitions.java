@@ -16,7 +16,10 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public final class IndexDefinitions {
-  /** Notified of each change, at the same point in the log on every replica. */
+  /**
+   * Notified of each change of the index definitions, at the same point in the log on every
+   * replica.
+   */
   public interface Listener {
     /**
      * {@code isFresh} is true if the client that made the change is still waiting for its reply.
@@ -115,7 +118,10 @@ public final class IndexDefinitions {
     }
   }
 
-  /** Drops all definitions after a flush of database 0, which does the same to the key's value. */
+  /**
+   * Drops all index definitions after a flush of database 0, which also removes them from the value
+   * of the {@link SearchKey}.
+   */
   public void dropAll() {
     if (SearchKey.indexesAt(catalog) < catalog.length) {
       read(SearchKey.flushed(catalog));

@@ -37,7 +37,10 @@ public final class KeyChanges {
   /** Derives the current command's keyspace events; null when there is no subscriber. */
   @Nullable KeyspaceEvents observer;
 
-  /** True during a trial, whose changes are undone and therefore not reported. */
+  /**
+   * True during a trial run of a command, whose changes are undone afterwards and therefore not
+   * reported.
+   */
   private boolean trial;
 
   /** Whether a flush or swap may have changed any key since {@link #takeAllChanged}. */
@@ -57,7 +60,8 @@ public final class KeyChanges {
   }
 
   /**
-   * Suppresses reports until the next {@link Execution#begin}, because the changes will be undone.
+   * Stops reporting changed keys until the next {@link Execution#begin}, because the command is a
+   * trial run whose changes will be undone.
    */
   public void beginTrial() {
     trial = true;
@@ -105,8 +109,8 @@ public final class KeyChanges {
   }
 
   /**
-   * Invalidates the snapshot reads of all keys of the current command. Changes to consumer groups
-   * need this, because Redis does not count them as modifications.
+   * Invalidates the snapshot reads of all keys of the current command. Commands that change a
+   * consumer group call it, because Redis does not count those changes as modifications of the key.
    */
   public void mayChangeKeys() {
     KeyCursor keys = new KeyCursor();
@@ -116,7 +120,8 @@ public final class KeyChanges {
   }
 
   /**
-   * Reports all keys that the command writes as changed, after it has failed on a damaged value.
+   * Called when the command has failed on a damaged value. Reports all keys that the command may
+   * have written as changed.
    */
   public void failedMidway() {
     observer = null;
@@ -320,8 +325,8 @@ public final class KeyChanges {
   }
 
   /**
-   * Whether a flush or swap may have changed any key since the last call, including the keys of
-   * migrating slots.
+   * Whether a flush or a database swap since the last call may have changed any key, including the
+   * keys of migrating slots. Resets that flag.
    */
   public boolean takeAllChanged() {
     boolean changed = allChanged;
@@ -329,7 +334,10 @@ public final class KeyChanges {
     return changed;
   }
 
-  /** Whether the swap affects the key, because it exists before the swap or after it. */
+  /**
+   * Whether swapping databases {@code one} and {@code other} affects the key: it is in one of them,
+   * and exists before or after the swap.
+   */
   private boolean isSwapped(ByteBuffer key, int one, int other, long time) {
     byte[] name = key.array();
     int database = Database.of(name, 0, name.length);
@@ -373,7 +381,10 @@ public final class KeyChanges {
     }
   }
 
-  /** Whether the key already has this expiry time, and is in its last millisecond. */
+  /**
+   * Whether the key is still alive and already has this expiry time. A key is alive during the
+   * millisecond in which it expires.
+   */
   private boolean alreadyExpiresAt(int key, long expireAt) {
     if (x.settings().entryVersion() < ClusterVersion.LAST_MILLISECOND) {
       return false;
@@ -389,13 +400,16 @@ public final class KeyChanges {
     }
   }
 
-  /** Removes the entry that was found for the key. */
+  /** Removes the key, whose {@code entry} the caller has already looked up. */
   public void remove(int key, long entry) {
     keyspace.remove(entry);
     changed(key);
   }
 
-  /** Changes the expiry of the key's live entry; a time that has passed removes it. */
+  /**
+   * Sets the expiry time of an unexpired key, given its {@code entry}. A time that has already
+   * passed removes the key.
+   */
   public void expire(int key, long entry, long expireAt) {
     if (keyspace.expiry().hasPassed(expireAt, x.now)) {
       keyspace.remove(entry);

@@ -24,19 +24,31 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 public final class LargeCommand {
-  /** Marks a prepared part whose trial ran with {@code GroupSettings.moduleTypes} set. */
+  /**
+   * Marks a prepared transaction part that was validated with {@code GroupSettings.moduleTypes}
+   * set.
+   */
   public static final int TRIED_WITH_MODULES = CommandCodec.ORDERED_READ;
 
-  /** Marks a prepared part whose trial ran with {@code GroupSettings.followsRedis8} set. */
+  /**
+   * Marks a prepared transaction part that was validated with {@code GroupSettings.followsRedis8}
+   * set.
+   */
   public static final int TRIED_AS_REDIS_8 = CommandCodec.NO_TOUCH;
 
-  /** Marks a prepared part whose trial ran with {@code GroupSettings.followsVersion10} set. */
+  /**
+   * Marks a prepared transaction part that was validated with {@code
+   * GroupSettings.followsVersion10} set.
+   */
   public static final int TRIED_AT_VERSION_10 = CommandCodec.FOLLOWS;
 
   /** The maximum key length. A key must fit one block of a snapshot. */
   private static final int KEY_MAX = 15 << 20;
 
-  /** The heap overhead of one argument. In a transaction's part, most arguments are locked keys. */
+  /**
+   * The heap overhead of one argument, in bytes. The arguments of a transaction's part cost more,
+   * because most of them are keys that get locked.
+   */
   private static final int ARGUMENT_COST = 24;
 
   private static final int PART_ARGUMENT_COST = 256;
@@ -57,7 +69,10 @@ public final class LargeCommand {
   private byte[] reference = NOTHING;
   private byte[] array = NOTHING;
 
-  /** The index of the argument that was left in the upload, or -1. The next fields locate it. */
+  /**
+   * The index of the argument that was left in the upload instead of being copied to the heap, or
+   * -1. {@link #valueAt} and {@link #valueLength} locate it in the upload.
+   */
   private int value = -1;
 
   private int valueAt;
@@ -86,8 +101,8 @@ public final class LargeCommand {
   }
 
   /**
-   * Reports that the announced work has ended and its heap is free. Returns false if no work was
-   * announced.
+   * Reports that the long work that was passed to {@link #announce} has ended, and that its heap is
+   * free. Returns false if no work was announced.
    */
   public boolean announceEnd() {
     if (!announced) {
@@ -102,17 +117,20 @@ public final class LargeCommand {
     return uploads;
   }
 
-  /** Whether commands of this row are references to an uploaded command. */
+  /** Whether a command of this kind is only a reference to an uploaded command. */
   public boolean isReference(CommandSpec spec) {
     return spec.id() == run.id();
   }
 
-  /** The epoch of the map that was used to route the uploaded command. */
+  /** The epoch of the cluster map by which the router chose the group for the uploaded command. */
   public static long epoch(Args reference) {
     return ByteBuffer.wrap(reference.array()).getLong(reference.offset(1));
   }
 
-  /** The error for a new upload that could not be executed; null if the upload is acceptable. */
+  /**
+   * Checks a new upload. Returns an error text if its command would need too much heap to be
+   * executed, and otherwise null.
+   */
   @Nullable String refusal(UploadHeader header, int id) {
     CommandSpec spec = table.byId(id);
     boolean isSet = valueArgument(spec) >= 0 && header.arguments() <= SET_ARGUMENTS_MAX;
@@ -132,7 +150,10 @@ public final class LargeCommand {
             + " bytes); raise the nodes' -Xmx in PONTOON_JAVA_OPTS; not executed";
   }
 
-  /** The argument that a command stores as a string without reading it; -1 for none. */
+  /**
+   * The index of the argument that a command stores as a string without reading it; -1 if it has no
+   * such argument.
+   */
   private static int valueArgument(@Nullable CommandSpec spec) {
     return switch (spec == null ? "" : spec.name()) {
       case "set", "setnx", "getset" -> 1;
@@ -142,8 +163,9 @@ public final class LargeCommand {
   }
 
   /**
-   * Replaces the reference in {@code x.args} by the arguments of its command, until {@link #end}.
-   * Returns that command's row, or null after writing an error reply.
+   * Replaces the reference in {@code x.args} by the arguments of the uploaded command that it
+   * refers to, until {@link #end}. Returns that command's specification, or null after writing an
+   * error reply.
    *
    * @param flags the flags of the reference
    */
@@ -168,7 +190,10 @@ public final class LargeCommand {
     return null;
   }
 
-  /** Reads and checks the command, as a leader checks smaller ones before they enter the log. */
+  /**
+   * Reads and validates the uploaded command, as a leader validates ordinary commands before they
+   * enter the log.
+   */
   private @Nullable String read(Upload from, Args into) {
     int length = from.bytes.length();
     byte[] head = new byte[Math.min(length, 3 + VARINT_MAX)];
@@ -203,9 +228,9 @@ public final class LargeCommand {
   }
 
   /**
-   * The longest piece of the command that is copied on the heap. Collections copy an element when
-   * they store it, and when they split its page. A stream entry and a script's arguments are each
-   * copied in one piece.
+   * The length of the longest piece of the command that its execution copies on the heap.
+   * Collections copy an element when they store it, and when they split its page. A stream entry
+   * and a script's arguments are each copied in one piece.
    */
   private long longestElement(CommandSpec spec, Args args) {
     long longest = 0;
@@ -235,7 +260,9 @@ public final class LargeCommand {
     return null;
   }
 
-  /** Locates the {@link #value} argument; returns where its length begins. */
+  /**
+   * Locates the {@link #value} argument in the upload, and returns the offset of its length prefix.
+   */
   private int findValue(Upload in, int count) {
     int at = 3 + Varint.size(count);
     for (int i = 0; i < value; i++) {
@@ -247,7 +274,10 @@ public final class LargeCommand {
     return at;
   }
 
-  /** Reads a length, which must not exceed the remaining bytes. */
+  /**
+   * Reads the length prefix at offset {@code at} of the upload. The length must not exceed the
+   * remaining bytes.
+   */
   private static int length(Upload in, int at) {
     int left = in.bytes.length() - at;
     byte[] encoded = new byte[VARINT_MAX];
@@ -302,7 +332,10 @@ public final class LargeCommand {
     return Arrays.copyOf(to, CommandCodec.write(to, 0, spec.id(), flags, args));
   }
 
-  /** Fills {@code x.args} with what {@link #encode} has returned; returns the command's row. */
+  /**
+   * Fills {@code x.args} with what {@link #encode} has returned; returns the command's
+   * specification.
+   */
   public CommandSpec decode(Execution x, byte[] encoded) {
     announce(encoded.length);
     CommandCodec.readArgs(encoded, 0, encoded.length, x.args);

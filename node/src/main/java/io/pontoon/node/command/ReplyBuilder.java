@@ -32,7 +32,10 @@ public final class ReplyBuilder {
   private final BooleanSupplier isStrict;
   private final BooleanSupplier hasConstantCharges;
 
-  /** The fixed charge for a reply that may differ between replicas, from cluster version 9. */
+  /**
+   * The size in bytes that a reply counts against replicated limits if its length may differ
+   * between replicas. It applies from cluster version 9.
+   */
   public static final int REPLICA_SPECIFIC_CHARGE = 256;
 
   private static final int KEEP_MIN = 128;
@@ -53,10 +56,15 @@ public final class ReplyBuilder {
    */
   private int replicaSpecificBytes;
 
-  /** The sum of the charges of the commands nested in this one. */
+  /**
+   * The sum of the {@link #charge} values of the commands that are nested in the current command.
+   */
   private int innerCharges;
 
-  /** The sum of the charges of the earlier replies in the enclosing command. */
+  /**
+   * The sum of the {@link #charge} values of the commands that ran before this one in the enclosing
+   * transaction or script.
+   */
   private int outerCharge;
 
   private boolean isRefusedForRoom;
@@ -101,7 +109,10 @@ public final class ReplyBuilder {
 
   /** Writes the entire reply of a command that returns one long string. */
   public interface LongStrings {
-    /** Returns false when the reply is an error. */
+    /**
+     * Writes {@code count} bytes of the string from offset {@code from} as the reply. Returns false
+     * after writing an error reply.
+     */
     boolean write(long entry, int from, int count);
   }
 
@@ -114,7 +125,10 @@ public final class ReplyBuilder {
     longStrings = writer;
   }
 
-  /** Limits this reply to the space that is left in the enclosing reply. */
+  /**
+   * Limits this nested command's reply to the space that is left in the reply of the enclosing
+   * command.
+   */
   void beginWithin(ReplyBuilder outer) {
     int used = outer.charge();
     outerCharge = outer.outerCharge + used;
@@ -134,8 +148,9 @@ public final class ReplyBuilder {
   }
 
   /**
-   * Limits a reply that will be stored to {@code room} bytes. A command with a longer reply is
-   * refused, but very short replies always pass. Call it after {@link Execution#begin}.
+   * Limits the reply to {@code room} bytes, because the group has to store it. A command with a
+   * longer reply is refused, but very short replies always pass. Call it after {@link
+   * Execution#begin}.
    */
   public void limit(int room) {
     keepMax = keepMax(room);
@@ -193,16 +208,16 @@ public final class ReplyBuilder {
   }
 
   /**
-   * Gives this reply the charge of the woken command whose reply it contains, because that reply
-   * may differ between replicas.
+   * Called when this reply contains the reply of the woken command {@code waited}. Takes over that
+   * command's {@link #charge}, because the length of its reply may differ between replicas.
    */
   public void repliedAs(BlockedCommands.Command waited) {
     countsFor(waited.charge());
   }
 
   /**
-   * Marks the reply as possibly different between replicas, and charges {@code bytes} on all of
-   * them.
+   * Marks the reply as possibly different between replicas, and sets its {@link #charge} to {@code
+   * bytes} on all of them.
    */
   public void countsFor(int bytes) {
     replicaSpecificBytes = reply.length() - replyStart - bytes;
@@ -365,7 +380,8 @@ public final class ReplyBuilder {
   private boolean fits(long more, boolean isElement) {
     keyspace.effort().spend(Work.STEPS_OF_VISIT);
     long length = reply.length() - replyStart + more;
-    // If no storage limit is set, a retry would not help, so the size error below applies.
+    // Only stored replies are refused for lack of room, which a retry may cure. Other replies get
+    // the size error below.
     if (length > keepMax && (keepMax < Integer.MAX_VALUE || !hasConstantCharges.getAsBoolean())) {
       fail(Errors.NOT_KEPT);
       isRefusedForRoom = true;
@@ -389,7 +405,8 @@ public final class ReplyBuilder {
   }
 
   /**
-   * Whether the reply consists almost entirely of one element, so that its buffer grows only once.
+   * Whether the reply, with an element of {@code more} bytes added, would consist almost entirely
+   * of that element, so that its buffer grows only once.
    */
   private boolean isOneElement(long more) {
     int before =
@@ -423,8 +440,8 @@ public final class ReplyBuilder {
 
   /**
    * Removes the reply that begins at {@code start}, so that another can replace it. From cluster
-   * version 8, its replica-specific bytes are not subtracted from the new reply's charge, because
-   * their number differs between replicas.
+   * version 8, the removed reply has no effect on the new reply's {@link #charge}, because its
+   * length may differ between replicas.
    */
   public void replaceFrom(int start) {
     reply.truncate(start);

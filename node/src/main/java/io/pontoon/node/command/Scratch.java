@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 public final class Scratch {
-  private static final int SCRATCH_KEPT = 64 << 10; // larger buffers are not reused
+  private static final int SCRATCH_KEPT = 64 << 10; // the largest buffer that is reused
 
   private static final int FOUND_KEPT = 8 << 10;
 

@@ -14,13 +14,16 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class ScriptClock {
   /**
-   * The most that TIME may differ from the log entry's time, by which keys expire. It limits the
-   * effect of a router's wrong clock or a long wait. The entry's time can itself be off by tens of
-   * milliseconds after a start.
+   * The most that a script's TIME may differ from the log entry's time, which decides key expiry.
+   * This limits the effect of a router's wrong clock, or of a script that was queued for a long
+   * time. The entry's time can itself be off by tens of milliseconds after a start.
    */
   private static final long SKEW_MAX_MICROS = 250_000;
 
-  /** If Unix time drops by this much relative to log time, the wall clocks have been set back. */
+  /**
+   * The wall clocks count as set back if Unix time drops by at least this much relative to log
+   * time.
+   */
   private static final long SET_BACK_MILLIS = 1_000;
 
   /**
@@ -33,8 +36,8 @@ public final class ScriptClock {
     static final Reading NONE = new Reading(0, 0);
 
     /**
-     * The earliest time that the next call may return. As in Redis, TIME follows a clock that is
-     * set back.
+     * The earliest time that the next TIME call may return, in microseconds. It is 0 after the wall
+     * clock was set back, so that TIME goes back too, as in Redis.
      */
     long successor(long unixAheadNow) {
       return unixAhead - unixAheadNow >= SET_BACK_MILLIS ? 0 : micros + 1;
@@ -44,7 +47,10 @@ public final class ScriptClock {
   private Reading ofWrites = Reading.NONE;
   private Reading ofReads = Reading.NONE;
 
-  /** The first TIME of the current script, which a router sent at {@code sentMicros}. */
+  /**
+   * The result of the current script's first TIME call. {@code sentMicros} is when the router sent
+   * the script.
+   */
   public long first(Execution x, long sentMicros) {
     long ofEntry = x.toUnix(x.now) * 1000;
     long time = Math.clamp(sentMicros, ofEntry - SKEW_MAX_MICROS, ofEntry + SKEW_MAX_MICROS);

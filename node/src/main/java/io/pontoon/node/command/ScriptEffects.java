@@ -31,12 +31,12 @@ public final class ScriptEffects {
   private static final int NONE = -1;
 
   /**
-   * The counters of a script, which affect the limits of later commands in the same entry.
+   * The counters of a script, which affect the limits of later commands in the same log entry.
    *
-   * @param spent the steps used of its scope's budget
+   * @param spent the steps that the script has used of its script or transaction budget
    * @param work see {@link Work}
    * @param lookedAt see {@link Execution#lookedAt}
-   * @param lastTime the last result of TIME in its scope; 0 for none
+   * @param lastTime the last result of TIME in the script or its enclosing transaction; 0 for none
    */
   public record Totals(long spent, long work, long lookedAt, long lastTime) {}
 
@@ -60,13 +60,16 @@ public final class ScriptEffects {
 
   private int replayed;
 
-  /** Records the scripts of the next entry. */
+  /** Starts recording the effects of the scripts in the next log entry. */
   public void record() {
     isRecording = true;
     ordinal = 0;
   }
 
-  /** Supplies the effects of the next entry, which have passed {@link #check}. */
+  /**
+   * Supplies the leader's recorded effects for the next log entry. They must have passed {@link
+   * #check}.
+   */
   public void replay(byte[] effects) {
     received = ByteBuffer.wrap(effects);
     ordinal = 0;
@@ -92,7 +95,7 @@ public final class ScriptEffects {
     return recorded.grownBytes();
   }
 
-  /** Frees the buffer; between entries only. */
+  /** Frees the recording buffer. Call it only between log entries. */
   public void shrink() {
     recorded.shrink();
   }
@@ -179,7 +182,7 @@ public final class ScriptEffects {
     return new Script(in.array(), from, from + calls, totals, replyAt, in.position());
   }
 
-  /** Returns the position of the skipped bytes. */
+  /** Skips {@code bytes} bytes of the buffer, and returns the position at which they begin. */
   private static int skip(ByteBuffer in, int bytes) {
     int at = in.position();
     if (bytes < 0 || bytes > in.remaining()) {

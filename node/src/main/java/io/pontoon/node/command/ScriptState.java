@@ -9,7 +9,7 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public final class ScriptState {
-  /** The steps that are counted for a script that exceeds its budget and is undone. */
+  /** The {@link Work} that is counted for a script that exceeds its budget and is undone. */
   private static final long OVERRUN_STEPS = 2_000_000;
 
   private final Execution x;
@@ -55,7 +55,7 @@ public final class ScriptState {
     calledByScript = true;
   }
 
-  /** Sets the sources of scripts that the group keeps. */
+  /** Sets the group's store of script source texts. */
   public void sources(ScriptSources kept) {
     sources = kept;
   }
@@ -64,7 +64,10 @@ public final class ScriptState {
     return sources;
   }
 
-  /** Sets where the group's scripts record their effects, or find them. */
+  /**
+   * Sets the object in which the group's leader records the effects of scripts, and from which
+   * followers replay them.
+   */
   public void effects(ScriptEffects ofGroup) {
     effects = ofGroup;
   }
@@ -83,8 +86,8 @@ public final class ScriptState {
   }
 
   /**
-   * Declares that this group has all keys of the cluster and that none is locked. Call it after
-   * {@link Execution#beginCall}.
+   * Lets the current command read keys that it does not name. The caller guarantees that this group
+   * owns all slots and that no key is locked. Call it after {@link Execution#beginCall}.
    */
   public void reachAllKeys() {
     reachesAllKeys = true;
@@ -105,8 +108,8 @@ public final class ScriptState {
   }
 
   /**
-   * Sets whether the leader was over its memory limit, which a script checks for itself. Call it
-   * after {@link Execution#begin}.
+   * Sets whether the leader was over its memory limit when it proposed the command. A script checks
+   * this flag itself. Call it after {@link Execution#begin}.
    */
   public void overMemory(boolean isOver) {
     overMemory = isOver;
@@ -121,8 +124,9 @@ public final class ScriptState {
   }
 
   /**
-   * Whether the connection's later commands would be executed even if this script were refused.
-   * That always holds for a read, because only one replica executes it.
+   * Whether the client's later commands would be executed even if this script were refused, so that
+   * a retry of the script would run out of order. This includes read-only scripts, because only one
+   * replica executes them.
    */
   public boolean mayBeOvertaken() {
     return (x.isRead() || inReservedRun) && x.settings().hasUnbrokenRuns();
@@ -144,8 +148,8 @@ public final class ScriptState {
   }
 
   /**
-   * Marks the command as part of a router's plan, so its reply goes to that router. Call it after
-   * {@link Execution#begin}.
+   * Marks the command as one call of a transaction that a router has planned, so that its reply is
+   * meant for the router and not for a client. Call it after {@link Execution#begin}.
    */
   public void markPlanned() {
     isPlanned = true;

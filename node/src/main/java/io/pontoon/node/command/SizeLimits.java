@@ -26,7 +26,10 @@ public record SizeLimits(int stringMax, int replyMax, int heapMax, long uploadsM
   /** Redis's default {@code proto-max-bulk-len}. */
   private static final int STRING_MAX = 512 << 20;
 
-  /** The string length that cluster version 5 allows regardless of memory. */
+  /**
+   * The lowest limit on a string's length. Cluster version 5 allows strings of this length
+   * regardless of memory.
+   */
   static final int STRING_MIN = 64 << 20;
 
   private static final int REPLY_MIN = 66 << 20;

@@ -32,7 +32,7 @@ public final class Uploads {
 
   private static final int COUNT_MAX = 1_000;
 
-  /** The reply to a piece of an upload that the group does not have. */
+  /** The reply to a piece that belongs to an unknown upload. */
   private static final int UNKNOWN = -1;
 
   private static final String TOO_MANY =
@@ -46,11 +46,12 @@ public final class Uploads {
     long usedAt;
 
     /**
-     * The {@code run_upload} command that refers to this upload while it is kept; otherwise empty.
+     * The encoded {@code run_upload} command that refers to this upload, while a waiting command or
+     * a prepared transaction part needs the upload; otherwise empty.
      */
     byte[] reference = {};
 
-    /** The id under which it waits for locks; 0 for none. */
+    /** The id under which the uploaded command waits for locks; 0 if it is not waiting. */
     long waiting;
 
     Upload(long id, int length) {
@@ -65,8 +66,8 @@ public final class Uploads {
     private final int length;
 
     /**
-     * A copy of the bytes that a SET may overwrite during the snapshot; see {@link
-     * NativeBytes#HEAD}.
+     * A copy of the upload's first bytes, because a SET may overwrite them while the snapshot is
+     * written; see {@link NativeBytes#HEAD}.
      */
     private final byte[] head;
 
@@ -116,7 +117,7 @@ public final class Uploads {
         x -> x.reply.error("TRYAGAIN the pieces of a large command have expired; not executed"));
   }
 
-  /** The id in argument 0. */
+  /** The upload id in argument 0. */
   static long id(Args args) {
     return ByteBuffer.wrap(args.array()).getLong(args.offset(0));
   }
@@ -129,7 +130,7 @@ public final class Uploads {
     limits = changed;
   }
 
-  /** Lowers the bound on all uploads to this many bytes, until the next call. */
+  /** Lowers the limit on the total size of all uploads to {@code bytes}, until the next call. */
   public void allow(long bytes) {
     allowed = bytes;
   }
@@ -197,7 +198,7 @@ public final class Uploads {
     return upload != null && upload.filled == upload.bytes.length() ? upload : null;
   }
 
-  /** Frees an upload, unless a waiting command or a part refers to it. */
+  /** Frees an upload, unless a waiting command or a prepared transaction part refers to it. */
   void drop(long id) {
     Upload upload = uploads.get(id);
     if (upload != null && upload.reference.length == 0) {
@@ -211,7 +212,7 @@ public final class Uploads {
     upload.bytes.release();
   }
 
-  /** Whether {@link #expire} would free an abandoned upload at this time of the log. */
+  /** Whether {@link #expire} would free an abandoned upload at log time {@code now}. */
   public boolean hasAbandoned(long now) {
     return !uploads.isEmpty() && uploads.values().stream().anyMatch(each -> isIdle(each, now));
   }
@@ -306,7 +307,10 @@ public final class Uploads {
     }
   }
 
-  /** Whether all bytes that {@link #read} has announced were loaded. */
+  /**
+   * Whether {@link #load} has received the entire content of every upload that {@link #read} has
+   * decoded.
+   */
   public boolean isLoaded() {
     return loading.isEmpty();
   }

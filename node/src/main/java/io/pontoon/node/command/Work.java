@@ -5,21 +5,23 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * A running estimate of the time that commands have taken, in steps of about one Lua instruction.
- * Only writes add the same amount on every replica, so replicated decisions may depend only on
- * their share.
+ * Only writes add the same amount on every replica, so replicated decisions may depend only on the
+ * steps that writes add.
  */
 @NullMarked
 public final class Work {
   /**
-   * The steps that each command may take uncounted. The entry's size already limits the number of
-   * commands.
+   * The steps of each command that {@link #addExcess} does not count. A log entry's size already
+   * limits the number of its commands.
    */
   public static final int STEPS_OF_COMMAND = 2_000;
 
-  /** The cost of looking up, adding or removing one element or key. */
+  /** The cost in steps of looking up, adding or removing one element or key. */
   public static final int STEPS_OF_ELEMENT = 50;
 
-  /** The cost of visiting one element in a scan, comparing two, or writing one to a reply. */
+  /**
+   * The cost in steps of visiting one element in a scan, comparing two, or writing one to a reply.
+   */
   public static final int STEPS_OF_VISIT = 10;
 
   private static final int BYTES_OF_STEP = 16;
@@ -46,17 +48,20 @@ public final class Work {
     steps += of(bytes, elements);
   }
 
-  /** Adds the part of one command's steps that exceeds {@link #STEPS_OF_COMMAND}. */
+  /** Adds the amount by which one command's steps exceed {@link #STEPS_OF_COMMAND}. */
   public void addExcess(long ofCommand) {
     steps += Math.max(0, ofCommand - STEPS_OF_COMMAND);
   }
 
-  /** The steps for copying {@code bytes} and examining {@code elements}. */
+  /** The estimated cost in steps of copying {@code bytes} and examining {@code elements}. */
   public static long of(long bytes, long elements) {
     return bytes / BYTES_OF_STEP + elements * STEPS_OF_ELEMENT;
   }
 
-  /** The steps for using each argument once: its bytes are hashed or parsed, and copied. */
+  /**
+   * The estimated cost in steps of using each argument once: hashing or parsing its bytes, and
+   * copying them.
+   */
   public static long of(Args args) {
     long bytes = 0;
     for (int i = 0; i < args.count(); i++) {
@@ -65,7 +70,7 @@ public final class Work {
     return of(4 * bytes, args.count());
   }
 
-  /** The steps for sorting {@code count} elements. */
+  /** The estimated cost in steps of sorting {@code count} elements. */
   public static long ofSorting(long count) {
     return count * (Long.SIZE - Long.numberOfLeadingZeros(count)) * STEPS_OF_VISIT;
   }

@@ -33,7 +33,7 @@ public final class BookkeepingCheck {
     databases = keyspace.writer().databases();
   }
 
-  /** The slots that have entries or are charged for any. */
+  /** The slots that have entries, or whose byte count is not zero. */
   public static BitSet usedSlots(Keyspace keyspace) {
     BitSet slots = new BitSet();
     keyspace.writer().slotBytes().forEachAtLeast(1, slots::set);

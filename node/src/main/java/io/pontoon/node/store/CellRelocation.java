@@ -7,11 +7,11 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * Moves the entries and tables of a keyspace for its {@link Compactor}. A cell is copied with its
- * marks and access time, and no listener is notified, so only handles change.
+ * flags and access time, and no listener is notified, so only the handles of the entries change.
  */
 @NullMarked
 final class CellRelocation implements Compactor.Walk {
-  /** One step examines about this many entries. */
+  /** The approximate number of entries that one compaction step examines. */
   private static final int ENTRIES_OF_STEP = 16;
 
   private final Keyspace keyspace;

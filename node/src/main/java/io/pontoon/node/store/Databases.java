@@ -25,7 +25,7 @@ public final class Databases {
     return map().visible(sizes().of(keyspace.cell(entry)));
   }
 
-  /** Like {@link Keyspace#size}, of one numbered database. */
+  /** Like {@link Keyspace#size}, for one numbered database. */
   public long size(int database) {
     if (map().stored(database) != 0) {
       return sizes().size(map().stored(database), keyspace.hidden());
@@ -37,7 +37,7 @@ public final class Databases {
     return size;
   }
 
-  /** Like {@link KeyExpiry#expiring}, of one numbered database. */
+  /** Like {@link KeyExpiry#expiring}, for one numbered database. */
   public long expiring(int database) {
     if (map().stored(database) != 0) {
       return sizes().expiring(map().stored(database));

@@ -12,8 +12,9 @@ import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Checks the values that {@link Hashes} stores: hashes, sets and sorted sets. A second index over
- * the same fields is compared by a sum of hashes, which needs no memory and no lookups.
+ * Checks the values that {@link Hashes} stores: hashes, sets and sorted sets. If a value also has a
+ * tree of its fields by score or expiry time, the two are compared by their sums of hashes, which
+ * needs no memory and no lookups.
  */
 @NullMarked
 public final class HashCheck {
@@ -114,7 +115,10 @@ public final class HashCheck {
     }
   }
 
-  /** {@code flags} may be set in addition to the encoding in the first byte. */
+  /**
+   * Checks the encoding of a value that is stored in its cell, and returns its number of fields.
+   * {@code flags} are the bits that the first byte may have in addition to the encoding.
+   */
   private int countInCell(int flags) {
     int encoding = cell.get(0) & ~flags;
     require(encoding == Hashes.LISTPACK || encoding == Hashes.HASHTABLE, "its encoding is unknown");

@@ -32,7 +32,7 @@ public final class Journals {
     keyspace.writer().keepsIn(journal);
   }
 
-  /** Whether {@link #undo} may follow. */
+  /** Whether changes are being recorded, so that they can be undone. */
   public boolean isUndoable() {
     return isUndoable;
   }
@@ -63,9 +63,10 @@ public final class Journals {
   }
 
   /**
-   * Records changes in the open journal until {@link #suspend}, adding to those of earlier
-   * resumptions. They stay undoable until {@link #endSuspended}. Meanwhile no other command may
-   * change their keys permanently, no page may be freed, and no snapshot may begin.
+   * Records changes in the journal that spans several log entries, until {@link #suspend}. They are
+   * added to the changes from earlier calls, and all stay undoable until {@link #endSuspended}.
+   * Until then no other command may change the same keys permanently, no page may be freed, and no
+   * snapshot may begin.
    */
   public void resume() {
     isUndoable = true;

@@ -51,10 +51,7 @@ public final class KeyExpiry {
     pause = other.pause.copy();
   }
 
-  /**
-   * Sets how far Unix time is ahead of the log's time, in ms. Call it before {@link
-   * Keyspace#clock}.
-   */
+  /** Sets how far Unix time is ahead of log time, in ms. Call it before {@link Keyspace#clock}. */
   public void unixAhead(long millis) {
     pause.unixAhead(millis);
   }
@@ -65,7 +62,8 @@ public final class KeyExpiry {
   }
 
   /**
-   * Whether this deadline has passed at {@code now}, so that setting it removes the key or field.
+   * Whether {@code expireAt} has passed at {@code now}, so that setting this expiry time removes
+   * the key or field.
    */
   public boolean hasPassed(long expireAt, long now) {
     return expireAt != Keyspace.NO_EXPIRY && expireAt <= (pause.covers(now) ? 0 : now);
@@ -86,7 +84,7 @@ public final class KeyExpiry {
     return Cell.expireAt(keyspace.cell(entry));
   }
 
-  /** Returns the entry's handle, which may be a new one. */
+  /** Sets a key's expiry time. Returns the entry's handle, which may be a new one. */
   public long setExpireAt(long entry, long expireAt) {
     assert keyspace.arena().holds(entry);
     return hasFieldsThatExpire(entry)
@@ -134,13 +132,13 @@ public final class KeyExpiry {
       expirySeen = Math.max(expirySeen, last);
       return !keyspace.hashes().isOver(entry, now);
     } catch (DamagedValueException damaged) {
-      return true; // Scans must get past the key, and DEL must find it.
+      return true; // so that scans go on and DEL finds it
     }
   }
 
   /**
-   * The latest expiry time that has hidden a key or field from {@link Keyspace#find} since {@link
-   * #forgetExpirySeen}; {@link Long#MIN_VALUE} for none.
+   * The latest expiry time for which {@link Keyspace#find} has treated a key or field as missing
+   * since {@link #forgetExpirySeen}; {@link Long#MIN_VALUE} for none.
    */
   public long expirySeen() {
     return expirySeen;
@@ -151,8 +149,8 @@ public final class KeyExpiry {
   }
 
   /**
-   * If active expiry is off, starts collecting the due keys that lookups find, for {@link #expired}
-   * to visit.
+   * If active expiry is off, starts collecting the expired keys that lookups find, so that {@link
+   * #expired} can visit them.
    */
   public void beginLazyExpiry() {
     met.clear();
@@ -160,8 +158,8 @@ public final class KeyExpiry {
   }
 
   /**
-   * Stops collecting due keys, so that other lookups, such as those of search indexes, remove
-   * nothing.
+   * Stops collecting expired keys, so that lookups outside commands, such as those of search
+   * indexes, cause no removal.
    */
   public void endLazyExpiry() {
     metBytesLeft = 0;
@@ -196,14 +194,14 @@ public final class KeyExpiry {
     keyspace.hashes().expiry().stopSweeping(entry);
   }
 
-  /** Keys that have an expiry, or fields with one. */
+  /** The number of keys that have an expiry time, or have hash fields with one. */
   public long expiring() {
     return keyspace.index().expiring();
   }
 
   /**
-   * Visits up to about {@code max} entries that have an expiry or fields with one, and examines a
-   * bounded number of others. The next call continues where this one stopped.
+   * Visits up to about {@code max} entries that have an expiry time or expiring hash fields. It
+   * skips only a bounded number of other entries. The next call continues where this one stopped.
    */
   public void sampleExpiring(int max, EntryVisitor visitor) {
     evictionScan.expired(Long.MAX_VALUE - 1, max, visitor);

@@ -13,7 +13,7 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public final class KeyPrefetch {
-  /** The maximum number of keys between two calls of {@link #load}. */
+  /** The maximum number of keys that may be added between two calls of {@link #load}. */
   public static final int KEYS_MAX = 32;
 
   private final Keyspace keyspace;
@@ -31,7 +31,10 @@ public final class KeyPrefetch {
     hashes[count++] = keyspace.hash(key, offset, length);
   }
 
-  /** Loads what was added. Results are stored only so that the compiler keeps the loads. */
+  /**
+   * Loads the keys that were added since the last call into the CPU cache. Results are stored only
+   * so that the compiler keeps the loads.
+   */
   public void load() {
     KeyIndex index = keyspace.index();
     CellArena arena = keyspace.arena();

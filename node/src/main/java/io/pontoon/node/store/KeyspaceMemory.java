@@ -13,7 +13,7 @@ import org.jspecify.annotations.NullMarked;
 /** Measures the memory of a keyspace, and frees what it no longer needs. */
 @NullMarked
 public final class KeyspaceMemory {
-  /** The approximate size of an entry in its bucket table. */
+  /** The approximate bytes that one entry takes in the hash table of keys. */
   private static final int INDEX_BYTES = 12;
 
   private final Keyspace keyspace;
@@ -127,14 +127,14 @@ public final class KeyspaceMemory {
     keyspace.writer().pages().free(most, slots, spared);
   }
 
-  /** Whether {@link #freePages} would find any. */
+  /** Whether {@link #freePages} would find any page to free. */
   public boolean hasPagesToFree(IntPredicate slots) {
     return keyspace.writer().pages().hasDetached(slots, spared);
   }
 
   /**
-   * Protects the pages with these ids from being freed; see {@link StagedValues}. The predicate
-   * must depend only on replicated state.
+   * Protects the pages whose page IDs satisfy {@code ids} from being freed; see {@link
+   * StagedValues}. The predicate must depend only on replicated state.
    */
   public void sparePages(LongPredicate ids) {
     spared = ids;

@@ -48,7 +48,10 @@ public final class OrderedRecords {
     return keyspace.create(type, key, 0, key.length, EMPTY);
   }
 
-  /** Begins a value for {@link Keyspace#give} or {@link Keyspace#discard}. */
+  /**
+   * Creates an empty value that is not stored under a key yet. The caller must pass it to {@link
+   * Keyspace#give} or {@link Keyspace#discard}.
+   */
   public long draft(ValueType type, byte[] key, long seed) {
     return keyspace.writer().pages().draft(type, keyspace.rules().slot(key), seed, EMPTY);
   }
@@ -61,7 +64,9 @@ public final class OrderedRecords {
     return NativeMemory.getLong(keyspace.valueAddress(value) + LAST);
   }
 
-  /** A number whose meaning the value's type defines; 0 at first. */
+  /**
+   * The value's tag, a number that each type may use for its own purpose. It is 0 in a new value.
+   */
   public long tag(long value) {
     return tagOfCell(keyspace.cell(value));
   }
@@ -126,8 +131,9 @@ public final class OrderedRecords {
   }
 
   /**
-   * Adds a record, or replaces the one with its key. The number is from 0 to 2<sup>53</sup>. Only
-   * the highest number that a type uses may belong to several records.
+   * Adds a record, or replaces the record with the same key. {@code number} is from 0 to
+   * 2<sup>53</sup>. Records may share a number only if it is the highest number that the value's
+   * type uses.
    */
   public long put(long value, long number, byte[] record, int keyLength, int length, long seed) {
     boolean appends = number > lastNumber(value);
@@ -192,7 +198,8 @@ public final class OrderedRecords {
   }
 
   /**
-   * Makes the pages below a bound part of a paged value, so that they are copied and freed with it.
+   * Makes all page numbers below {@code bound} part of a paged value, so that those pages are
+   * copied and freed with it.
    */
   public long includePages(long value, int bound) {
     if (bound <= NativeMemory.getInt(keyspace.valueAddress(value) + Pages.BOUND)) {
@@ -208,7 +215,10 @@ public final class OrderedRecords {
     return isPaged(own) ? includePages(own, tree.bound(keyspace.valueAddress(own))) : own;
   }
 
-  /** Replaces the bytes between two addresses with the buffer's, and empties the buffer. */
+  /**
+   * Replaces the value's bytes between two addresses with the content of {@link #buffer}, and
+   * empties the buffer.
+   */
   private long splice(long value, long from, long to) {
     int at = (int) (from - keyspace.valueAddress(value));
     long spliced =

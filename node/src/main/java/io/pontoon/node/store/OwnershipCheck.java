@@ -14,14 +14,14 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks the values of one slot, and that each of its pages belongs to exactly one of them or is
- * marked for lazy freeing, as the pages of staged values are too.
+ * Checks the values of one slot. Also checks that each page of the slot belongs to exactly one
+ * value, or is marked for lazy freeing. The pages of staged values have that mark too.
  */
 @NullMarked
 public final class OwnershipCheck {
   private static final int NOT_DETACHED = -1;
 
-  /** The slot's pages that have one page ID. */
+  /** The number of the slot's pages that share one page ID, and the values that own them. */
   private static final class Usage {
     final List<Long> owners = new ArrayList<>(1);
     int pages;

@@ -15,7 +15,10 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class PageIds {
-  /** The first bits of a fingerprint choose a table, so that growth moves few words at a time. */
+  /**
+   * The number of leading fingerprint bits that select one of the hash tables. With many small
+   * tables, each resize moves only a few entries.
+   */
   private static final int TABLE_BITS = 8;
 
   private static final int CAPACITY_MIN = 8;
@@ -28,7 +31,10 @@ final class PageIds {
 
   private long bytes;
 
-  /** The IDs that have lost their last entry under an open undo journal. */
+  /**
+   * The page IDs whose last entry was removed by a change that can still be undone. They count as
+   * used until {@link #releaseRetained}.
+   */
   private long[] retained = {};
 
   private int retainedCount;
@@ -137,7 +143,10 @@ final class PageIds {
     return place;
   }
 
-  /** Moves displaced words back, so that no tombstone is needed. */
+  /**
+   * Deletes an entry of a hash table, and shifts later colliding entries back so that no tombstone
+   * is needed.
+   */
   private void delete(int table, int place) {
     int mask = capacities[table] - 1;
     int hole = place;

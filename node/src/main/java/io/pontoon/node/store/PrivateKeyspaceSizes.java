@@ -25,10 +25,16 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 public final class PrivateKeyspaceSizes {
-  /** This exceeds the number of users that a cluster can have. Above it, counting starts over. */
+  /**
+   * The most private keyspaces that are counted before all counts are discarded. It exceeds the
+   * number of users that a cluster can have.
+   */
   private static final int KEYSPACES_MAX = 20_000;
 
-  /** One call recounts about this many keys and pages, which takes a few milliseconds. */
+  /**
+   * The approximate number of keys and pages that one {@link #refresh} recounts, which takes a few
+   * milliseconds.
+   */
   private static final int RECOUNTED_MAX = 30_000;
 
   private static final int NAME_MAX = KeyspaceSizes.NAME_MAX;
@@ -39,7 +45,10 @@ public final class PrivateKeyspaceSizes {
     final SparseLongs bySlot = new SparseLongs(Slots.COUNT, 0);
     long total;
 
-    /** The most bytes that one slot has had, which bounds the size of each value. */
+    /**
+     * The most bytes that the keyspace has had in one slot, which is an upper bound on the size of
+     * each of its values.
+     */
     long largest;
 
     /** The number of slots that have not been recounted since this count began. */
@@ -94,8 +103,8 @@ public final class PrivateKeyspaceSizes {
     if (Database.of(name, 0, length) != Database.SESSIONS) {
       return null;
     }
-    // A retry session is counted under its user's identity. That has a colon, which no keyspace
-    // name has.
+    // A retry session is counted under its user's identity, which contains a colon and so cannot be
+    // mistaken for a keyspace name.
     String user = word(Database.PREFIX, Math.min(length, Database.PREFIX + NAME_MAX), ' ');
     return user.contains(":") ? counts.get(user) : null;
   }
@@ -131,7 +140,10 @@ public final class PrivateKeyspaceSizes {
     }
   }
 
-  /** Returns the work done. */
+  /**
+   * Recounts the private keyspaces' bytes in one slot, and returns the amount of work that this
+   * took.
+   */
   private long recount(Keyspace keyspace, int slot) {
     boolean wasOccupied = occupied.get(slot);
     if (wasOccupied) {
@@ -155,7 +167,9 @@ public final class PrivateKeyspaceSizes {
     return keyspace.walk().slotEntries(slot) + (wasOccupied ? counts.size() / 16L : 0);
   }
 
-  /** The bytes of a keyspace that {@link #refresh} was given. */
+  /**
+   * The bytes that a private keyspace takes. Its name must have been passed to {@link #refresh}.
+   */
   public long bytes(String keyspace) {
     Count count = counts.get(keyspace);
     return count == null ? 0 : Math.max(0, count.total);

@@ -18,7 +18,8 @@ final class RunningDigest {
   private final LongUnaryOperator hash;
 
   /**
-   * The entries that are not in the sum. They are hashed later, because callers fill them in place.
+   * The changed entries that are not included in the digest yet. They are hashed later, because
+   * callers fill an entry in place after reporting it.
    */
   private Set<Long> changed = new LinkedHashSet<>();
 

@@ -23,8 +23,8 @@ import org.jspecify.annotations.NullMarked;
 /**
  * Finds time series by their labels.
  *
- * <p>Behind {@link Pages#HEAD}, a series' value has the length of its links and the number and
- * length of its labels in native order, and then the labels.
+ * <p>After its first {@link Pages#HEAD} bytes, a series' value has the length of its links and the
+ * number and length of its labels in native order, and then the labels.
  */
 @NullMarked
 public final class SeriesIndex implements TypeIndex {
@@ -33,12 +33,15 @@ public final class SeriesIndex implements TypeIndex {
   public static final int LABELS_LENGTH = LABEL_COUNT + Integer.BYTES;
   public static final int LABELS = LABELS_LENGTH + Integer.BYTES;
 
-  /** The table overhead of a key, or of a label that no other series has, without its text. */
+  /**
+   * The bytes of table overhead for one key, or for one label that no other series has, excluding
+   * its text.
+   */
   private static final int ROW_BYTES = 64;
 
   /**
-   * The steps per label byte. Indexing a short label takes about as long as adding a few elements
-   * to a collection.
+   * The cost of indexing, in steps per label byte. Indexing a short label takes about as long as
+   * adding a few elements to a collection.
    */
   private static final int STEPS_OF_LABEL_BYTE = 16;
 
@@ -48,7 +51,10 @@ public final class SeriesIndex implements TypeIndex {
   private final Dictionary terms = new Dictionary(memory, Postings.ROW_BYTES);
   private final Postings postings = new Postings(memory);
 
-  /** For each key, the bytes from {@link #LINKS_LENGTH} on, as they were indexed. */
+  /**
+   * For each key, a copy of its value's bytes from {@link #LINKS_LENGTH} on, as they were when the
+   * key was indexed.
+   */
   private final Column indexed = memory.cellColumn();
 
   private int linked;
@@ -182,7 +188,8 @@ public final class SeriesIndex implements TypeIndex {
   }
 
   /**
-   * The term that marks a linked series. No filter can match it, because its label name is empty.
+   * The index term under which a series with compaction links is listed, given its key's hash. No
+   * filter can match the term, because its label name is empty.
    */
   private static byte[] termOfLinked(int access) {
     return term(new Label("", Integer.toHexString(access | KeyHashes.WRITE)));

@@ -63,7 +63,7 @@ public final class SnapshotLoader {
 
           @Override
           public void loaded(ValueType type, byte[] name, int offset, int length) {
-            // All entries are kept.
+            // By default, every loaded entry is kept.
           }
         };
 

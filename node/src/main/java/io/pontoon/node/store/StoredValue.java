@@ -62,7 +62,7 @@ public final class StoredValue {
     return copy(entry);
   }
 
-  /** Claims a page that must exist. */
+  /** Returns a page, which must exist, and marks it as owned by this value. */
   public ByteBuffer page(int number) {
     require(number >= 0 && isPaged(), "it refers to an impossible page");
     long page = keyspace.writer().pages().peek(slot, id, number);
@@ -94,8 +94,8 @@ public final class StoredValue {
   }
 
   /**
-   * Requires all page numbers to be below the bound, because other pages would be neither copied
-   * nor freed.
+   * Requires all of the value's page numbers to be below {@code bound}, because higher pages would
+   * be neither copied nor freed with it.
    */
   void requireBelow(int bound) {
     require(claimed.length() <= bound, "a page lies beyond the bound in its head");
@@ -109,7 +109,10 @@ public final class StoredValue {
     return Cell.expireAt(keyspace.cell(entry));
   }
 
-  /** Makes the pages with another ID part of this value. */
+  /**
+   * Marks the pages with ID {@code timesId}, which hold a hash's field expiry times, as part of
+   * this value. Returns the access to those pages.
+   */
   StoredValue claimTimes(long timesId) {
     times = new StoredValue(this, timesId);
     return times;
@@ -125,7 +128,10 @@ public final class StoredValue {
     return ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
   }
 
-  /** The array of a buffer from {@link #cell} or {@link #page}, with the same positions. */
+  /**
+   * The array that backs a buffer from {@link #cell} or {@link #page}. Its indexes equal the
+   * buffer's positions.
+   */
   @SuppressWarnings("ByteBufferBackingArray")
   public static byte[] bytes(ByteBuffer copy) {
     return copy.array();

@@ -39,7 +39,10 @@ public final class StreamCheck {
   private long length;
   private int parts;
 
-  /** Whether the page that the head names as the last was visited, and no entry came after it. */
+  /**
+   * Whether the check has visited the page that the stream's header names as its last page, and has
+   * found no entry after that page.
+   */
   private boolean endsInLastPage;
 
   private StreamCheck(StoredValue stream) {
@@ -80,8 +83,9 @@ public final class StreamCheck {
   }
 
   /**
-   * Checks entries. After a trim and an XSETID to a lower ID, {@code least} bounds only the
-   * entries' times.
+   * Checks the entries of one page or cell, whose IDs begin at {@code least}. Only their
+   * milliseconds are compared with that bound, because a trim followed by an XSETID to a lower ID
+   * can break it for sequence numbers.
    */
   private void entries(StreamId least, ByteBuffer part, int from, int count) {
     entries.take(StoredValue.bytes(part), from, count);
@@ -177,8 +181,9 @@ public final class StreamCheck {
   }
 
   /**
-   * Reads a producer's record. Depending on the kind, the entry's ID comes after, between or before
-   * the two names.
+   * Reads a record of an idempotent message, and returns a hash of its content. Depending on the
+   * kind of record, the entry's ID comes before, between or after the producer's name and the
+   * idempotent ID.
    */
   private long message(int kind) {
     StreamId entry = kind == StreamRecords.BY_AGE ? record.nextId() : StreamId.MIN;

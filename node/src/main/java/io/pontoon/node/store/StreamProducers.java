@@ -9,8 +9,9 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The idempotent producers of the stream that is open in {@link Streams}: the ids under which each
- * has recently added entries. A stream that never had one stores nothing here.
+ * The idempotent producers of the stream that is open in {@link Streams}: for each producer, the
+ * idempotent IDs under which it has recently added entries. A stream that never had such a producer
+ * stores nothing here.
  */
 @NullMarked
 public final class StreamProducers {
@@ -35,7 +36,7 @@ public final class StreamProducers {
       return new State(seconds, maxSize, added + moreAdded, duplicates + moreDuplicates);
     }
 
-    /** The lowest id of an entry that is still remembered at this Unix time. */
+    /** The lowest entry id whose idempotent ID is still remembered at this Unix time. */
     public StreamId oldestAt(long unixMillis) {
       return new StreamId(Math.max(0, unixMillis - seconds * 1000 + 1), 0);
     }
@@ -106,7 +107,7 @@ public final class StreamProducers {
     stream.put(StreamRecords.BY_AGE, byAge(message), key.length(), false, seed);
   }
 
-  /** Forgets at most {@code most} messages whose entries are older than this one. */
+  /** Forgets at most {@code most} messages whose entry ids are lower than {@code oldest}. */
   public void removeBefore(StreamId oldest, int most) {
     List<Message> expired = new ArrayList<>();
     visit(

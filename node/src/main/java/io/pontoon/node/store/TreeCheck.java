@@ -11,7 +11,10 @@ import org.jspecify.annotations.NullMarked;
 /** Checks the order and the counts of scored members, in a cell or in a {@link ScoreTree}. */
 @NullMarked
 public final class TreeCheck {
-  /** Gets the members in their order. It may claim pages that are not the tree's. */
+  /**
+   * Receives the members in their order. It may also claim the value's pages that do not belong to
+   * the tree.
+   */
   public interface Visitor {
     void visit(double score, byte[] bytes, int from, int length);
   }
@@ -20,7 +23,8 @@ public final class TreeCheck {
   private final Visitor visitor;
   private int pages;
 
-  // The last member or bound. The next member may equal a bound, but not a member.
+  // The last member or tree bound that was seen. The next member may equal a bound, but must be
+  // greater than a member.
   private boolean mayEqual = true;
   private double score = Double.NEGATIVE_INFINITY;
   private byte[] bytes = {};
@@ -93,7 +97,10 @@ public final class TreeCheck {
     return count;
   }
 
-  /** Checks the order of the member or bound of this length that ends at the buffer's position. */
+  /**
+   * Checks that the member or tree bound that was just read sorts after the previous one. It is the
+   * {@code length} bytes before the buffer's position.
+   */
   private void advance(double nextScore, ByteBuffer in, int length, boolean isBound) {
     byte[] next = StoredValue.bytes(in);
     int end = in.position();

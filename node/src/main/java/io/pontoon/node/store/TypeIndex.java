@@ -5,9 +5,10 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * State that a replica derives from all values of one type. It follows every change of their cells,
- * including an undo, so snapshots, slot moves and transactions need no code for it. It is called in
- * the middle of a change, and must not use the keyspace. Cells are given by their addresses.
+ * State that a replica derives from all values of one type. It is notified of every change of their
+ * cells, including an undo, so snapshots, slot moves and transactions need no code for it. It is
+ * called in the middle of a change, and must not use the keyspace. Cells are given by their
+ * addresses.
  */
 @NullMarked
 public interface TypeIndex {
@@ -17,12 +18,15 @@ public interface TypeIndex {
   /** Called before a key is removed or gets a value of another type. */
   void remove(long cell);
 
-  /** Whether any key has links to others. */
+  /** Whether any indexed value refers to other keys, as a series with compaction rules does. */
   default boolean hasLinks() {
     return false;
   }
 
-  /** How many keys with the name of this {@code KeyHashes} access have links, in any database. */
+  /**
+   * The number of keys, in any database, that have links to other keys and whose name has the hash
+   * in {@code access}; see {@code KeyHashes}.
+   */
   default int linkedKeys(int access) {
     return 0;
   }
@@ -30,7 +34,10 @@ public interface TypeIndex {
   /** Whether the index agrees with a key's value, for the structural check. */
   boolean describes(long cell);
 
-  /** The bytes derived from one key, in constant time and the same on all replicas. */
+  /**
+   * Estimates the bytes that the index uses for one key. It takes constant time, and gives the same
+   * result on all replicas.
+   */
   long estimatedBytes(long cell);
 
   long bytes();
@@ -40,6 +47,6 @@ public interface TypeIndex {
     return null;
   }
 
-  /** Frees its memory. */
+  /** Frees the index's memory. */
   void close();
 }

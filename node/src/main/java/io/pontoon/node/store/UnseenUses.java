@@ -6,14 +6,17 @@ import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Tracks until when keys may have been used without this replica's knowledge, because another
- * replica or group served their reads. Clients delete keys based on idle time, so a replica never
- * reports an idle time that starts before then. Eviction still ranks keys by the uses that the
- * replica has seen. Times are in ms of log time. Not replicated.
+ * Tracks the last time at which keys may have been used without this replica's knowledge, because
+ * another replica or group served their reads. Clients delete keys based on idle time, so a replica
+ * never reports a key as idle since before that time. Eviction still ranks keys by the uses that
+ * the replica has seen. Times are in ms of log time. Not replicated.
  */
 @NullMarked
 public final class UnseenUses {
-  /** Slots whose numbers are equal modulo this constant share one time. */
+  /**
+   * The number of times that are kept for slots. Slots whose numbers are equal modulo this constant
+   * share one time.
+   */
   private static final int SLOT_CLASSES = 256;
 
   private static final int RESTORED_MAX = 256;
@@ -21,7 +24,10 @@ public final class UnseenUses {
   private boolean isOngoing;
   private long ofAllKeys;
 
-  /** The times for each class of slots; empty until a slot has arrived. */
+  /**
+   * The last time of possible unseen use, indexed by slot modulo {@link #SLOT_CLASSES}; empty until
+   * a slot has moved to this group.
+   */
   private long[] bySlot = {};
 
   /** When RESTORE last set each key's idle time, by key hash. Only the newest are kept. */
@@ -59,7 +65,10 @@ public final class UnseenUses {
     }
   }
 
-  /** For how many seconds this replica has seen every use of the key. */
+  /**
+   * The number of seconds for which this replica has seen every use of the key, which is the
+   * longest idle time that it may report.
+   */
   public long knownSeconds(byte[] key, int slot, long now) {
     long since = Math.max(ofAllKeys, bySlot.length == 0 ? 0 : bySlot[slot % SLOT_CLASSES]);
     if (isOngoing) {

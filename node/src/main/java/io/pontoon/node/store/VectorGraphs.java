@@ -14,20 +14,23 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Connects the vector sets of a keyspace with their graphs, which each replica derives by itself. A
- * set is named by the slot and the id of its pages. Its {@link OrderedRecords#tag} is an estimate
- * of its graph's bytes, or 0 if it is too small to have a graph.
+ * set is identified by its slot and its page ID. A set's {@link OrderedRecords#tag} is an estimate
+ * of its graph's bytes, or 0 if the set is too small to have a graph.
  */
 @NullMarked
 public final class VectorGraphs implements TypeIndex {
   /**
-   * Limits the memory for the names of newly arrived sets. A set that is left out gets its graph at
-   * its next use.
+   * The most bytes of queued key names of sets that have arrived and need a graph. A set that does
+   * not fit the queue gets its graph at its next use.
    */
   private static final int ARRIVED_BYTES_MAX = 1 << 20;
 
   private static final int NAME_OVERHEAD = 128;
 
-  /** Keeps the graphs. Nothing that it does may affect replicated state. */
+  /**
+   * Builds and updates the graphs of the vector sets. Nothing that it does may affect replicated
+   * state.
+   */
   public interface Keeper {
     /** Called when the element with this number was added, replaced or removed. */
     void changed(int slot, long id, int number);
@@ -65,8 +68,8 @@ public final class VectorGraphs implements TypeIndex {
   }
 
   /**
-   * Called after a command has changed a set. If there is no keeper yet, the set is queued like a
-   * newly arrived one.
+   * Called after a command has changed a set. If there is no {@link Keeper} yet, the set is queued
+   * for {@link #takeArrived}.
    */
   public static void saved(Keyspace keyspace, long entry) {
     VectorGraphs graphs = of(keyspace);
@@ -93,17 +96,23 @@ public final class VectorGraphs implements TypeIndex {
     }
   }
 
-  /** The keeper notices by itself that a set's pages are gone, since a rename can keep them. */
+  /**
+   * Does nothing, because a renamed key keeps its pages and so its graph. The {@link Keeper}
+   * notices by itself when a set's pages are gone.
+   */
   @Override
   public void remove(long cell) {}
 
-  /** Graphs follow their sets with a delay, and the keeper compares their digests. */
+  /**
+   * Always true, because a graph may lag behind its set. The {@link Keeper} compares their digests
+   * instead.
+   */
   @Override
   public boolean describes(long cell) {
     return true;
   }
 
-  /** The keeper counts the graphs as search indexes. */
+  /** Always 0, because the {@link Keeper} counts the graphs' memory with the search indexes. */
   @Override
   public long bytes() {
     return 0;
@@ -118,7 +127,10 @@ public final class VectorGraphs implements TypeIndex {
     return !arrived.isEmpty();
   }
 
-  /** Visits each large set that has arrived once, as soon as its slot is complete. */
+  /**
+   * Visits the queued large sets whose slots have arrived completely, and removes them from the
+   * queue.
+   */
   public void takeArrived(Keyspace keyspace, LongConsumer entries) {
     if (!arrived.isEmpty()) {
       arrived.removeIf(name -> take(keyspace, name, entries));

@@ -83,7 +83,9 @@ public final class WholeValues {
     }
   }
 
-  /** Returns -1 for a value without pages. */
+  /**
+   * The offset of the page ID in the output of {@link #writeWhole}; -1 for a value without pages.
+   */
   private static int pageIdOffset(byte[] encoded, int from) {
     ByteReader value = new ByteReader(encoded, from, encoded.length);
     ValueType type = ValueType.of(value.nextByte());

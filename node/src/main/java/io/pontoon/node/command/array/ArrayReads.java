@@ -11,7 +11,10 @@ import org.jspecify.annotations.NullMarked;
 final class ArrayReads {
   private static final int RANGE_MAX = 1_000_000;
 
-  /** The longest reply for an index, with the header of its pair. */
+  /**
+   * The maximum reply size of one array index in bytes, including the header of its index-value
+   * pair.
+   */
   private static final int INDEX_BYTES = 32;
 
   private ArrayReads() {}
@@ -50,7 +53,10 @@ final class ArrayReads {
     replyRange(x, array, from, to);
   }
 
-  /** Returns the elements before the cursor, wrapping around to the array's end. */
+  /**
+   * Executes ARLASTITEMS: replies with the elements that precede the insertion cursor, wrapping
+   * around to the array's end.
+   */
   static void lastItems(Execution x) {
     Rejection.unless(x.parser.isInteger(1, Long.MIN_VALUE, "ERR invalid COUNT"));
     long wanted = x.parser.number;

@@ -62,14 +62,14 @@ public final class ArrayType implements DataType {
     return fits[0];
   }
 
-  /** Begins an array that no key holds yet, and returns its handle. */
+  /** Creates a draft, an array that is not stored under a key yet, and returns its handle. */
   public static long draft(Execution x, long cursor) {
     SparseArray array = SparseArray.draft(x);
     array.setCursor(cursor);
     return array.entry();
   }
 
-  /** Sets an element of a draft, and returns the draft's new handle. */
+  /** Sets an element of an array from {@link #draft}, and returns the array's new handle. */
   public static long set(Execution x, long draft, long index, byte[] value) {
     SparseArray array = new SparseArray(x.keyspace, draft);
     array.set(x, index, value, 0, value.length);

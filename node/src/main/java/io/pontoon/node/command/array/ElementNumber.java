@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * An element's value as a long double, which Redis uses for arithmetic.
  *
- * @param whole the value if {@code extended} is null, which keeps integers fast
+ * @param whole the value as a long, used if {@code extended} is null so that integer arithmetic is
+ *     fast
  * @param infinity 0 for a finite number; otherwise the value, which can be NaN for a sum
  */
 @NullMarked
@@ -64,8 +65,8 @@ record ElementNumber(long whole, @Nullable ExtendedFloat extended, double infini
   }
 
   /**
-   * Redis stores a decimal as a double if the double has two spare bits and prints as the same
-   * text.
+   * Returns the number as Redis would read it back. Redis stores a decimal as a double if that
+   * double's two lowest bits are 0 and it prints as the same text.
    */
   private static ExtendedFloat asStored(ExtendedFloat number, String text) {
     double rounded = Math.scalb(number.mantissa().doubleValue(), number.exponent());
@@ -79,7 +80,7 @@ record ElementNumber(long whole, @Nullable ExtendedFloat extended, double infini
         BigInteger.valueOf((long) Math.scalb(rounded, -exponent)), exponent, false);
   }
 
-  /** The steps for one operation with this number. */
+  /** The estimated cost of one arithmetic operation with this number, in steps of work. */
   long steps() {
     return extended == null ? 0 : Work.STEPS_OF_VISIT + Math.abs(extended.exponent()) / 16L;
   }

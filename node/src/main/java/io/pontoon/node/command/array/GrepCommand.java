@@ -26,7 +26,10 @@ final class GrepCommand {
   private final Execution x;
   private final StepBudget budget;
 
-  /** The argument index of each predicate's kind. The next argument is its pattern. */
+  /**
+   * For each predicate, the index of the argument that names its kind of match. The predicate's
+   * pattern is in the following argument.
+   */
   private final List<Integer> predicates = new ArrayList<>();
 
   private long limit = Long.MAX_VALUE;

@@ -13,7 +13,10 @@ import org.jspecify.annotations.NullMarked;
 final class Indexes {
   private static final String INVALID = "ERR invalid array index";
 
-  /** Matches the further number formats that Redis accepts through C's strtoull. */
+  /**
+   * Matches the lenient integer syntax that Redis accepts through C's strtoull: leading white
+   * space, a sign and leading zeros.
+   */
   private static final Pattern LENIENT =
       Pattern.compile("\\s*+([-+]?)(?=[0-9])0*+([0-9]{0,20}+)(?:\\x00|\\z)");
 
@@ -26,8 +29,8 @@ final class Indexes {
   }
 
   /**
-   * Checks every {@code step}th argument after the key, so that a command fails before its first
-   * change.
+   * Checks that every {@code step}th argument after the key is a valid index, so that a command
+   * fails before its first change.
    */
   static void checkAll(Args args, int step) {
     for (int i = 1; i < args.count(); i += step) {

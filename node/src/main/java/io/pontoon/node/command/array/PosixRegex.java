@@ -31,7 +31,7 @@ final class PosixRegex {
   private static final Pattern HEX =
       Pattern.compile("\\{(\\p{XDigit}{0,7})}|(?!\\{)(\\p{XDigit}{0,2})");
 
-  /** The first and last character of each range of a class. */
+  /** For each POSIX character class, the first and last character of each of its ranges. */
   private static final Map<String, String> CLASSES =
       Map.ofEntries(
           Map.entry("alnum", "09AZaz"),
@@ -219,7 +219,7 @@ final class PosixRegex {
     if (negated) {
       bytes.flip(0, BYTES);
     }
-    bytes.set(BYTES); // RE2 has no empty class, and no byte has this code.
+    bytes.set(BYTES); // not a byte; RE2 has no empty class
     StringBuilder text = new StringBuilder("[");
     for (int low = bytes.nextSetBit(0); low >= 0; low = bytes.nextSetBit(bytes.nextClearBit(low))) {
       text.append("\\x{").append(Integer.toHexString(low)).append("}-\\x{");

@@ -27,7 +27,8 @@ final class SparseArray {
   static final long END = -1;
 
   /**
-   * Indexes from this one up all use it as their record number, and are stored before their values.
+   * The record number that all indexes from this value up share. Such a record stores its real
+   * index in front of its value.
    */
   private static final long HUGE = 1L << 52;
 
@@ -43,7 +44,7 @@ final class SparseArray {
     this.entry = entry;
   }
 
-  /** The array of the key in argument 0. */
+  /** Opens the array that is stored under the key in argument 0. */
   static SparseArray open(Execution x) {
     long entry = x.use(0, ValueType.ARRAY);
     Rejection.unless(entry != Execution.WRONG_TYPE);
@@ -156,7 +157,10 @@ final class SparseArray {
     NativeMemory.copyOut(valueAddress(), to, at, valueLength());
   }
 
-  /** The scratch buffer, with the current value at its beginning. */
+  /**
+   * Copies the current element's value to the start of the command's scratch buffer, and returns
+   * that buffer.
+   */
   byte[] value(Execution x) {
     byte[] value = x.scratch.bytes(valueLength());
     readValue(value, 0);

@@ -23,7 +23,8 @@ final class BloomCommands {
   static final String NOT_FOUND = "ERR not found";
 
   /**
-   * This many probes count as one element, because most lookups in a layer end after two probes.
+   * The number of bit probes that count as one element against a command's limit. It is high
+   * because most lookups in a layer end after two probes.
    */
   private static final int PROBES_PER_ELEMENT = 8;
 
@@ -135,13 +136,16 @@ final class BloomCommands {
     return filter == null ? BloomFilter.create(x, layout) : filter;
   }
 
-  /** Checks the worst case beforehand, so that a refused command has changed nothing. */
+  /**
+   * Checks the worst-case work and reply size against their limits before any probe, so that a
+   * refused command has changed nothing.
+   */
   private static boolean mayProbe(Execution x, int items, int hashes) {
     return x.mayLookAt((long) items * hashes / PROBES_PER_ELEMENT)
         && x.result.fits((long) items * ITEM_REPLY_BYTES);
   }
 
-  /** Returns false after an error. */
+  /** Writes the reply for one added item. Returns false if that reply is an error. */
   private static boolean reply(Execution x, Added added) {
     switch (added) {
       case NEW, PRESENT -> x.reply.bool(added == Added.NEW);

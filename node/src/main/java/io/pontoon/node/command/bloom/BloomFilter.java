@@ -29,12 +29,15 @@ final class BloomFilter {
   private static final long HASH_SEED = 0xc6a4a7935bd1e995L;
 
   /**
-   * With fewer than one probe per this many pages, looking up each page is cheaper than building a
-   * table.
+   * The filter caches all page addresses if a command makes at least one probe per this many pages.
+   * With fewer probes, looking up each page is cheaper than building the cache.
    */
   private static final int PAGES_OF_PROBE = 8;
 
-  /** The largest layer that stays in the CPU cache. */
+  /**
+   * The size of the largest layer that is assumed to fit the CPU cache. The bits of larger layers
+   * are prefetched.
+   */
   private static final int CACHED_BYTES = 1 << 20;
 
   /** The outcome of {@link #add}. */
@@ -69,7 +72,7 @@ final class BloomFilter {
     layout = new BloomLayout(header);
   }
 
-  /** Stores a filter without any bit set under the key in argument 0, which has no live value. */
+  /** Stores an empty filter under the key in argument 0, which must be missing or expired. */
   static BloomFilter create(Execution x, BloomLayout layout) {
     long id = SparsePages.reserve(x, (int) Math.min(PAGE_BYTES, layout.bytes(0)));
     putCell(x, id, layout, Keyspace.NO_EXPIRY);
@@ -92,7 +95,10 @@ final class BloomFilter {
         dueAt);
   }
 
-  /** Writes the counts and layers that {@link #add} has changed. Call it last. */
+  /**
+   * Stores the item counts and layers that {@link #add} has changed. Call it after the command's
+   * last change.
+   */
   void save(Execution x) {
     byte[] header = layout.header();
     if (keyspace.valueLength(entry) == Pages.HEAD + header.length) {
@@ -214,7 +220,7 @@ final class BloomFilter {
     return true;
   }
 
-  /** Returns whether any of the item's bits was clear. */
+  /** Sets the current item's bits in the last layer, and returns whether any of them was clear. */
   private boolean setInLastLayer() {
     int layer = layout.layers() - 1;
     int firstPage = firstPage(layout, layer);

@@ -20,7 +20,9 @@ final class BloomOptions {
   private static final int EXPANSION_MAX = 32_768;
   private static final int NOT_GIVEN = -1;
 
-  /** A higher error rate is accepted, but is lowered to this value. */
+  /**
+   * The highest error rate of a new filter. A command may ask for a higher rate, but gets this one.
+   */
   private static final double ERROR_RATE_CAP = 0.25;
 
   private static final String EXPANSION_RANGE =

@@ -6,7 +6,7 @@ import io.pontoon.node.command.Execution;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** Ends a command that has changed nothing yet with an error reply. */
+/** Thrown to end a command with an error reply. The command must not have changed anything yet. */
 @NullMarked
 public final class Rejection extends RuntimeException {
   private static final long serialVersionUID = 1L;

@@ -6,8 +6,8 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Counts {@link Work} whose amount is not known beforehand against a command's limit of elements,
- * and throws a {@link Rejection} at that limit.
+ * Counts {@link Work} whose amount is not known beforehand. Throws a {@link Rejection} when the
+ * work exceeds the limit on the elements that one command may examine.
  */
 @NullMarked
 public final class StepBudget implements LongConsumer {

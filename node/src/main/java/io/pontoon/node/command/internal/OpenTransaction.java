@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A long transaction that changes its keys in place, one {@link PartHeader#IN_PLACE} part at a
  * time, while the group keeps serving other keys. Its locks hide the changes; a commit keeps them
- * and an abort undoes them. A group has at most one.
+ * and an abort undoes them. A group has at most one open transaction.
  *
  * <p>Every replica builds it from the log. Snapshots never contain it, because no snapshot starts
  * while it exists.
@@ -25,8 +25,8 @@ final class OpenTransaction implements Transactions.Open {
   private static final long BYTES_MAX = 1 << 30;
 
   /**
-   * Like a script in Redis, the transaction continues when memory is full, but may add only this
-   * much data.
+   * The most bytes that the transaction may add while memory is full. Like a script in Redis, it is
+   * not stopped as soon as memory is full.
    */
   private static final long GROWTH_OVER_MEMORY_MAX = 64 << 20;
 
@@ -45,8 +45,8 @@ final class OpenTransaction implements Transactions.Open {
   }
 
   /**
-   * Returns the open transaction of a part that {@linkplain LockRequest#hasJournal holds the
-   * journal}, and starts it if necessary.
+   * Returns the group's open transaction, and starts it if necessary. The transaction with this
+   * {@code id} must {@linkplain LockRequest#hasJournal hold the group's undo journal}.
    */
   static OpenTransaction of(Execution x, Transactions.Id id) {
     if (x.transactions.open() instanceof OpenTransaction open) {
@@ -58,7 +58,10 @@ final class OpenTransaction implements Transactions.Open {
     return open;
   }
 
-  /** Commits or undoes this transaction if it is the open one, and returns whether it was. */
+  /**
+   * Commits or undoes the transaction with this {@code id} if it is the group's open transaction,
+   * and returns whether it was.
+   */
   static boolean end(Execution x, Transactions.Id id, boolean commit) {
     if (!(x.transactions.open() instanceof OpenTransaction open && open.id.equals(id))) {
       return false;

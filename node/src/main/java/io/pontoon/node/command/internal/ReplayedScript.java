@@ -17,14 +17,17 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class ReplayedScript {
   /**
-   * Marks a recorded call whose command could access all keys, or whose message the group posted
-   * itself.
+   * A flag of a recorded call. On a command it means that the command could access all keys. On a
+   * PUBLISH it means that the group posted the message itself, instead of returning it to the
+   * router.
    */
   static final int WHOLE_GROUP = CommandCodec.ROUGHLY;
 
   private ReplayedScript() {}
 
-  /** Writes the reply to the script request in {@code x}. */
+  /**
+   * Applies the recorded calls of the script request in {@code x}, and writes its recorded reply.
+   */
   static void apply(
       Execution x, ScriptScope scope, CommandRunner commands, ScriptEffects.Script effects) {
     ScriptEffects.Totals before = scope.totals(x);

@@ -25,25 +25,28 @@ final class ScriptScope {
   /** The default budget, about 10 ms of a lane's time. */
   static final long STEPS = 2_000_000;
 
-  /** The budget of a transaction or a plain script. */
+  /**
+   * The budget in steps of a transaction with scripts, or of a plain script: one that uses only its
+   * declared keys and has no unbounded loop.
+   */
   static final long STEPS_LONG = 5 * STEPS;
 
   /**
-   * The budget of a plain script that cannot be retried later. Such a script has no unbounded loop,
-   * so the limit only stops one that abuses a library function, after about the five seconds at
-   * which Redis reports BUSY.
+   * The budget in steps of a plain script (see {@link #STEPS_LONG}) that cannot be refused and
+   * retried, because the client's later commands would overtake it. The limit only stops a script
+   * that abuses a library function, after about the five seconds at which Redis reports BUSY.
    */
   static final long STEPS_OVERTAKEN = 500 * STEPS;
 
   /**
-   * The smallest budget. Each scope that exceeds its budget halves the next one's in the same
-   * batch.
+   * The smallest budget in steps. Within one batch, each scope that exceeds its budget halves the
+   * budget of the following scopes, down to this value.
    */
   private static final long STEPS_LEAST = 50_000;
 
   /**
-   * This many pattern-matching steps count as one step, because their estimate is far above the
-   * usual cost.
+   * The estimated steps for matching a channel against subscribed patterns are divided by this,
+   * because the estimate is far above the usual cost.
    */
   private static final int MATCH_STEPS_OF_STEP = 256;
 
@@ -97,7 +100,7 @@ final class ScriptScope {
     return x.spec().isWrite();
   }
 
-  /** The steps that are left. */
+  /** The number of steps that the scope may still use. */
   long budget() {
     return budget;
   }
@@ -107,7 +110,7 @@ final class ScriptScope {
     x.work().add(steps);
   }
 
-  /** The current counters of this scope and of the script in {@code script}. */
+  /** The current counters of this scope, and of the script whose execution is {@code script}. */
   ScriptEffects.Totals totals(Execution script) {
     return new ScriptEffects.Totals(-budget, x.work().steps(), script.lookedAt(), lastTime);
   }
@@ -123,8 +126,8 @@ final class ScriptScope {
   }
 
   /**
-   * Sets the counters to {@code before} plus {@code counted}, as if the script had run on this
-   * replica.
+   * Adds a script's recorded counters, {@code counted}, to the {@link #totals} from {@code before}
+   * it, as if the script had run on this replica.
    */
   void count(Execution script, ScriptEffects.Totals before, ScriptEffects.Totals counted) {
     budget = -(before.spent() + counted.spent());
@@ -147,8 +150,8 @@ final class ScriptScope {
   }
 
   /**
-   * The slot that holds a message's subscriptions. With {@code bySlot}, a shard channel uses its
-   * own slot.
+   * The slot that stores the subscriptions to a published message's channel. It is one fixed slot,
+   * except for a shard channel if {@code bySlot} is set.
    */
   static int homeOf(CommandSpec spec, Args args, boolean bySlot) {
     return bySlot && spec.hasShardChannels()
@@ -156,7 +159,10 @@ final class ScriptScope {
         : ChannelKind.SLOT;
   }
 
-  /** Whether this group has the subscriptions of a slot, and so posts their messages itself. */
+  /**
+   * Whether this group stores the subscriptions of a slot, and so delivers the messages of those
+   * channels itself.
+   */
   boolean hasChannels(int slot) {
     return x.script.slots().owns(slot);
   }
@@ -180,7 +186,9 @@ final class ScriptScope {
     return null;
   }
 
-  /** The messages that are returned in front of the reply. */
+  /**
+   * The messages that the router must publish. They are sent to it in front of the scope's reply.
+   */
   Publications deferred() {
     if (deferred == null) {
       deferred = new Publications();
@@ -211,8 +219,8 @@ final class ScriptScope {
   }
 
   /**
-   * Ends a slice. Returns the given refusal, or a new one if the script has finished with a reply
-   * that is too long.
+   * Ends one slice of a long script. Returns {@code refusal}, or a new refusal if the script has
+   * finished with a reply that is too long.
    */
   @Nullable ScriptRefusal endSlice(@Nullable ScriptRefusal refusal) {
     advanceClock();
@@ -225,7 +233,10 @@ final class ScriptScope {
     }
   }
 
-  /** Returns whether the reply still fits. */
+  /**
+   * Inserts the messages that the router must publish in front of the reply. Returns whether the
+   * reply still fits its size limit.
+   */
   private boolean prependMessages() {
     if (deferred == null) {
       return true;

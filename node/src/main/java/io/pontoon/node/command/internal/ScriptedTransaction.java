@@ -57,8 +57,8 @@ final class ScriptedTransaction {
   }
 
   /**
-   * Whether any command may need more memory. Scripts are skipped, because they check for
-   * themselves.
+   * Whether any command may need more memory. Scripts are skipped, because they check the memory
+   * limit themselves.
    */
   private boolean grows(Args args) {
     for (int i = compound.firstCommand(args); i < args.count(); i++) {
@@ -118,9 +118,10 @@ final class ScriptedTransaction {
   }
 
   /**
-   * Posts a PUBLISH, or returns it for the router to post. From cluster version 9, the router's
-   * flag decides this even if the channels' slot has just moved away. Otherwise a later message for
-   * the same shard channel could overtake this one.
+   * Delivers the message of a queued PUBLISH, or returns it for the router to publish. From cluster
+   * version 9, the group delivers a shard channel's message even if the slot of the ordinary
+   * channels has just moved away. Otherwise a later message for the same shard channel could
+   * overtake this one.
    */
   private static @Nullable ScriptRefusal publish(
       Execution each, int flags, ScriptScope scope, int place) {

@@ -14,12 +14,12 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A long script that runs in an {@link OpenTransaction}, for one budget of steps in each of its
- * parts. The first part holds the script and the others are empty. The script locks each key on
- * first use.
+ * A long script that runs in an {@link OpenTransaction}, in slices. Each part of the transaction
+ * runs one slice, which has its own budget of steps. The first part holds the script and the others
+ * are empty. The script locks each key on first use.
  *
  * <p>A part's reply is an array of one string: the script's reply, or a {@link ScriptRefusal}.
- * After {@code TOO_LONG} and {@code LOCKED} the next part continues it.
+ * After {@code TOO_LONG} and {@code LOCKED} the next part continues the script.
  */
 @NullMarked
 final class SlicedScript {
@@ -38,8 +38,8 @@ final class SlicedScript {
   private long time;
 
   /**
-   * Whether keys are kept from expiring while the script runs. Before cluster version 7, unused
-   * keys do expire.
+   * Whether all keys are kept from expiring while the script runs. Before cluster version 7, the
+   * keys that the script has not used yet do expire.
    */
   private boolean holdsExpiringKeys;
 
@@ -47,7 +47,7 @@ final class SlicedScript {
     this.id = id;
   }
 
-  /** Runs the slice of the part in {@code x}. */
+  /** Runs the script's next slice, for the transaction part that {@code x} executes. */
   void run(Execution x, CompoundCommand compound, ScriptCommands scripts) {
     int begin = x.reply.length();
     ScriptScope scope = new ScriptScope(x, this);
@@ -104,7 +104,7 @@ final class SlicedScript {
         && (due >= time || keyspace.expiry().hasFieldsThatExpire(entry));
   }
 
-  /** Called when the script in the first part has been loaded. */
+  /** Called when the script, which the transaction's first part holds, has been loaded. */
   void started(AppliedScript loaded) {
     script = loaded;
   }
@@ -137,7 +137,7 @@ final class SlicedScript {
     }
     boolean isLocked = x.transactions.lock(part, key, offset, length);
     if (part.keys().isEverything()) {
-      time = x.now; // for the same reason, all other keys expire now
+      time = x.now; // all keys are locked, so none may be revived
     }
     return isLocked;
   }

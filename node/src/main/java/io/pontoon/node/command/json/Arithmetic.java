@@ -6,7 +6,10 @@ import io.pontoon.node.store.json.text.Slice;
 import java.math.BigInteger;
 import org.jspecify.annotations.NullMarked;
 
-/** The operations of the number commands. Two signed longs give an exact integer, or an error. */
+/**
+ * The operations of JSON's arithmetic commands. If both operands are signed longs, the result is an
+ * exact integer or an error.
+ */
 @NullMarked
 enum Arithmetic {
   ADD,
@@ -15,11 +18,17 @@ enum Arithmetic {
 
   /** How integers of 2^63 and above are treated. */
   enum Range {
-    /** Such an operand gives a double, and such a result is an error. */
+    /**
+     * An operand of 2^63 or more is treated as a double, and an integer result in that range is an
+     * error.
+     */
     SIGNED,
-    /** They are computed exactly, as in Redis's arrays of integers. */
+    /** Integers of 2^63 and above are computed exactly, as in Redis's arrays of integers. */
     UNSIGNED,
-    /** They are computed exactly only if an operand is in that range, as in release 0.5.0. */
+    /**
+     * A result of 2^63 or more is computed exactly only if an operand is in that range too, as in
+     * release 0.5.0.
+     */
     AS_OPERANDS
   }
 

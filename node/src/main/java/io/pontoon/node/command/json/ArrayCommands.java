@@ -68,7 +68,7 @@ final class ArrayCommands {
   /** JSON.ARRPOP key [FORMAT format] [path [index]]. */
   private static void pop(JsonCall call) {
     Args args = call.x.args;
-    // Release 0.5.0 treats FORMAT before an index as a legacy path.
+    // Release 0.5.0 treats the word FORMAT as a legacy path if an index follows it.
     boolean namesFormat =
         call.hasFormats
             && args.count() > 2

@@ -34,14 +34,17 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 final class JsonCall {
-  /** The canonical copy of a value, its pages and their indexes take a multiple of its text. */
+  /**
+   * The heap that a JSON argument needs, as a multiple of its length. This covers its canonical
+   * copy, its pages and their indexes.
+   */
   private static final int ARGUMENT_COPIES = 6;
 
   private static final int ANNOUNCED_STEPS = 1 << 18;
 
   /**
-   * Redis sends this text without an error code, and applications look for either the text or the
-   * code.
+   * The error for a key of another type. Redis sends the text without the WRONGTYPE code; this has
+   * both, because applications look for either one.
    */
   private static final String WRONG_TYPE = "WRONGTYPE Existing key has wrong Redis type";
 
@@ -50,8 +53,8 @@ final class JsonCall {
   final JsonBudget budget;
 
   /**
-   * Whether replies follow Redis 8. The results of release 0.5.0 apply instead at cluster version
-   * 8, or if Redis 7.4 is announced.
+   * Whether replies match those of Redis 8. They match release 0.5.0 instead at cluster version 8,
+   * or if the cluster reports its version as Redis 7.4.
    */
   final boolean repliesAsRedis8;
 
@@ -81,8 +84,8 @@ final class JsonCall {
   }
 
   /**
-   * The heap that a command may use in addition to its arguments. Together they may take three
-   * fifths of a node's heap; the limit in the log is two fifths.
+   * The bytes of heap that a command may use in addition to its arguments. The total may be three
+   * fifths of a node's heap, which is 1.5 times the replicated heap limit for one uploaded command.
    */
   static long heapLeft(Execution x) {
     long uploadMax = x.limits.elementMax();
@@ -136,7 +139,10 @@ final class JsonCall {
     }
   }
 
-  /** Redis ignores arguments beyond this number, but release 0.5.0 rejects them. */
+  /**
+   * Handles a command that has more than {@code arguments} arguments: Redis ignores the extra ones,
+   * but release 0.5.0 rejects them.
+   */
   void usesAtMost(int arguments) {
     if (!repliesAsRedis8) {
       atMost(arguments);
@@ -271,7 +277,10 @@ final class JsonCall {
             + found.kind().word());
   }
 
-  /** Lets a command edit the document of argument 0 and write its reply, then stores the edits. */
+  /**
+   * Opens the document of the key in argument 0, passes its root to {@code command}, which edits it
+   * and writes the reply, and then stores the edits.
+   */
   void edit(Consumer<JsonNode> command) {
     long entry = entry(0);
     if (entry == ABSENT) {
@@ -287,8 +296,9 @@ final class JsonCall {
   }
 
   /**
-   * Edits each match of a suitable kind. A JSONPath gets an array with nil for the other matches. A
-   * legacy path gets the last reply, or an error that ends with {@code otherwise}.
+   * Edits each match of the path for which {@code suits} holds. For a JSONPath, the reply is an
+   * array with nil for the other matches. For a legacy path, it is the reply of the last edit, or
+   * an error that ends with {@code otherwise} if nothing was edited.
    */
   void editEach(
       JsonPath path, Predicate<JsonNode> suits, String otherwise, Consumer<JsonNode> each) {
@@ -313,7 +323,10 @@ final class JsonCall {
         });
   }
 
-  /** Replies with an array that has the reply for each suitable match, and nil for the others. */
+  /**
+   * Replies with an array that has one item for each match of the path: what {@code each} writes if
+   * {@code suits} holds, and otherwise nil.
+   */
   void replyForEach(
       JsonPath path, JsonNode root, Predicate<JsonNode> suits, Consumer<JsonNode> each) {
     int start = reply.length();

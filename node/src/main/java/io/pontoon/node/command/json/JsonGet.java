@@ -104,8 +104,8 @@ final class JsonGet {
   }
 
   /**
-   * Writes an expanded reply, in which each path gets an array of its matches, even a legacy or
-   * invalid path.
+   * Writes the reply for FORMAT EXPAND or EXPAND1. Each path gets an array of its matches, even a
+   * legacy or invalid path.
    */
   private void replyExpanded(JsonNode root) {
     call.reply.array(paths.size());

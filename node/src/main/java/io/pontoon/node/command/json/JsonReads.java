@@ -97,7 +97,10 @@ final class JsonReads {
     return JsonCall.noPath(path, " or not an " + container.word());
   }
 
-  /** Replies for all matches of a JSONPath, or for the first of a legacy path. */
+  /**
+   * Calls {@code each} to write a reply for all matches of a JSONPath, or for the first match of a
+   * legacy path.
+   */
   static void replyFor(JsonCall call, JsonPath path, JsonNode root, Consumer<JsonNode> each) {
     if (!path.isLegacy()) {
       call.replyForEach(path, root, match -> true, each);

@@ -27,7 +27,7 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public final class JsonType implements ModuleDataType {
-  /** The encoding that every Redis with JSON reads. */
+  /** The dump encoding that holds JSON text. Every Redis version with JSON support can read it. */
   private static final int TEXT_ENCODING = 3;
 
   @Override

@@ -27,7 +27,10 @@ final class JsonWrites {
   private static final Parsed EMPTY_ARRAY = new Parsed(Slice.of("[]"), 1);
   private static final Parsed EMPTY_OBJECT = new Parsed(Slice.of("{}"), 1);
 
-  /** The heap overhead of JSON.MSET for each key, without the root's text. */
+  /**
+   * The heap overhead of JSON.MSET for each key in bytes, excluding the text of the document's
+   * root.
+   */
   private static final int DOCUMENT_HEAP_BYTES = 384;
 
   /** A document of JSON.MSET, and the argument that names its key. */
@@ -96,7 +99,7 @@ final class JsonWrites {
     }
   }
 
-  /** Returns whether the path has a match. */
+  /** Replaces each match of the path with the value, and returns whether there was a match. */
   private static boolean replace(JsonCall call, JsonPath path, JsonNode root, Parsed value) {
     Consumer<JsonNode> replace =
         match -> {
@@ -127,8 +130,8 @@ final class JsonWrites {
   }
 
   /**
-   * Executes JSON.MSET. Each triple sees the earlier ones, and is skipped if JSON.SET would return
-   * nil for it.
+   * Executes JSON.MSET. Each triple of key, path and value sees the changes of the earlier triples,
+   * and is skipped if JSON.SET would return nil for it.
    */
   private static void multiSet(JsonCall call) {
     if (call.x.args.count() % 3 != 0) {
@@ -148,7 +151,10 @@ final class JsonWrites {
     call.reply.ok();
   }
 
-  /** Applies one triple, and returns its document; null if the triple is skipped. */
+  /**
+   * Applies one triple of key, path and value of JSON.MSET, and returns the changed document; null
+   * if the triple is skipped.
+   */
   private static @Nullable JsonDocument setOne(
       JsonCall call, int key, @Nullable JsonDocument earlier) {
     JsonPath path = call.path(key + 1);
@@ -222,7 +228,10 @@ final class JsonWrites {
     }
   }
 
-  /** As in Redis 8, deleting the root's last member or element removes the key. */
+  /**
+   * Deletes the matches of a path, and returns their number. As in Redis 8, deleting the root's
+   * last member or element removes the key.
+   */
   private static int deleteMatches(JsonCall call, JsonPath path, long entry) {
     JsonDocument document = call.open(entry);
     path.forEach(document.root(), match -> match.edit().remove());

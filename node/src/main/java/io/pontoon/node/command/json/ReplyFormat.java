@@ -11,16 +11,16 @@ import org.jspecify.annotations.NullMarked;
 /** The option FORMAT of JSON.GET and JSON.ARRPOP, with which RESP3 clients get typed values. */
 @NullMarked
 enum ReplyFormat {
-  /** One text for all values; only for JSON.GET. */
+  /** One JSON text that holds all values; only for JSON.GET. */
   STRING,
-  /** A text for each value; only for JSON.ARRPOP. */
+  /** A separate JSON text for each value; only for JSON.ARRPOP. */
   STRINGS,
   /** Numbers, booleans and null as RESP3 values, and JSON text for all other values. */
   EXPAND1,
   /** Like {@link #EXPAND1}, but arrays, maps and strings are RESP3 values too. */
   EXPAND;
 
-  /** Reads argument {@code i}, which is case-sensitive as in Redis. */
+  /** Parses the format name in argument {@code i}, which is case-sensitive as in Redis. */
   static ReplyFormat read(JsonCall call, int i, ReplyFormat textFormat) {
     String word = call.optionValue(i).toString();
     for (ReplyFormat format : values()) {

@@ -17,7 +17,10 @@ import org.jspecify.annotations.Nullable;
 final class SetOptions {
   private static final int VALUE = 2;
 
-  /** The steps per byte for rounding numbers, which takes several times as long as parsing them. */
+  /**
+   * The cost of rounding a value's numbers, in steps per byte. Rounding takes several times as long
+   * as parsing.
+   */
   private static final int ROUNDING_STEPS_OF_BYTE = 4;
 
   enum Condition {

@@ -14,7 +14,10 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 public final class DamagedKeys {
-  /** The most bytes of a key that the error quotes, so that the reply fits any session. */
+  /**
+   * The most bytes of a key that the error quotes, so that the reply is always short enough to be
+   * stored for retries.
+   */
   private static final int NAME_MAX = 100;
 
   private DamagedKeys() {}

@@ -11,7 +11,8 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts one page of keys by {@link SizeClass}. Writes keep no such counts, so they cost nothing.
+ * Counts one scan page of keys by {@link SizeClass}. The counts are computed on demand, so that
+ * writes need not maintain them.
  */
 @NullMarked
 final class KeySizes {

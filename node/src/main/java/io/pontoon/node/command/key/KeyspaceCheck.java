@@ -29,7 +29,8 @@ public final class KeyspaceCheck {
 
   /**
    * Checks the entire keyspace; an empty result means that it is intact. Call it between commands,
-   * when no draft exists. Hidden slots are skipped, because their values arrive or leave in pieces.
+   * when no value is being built. Slots that are moving in or out are skipped, because their values
+   * arrive or leave in pieces.
    */
   public static List<Finding> run(Keyspace keyspace) {
     BitSet slots = BookkeepingCheck.usedSlots(keyspace);
@@ -42,7 +43,8 @@ public final class KeyspaceCheck {
   }
 
   /**
-   * Checks one key's value by itself, so shared pages go unnoticed. Returns null if it is intact.
+   * Checks only the value of one key, so it does not notice pages that are shared with another
+   * value. Returns null if the value is intact.
    */
   public static @Nullable Finding ofValue(Keyspace keyspace, long entry) {
     String problem = check(new StoredValue(keyspace, entry));

@@ -8,10 +8,13 @@ import io.pontoon.node.store.encoding.Numbers;
 final class ListEncoding {
   private static final int EMPTY_BYTES = 7;
 
-  /** The bytes of {@code list-max-listpack-size} -1; each step down to -5 doubles them. */
+  /**
+   * The listpack size limit in bytes if {@code list-max-listpack-size} is -1. It doubles for each
+   * lower setting, down to -5.
+   */
   private static final int SMALLEST_BYTES = 4096;
 
-  /** The bound on bytes when the option counts elements. */
+  /** The listpack size limit in bytes if {@code list-max-listpack-size} is a number of elements. */
   private static final int COUNTED_BYTES = 8192;
 
   private final byte[] digits = new byte[Numbers.DIGITS_MAX];
@@ -22,7 +25,7 @@ final class ListEncoding {
     room = (size >= 0 ? COUNTED_BYTES : SMALLEST_BYTES << -Math.max(size, -5) - 1) - EMPTY_BYTES;
   }
 
-  /** Reads at most 64 KiB of the list. */
+  /** Whether Redis would encode the list as a listpack. Reads at most 64 KiB of the list. */
   static boolean isListpack(Execution x, long list) {
     int size = x.keyspace.encodings().listSize();
     if (size >= 0 && x.keyspace.lists().size(list) > Math.max(1, size)) {

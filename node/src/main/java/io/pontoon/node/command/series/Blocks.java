@@ -10,8 +10,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The full blocks of one series, for the duration of a command: a sorted map from the time of a
- * block's last sample to its page. Page 0 lists the leaves of that map. A freed page holds the
- * number of the next free one, so a series with a retention keeps reusing the same numbers.
+ * block's last sample to its page. Page 0 is the root of that map, and lists its leaves. A freed
+ * page holds the number of the next free one, so a series with a retention keeps reusing the same
+ * numbers.
  */
 @NullMarked
 final class Blocks {
@@ -35,8 +36,8 @@ final class Blocks {
   private @Nullable Node lastLeaf;
 
   /**
-   * A page of ascending keys, each with a page number. The root lists each leaf under the leaf's
-   * last key.
+   * One page of the block map, either the root or a leaf. It holds ascending keys, each with a page
+   * number. The root lists each leaf under the leaf's last key.
    */
   private final class Node {
     final int page;
@@ -62,7 +63,7 @@ final class Blocks {
       return child;
     }
 
-    /** The index of the first key that is greater than or equal to this one. */
+    /** The index of the first entry whose key is greater than or equal to {@code key}. */
     int from(long key) {
       int low = 0;
       for (int high = size(); low < high; ) {
@@ -100,7 +101,9 @@ final class Blocks {
     this.slot = slot;
   }
 
-  /** The size of page 0 if all leaves are half full. */
+  /**
+   * The estimated size in bytes of the map's root, page 0, assuming that all leaves are half full.
+   */
   int rootBytes() {
     return count / (LEAF_MAX / 2) * ENTRY_BYTES;
   }
@@ -133,7 +136,9 @@ final class Blocks {
     return read(leaf.child(leaf.from(key)));
   }
 
-  /** Adds or replaces a block. {@code seed} chooses the page ID if there are none yet. */
+  /**
+   * Adds or replaces a block. If the series has no pages yet, {@code seed} chooses their page ID.
+   */
   void put(long key, byte[] block, long seed) {
     if (count == 0) {
       id = keyspace.writer().pages().freeId(slot, seed);

@@ -22,17 +22,19 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Updates a series' rules after one change of its samples, and collects what must change in their
- * destinations. A destination changes only when a bucket closes, or when a closed bucket changes.
+ * Updates a series' compaction rules after one change of its samples, and collects what must change
+ * in the rules' destination series. A destination changes only when a time bucket closes, or when a
+ * closed bucket changes.
  */
 @NullMarked
 final class Compaction {
-  // The kinds of changes. The first two have a sample, and the last has two times.
+  // The kinds of changes to a destination. ENDED and CORRECTED carry a sample, and DELETED carries
+  // a time range.
   private static final int ENDED = 0;
   private static final int CORRECTED = 1;
   private static final int DELETED = 2;
 
-  /** The most that one rule adds to a reply, besides the name of its destination. */
+  /** The most bytes that one rule adds to a reply, excluding the name of its destination series. */
   private static final int REPLY_BYTES = 96;
 
   private static final int CHANGE_BYTES = 1 + 2 * Long.BYTES;
@@ -60,14 +62,17 @@ final class Compaction {
     return !links.rules.isEmpty();
   }
 
-  /** Refuses a sample that may change a destination, unless a router has planned the command. */
+  /**
+   * Refuses a sample that may change a rule's destination series, unless a router has planned the
+   * command as a transaction.
+   */
   void checkReach(Execution x, long time) {
     if (!x.script.isPlanned() && hasRules() && (series.isImporting() || !staysOpen(time))) {
       throw SeriesCall.followsLinks();
     }
   }
 
-  /** Whether a sample at this time leaves all destinations as they are. */
+  /** Whether a sample at this time leaves the destination series of all rules unchanged. */
   boolean staysOpen(long time) {
     for (Rule rule : links.rules) {
       if (rule.open != rule.buckets.start(time) || rule.open != openBucket(rule)) {
@@ -129,8 +134,8 @@ final class Compaction {
   }
 
   /**
-   * Like {@link #changed(long)}, for one rule. If {@code then} is null, the current surroundings
-   * apply.
+   * Like {@link #changed(long)}, for one rule. {@code then} holds the bucket's {@link Surroundings}
+   * at the time of the change; if it is null, they are read from the series now.
    */
   void changed(Rule rule, long time, @Nullable Surroundings then) {
     if (time >= openBucket(rule)) {
@@ -143,7 +148,7 @@ final class Compaction {
   /**
    * What a bucket's result depends on besides its own samples.
    *
-   * @param retainedFrom the retention's limit
+   * @param retainedFrom the earliest time that the retention keeps
    * @param before for TWA, the last sample before the bucket
    * @param after for TWA, the first sample after it
    */
@@ -169,8 +174,8 @@ final class Compaction {
   }
 
   /**
-   * Called after a deletion. If the newest bucket is gone, the previous one reopens and is removed
-   * from the destination.
+   * Called after samples were deleted. If the newest bucket has lost all its samples, the previous
+   * bucket reopens and is removed from the destination series.
    */
   void deleted(long from, long to, long lastTimeBefore) {
     for (Rule rule : links.rules) {
@@ -200,8 +205,9 @@ final class Compaction {
   }
 
   /**
-   * Recomputes the bucket that contains this time. A count becomes 0 if its last sample was
-   * replaced.
+   * Recomputes the bucket that contains this time, and records the result for the destination
+   * series. An empty bucket is recorded only if {@code keepsEmpty} is set, so that a count can
+   * become 0.
    */
   private void correct(Rule rule, long time, boolean keepsEmpty, @Nullable Surroundings then) {
     Aggregate aggregate = new Aggregate(rule.aggregate.type());
@@ -243,7 +249,10 @@ final class Compaction {
     series.cell.links(links);
   }
 
-  /** Wraps a sample's reply, so that the router finds the changes of the destinations in it. */
+  /**
+   * Runs {@code own}, which writes a sample's reply. For a command that a router has planned, wraps
+   * that reply in an array with the changes that the router must apply to the destination series.
+   */
   void reply(Execution x, Runnable own) {
     assert x.script.isPlanned() || changes.isEmpty();
     if (x.script.isPlanned()) {
@@ -266,7 +275,7 @@ final class Compaction {
       throw SeriesException.of("compaction rule does not exist");
     }
     List<Change> changes = changes(x.args);
-    // Exceeding this limit fails the whole transaction, so the source stays unchanged too.
+    // Exceeding the limit fails the whole transaction, so the source series stays unchanged too.
     if (!x.mayLookAt(cost(destination, changes) / SeriesCall.SAMPLES_OF_ELEMENT)) {
       return;
     }

@@ -41,12 +41,15 @@ final class LabelSearch {
   /** The cost of finding a series and writing its entry, in samples read. */
   private static final int SAMPLES_OF_SERIES = ELEMENTS_OF_SERIES * SeriesCall.SAMPLES_OF_ELEMENT;
 
-  /** The work of one slice: about a million samples, or ten milliseconds. */
+  /**
+   * The work limit of one slice of a long query, in elements: about a million samples, or ten
+   * milliseconds.
+   */
   private static final int SLICE_ELEMENTS = 32_768;
 
   /**
-   * This many label bytes cost as much as one sample. Labels are decoded once, and searched again
-   * for each of SELECTED_LABELS.
+   * The number of label bytes that cost as much to process as one sample does to read. Labels are
+   * decoded once, and searched again for each name in SELECTED_LABELS.
    */
   private static final int LABEL_BYTES_OF_SAMPLE = 4;
 
@@ -56,7 +59,7 @@ final class LabelSearch {
   /** The key prefix of the client's private keyspace. */
   private final String prefix;
 
-  /** The payloads of the previous phase, by key. */
+  /** The payloads that the query's previous {@link QueryPhase} has returned, by series key. */
   private final Map<String, byte[]> input = new TreeMap<>();
 
   private int written;
@@ -66,7 +69,10 @@ final class LabelSearch {
 
   private final QueryPhase phase;
 
-  /** The last key that a slice has examined, if it has left some for the next. */
+  /**
+   * The last key that this slice has examined, if more keys remain for the next slice; otherwise
+   * null.
+   */
   private @Nullable String stoppedAt;
 
   private LabelSearch(Execution x) {
@@ -104,8 +110,8 @@ final class LabelSearch {
   }
 
   /**
-   * Lists the candidates of the narrowest filter, and visits the matches in the order of their
-   * keys.
+   * Finds the series that match all label filters, starting from the filter with the fewest
+   * candidates, and visits them in key order.
    */
   private void forEachMatch(Visitor visitor) {
     if (!(x.keyspace.writer().indexes().of(ValueType.TIME_SERIES) instanceof SeriesIndex index)) {
@@ -120,7 +126,7 @@ final class LabelSearch {
             .min(Map.Entry.comparingByValue())
             .orElseThrow();
     long candidates = narrowest.getValue();
-    // Each slice lists all candidates, so it does at least as much other work.
+    // Each slice lists all candidates again, so its work limit is at least their number.
     long allowance = cursor == null ? Long.MAX_VALUE : Math.max(SLICE_ELEMENTS, candidates);
     long most = cursor == null ? candidates : allowance / ELEMENTS_OF_SERIES;
     SeriesCall.afford(x, SAMPLES_OF_SERIES * Math.min(most, candidates));
@@ -153,7 +159,10 @@ final class LabelSearch {
     }
   }
 
-  /** Keeps the {@code most} first names from the cursor on. */
+  /**
+   * Adds a series' key to {@code names} if the client can see it and it is not before the cursor.
+   * Only the {@code most} lowest names are kept.
+   */
   private void addIfVisible(byte[] stored, NavigableSet<String> names, long most) {
     SeriesCall.afford(x, 2L * stored.length);
     String name = SeriesNames.withoutDatabase(stored);

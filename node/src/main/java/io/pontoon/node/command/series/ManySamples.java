@@ -15,14 +15,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One TS.MADD or {@link SampleRun}. It adds the samples series by series, each in a {@link
- * SeriesBatch}, and then replies in the order of its arguments. The changes of a series'
- * destinations go with its last sample.
+ * SeriesBatch}, and then replies in the order of its arguments. The changes to a series' compaction
+ * destinations are returned with the reply of its last sample.
  */
 @NullMarked
 final class ManySamples {
   private static final int END = -1;
 
-  /** The samples of one key, which {@link #next} chains. */
+  /** The samples of one key, as a linked list through {@link #next}. */
   private static final class Chain {
     final int first;
     int last;
@@ -107,7 +107,10 @@ final class ManySamples {
     return byKey.values();
   }
 
-  /** Returns the most bytes that the replies of a series' samples take. */
+  /**
+   * Runs the checks for one series that can reject the entire command. Returns the most bytes that
+   * the replies of its samples take.
+   */
   private long check(Chain chain) {
     long replyBytes = (long) chain.count * SeriesWrites.SAMPLE_REPLY_BYTES;
     long entry = x.find(chain.first * step);
@@ -168,7 +171,7 @@ final class ManySamples {
       if (isStored[i]) {
         x.changes.changed(i * step);
       } else if (errors[i] != null && !isRun()) {
-        x.changes.event("ts.add", i * step); // Redis announces a refused sample too.
+        x.changes.event("ts.add", i * step); // as in Redis, even if refused
       }
       if (isRun()) {
         KeyspaceEvents.ofInternalWrite(x, i * step, "ts.add", isStored[i] ? 1 : 0);

@@ -16,7 +16,7 @@ final class RangeScan {
   /** The cost of writing one value to a reply, in samples read. */
   private static final int SAMPLES_OF_VALUE = SeriesCall.SAMPLES_OF_ELEMENT;
 
-  /** Receives the result. The array is reused. */
+  /** Receives the result rows one by one. The array of values is reused between calls. */
   interface Rows {
     void add(long time, double[] values);
   }
@@ -31,18 +31,21 @@ final class RangeScan {
   private final Aggregate[] aggregates;
   private final double[] values;
 
-  /** Whether TWA is among the aggregations, which needs the samples around each bucket. */
+  /**
+   * Whether the query has the aggregation TWA (time-weighted average), which needs the samples
+   * around each bucket.
+   */
   private final boolean interpolates;
 
-  // The first and last millisecond of the current bucket; -1 before the first.
+  // The first and last millisecond of the current bucket; -1 before the first bucket.
   private long first = -1;
   private long last = -1;
 
   private long previousTime;
   private int count;
 
-  // The last two numeric samples that the scan has passed, in time order. A gap is usually between
-  // them, and searching for its neighbors would decode two blocks.
+  // The last two numeric samples that the scan has passed, in time order. They are usually the
+  // neighbors of an empty bucket, which a search would find only by decoding two blocks.
   private @Nullable Sample earlier;
   private @Nullable Sample later;
 
@@ -60,7 +63,10 @@ final class RangeScan {
     interpolates = query.aggregations.contains(Aggregation.TWA);
   }
 
-  /** Writes the result as an array. {@code latest} is the open bucket of the source's rule. */
+  /**
+   * Writes the result as an array. {@code latest} is the sample for the option LATEST: the
+   * unfinished bucket of the compaction rule that feeds this series.
+   */
   static void reply(
       Execution x, Series series, RangeQuery query, boolean isReverse, @Nullable Sample latest) {
     int start = x.reply.length();
@@ -69,7 +75,7 @@ final class RangeScan {
     SeriesReplies.endArray(count, start, x.reply);
   }
 
-  /** Returns the number of rows. */
+  /** Runs the scan, and returns the number of result rows. */
   int run(@Nullable Sample latest) {
     series.meter(samples -> SeriesCall.afford(x, samples * values.length));
     boolean isComplete =
@@ -188,7 +194,10 @@ final class RangeScan {
     }
   }
 
-  /** A time in the bucket after the one that contains this time; negative if there is none. */
+  /**
+   * A time in the next bucket in scan direction, after the bucket that contains {@code time};
+   * negative if there is none.
+   */
   private long following(long time) {
     return isReverse ? buckets.start(time) - 1 : buckets.last(time) + 1;
   }
@@ -212,14 +221,17 @@ final class RangeScan {
     if (outermost == null || inner == null) {
       return Double.NaN;
     }
-    // As in Redis, the first or last number holds for half of the interval to its neighbor.
+    // As in Redis, the series' first or last value extends outwards by half the distance to its
+    // neighboring sample.
     long distance = before == null ? outermost.time() - end : start - outermost.time();
     return distance < Math.abs(outermost.time() - inner.time()) / 2
         ? outermost.value()
         : Double.NaN;
   }
 
-  /** The start or the end of a time's bucket, within the range. */
+  /**
+   * The start or the end of the bucket that contains {@code time}, clamped to the query's range.
+   */
   private long edge(long time, boolean isEnd) {
     return isEnd
         ? Math.min(buckets.end(time), query.to)

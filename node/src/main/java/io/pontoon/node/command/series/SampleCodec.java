@@ -66,7 +66,8 @@ final class SampleCodec {
   }
 
   private void writeEscaped(double value, int flags, ByteWriter out) {
-    // A value that is inexact at the finest scale for its size is inexact at all others.
+    // Try the finest decimal scale that the value's magnitude allows. If that is inexact, so are
+    // all other scales.
     int finest = POWERS.length - 1;
     while (finest > 0 && Math.abs(value) * POWERS[finest] >= DIGITS_MAX) {
       finest--;
@@ -95,7 +96,7 @@ final class SampleCodec {
     return isExact ? whole : INEXACT;
   }
 
-  /** Adds all samples that one codec has written. */
+  /** Decodes all samples that one codec instance has written, and appends them to {@code to}. */
   static void read(ByteReader in, Samples to) {
     long time = 0;
     long interval = 0;

@@ -38,12 +38,15 @@ final class Series {
   static final int BLOCK_SAMPLES = 512;
 
   /**
-   * Beyond this many blocks, a small CHUNK_SIZE is ignored, because each new block copies the root
-   * of the block map.
+   * A small CHUNK_SIZE is ignored once a series has this many blocks, because each new block copies
+   * the root of the block map.
    */
   private static final int SMALL_BLOCKS_MAX = 4096;
 
-  /** The most old blocks that each new block drops after the retention has been shortened. */
+  /**
+   * The most blocks outside the retention that are dropped for each new block. This bounds the work
+   * after the retention has been shortened.
+   */
   private static final int TRIMMED_MAX = 1024;
 
   /** The most buffered blocks. Decoded, they take 32 MiB and hold more than a million samples. */
@@ -53,15 +56,18 @@ final class Series {
   private static final int STEPS_OF_ENCODING = 6;
   private static final String MALFORMED = "a block is malformed";
 
-  /** The block key that refers to the tail. */
+  /**
+   * The pseudo block key that refers to the tail, which holds the newest samples in the key's cell.
+   */
   static final long TAIL = Blocks.NONE;
 
   final SeriesCell cell;
   SeriesOptions options;
 
   /**
-   * The time up to which an import appends samples after restoring the start of a long series.
-   * Those samples have already passed the rules and IGNORE at the source.
+   * Samples up to this time belong to an import, which appends them after restoring the start of a
+   * long series. They bypass compaction rules and IGNORE, which the source server has already
+   * applied.
    */
   long importedUntil;
 
@@ -78,7 +84,10 @@ final class Series {
   /** The changed blocks that are not encoded yet, by key; null unless writes are buffered. */
   private @Nullable Map<Long, Samples> buffered;
 
-  /** The trims that wait for {@link #save}, and the retention's limit at the last of them. */
+  /**
+   * The number of times that dropping old blocks was postponed until {@link #save}. {@link
+   * #trimmedBefore} is the earliest retained time at the last of them.
+   */
   private int trims;
 
   private long trimmedBefore;
@@ -101,8 +110,9 @@ final class Series {
   }
 
   /**
-   * Keeps changed blocks decoded until {@link #save}, so that many late samples rewrite each only
-   * once. The blocks outside the retention stay until then, for {@link #scanStored}.
+   * Keeps changed blocks decoded until {@link #save}, so that many out-of-order samples rewrite
+   * each block only once. Blocks outside the retention are also kept until {@link #save}, so that
+   * {@link #scanStored} can read them.
    */
   void bufferWrites() {
     buffered = new LinkedHashMap<>();
@@ -168,12 +178,12 @@ final class Series {
     return lastTime < importedUntil;
   }
 
-  /** Whether a sample at this time belongs to an import, and so bypasses the rules. */
+  /** Whether a sample at this time belongs to an import, and so bypasses the compaction rules. */
   boolean isImported(long time) {
     return isImporting() && time <= importedUntil;
   }
 
-  /** Whether the option IGNORE drops this sample under the policy LAST. */
+  /** Whether the option IGNORE drops this sample, assuming that the duplicate policy is LAST. */
   boolean ignores(long time, double value) {
     return count > 0
         && time >= lastTime
@@ -229,7 +239,7 @@ final class Series {
     }
   }
 
-  /** The samples of a block or the tail, for a change. */
+  /** Returns the decoded samples of a block or the tail, so that the caller can change them. */
   private Samples edit(long key) {
     Samples samples = buffered == null ? null : buffered.get(key);
     if (samples == null) {
@@ -321,7 +331,7 @@ final class Series {
     }
   }
 
-  /** Rewrites the tail. If it becomes empty, the last block replaces it. */
+  /** Replaces the tail with these samples. If there are none, the last block becomes the tail. */
   private void rewriteTail(Samples samples) {
     if (samples.size() == 0 && blocks.count > 0) {
       long key = previous(TAIL);
@@ -336,7 +346,7 @@ final class Series {
     cell.extendTail(encode(codec, samples, Math.max(0, tailCount - 1)));
   }
 
-  /** Stores the first samples of a list as a block. */
+  /** Stores the first {@code size} samples of a list as a new block. */
   private void seal(Samples samples, int size) {
     putBlock(samples.time(size - 1), size, encode(new SampleCodec(), samples, size).toBytes());
   }
@@ -413,7 +423,10 @@ final class Series {
     return true;
   }
 
-  /** The nearest retained sample from a time on, or up to it, whose value passes a test. */
+  /**
+   * The first retained sample at or after {@code time} whose value passes a test; with {@code
+   * isReverse}, the last one at or before {@code time}.
+   */
   @Nullable Sample nearest(long time, boolean isReverse, DoublePredicate test) {
     List<Sample> found = new ArrayList<>(1);
     scan(
@@ -445,7 +458,10 @@ final class Series {
     return left - decode(key, new Samples(BLOCK_SAMPLES)).from(retainedFrom());
   }
 
-  /** The cost of an out-of-order sample, in samples read. It may copy the cell and the root. */
+  /**
+   * The cost of adding an out-of-order sample, in samples read. This includes copying the key's
+   * cell and the root of the block map.
+   */
   long rewriteCost() {
     return 3L * BLOCK_SAMPLES + (cell.length() + blocks.rootBytes()) / SeriesCall.BYTES_OF_SAMPLE;
   }

@@ -8,8 +8,8 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Adds many samples to one series, with the results of adding them one by one. In any order of the
- * samples, it rewrites a block and computes a bucket about once.
+ * Adds many samples to one series, with the same results as adding them one by one. Whatever the
+ * order of the samples, it rewrites each block and recomputes each compaction bucket about once.
  */
 @NullMarked
 final class SeriesBatch {
@@ -18,10 +18,13 @@ final class SeriesBatch {
   private final @Nullable Compaction rules;
   private final List<StaleBuckets> stale;
 
-  /** The samples that were decoded for the previous late sample. The next one pays for them. */
+  /**
+   * The number of samples that were decoded for the previous out-of-order sample. They are charged
+   * to the command's budget with the next out-of-order sample.
+   */
   private long decoded;
 
-  /** {@code rules} is null if the series has none. */
+  /** {@code rules} is null if the series has no compaction rules. */
   SeriesBatch(Execution x, Series series, @Nullable Compaction rules) {
     this.x = x;
     this.series = series;
@@ -61,7 +64,7 @@ final class SeriesBatch {
     for (StaleBuckets each : buckets) {
       each.beforeAppend(time);
     }
-    decoded = unpaid; // The buckets were paid for when they became stale.
+    decoded = unpaid; // stale buckets are charged in advance
     series.put(time, value, DuplicatePolicy.LAST);
   }
 

@@ -47,8 +47,9 @@ final class SeriesCall {
   }
 
   /**
-   * Like {@link #guarded}, for an internal command that decodes all its arguments first. It counts
-   * its own work, because the caller adds only client commands to the log entry's budget.
+   * Like {@link #guarded}, for an internal command that decodes all its arguments first. The
+   * wrapper adds the command's work to the log entry's budget, because the caller does that only
+   * for client commands.
    */
   static CommandFunction internal(CommandFunction handler) {
     CommandFunction guarded = guarded(handler);
@@ -68,8 +69,9 @@ final class SeriesCall {
   }
 
   /**
-   * Extracts the client's command from an internal one, which lists the arguments, then the name,
-   * then {@code moreWords} further words.
+   * Extracts the client's command from the internal command that wraps it. The internal command's
+   * arguments are the client's arguments, then the client's command name, then {@code moreWords}
+   * further words.
    */
   static SeriesArguments held(Execution x, int moreWords, int keys) {
     int count = x.args.count() - 1 - moreWords;
@@ -114,12 +116,18 @@ final class SeriesCall {
     return series;
   }
 
-  /** Makes the router execute the command as a {@link io.pontoon.common.series.LinkedCall}. */
+  /**
+   * Returns the refusal for a command that needs another series. The router then executes the
+   * command as a {@link io.pontoon.common.series.LinkedCall}.
+   */
   static SeriesException followsLinks() {
     return new SeriesException(Signal.NeedsOtherKeys.ERROR);
   }
 
-  /** Counts samples that the command reads, and rejects the command once it exceeds the limit. */
+  /**
+   * Counts samples that the command reads, and rejects the command once it exceeds the limit on the
+   * elements that one command may examine.
+   */
   static void afford(Execution x, long samples) {
     long elements = Math.ceilDiv(samples, SAMPLES_OF_ELEMENT);
     long left = x.limits.elementsMax() - x.lookedAt();

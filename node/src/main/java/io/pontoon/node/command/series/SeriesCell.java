@@ -15,8 +15,8 @@ import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The layout of a series' own value, for the duration of a command. An append changes only the last
- * two parts, in place.
+ * The layout of the value in a series' key cell, for the duration of a command. An append changes
+ * only the fixed-size fields and the tail, in place.
  *
  * <pre>
  * head of the pages, three sizes, labels, links, fields of a fixed size, encoded tail
@@ -24,7 +24,10 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class SeriesCell {
-  /** The options, the codec's state, and the other fields of {@link Series}. */
+  /**
+   * The size of the cell's fixed-size fields: the options, the codec's state, and the other fields
+   * of {@link Series}.
+   */
   static final int FIELD_BYTES =
       SeriesOptions.BYTES + SampleCodec.STATE_BYTES + 4 * Long.BYTES + 3 * Integer.BYTES;
 
@@ -137,7 +140,7 @@ final class SeriesCell {
     entry = keyspace.writeValue(entry, end, more.array(), 0, more.length());
   }
 
-  /** The series' blocks, initialized from the page fields in the head. */
+  /** Opens the series' blocks, using the page ID and page bound at the start of the cell. */
   Blocks blocks() {
     Blocks blocks = new Blocks(keyspace, keyspace.writer().slotOf(entry));
     blocks.id = NativeMemory.getLong(keyspace.valueAddress(entry) + Pages.ID);

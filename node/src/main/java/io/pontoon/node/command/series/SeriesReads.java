@@ -35,7 +35,7 @@ final class SeriesReads {
           "ts.info",
           SeriesReads::info);
 
-  /** The number of pages from which TS.INFO estimates the memory. */
+  /** The number of pages that TS.INFO samples to estimate a series' memory. */
   private static final int MEASURED_PAGES = 256;
 
   private final Execution x;
@@ -44,8 +44,8 @@ final class SeriesReads {
   private final Series series;
 
   /**
-   * The links that the router has resolved: the source's for LATEST, and the valid ones for
-   * TS.INFO.
+   * The compaction links that the router has looked up: those of the source series for LATEST, and
+   * this series' valid links for TS.INFO. Null if the router has supplied none.
    */
   private final @Nullable Links resolved;
 

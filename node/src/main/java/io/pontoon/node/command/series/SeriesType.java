@@ -37,12 +37,14 @@ import org.jspecify.annotations.NullMarked;
 /** The data type of time series. */
 @NullMarked
 public final class SeriesType implements ModuleDataType {
-  /** The steps for restoring one sample, which is unpacked, checked, buffered and appended. */
+  /**
+   * The cost in steps of restoring one sample, which is unpacked, checked, buffered and appended.
+   */
   private static final int STEPS_OF_RESTORING = 30;
 
   private static final int STEPS_OF_DUMPING = 6;
 
-  /** The maximum size of the numbers that precede a dumped chunk. */
+  /** The maximum size in bytes of the header numbers that precede a dumped chunk of samples. */
   private static final int CHUNK_HEAD_BYTES = 128;
 
   @Override
@@ -59,7 +61,8 @@ public final class SeriesType implements ModuleDataType {
     binder.bind("ts.incrby", guarded(x -> SeriesWrites.increment(x, 1)));
     binder.bind("ts.decrby", guarded(x -> SeriesWrites.increment(x, -1)));
     binder.bind("ts.del", guarded(SeriesWrites::delete));
-    // Links are created only under a transaction's locks, so a reserved key never gains one.
+    // Rules are created only under a transaction's locks, so a series never gains a rule while a
+    // pipeline has reserved its key.
     binder.bind("ts.createrule", x -> x.reply.error(Signal.NeedsOtherKeys.ERROR));
     binder.bind("ts.deleterule", x -> x.reply.error(Signal.NeedsOtherKeys.ERROR));
     SeriesReads.COMMANDS.forEach(
@@ -104,7 +107,10 @@ public final class SeriesType implements ModuleDataType {
     new SeriesCell(x.keyspace, entry).links(new Links());
   }
 
-  /** As in Redis, only a backup includes the rules. */
+  /**
+   * Dumps the series. As in Redis, compaction rules are included only in a backup, not in the reply
+   * of DUMP.
+   */
   @Override
   public boolean dump(long entry, DumpOutput to) {
     Series series = new Series(to.keyspace(), entry, 0);
@@ -137,8 +143,8 @@ public final class SeriesType implements ModuleDataType {
       throw new TooLargeException(tooLarge.reply());
     }
     if (in.encoding() < SeriesDump.WITH_NAN) {
-      // The DUMP of an old Redis has rules, which RESTORE drops. An import uses the newest
-      // encoding.
+      // The DUMP of an old Redis includes rules, which RESTORE drops. Imports keep their rules,
+      // because they use the newest encoding.
       dump.links = new Links();
     }
     PackedSamples samples = new PackedSamples();

@@ -18,7 +18,9 @@ import org.jspecify.annotations.Nullable;
 /** The TS commands that change a series. */
 @NullMarked
 final class SeriesWrites {
-  /** The longest reply to one sample of TS.MADD, which is an error. */
+  /**
+   * The maximum size in bytes of the reply to one sample of TS.MADD. The longest reply is an error.
+   */
   static final int SAMPLE_REPLY_BYTES = 180;
 
   private SeriesWrites() {}
@@ -64,7 +66,10 @@ final class SeriesWrites {
         entry == ABSENT ? own : DuplicatePolicy.parse(words, "ON_DUPLICATE", own));
   }
 
-  /** Each sample has its own reply, and an invalid one does not stop the others. */
+  /**
+   * Executes TS.MADD. Each sample has its own reply, and an invalid sample does not stop the
+   * others.
+   */
   static void addMany(Execution x) {
     SeriesArguments words = SeriesCall.words(x);
     if (words.count() % 3 != 0) {
@@ -77,7 +82,10 @@ final class SeriesWrites {
     }
   }
 
-  /** TS.MADD in log entries before cluster version 10, which count the work of each sample. */
+  /**
+   * Executes TS.MADD for log entries before cluster version 10, in which each sample is added and
+   * charged separately.
+   */
   private static void addOneByOne(Execution x, SeriesArguments words) {
     checkMany(x, words);
     x.reply.array(words.count() / 3);
@@ -203,8 +211,8 @@ final class SeriesWrites {
   }
 
   /**
-   * The rules that a sample affects, or null. Only a write that a router has planned may change
-   * their destinations.
+   * The compaction rules that a sample at this time affects, or null. Refuses the command if it may
+   * change a rule's destination series and no router has planned it as a transaction.
    */
   private static @Nullable Compaction rules(Execution x, Series series, long time) {
     Compaction rules = Compaction.ifAny(series);
@@ -215,7 +223,10 @@ final class SeriesWrites {
     return series.isImported(time) ? null : rules;
   }
 
-  /** Whether a write at this key's argument will certainly leave all destinations as they are. */
+  /**
+   * Whether writing to the series that argument {@code key} names will certainly leave the
+   * destination series of all its compaction rules unchanged.
+   */
   static boolean staysInSeries(
       Series series, SeriesArguments words, int key, DataType.Period applied) {
     Compaction rules = Compaction.ifAny(series);

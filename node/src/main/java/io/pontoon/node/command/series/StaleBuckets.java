@@ -9,15 +9,16 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The buckets of one rule that the late samples of a command have changed. Each is computed once,
- * in the surroundings of its last change, which gives the same bits as computing it every time.
+ * The buckets of one compaction rule that a command's out-of-order samples have changed. Each
+ * bucket is recomputed only once, with the {@link Surroundings} that it had at its last change.
+ * This gives exactly the same result as recomputing it after every sample.
  */
 @NullMarked
 final class StaleBuckets {
   private static final class Bucket {
     /**
-     * The surroundings at the bucket's last change; null while all of its late samples were
-     * rejected.
+     * The bucket's neighboring samples and retention limit at its last change; null while all of
+     * its out-of-order samples were rejected.
      */
     @Nullable Surroundings surroundings;
   }
@@ -31,7 +32,10 @@ final class StaleBuckets {
    */
   private final Map<Long, Bucket> buckets = new LinkedHashMap<>();
 
-  /** The bucket of the series' last change, whose surroundings are therefore still the same. */
+  /**
+   * The start of the bucket that changed last. Its {@link Surroundings} can still be read from the
+   * series, because nothing else has changed since.
+   */
   private long current = Rule.NONE;
 
   StaleBuckets(Compaction compaction, Rule rule) {
@@ -39,7 +43,10 @@ final class StaleBuckets {
     this.rule = rule;
   }
 
-  /** Counts the work for a late sample, which may refuse it. Call it before the series changes. */
+  /**
+   * Charges the command for recomputing the bucket of an out-of-order sample, and throws if that
+   * exceeds the work limit. Call it before the series changes.
+   */
   void beforeLate(Execution x, long time) {
     long start = rule.buckets.start(time);
     if (start != current && !buckets.containsKey(start)) {
@@ -59,8 +66,8 @@ final class StaleBuckets {
   }
 
   /**
-   * Computes the stale buckets if this append closes the open one, which must reach the destination
-   * after the earlier changes.
+   * Called before a sample is appended. If the sample closes the rule's open bucket, the stale
+   * buckets are recomputed first, so that the destination series gets the changes in order.
    */
   void beforeAppend(long time) {
     current = Rule.NONE;

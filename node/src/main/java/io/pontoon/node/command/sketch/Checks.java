@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 final class Checks {
-  /** The longest reply for one number. */
+  /** The maximum reply size of one number, in bytes. */
   static final int NUMBER_BYTES = 32;
 
   private Checks() {}
@@ -48,14 +48,18 @@ final class Checks {
     return number;
   }
 
-  /** Checks the worst case of a command's work, in the steps of {@link Work}, and of its reply. */
+  /**
+   * Rejects the command if its worst-case work, in the steps of {@link Work}, or its worst-case
+   * reply size exceeds the limit.
+   */
   static void affordable(Execution x, double steps, long replyBytes) {
     Rejection.unless(
         x.mayLookAt((int) (steps / Work.STEPS_OF_ELEMENT)) && x.result.fits(replyBytes));
   }
 
   /**
-   * The steps for hashing every {@code stride}th argument after the key, and visiting its place.
+   * The cost in steps of hashing every {@code stride}th argument after the key, and of one access
+   * to the sketch for each of them.
    */
   static double stepsOfProbes(Args args, int stride) {
     double steps = 0;

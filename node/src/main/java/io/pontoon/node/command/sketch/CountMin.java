@@ -40,7 +40,10 @@ final class CountMin {
     depth = (int) value.field(DEPTH);
   }
 
-  /** Creates a sketch. It must fit one RESTORE, because no command loads it in pieces. */
+  /**
+   * Creates a sketch. Its dump must fit into one RESTORE command, because no command can load it in
+   * pieces.
+   */
   static SketchValue create(Execution x, long width, long depth, long total) {
     Checks.size(
         bytes(width, depth), x.limits.unpackedMax(), "CMS: Insufficient memory to create the key");
@@ -52,7 +55,7 @@ final class CountMin {
     return (double) width * (double) depth * Integer.BYTES;
   }
 
-  /** Returns the length of the body. */
+  /** Checks the structure of a stored sketch, and returns the length of its body in bytes. */
   static long check(SketchCheck sketch) {
     require(sketch.field(WIDTH) > 0 && sketch.field(DEPTH) > 0, "its head is malformed");
     return (long) bytes(sketch.field(WIDTH), sketch.field(DEPTH));
@@ -81,7 +84,10 @@ final class CountMin {
     return value.field(TOTAL);
   }
 
-  /** The number of an item's cell in a table with rows of this width. */
+  /**
+   * The index of argument {@code item}'s counter for one row, in a table whose rows have {@code
+   * width} counters.
+   */
   static int cell(Args args, int item, int row, int width) {
     return row * width
         + Integer.remainderUnsigned(

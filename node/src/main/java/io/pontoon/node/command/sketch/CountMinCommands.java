@@ -21,8 +21,8 @@ final class CountMinCommands {
   private static final String BAD_NUMBER = "CMS: Cannot parse number";
 
   /**
-   * The steps for opening a source of a merge. The charge also bounds the heap that all sources
-   * take.
+   * The cost in steps of opening one source sketch of a merge. It also limits the number of
+   * sources, and so the heap that they take.
    */
   private static final int STEPS_OF_SOURCE = 2_500;
 
@@ -66,7 +66,10 @@ final class CountMinCommands {
     SketchReplies.changed(x);
   }
 
-  /** Begins the reply of a command whose every {@code stride}th argument is an item. */
+  /**
+   * Checks the limits and begins the array reply of a command in which every {@code stride}th
+   * argument is an item.
+   */
   private static void beginItems(Execution x, CountMin sketch, int stride) {
     int items = (x.args.count() - 1) / stride;
     Checks.affordable(

@@ -5,14 +5,20 @@ import io.pontoon.node.command.collection.Rejection;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.NullMarked;
 
-/** Merges count-min sketches. Order does not matter, so a group exports only its sources' sum. */
+/**
+ * Merges count-min sketches. Their order does not affect the result, so each group sends only the
+ * sum of its source sketches.
+ */
 @NullMarked
 final class CountMinMerger implements Merger {
   private static final int FIELDS = 3;
 
   private final Execution x;
 
-  /** The width of the first sketch, or 0 before it. All other sketches must have its dimensions. */
+  /**
+   * The width of the first merged sketch; 0 until one has been opened. All other sketches must have
+   * the same width and depth.
+   */
   private long width;
 
   private long depth;

@@ -93,7 +93,7 @@ final class CuckooCommands {
     return number == 0 ? 0 : Long.highestOneBit(2 * number - 1);
   }
 
-  /** Creates the filter if it is missing; a capacity of 0 stands for the default. */
+  /** Creates the filter if it is missing; a capacity of 0 selects the default capacity. */
   private static SketchValue openForAdding(
       Execution x, @Nullable SketchValue found, long capacity, int items) {
     CuckooHeader header =
@@ -112,14 +112,17 @@ final class CuckooCommands {
   }
 
   /**
-   * The steps that the command may still use. Displacement, growth and compaction cannot be bounded
-   * in advance, so they run on this budget.
+   * The steps of work that the command may still use. The cost of displacing fingerprints, growing
+   * and compacting is not known in advance, so these operations are limited by this budget.
    */
   private static long stepsLeft(Execution x) {
     return Work.of(0, x.limits.elementsMax() - x.lookedAt());
   }
 
-  /** Counts what a write has used of its budget, and saves its changes. */
+  /**
+   * Ends a write: charges the command for the steps that it has used, given those that are left,
+   * and saves the filter if it has changed.
+   */
   private static void finish(Execution x, SketchValue value, long stepsLeft, boolean hasChanged) {
     x.lookedAt(Math.max(x.lookedAt(), x.limits.elementsMax() - stepsLeft / Work.STEPS_OF_ELEMENT));
     if (hasChanged) {
@@ -215,7 +218,8 @@ final class CuckooCommands {
     long budget = stepsLeft(x);
     checkLookUps(x, CuckooFilter.header(value), 1);
     CuckooFilter filter = new CuckooFilter(value);
-    // The compaction is optional, so it leaves most of the budget to the rest of a transaction.
+    // Compacting is optional, so it gets a quarter of the budget and leaves the rest to later
+    // commands of a transaction.
     boolean isRemoved = filter.remove(CuckooFilter.hash(x.args, 1), budget / 4);
     finish(x, value, budget - filter.steps(), isRemoved);
     x.reply.bool(isRemoved);
@@ -259,7 +263,10 @@ final class CuckooCommands {
             h.expansion()));
   }
 
-  /** The header has iterator 1. Any other chunk's iterator is 1 plus the offset of its end. */
+  /**
+   * Executes CF.SCANDUMP. The header is the chunk with iterator 1. Any other chunk's iterator is 1
+   * plus the offset of its end.
+   */
   private static void scanDump(Execution x) {
     long iterator = Checks.integer(x, 1, 0, Long.MAX_VALUE, BAD_POSITION);
     SketchValue value = CUCKOO.open(x, 0);
@@ -280,7 +287,10 @@ final class CuckooCommands {
     }
   }
 
-  /** The bytes from an offset within the filter to the end of its layer, where a chunk must end. */
+  /**
+   * The number of bytes from an offset within the filter to the end of that offset's layer. A dump
+   * chunk must not extend past its layer.
+   */
   private static long restOfLayer(CuckooHeader header, long offset) {
     long next = header.expansion() <= 1 ? offset / header.bytes(0) : 0;
     while (header.start(next) <= offset) {

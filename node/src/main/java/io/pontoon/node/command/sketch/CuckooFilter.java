@@ -20,7 +20,7 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class CuckooFilter {
-  // The field indexes follow CuckooHeader. Only these three fields change.
+  // Indexes of the stored fields, in the order of CuckooHeader. Only these three fields change.
   private static final int ITEMS = 0;
   private static final int DELETES = 2;
   private static final int LAYERS = 3;
@@ -47,7 +47,7 @@ final class CuckooFilter {
         of.field(0), of.field(1), of.field(2), of.field(3), of.field(4), of.field(5), of.field(6));
   }
 
-  /** Returns the length of the body. */
+  /** Checks the structure of a stored filter, and returns the length of its body in bytes. */
   static long check(SketchCheck of) {
     CuckooHeader header =
         new CuckooHeader(
@@ -104,12 +104,12 @@ final class CuckooFilter {
     return MurmurHash.of(args.array(), args.offset(item), args.length(item), 0);
   }
 
-  /** The most steps for looking up one item. */
+  /** The worst-case cost in steps of looking up one item. */
   static double stepsOfLookUp(CuckooHeader header) {
     return (double) (2 * header.layers() * (SketchValue.STEPS_OF_PROBE + header.bucketSize()));
   }
 
-  /** The steps that this command has taken. */
+  /** The steps of work that the current command has spent on this filter. */
   long steps() {
     return steps;
   }
@@ -151,7 +151,10 @@ final class CuckooFilter {
     return NOWHERE;
   }
 
-  /** The first slot with this content in an item's two buckets of a layer. */
+  /**
+   * Finds the first slot that holds {@code content} in an item's two buckets of one layer; {@link
+   * #NOWHERE} if there is none.
+   */
   private int slot(int layer, long hash, int fingerprint, int content) {
     int slot = slotIn(bucket(layer, hash), content);
     return slot != NOWHERE ? slot : slotIn(bucket(layer, otherHash(hash, fingerprint)), content);
@@ -269,7 +272,10 @@ final class CuckooFilter {
     value.setField(DELETES, 0);
   }
 
-  /** Returns whether the layer has become empty. */
+  /**
+   * Moves a layer's fingerprints to older layers, within {@code stepsMax}. Returns whether the
+   * layer has become empty.
+   */
   private boolean drain(int layer, long stepsMax) {
     int start = (int) shape.start(layer);
     int end = (int) shape.start(layer + 1L);

@@ -4,12 +4,18 @@ import io.pontoon.node.command.Execution;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.NullMarked;
 
-/** Merges t-digests. The result depends on their order, so each source is exported by itself. */
+/**
+ * Merges t-digests. The result depends on their order, so a group sends each source digest
+ * separately.
+ */
 @NullMarked
 final class DigestMerger implements Merger {
   private static final int FIELDS = 5;
 
-  /** The steps for one centroid of a source or of the result, which is mostly sorted already. */
+  /**
+   * The cost in steps of merging one centroid of a source or of the result. It is low because the
+   * centroids are mostly sorted already.
+   */
   private static final int STEPS_OF_MERGING = 20;
 
   private final Execution x;
@@ -63,8 +69,8 @@ final class DigestMerger implements Merger {
   }
 
   /**
-   * Charges the merge. Entries before cluster version 10 count several times the real cost of
-   * sorting.
+   * Charges the command for merging a source with this many centroids. Log entries before cluster
+   * version 10 are charged several times the real cost of sorting.
    */
   private void afford(int centroids) {
     if (x.settings().followsVersion10()) {

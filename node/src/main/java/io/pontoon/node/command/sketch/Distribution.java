@@ -45,7 +45,10 @@ final class Distribution {
     return half(i) == 0.5 ? 0.5 : 0;
   }
 
-  /** Finds the first centroid from which a condition holds; {@code last + 1} if there is none. */
+  /**
+   * Finds by binary search the first centroid for which a condition holds; {@code last + 1} if
+   * there is none.
+   */
   private int first(IntPredicate condition) {
     int low = 0;
     for (int high = last + 1; low < high; ) {
@@ -85,7 +88,10 @@ final class Distribution {
     return Math.max(means[left], mean < means[right] ? mean : means[right]);
   }
 
-  /** The value at a position from 0 to 1 between two others, even if their difference overflows. */
+  /**
+   * Interpolates linearly between {@code from} and {@code to}, at a position from 0 to 1. It works
+   * even if their difference overflows.
+   */
   private static double between(double from, double to, double position) {
     return Double.isFinite(to - from)
         ? from + position * (to - from)
@@ -123,8 +129,8 @@ final class Distribution {
   }
 
   /**
-   * The relative position of a value between two others, from 0 to 1, even if their difference
-   * overflows.
+   * The relative position of {@code value} between {@code from} and {@code to}, from 0 to 1. It
+   * works even if their difference overflows.
    */
   private static double position(double value, double from, double to) {
     return Double.isFinite(to - from)
@@ -133,8 +139,8 @@ final class Distribution {
   }
 
   /**
-   * The fraction of observations between a value and the minimum or maximum beyond an outer
-   * centroid.
+   * For a value beyond the first or last centroid, the fraction of all observations between the
+   * value and {@code extreme}, which is the minimum or the maximum.
    */
   private double tail(double value, double extreme, int centroid) {
     double passed = position(value, extreme, means[centroid]) * (half(centroid) - 1);
@@ -142,7 +148,8 @@ final class Distribution {
   }
 
   /**
-   * Returns -2 without observations, and -1 for a value before the first. Halves are rounded down.
+   * The estimated rank of a value, with halves rounded down. Returns -2 if the digest is empty, and
+   * -1 if the value precedes all observations in the requested order.
    */
   long rank(double value, boolean isReverse) {
     if (last < 0) {

@@ -15,20 +15,20 @@ interface Merger {
 
   Size inspect(SketchValue source, long word);
 
-  /** Starts the result from the destination, which is in argument {@code key}. */
+  /** Initializes the result of the merge from the destination sketch in argument {@code key}. */
   void begin(int key, long compression, long highest, boolean keepsOwn);
 
-  /** Continues with the result of an earlier slice. */
+  /** Continues the merge from the partial result that an earlier step has encoded. */
   void resume(ByteBuffer state);
 
   void add(SketchValue source, long word);
 
-  /** Adds what another group has exported. */
+  /** Merges a state that {@link #export} has returned in another group into the result. */
   void add(ByteBuffer state);
 
   /**
-   * Prepares a source for the destination's group. Returns its state, or none if that of a later
-   * source will include it.
+   * Encodes a source sketch, to be sent to the group that owns the destination. Returns no bytes if
+   * the state that is returned for a later source will include this source.
    */
   byte[] export(SketchValue source, long word, boolean isLast);
 
@@ -37,7 +37,7 @@ interface Merger {
   /** Writes the result to the destination in argument 0. */
   void store();
 
-  /** The buffer for a state of this many numbers. */
+  /** Allocates the buffer for an encoded state that holds {@code numbers} 64-bit values. */
   static ByteBuffer allocate(int numbers) {
     return ByteBuffer.allocate(1 + numbers * Long.BYTES).put(LongMerge.STATE);
   }

@@ -31,7 +31,8 @@ final class SketchCheck {
   }
 
   /**
-   * Reads an aligned number of the body. It must not be on an earlier page than the previous read.
+   * Reads the aligned long at offset {@code at} of the body. It must not be on an earlier page than
+   * the previous read.
    */
   long getLong(long at) {
     while (nextPage <= at / PAGE) {
@@ -49,7 +50,10 @@ final class SketchCheck {
     }
   }
 
-  /** Claims the next page. Only page 0 must exist, because a missing page represents zeros. */
+  /**
+   * Marks the body's next page as belonging to this sketch. Only page 0 must exist, because a
+   * missing page represents zeros.
+   */
   private void claimNext() {
     int page = nextPage++;
     require(page < cell.getInt(Pages.BOUND), "its size is wrong");

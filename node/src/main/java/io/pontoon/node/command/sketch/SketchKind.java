@@ -22,7 +22,7 @@ enum SketchKind {
 
   private static final SketchKind[] BY_CODE = values();
 
-  /** The byte that follows the head of the stored value. */
+  /** The byte that identifies this kind in a stored value, where it follows the page header. */
   final int code;
 
   final ModuleType module;

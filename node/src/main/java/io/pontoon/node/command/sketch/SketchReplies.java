@@ -8,7 +8,7 @@ import org.jspecify.annotations.NullMarked;
 final class SketchReplies {
   private SketchReplies() {}
 
-  /** Ends a command that has changed the key in argument 0. */
+  /** Reports the key in argument 0 as changed, and replies with OK. */
   static void changed(Execution x) {
     x.changes.changed(0);
     x.reply.ok();

@@ -24,7 +24,7 @@ import org.jspecify.annotations.NullMarked;
 final class SketchValue {
   static final int PAGE = SparsePages.PAGE_BYTES;
 
-  /** The steps for accessing a random position in the body. */
+  /** The cost in steps of accessing a random position in the body. */
   static final int STEPS_OF_PROBE = 25;
 
   static final int FIELDS = Pages.HEAD + 1;
@@ -98,12 +98,15 @@ final class SketchValue {
     cell.putInt(Pages.BOUND, pagesOf(bodyBytes));
   }
 
-  /** Writes the fields and the body's length. Call it once, and last. */
+  /** Stores the fields and the body's length. Call it once, after the command's last change. */
   void save() {
     keyspace.writeValue(entry, 0, cell.array(), 0, cell.capacity());
   }
 
-  /** Prepares for this number of probes. With more probes than pages, a table saves look-ups. */
+  /**
+   * Prepares for {@code probes} random accesses to the body. If there are more accesses than pages,
+   * all page addresses are cached to save lookups.
+   */
   void expect(long probes) {
     int count = cell.getInt(Pages.BOUND);
     if (count > 1 && probes > count) {
@@ -111,7 +114,9 @@ final class SketchValue {
     }
   }
 
-  /** False if the page of this byte is known to have only zeros. */
+  /**
+   * Whether the page that holds byte {@code at} of the body exists. A missing page reads as zeros.
+   */
   boolean hasPage(int at) {
     return pages.address(at / PAGE, PAGE) != SparsePages.NONE;
   }

@@ -35,7 +35,7 @@ final class StoredDigest {
         .store(digest);
   }
 
-  /** Returns the length of the body. */
+  /** Checks the structure of a stored digest, and returns the length of its body in bytes. */
   static long check(SketchCheck sketch) {
     long size = sketch.field(SIZE);
     long weight = 0;

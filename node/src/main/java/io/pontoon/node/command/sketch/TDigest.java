@@ -23,7 +23,7 @@ final class TDigest {
   /** The maximum weight. Dumps store weights as doubles, which are exact up to this value. */
   static final long WEIGHT_MAX = 1L << 53;
 
-  /** The steps for loading, sorting and merging one centroid. */
+  /** The cost in steps of loading, sorting and merging one centroid. */
   static final int STEPS_OF_CENTROID = 50;
 
   private static final String OVERFLOW = "ERR T-Digest: overflow detected";
@@ -71,7 +71,10 @@ final class TDigest {
     }
   }
 
-  /** Joins neighbours while their weight stays within a bound that is proportional to q (1 - q). */
+  /**
+   * Merges neighboring centroids while their joint weight stays within a bound that is proportional
+   * to q (1 - q), where q is their quantile.
+   */
   void compress() {
     if (merged == centroids.size) {
       return;
@@ -104,7 +107,10 @@ final class TDigest {
     return quantile * (1 - quantile);
   }
 
-  /** The first formula rounds as Redis does, but overflows near the largest doubles. */
+  /**
+   * The weighted mean of two centroids. It uses the formula that rounds as Redis does, and a second
+   * formula where that one overflows near the largest doubles.
+   */
   private static double jointMean(double low, double high, double highWeight, double joint) {
     double mean = low + (high - low) * highWeight / joint;
     double share = highWeight / joint;

@@ -7,13 +7,16 @@ import io.pontoon.node.command.Execution;
 import io.pontoon.node.command.collection.Rejection;
 import org.jspecify.annotations.NullMarked;
 
-/** The TDIGEST commands. A read compresses only its own copy, because it runs on one replica. */
+/**
+ * The TDIGEST commands. A read compresses a copy of the digest and not the stored one, because
+ * reads run on only one replica.
+ */
 @NullMarked
 final class TDigestCommands {
   private static final String ERR = "ERR T-Digest: ";
   private static final int DEFAULT_COMPRESSION = 100;
 
-  /** The steps for parsing one number, and for inserting or searching for it. */
+  /** The cost in steps of parsing one number, and of inserting or searching for it. */
   private static final int STEPS_OF_NUMBER = 100;
 
   private TDigestCommands() {}

@@ -32,8 +32,8 @@ final class TopHeap {
   private static final int LONGEST = 3;
 
   /**
-   * The field that caches the root's count. Most items are below it, and so need not read any heap
-   * page.
+   * The field that caches the lowest count in the heap. Most items have a lower count still, so
+   * they are rejected without reading a page of the heap.
    */
   private static final int LEAST = 4;
 
@@ -49,7 +49,10 @@ final class TopHeap {
     this.size = size;
   }
 
-  /** Returns the end of the items. The order is not checked, since RESTORE accepts any. */
+  /**
+   * Checks the structure of a stored heap, and returns the offset at which its items' bytes end.
+   * The heap order is not checked, since RESTORE accepts any order.
+   */
   static long check(SketchCheck sketch, long start, long size) {
     long items = start + size * ENTRY_BYTES;
     long itemBytes = 0;
@@ -73,7 +76,7 @@ final class TopHeap {
     return value.field(ITEM_BYTES);
   }
 
-  /** An upper bound on the length of the items. */
+  /** An upper bound on the length in bytes of the longest item in the heap. */
   long lengthMax() {
     return value.field(LONGEST);
   }
@@ -110,7 +113,10 @@ final class TopHeap {
     return (int) KeyHash.of(from, offset, length, value.field(SALT)) | 1;
   }
 
-  /** The entry of argument {@code item}, or -1. Frequent items are near the end. */
+  /**
+   * The index of the heap entry for argument {@code item}, or -1. Frequent items are near the end
+   * of the heap.
+   */
   int indexOf(Args args, int item) {
     int tag = tag(args.array(), args.offset(item), args.length(item));
     int index = size - 1;
@@ -147,7 +153,10 @@ final class TopHeap {
     value.setField(LEAST, count(0));
   }
 
-  /** Moves an entry down the heap. It swaps with a child of equal count only in the first step. */
+  /**
+   * Moves an entry down the heap. It swaps places with a child of equal count only at its starting
+   * position.
+   */
   private void siftDown(int first, long count) {
     for (int parent = first; 2 * parent + 1 < size; ) {
       int left = 2 * parent + 1;
@@ -200,12 +209,15 @@ final class TopHeap {
     setUsed(itemBytes());
   }
 
-  /** The entries that have a count, from the highest down. */
+  /** The indexes of the entries with a nonzero count, by descending count. */
   int[] ranking() {
     return sorted(COUNT, -1);
   }
 
-  /** The entries whose given part is not 0, stably sorted by that part. */
+  /**
+   * The indexes of the entries whose int at offset {@code part} is not 0, stably sorted by that
+   * int: ascending if {@code sign} is 1, and descending if it is -1.
+   */
   private int[] sorted(int part, int sign) {
     value.effort().spend(Work.ofSorting(size));
     return IntStream.range(0, size)

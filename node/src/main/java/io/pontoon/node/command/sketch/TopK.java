@@ -30,7 +30,7 @@ final class TopK {
   /** Limits k, because every lookup scans the heap and TOPK.LIST sorts it. */
   static final int K_MAX = 1_000_000;
 
-  // Field indexes. The lower ones belong to TopHeap.
+  // Indexes of the stored fields. The indexes below K belong to TopHeap.
   private static final int K = 5;
   private static final int WIDTH = 6;
   private static final int DEPTH = 7;
@@ -40,14 +40,16 @@ final class TopK {
   private static final int COUNT = 4;
   private static final int FINGERPRINT_SEED = 1919;
 
-  /** A probability below this counts as 0, which bounds the decrements of one bucket. */
+  /**
+   * A decay probability below this counts as 0, which bounds how often one bucket is decremented.
+   */
   private static final double CHANCE_MIN = 0x1p-31;
 
   // A dumped heap entry has a fingerprint, a length, a stale pointer, a count and padding.
   private static final int DUMPED_ENTRY = 24;
   private static final int DUMPED_COUNT = 16;
 
-  /** The overhead of a dumped item. */
+  /** The bytes that a dumped item takes in addition to its text. */
   private static final int DUMPED_ITEM = 8;
 
   final SketchValue value;
@@ -66,7 +68,10 @@ final class TopK {
     heap = new TopHeap(value, width * depth * BUCKET_BYTES, k);
   }
 
-  /** Checks that a sketch fits one RESTORE, because no command loads it in pieces. */
+  /**
+   * Checks that a sketch's dump fits into one RESTORE command, because no command can load it in
+   * pieces.
+   */
   static void checkSize(Execution x, long k, long width, long depth, long itemBytes) {
     final String error = "ERR Insufficient memory to create topk data structure";
     Rejection.unless(k <= K_MAX, error + ": k may be at most " + K_MAX);
@@ -95,7 +100,7 @@ final class TopK {
         Double.doubleToLongBits(decay));
   }
 
-  /** Returns the length of the body. */
+  /** Checks the structure of a stored sketch, and returns the length of its body in bytes. */
   static long check(SketchCheck sketch) {
     long k = sketch.field(K);
     require(
@@ -198,8 +203,8 @@ final class TopK {
   }
 
   /**
-   * Tries {@code increment} times to lower another item's count. The failures before each success
-   * are drawn at once, from their geometric distribution.
+   * Tries {@code increment} times to lower another item's count. The number of failed tries before
+   * each success is drawn from a geometric distribution, so the tries are not simulated one by one.
    *
    * @return the tries that were left when the count reached 0, including the last one; 0 if the
    *     count stayed positive

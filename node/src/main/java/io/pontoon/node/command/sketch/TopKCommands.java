@@ -98,7 +98,10 @@ final class TopKCommands {
     return number >= 0 && number <= INCREMENT_MAX ? number : -1;
   }
 
-  /** Checks the worst case, in which each item may visit every row, and scan the whole heap. */
+  /**
+   * Rejects the command if its worst case exceeds the limits: each item visits every row and scans
+   * the entire heap. Then prepares the sketch for these accesses.
+   */
   private static void prepare(
       Execution x, TopK sketch, int stride, double decrements, long expelledBytes) {
     int items = (x.args.count() - 1) / stride;

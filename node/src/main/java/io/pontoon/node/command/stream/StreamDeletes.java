@@ -21,7 +21,7 @@ final class StreamDeletes {
   private static final int DELETED = 1;
   private static final int STILL_REFERENCED = 2;
 
-  /** The longest reply for one id. */
+  /** The maximum reply size for one id, in bytes. */
   private static final int REPLY_BYTES = 5;
 
   private final Execution x;

@@ -31,7 +31,10 @@ public final class StreamDump {
 
   private boolean isWhole = true;
 
-  /** Whether the format of Redis 8.8 is written, with released entries and producers. */
+  /**
+   * Whether the dump has the format of Redis 8.8, which includes idempotent producers and the
+   * entries that XNACK has released.
+   */
   private boolean isExtended;
 
   private StreamDump(Streams stream, ValueWriter writer, long unixAhead, IntPredicate fits) {
@@ -69,7 +72,7 @@ public final class StreamDump {
     groups.visit(all::add);
     for (StreamGroup group : all) {
       if (groups.released(group) > 0 && groups.find(group, new byte[0], 0, 0) == null) {
-        times.add("-1"); // the owner of the released entries
+        times.add("-1"); // the consumer added for released entries
       }
       List<StreamConsumer> consumers = new ArrayList<>();
       groups.visit(group, consumers::add);
@@ -177,7 +180,8 @@ public final class StreamDump {
         });
     List<StreamConsumer> consumers = new ArrayList<>();
     groups.visit(group, consumers::add);
-    // In the older format every pending entry needs an owner: the consumer with the empty name.
+    // Before Redis 8.8, every pending entry needs a consumer, so released entries get the consumer
+    // with the empty name.
     long orphans = isExtended ? 0 : groups.released(group);
     boolean addsOwner = orphans > 0 && groups.find(group, new byte[0], 0, 0) == null;
     writer.number(consumers.size() + (addsOwner ? 1 : 0));
@@ -204,7 +208,10 @@ public final class StreamDump {
     }
   }
 
-  /** Starts a list of ids with the released ones. The caller then writes {@code others} more. */
+  /**
+   * Starts a list of pending ids, and writes the ids that XNACK has released. The caller must then
+   * write {@code others} more ids.
+   */
   private void released(StreamGroup group, long others) {
     writer.number(stream.groups().released(group) + others);
     stream.groups().visitReleased(group, this::rawId);

@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Idempotent producers: the options IDMP and IDMPAUTO of one XADD, and the commands XCFGSET and
- * XIDMPRECORD. Expired ids are ignored at once, and removed a few at a time as new ones arrive.
+ * XIDMPRECORD. An expired idempotent ID is ignored immediately, but such IDs are removed only a few
+ * at a time as new ones arrive.
  */
 @NullMarked
 final class StreamIdempotence {
@@ -45,7 +46,10 @@ final class StreamIdempotence {
     binder.bind("xidmprecord", StreamIdempotence::record);
   }
 
-  /** The number of arguments of the option at {@code i}; 0 when it is neither of the two. */
+  /**
+   * The number of arguments of the IDMP or IDMPAUTO option at {@code i}, including its name; 0 if
+   * there is no complete such option.
+   */
   static int optionLength(Args args, int i) {
     int length = args.is(i, "IDMP") ? 3 : args.is(i, "IDMPAUTO") ? 2 : 0;
     return i + length <= args.count() ? length : 0;
@@ -118,13 +122,19 @@ final class StreamIdempotence {
         : entry;
   }
 
-  /** A stream adopts the cluster's default limits when it first needs them. */
+  /**
+   * Returns the stream's limits and counters for idempotent producers. A stream that has none yet
+   * gets the cluster's default limits.
+   */
   static State state(Execution x, StreamProducers producers) {
     var limits = x.settings().streamLimits();
     return limits.isEmpty() || producers.isUsed() ? producers.state() : limits.get();
   }
 
-  /** Records the entry that the message was added as, to detect duplicates. */
+  /**
+   * Records the id of the stream entry that was added for this message, so that later duplicates
+   * are detected.
+   */
   void remember(Streams stream, StreamId entry) {
     StreamProducers producers = stream.producers();
     State state = state(x, producers);

@@ -20,7 +20,10 @@ public final class StreamType implements DataType {
     return "stream";
   }
 
-  /** The writer is not drained, because the value begins with a count that is filled in last. */
+  /**
+   * Dumps the stream. The writer is not drained meanwhile, because the dump begins with a count
+   * that is filled in last.
+   */
   @Override
   public boolean dump(long entry, DumpOutput to) {
     return StreamDump.write(

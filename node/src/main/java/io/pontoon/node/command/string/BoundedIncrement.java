@@ -28,13 +28,16 @@ final class BoundedIncrement {
   private static final ExtendedFloat FLOAT_MAX =
       finite(BigInteger.ONE.shiftLeft(64).subtract(BigInteger.ONE), 16_320);
 
-  /** Represents infinity in comparisons, because they need a signed value. */
+  /**
+   * A finite number above every long double. It represents infinity in comparisons, which need a
+   * value with a sign.
+   */
   private static final ExtendedFloat BEYOND_MAX = finite(BigInteger.ONE, 16_384);
 
   private final Execution x;
   private final Args args;
 
-  // The arguments that hold these values; 0 when not given.
+  // The indexes of the arguments that hold the options' values; 0 for an option that is not given.
   private int stepAt;
   private int lowerAt;
   private int upperAt;

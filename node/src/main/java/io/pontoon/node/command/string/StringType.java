@@ -15,7 +15,10 @@ import org.jspecify.annotations.NullMarked;
 public final class StringType implements DataType {
   private static final int EMBEDDED_MAX = 44;
 
-  /** Whether the entry is a string that holds an integer, which is left in the parser. */
+  /**
+   * Whether the entry is a string that holds an integer. If so, the integer is stored in {@code
+   * x.parser.number}.
+   */
   public static boolean isInteger(Execution x, long entry) {
     int length = x.keyspace.valueLength(entry);
     if (length > Numbers.DIGITS_MAX || x.keyspace.type(entry) != ValueType.STRING) {

@@ -16,8 +16,9 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The conditions on a string's value that SET, DELEX and DELIFEQ accept, and DIGEST, whose reply
- * two of them compare. Values are read in pieces, so a large one is never copied to the heap.
+ * The conditions on a string's value that SET, DELEX and DELIFEQ accept, and the command DIGEST.
+ * Two of the conditions compare the hash that DIGEST returns. Values are read in pieces, so a large
+ * one is never copied to the heap.
  */
 @NullMarked
 enum ValueCondition {
@@ -82,7 +83,10 @@ enum ValueCondition {
     return isEqual;
   }
 
-  /** The value's 64-bit XXH3 hash in hexadecimal. Clients compute it too. */
+  /**
+   * The value's 64-bit XXH3 hash in hexadecimal. The algorithm is fixed, because clients compute
+   * the same hash.
+   */
   private static String digest(Execution x, long entry) {
     int length = x.keyspace.valueLength(entry);
     byte[] piece = x.scratch.bytes(Math.min(length, PIECE));

@@ -71,7 +71,10 @@ final class Completions {
     return best.stream().sorted(WORST_FIRST.reversed()).toList();
   }
 
-  /** Adds the prefixes at an edit distance of 1 that the dictionary may have. */
+  /**
+   * Adds to {@code prefixes} the strings at an edit distance of 1 from the typed prefix with which
+   * a dictionary entry may begin.
+   */
   private boolean addNeighbors(Set<String> prefixes) {
     for (int at = 0; at < prefix.length(); at = next(prefix, at)) {
       String head = prefix.substring(0, at);
@@ -113,8 +116,8 @@ final class Completions {
   }
 
   /**
-   * Whether an entry is the typed word, which Redis ranks first. Redis compares only the length and
-   * the first half.
+   * Whether an entry is the word that the user has typed, which Redis ranks first. Like Redis, this
+   * compares only the lengths and the first halves of the two words.
    */
   private boolean isTypedWord(Suggestions.Entry entry) {
     return entry.characters() == typedCharacters

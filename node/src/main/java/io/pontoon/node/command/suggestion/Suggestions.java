@@ -40,7 +40,10 @@ final class Suggestions {
   private static final int BYTES_MAX = 512;
   private static final int CHARACTERS_MAX = 255;
 
-  /** An entry's member, which is valid only while it is visited. */
+  /**
+   * A view of the sorted-set member that stores one dictionary entry. It is valid only while that
+   * entry is being visited.
+   */
   static final class Entry {
     private final byte[] bytes = new byte[4 * BYTES_MAX + TAIL + 3];
     private final ByteBuffer fields = ByteBuffer.wrap(bytes);
@@ -136,7 +139,7 @@ final class Suggestions {
       member.putFloat(given.score()).putInt((int) size()).put((byte) characters(given.text()));
     } else {
       float sum = given.score() + ByteBuffer.wrap(old).getFloat(name.length());
-      // The bits of a NaN depend on the processor.
+      // floatToIntBits makes every NaN the same on all processors.
       member.putInt(Float.floatToIntBits(increments ? sum : given.score()));
       member.put(old, member.position(), member.remaining());
     }
@@ -167,12 +170,12 @@ final class Suggestions {
     return member == null ? "" : Texts.of(member).substring(name.length());
   }
 
-  /** The number of entries whose folded text precedes this one. */
+  /** The number of entries whose case-folded text sorts before {@code folded}. */
   long rankOf(String folded) {
     return rank(ENTRY + folded);
   }
 
-  /** The rank after the last entry whose folded text has this prefix. */
+  /** The rank after the last entry whose case-folded text has this prefix. */
   long rankAfter(String prefix) {
     return rank(ENTRY + prefix + (char) 0xff); // UTF-8 never has this byte.
   }
@@ -209,7 +212,7 @@ final class Suggestions {
     return set == ABSENT ? 0 : sets.rank(set, 0, Texts.bytes(member), 0, member.length());
   }
 
-  /** The member that begins with this name. */
+  /** The sorted-set member that begins with {@code name}; null if there is none. */
   private byte @Nullable [] find(String name) {
     long rank = rank(name);
     if (rank(name.substring(0, name.length() - 1) + '\1') == rank) {
@@ -221,7 +224,10 @@ final class Suggestions {
     return member;
   }
 
-  /** Adds the new member before it removes the old one, so that the set is never empty. */
+  /**
+   * Replaces a sorted-set member. The new member is added before the old one is removed, so that
+   * the set is never empty.
+   */
   private void replace(byte @Nullable [] old, byte[] member, long seed) {
     if (!Arrays.equals(old, member)) {
       set = sets.put(set, 0, member, 0, member.length, seed);

@@ -20,7 +20,9 @@ final class Texts {
     return new String(bytes(text), StandardCharsets.UTF_8);
   }
 
-  /** Folds each character to one character, as Redis does when it compares suggestions. */
+  /**
+   * Case-folds each character to exactly one character, as Redis does when it compares suggestions.
+   */
   static String fold(String text) {
     char[] folded = decode(text).toCharArray();
     for (int i = 0; i < folded.length; i++) {
@@ -30,7 +32,8 @@ final class Texts {
   }
 
   private static char fold(char c) {
-    // Folded texts are stored, so only the Unicode blocks that every JDK folds alike are folded.
+    // Folded texts are stored, so case folding covers only the Unicode blocks for which all JDKs
+    // agree.
     boolean isStable = c < 0x590 || (c >= 0x1e00 && c < 0x2000) || (c >= 0xff21 && c <= 0xff3a);
     return switch (c) {
       case 'ß', 'ẞ' -> 's';

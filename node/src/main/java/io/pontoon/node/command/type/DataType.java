@@ -24,8 +24,8 @@ public interface DataType {
   boolean dump(long entry, DumpOutput to);
 
   /**
-   * Verifies the value's whole structure, and claims each of its pages. It reads only through
-   * {@code value}. Any runtime exception counts as damage.
+   * Verifies the value's entire structure, and marks each of its pages as owned. It must read only
+   * through {@code value}. Any runtime exception counts as damage.
    *
    * @throws io.pontoon.node.store.encoding.DamagedValueException with a description, if the value
    *     is incomplete or malformed
@@ -40,26 +40,30 @@ public interface DataType {
     return 0;
   }
 
-  /** Whether other keys name this one, so that only a router can rename it. */
+  /**
+   * Whether other keys refer to this key by name, as compaction rules do, so that only a router can
+   * rename it.
+   */
   default boolean isLinked(Execution x, long entry) {
     return false;
   }
 
-  /** Two Unix times in milliseconds, both included. */
+  /** A time range in Unix milliseconds, including both ends. */
   record Period(long from, long until) {}
 
   /**
-   * Whether this value {@link #isLinked}, but a command will certainly need none of its links. The
-   * answer must stay true whatever the group executes outside transactions.
+   * Whether this value {@link #isLinked}, but the command will certainly not need the other keys
+   * that the value is linked with. The answer must stay true whatever the group executes outside
+   * transactions.
    *
    * @param key the index of the argument that names the value
-   * @param applied when the command will be applied
+   * @param applied the time range within which the command will be applied
    */
   default boolean needsNoLink(
       Keyspace keyspace, long entry, CommandSpec spec, Args args, int key, Period applied) {
     return false;
   }
 
-  /** Removes the links from a copy of a value that {@link #isLinked}. */
+  /** Removes the references to other keys from a copy of a value that {@link #isLinked}. */
   default void unlink(Execution x, long entry) {}
 }

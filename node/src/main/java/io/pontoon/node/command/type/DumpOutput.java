@@ -22,7 +22,7 @@ public record DumpOutput(
     IntPredicate limit,
     Runnable drain,
     boolean isBackup) {
-  /** An output whose writer keeps the whole value. */
+  /** Creates an output that is never drained, so its writer keeps the entire dump. */
   public DumpOutput(Keyspace keyspace, ValueWriter writer, long unixAhead, IntPredicate limit) {
     this(keyspace, writer, unixAhead, limit, () -> {}, false);
   }

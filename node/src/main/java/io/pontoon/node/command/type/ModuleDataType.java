@@ -8,9 +8,9 @@ import io.pontoon.node.store.Pages;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * A type that Redis implements in a module. Its value is never empty. It begins with {@link
- * Pages#PAGED} if and only if it has pages, and then has the head that {@link Pages#writeHead}
- * writes, unless it is stored as a sorted set.
+ * A type that Redis implements in a module. A stored value of such a type is never empty. It begins
+ * with {@link Pages#PAGED} if and only if it has pages. A value with pages has the header that
+ * {@link Pages#writeHead} writes, unless it is stored as a sorted set.
  */
 @NullMarked
 public interface ModuleDataType extends DataType {

@@ -26,7 +26,7 @@ public final class SparsePages {
 
   private static final byte[] ZEROS = new byte[PAGE_BYTES];
 
-  // Flags in the lowest bits of a state. The remaining bits hold the address.
+  // Flags in the lowest bits of each element of states. The remaining bits hold the page's address.
   private static final int KNOWN = 1;
   private static final int WRITABLE = 2;
   private static final int FLAG_BITS = 2;
@@ -56,7 +56,8 @@ public final class SparsePages {
   }
 
   /**
-   * Removes the key in argument 0, creates page 0 of its next value, and returns that value's id.
+   * Removes the key in argument 0, creates page 0 of the value that will replace it, and returns
+   * the new value's page ID.
    */
   public static long reserve(Execution x, int firstPageBytes) {
     Args args = x.args;
@@ -71,8 +72,8 @@ public final class SparsePages {
   /**
    * Caches the addresses of all pages from now on.
    *
-   * @param countsEveryVisit whether a cached page counts as touched again, as entries before
-   *     cluster version 9 require
+   * @param countsEveryVisit whether each repeated visit to a cached page counts as work, as log
+   *     entries before cluster version 9 require
    */
   public void rememberAll(int count, boolean countsEveryVisit) {
     states = new long[count];
@@ -87,8 +88,8 @@ public final class SparsePages {
   }
 
   /**
-   * Loads a byte into the CPU cache if its page's address is known. Consecutive prefetches overlap,
-   * whereas each probe waits for the previous one.
+   * Loads a byte into the CPU cache if its page's address is known. The cache misses of consecutive
+   * prefetches overlap, whereas each real probe waits for the previous probe.
    */
   public void prefetch(int page, int at) {
     long address = page < states.length ? states[page] >>> FLAG_BITS : NONE;
@@ -97,7 +98,10 @@ public final class SparsePages {
     }
   }
 
-  /** Returns the address of a page that has this length, or {@link #NONE}. */
+  /**
+   * Returns the address of a page, which must be {@code length} bytes long; {@link #NONE} if the
+   * page does not exist.
+   */
   public long address(int page, int length) {
     int place = place(page, length);
     return states[place] >>> FLAG_BITS;
@@ -124,7 +128,7 @@ public final class SparsePages {
       return place;
     }
     lastPage = page;
-    if (place >= states.length) { // The value has grown.
+    if (place >= states.length) { // The value has gained pages.
       states = Arrays.copyOf(states, 2 * place);
       entries = Arrays.copyOf(entries, 2 * place);
     }
@@ -204,7 +208,10 @@ public final class SparsePages {
     }
   }
 
-  /** Overwrites bytes of a page of this length. Zeros create no page. */
+  /**
+   * Overwrites {@code count} bytes of a page that is {@code length} bytes long. Writing only zeros
+   * does not create a missing page.
+   */
   private void writePage(int page, int length, int at, byte[] from, int offset, int count) {
     Objects.checkFromIndexSize(at, count, length);
     if (address(page, length) != NONE

@@ -15,7 +15,7 @@ public final class AttributeColumns {
   static final int COLUMNS_MAX = 8;
   private static final int NAME_MAX = 256;
 
-  /** The summaries of one field, by the elements' numbers. */
+  /** The cached summaries of one attribute field, indexed by element number. */
   static final class Column {
     private long address;
     private int capacity;
@@ -42,12 +42,13 @@ public final class AttributeColumns {
     }
   }
 
-  /** The least recently used column comes first. */
+  /** The columns by field name, with the least recently used first. */
   private final LinkedHashMap<String, Column> columns = new LinkedHashMap<>(0);
 
   /**
-   * Returns a field's column for a set of this size, or null if it has none. It stays valid until
-   * {@link #COLUMNS_MAX} others were opened.
+   * Returns a field's column, sized for a vector set of {@code size} elements; null if the field
+   * has no column and none may be created. The column stays valid until {@link #COLUMNS_MAX} other
+   * columns have been opened.
    */
   @Nullable Column open(String field, int size, boolean mayCreate) {
     Column column = columns.get(field);
@@ -64,7 +65,7 @@ public final class AttributeColumns {
     return column;
   }
 
-  /** The element with this number has changed. */
+  /** Drops the cached summaries of the element with this number, because it has changed. */
   public void forget(int number) {
     for (Column column : columns.values()) {
       if (number < column.capacity) {

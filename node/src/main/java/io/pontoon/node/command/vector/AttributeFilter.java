@@ -16,16 +16,16 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The compiled FILTER of one VSIM. An element without attributes, or without one of the fields,
- * never matches. The steps that a match counts are replicated state in scripts, so they must not
- * change.
+ * The compiled FILTER of one VSIM. An element without attributes, or without one of the filter's
+ * fields, never matches. The work that a match is charged affects replicated state when a script
+ * runs VSIM, so these charges must never change.
  */
 @NullMarked
 final class AttributeFilter {
   private static final int BYTES_MAX = 256 << 10;
   private static final int STEPS_OF_OPERATION = 3;
 
-  /** The value of the field with this index in {@link #fields}. */
+  /** An operand of the filter: the value of the field with this index in {@link #fields}. */
   record FieldAt(int index) {}
 
   /** Constants, fields and operators in postfix order. */

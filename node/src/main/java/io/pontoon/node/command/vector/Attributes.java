@@ -33,7 +33,9 @@ final class Attributes {
     return this;
   }
 
-  /** The steps that the caller counts for one {@link #read}. */
+  /**
+   * The cost in steps of one {@link #read} of the loaded attributes, which the caller must charge.
+   */
   int stepsOfScan() {
     return in.length() / bytesOfStep;
   }

@@ -12,13 +12,17 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Evaluates a filter on a set's {@link AttributeColumns}, for the duration of a command. It reads
- * an element's attributes only to fill its cells, or if their summaries do not decide.
+ * an element's attributes only if their summaries are not cached yet, or are not enough to decide
+ * the filter.
  */
 @NullMarked
 final class CachedFilter {
   private static final int SCANNED_BYTES_OF_STEP = 4;
 
-  /** An operator, or else a column, or else a constant. */
+  /**
+   * One step of the postfix filter. It applies {@code operator} if that is not null. Otherwise it
+   * pushes a value from {@code column}, or {@code constant} if there is no column.
+   */
   private record Instruction(
       @Nullable FilterOperator operator,
       @Nullable Column column,
@@ -84,15 +88,17 @@ final class CachedFilter {
   }
 
   /**
-   * Returns false only if the element fails the filter, and almost never returns true for one that
-   * fails.
+   * Returns true for every element that passes the filter, and very rarely for one that fails,
+   * because cached summaries are hashes.
    */
   boolean probablyPasses(int number) {
     long result = evaluate(number);
     return ValueSummary.isTrue(result) || (!ValueSummary.isFalse(result) && passes(number));
   }
 
-  /** Decides by the stored attributes alone. */
+  /**
+   * Whether the element passes the filter, decided from its stored attributes without the cache.
+   */
   boolean passes(int number) {
     load(number);
     return filter.matches(attributes, budget);

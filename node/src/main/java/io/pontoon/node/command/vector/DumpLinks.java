@@ -18,13 +18,19 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class DumpLinks implements AutoCloseable {
-  /** The most links that an insertion adds. */
+  /** The most graph links that inserting one element adds. */
   private static final int NEW_LINKS = 14;
 
-  /** Limits how long DUMP blocks its lane. Further elements are only linked in a chain. */
+  /**
+   * The most elements that DUMP inserts into the graph, which limits how long it blocks its lane.
+   * Further elements are only linked in a chain.
+   */
   private static final int INSERTED_MAX = 100_000;
 
-  /** A backup is written outside the nodes, so this limit only bounds its memory use. */
+  /**
+   * The most elements that a backup inserts into the graph. A backup is written outside the nodes
+   * and blocks no lane, so this limit only bounds its memory use.
+   */
   private static final int BACKUP_INSERTED_MAX = 4_000_000;
 
   private static final int LINKS_MAX = 48;
@@ -39,15 +45,16 @@ final class DumpLinks implements AutoCloseable {
   private static final int ELEMENTS_OF_EXPANSION = 4;
   private static final double GOLDEN_SECTION = 0.6180339887;
 
-  // A node fills a cache line with its signature, its last visitor and the number of its links.
+  // Offsets in a graph node, which fills one cache line: its signature, the last insertion that
+  // visited it, and the number of its links.
   private static final int VISITOR = Signatures.BYTES;
   private static final int COUNT = VISITOR + Integer.BYTES;
   private static final int NODE_BYTES = COUNT + Integer.BYTES;
   private static final int LIST_BYTES = LINKS_MAX * Integer.BYTES;
 
   /**
-   * A flag in a candidate. A candidate packs its distance, its number and this flag, and sorts in
-   * that order.
+   * Marks a search candidate whose links have been followed. A candidate is a long that packs its
+   * distance, its element number and this flag, and sorts in that order.
    */
   private static final long EXPANDED = 1;
 
@@ -76,7 +83,10 @@ final class DumpLinks implements AutoCloseable {
     return Math.min(BEAM_MAX, BEAM_MIN * INSERTED_MAX / inserted);
   }
 
-  /** The work for DUMP of a set of this size, which always stays within one command's limit. */
+  /**
+   * The work that DUMP is charged for a set of this size, in elements. It never exceeds the limit
+   * of one command.
+   */
   static long elementsOfWork(int size) {
     int inserted = Math.min(size, INSERTED_MAX);
     return (long) inserted * beamOf(inserted) * ELEMENTS_OF_EXPANSION;
@@ -100,7 +110,10 @@ final class DumpLinks implements AutoCloseable {
     }
   }
 
-  /** The previous element always has room, so starting there too keeps the graph connected. */
+  /**
+   * Inserts an element into the graph. The search for its neighbors also starts at the previously
+   * inserted element, which always has room for a link, so the graph stays connected.
+   */
   private void insert(int number, int previous) {
     Arrays.fill(beam, NO_CANDIDATE);
     Arrays.fill(nearestWithRoom, NO_CANDIDATE);
@@ -168,7 +181,7 @@ final class DumpLinks implements AutoCloseable {
     return NativeMemory.getInt(node(number) + COUNT);
   }
 
-  /** The lists of links follow the nodes. */
+  /** The address of an element's list of links. These lists are stored after all nodes. */
   private long list(int number) {
     return node(inserted) + (long) number * LIST_BYTES;
   }

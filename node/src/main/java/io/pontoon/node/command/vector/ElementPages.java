@@ -16,8 +16,9 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The elements of a vector set by their numbers, which have no gaps. It needs no key, so a graph
- * can read it too. An instance is valid until the set is changed through another instance.
+ * The elements of a vector set, by consecutive element numbers. They are found by page ID and not
+ * by key, so the set's graph can read them too. An instance is valid until the set is changed
+ * through another instance.
  *
  * <pre>
  * page 0:      format (16), EF (4), elements (4), those with attributes (4), additions (8), digest (8)
@@ -26,7 +27,10 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 public final class ElementPages {
-  /** The size from which a set has a graph. Smaller sets are searched exactly. */
+  /**
+   * The number of elements from which a vector set has a search graph. Smaller sets are searched
+   * exactly.
+   */
   public static final int GRAPH_FROM = 1024;
 
   private static final int HEADER_BYTES = 44;
@@ -53,12 +57,12 @@ public final class ElementPages {
     this.efConstruction = efConstruction;
   }
 
-  /** The id of the pages of a key's entry. */
+  /** The page ID of the vector set that is stored in a key's entry. */
   public static long idOf(Keyspace keyspace, long entry) {
     return NativeMemory.getLong(keyspace.valueAddress(entry) + Pages.ID);
   }
 
-  /** Returns null if the pages are gone. */
+  /** Opens the elements that are stored under this page ID; null if those pages no longer exist. */
   public static @Nullable ElementPages find(Keyspace keyspace, int slot, long id) {
     long page = keyspace.writer().pages().find(slot, id, 0);
     if (page == ABSENT || keyspace.valueLength(page) != HEADER_BYTES) {
@@ -236,11 +240,14 @@ public final class ElementPages {
     if (graphs != null && size >= GRAPH_FROM) {
       graphs.changed(slot, id, number);
     } else if (graphs != null && size == GRAPH_FROM - 1) {
-      graphs.replaced(id); // the keeper is not notified of a small set's changes
+      graphs.replaced(id); // small sets are not tracked, so start over
     }
   }
 
-  /** The keeper of this keyspace's graphs; null until a replica provides one. */
+  /**
+   * The object that maintains the graphs of this keyspace's vector sets; null until a replica
+   * provides one.
+   */
   @Nullable SetKeeper keeper() {
     VectorGraphs graphs = VectorGraphs.of(keyspace);
     return graphs == null ? null : (SetKeeper) graphs.keeper();

@@ -37,7 +37,7 @@ enum FilterOperator {
 
   static final Object NULL = new Object();
 
-  /** A longer text is not parsed as a number. */
+  /** The maximum length of a text that is parsed as a number. */
   private static final int DIGITS_MAX = 255;
 
   /** A double holds every integer with this many digits. */

@@ -8,7 +8,8 @@ import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Turns a filter into postfix order, without recursion. Its steps are values, fields and operators.
+ * Turns a filter into postfix order, without recursion. The result is a sequence of constants,
+ * fields and operators.
  */
 @NullMarked
 final class FilterParser {
@@ -90,7 +91,7 @@ final class FilterParser {
         return operator;
       }
     }
-    // Redis quotes what follows an unknown word.
+    // Redis's error message quotes the text after an unknown word, so skip the word.
     in.takeWhile(c -> (c < 0x80 && Character.isLetter(c)) || "+-*%/!()<>=|&".indexOf(c) >= 0);
     throw invalid();
   }

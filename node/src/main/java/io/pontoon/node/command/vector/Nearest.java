@@ -41,7 +41,10 @@ final class Nearest {
     }
   }
 
-  /** Removes the results with these numbers, and returns how many there were. */
+  /**
+   * Removes the results whose element numbers satisfy {@code isRemoved}, and returns how many it
+   * removed.
+   */
   int removeIf(IntPredicate isRemoved) {
     int before = size;
     size = 0;

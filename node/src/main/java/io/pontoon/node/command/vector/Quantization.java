@@ -17,7 +17,10 @@ public enum Quantization {
   Q8(1, "int8"),
   BIN(2, "bin");
 
-  /** The number of bytes after the components. */
+  /**
+   * The bytes that follow a stored vector's components: its original length and its range, as two
+   * floats.
+   */
   static final int TAIL = 2 * Float.BYTES;
 
   private static final float Q8_MAX = 127;
@@ -51,8 +54,8 @@ public enum Quantization {
   }
 
   /**
-   * Floats go through {@link Float#floatToIntBits}, because the bits of a NaN depend on the
-   * processor.
+   * Encodes a vector in its stored form. Floats go through {@link Float#floatToIntBits}, because
+   * the bits of a NaN depend on the processor.
    */
   byte[] encode(float[] vector) {
     float length = length(vector);
@@ -80,7 +83,8 @@ public enum Quantization {
   }
 
   /**
-   * Adds the squares in groups of four, which gives Redis's rounding. A zero vector has length one.
+   * The Euclidean length of a vector, or 1 for a zero vector. The squares are added in groups of
+   * four, which gives Redis's rounding.
    */
   private static float length(float[] vector) {
     float total = 0;
@@ -105,7 +109,10 @@ public enum Quantization {
     return vector;
   }
 
-  /** A component of the scaled vector, or its sign. */
+  /**
+   * Component {@code i} of the vector after scaling to length one. Binary quantization keeps only
+   * its sign.
+   */
   float component(long stored, int dimension, int i) {
     return switch (this) {
       case NOQUANT -> floatAt(stored + (long) i * Float.BYTES);

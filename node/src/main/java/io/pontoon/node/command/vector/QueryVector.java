@@ -26,7 +26,10 @@ final class QueryVector implements AutoCloseable {
         * (Work.STEPS_OF_ELEMENT + elements.format().storedBytes() / COMPARED_BYTES_OF_STEP);
   }
 
-  /** An element with its distance, as {@link Nearest} takes it. */
+  /**
+   * Computes an element's distance from the query, and packs it with the element's number for
+   * {@link Nearest}.
+   */
   long result(int number) {
     SetFormat format = elements.format();
     float distance =

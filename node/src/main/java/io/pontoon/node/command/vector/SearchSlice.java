@@ -7,12 +7,13 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One slice of a {@link SimilaritySearch}, in one execution of its command: the current set, and an
- * allowance of steps. A command that cannot be sliced has only the limit of elements.
+ * One slice of a {@link SimilaritySearch}, which is the share of the search that one execution of
+ * its command performs. It holds the set's current elements and a budget of steps. A command that
+ * cannot be sliced is bounded only by the limit on the elements that one command may examine.
  */
 @NullMarked
 final class SearchSlice implements LongConsumer, AutoCloseable {
-  /** The steps of one slice, about two milliseconds. */
+  /** The work budget of one slice in steps, about two milliseconds. */
   private static final long STEPS = 400_000;
 
   final ElementPages elements;

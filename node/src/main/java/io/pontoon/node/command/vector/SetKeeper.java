@@ -5,15 +5,20 @@ import java.util.function.IntPredicate;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** What one replica derives from its large vector sets, as searches use it. */
+/**
+ * Gives searches access to the graphs and cached filter fields that one replica derives from its
+ * large vector sets.
+ */
 @NullMarked
 public interface SetKeeper extends VectorGraphs.Keeper {
   /**
    * A search for the nearest elements among the graph's copies of the vectors.
    *
-   * @param scans whether to compare with all elements that pass, instead of walking the graph
-   * @param visitsMax the number of nodes after which a walk switches to that scan
-   * @param isBounded whether it ends there instead, with the elements that it has found
+   * @param scans whether to compare with all elements that pass the filter, instead of walking the
+   *     graph
+   * @param visitsMax the number of visited nodes after which a walk switches to such a scan
+   * @param isBounded whether the walk instead ends at {@code visitsMax}, with the elements that it
+   *     has found
    */
   record GraphQuery(
       int count, int ef, IntPredicate filter, boolean scans, long visitsMax, boolean isBounded) {}
@@ -23,7 +28,7 @@ public interface SetKeeper extends VectorGraphs.Keeper {
     /** Works for about {@code steps} steps of {@code Work}, and returns how many it has taken. */
     long advance(long steps);
 
-    /** The numbers of the elements; null until the search is done. */
+    /** The numbers of the elements that the search has found; null until the search is done. */
     int @Nullable [] results();
 
     long heapBytes();
@@ -36,8 +41,8 @@ public interface SetKeeper extends VectorGraphs.Keeper {
   @Nullable AttributeColumns columns(ElementPages elements);
 
   /**
-   * Whether the columns may be filled. They may not while memory is full, or while a rollback could
-   * restore other attributes.
+   * Whether searches may add to the cached filter fields. They may not while memory is full, or
+   * while a rollback could restore earlier attributes.
    */
   boolean mayFillColumns();
 

@@ -24,8 +24,9 @@ final class Signatures {
   private final float[] thresholds = new float[BITS];
 
   /**
-   * Computes each threshold as the mean of some elements. A component that gets many bits uses
-   * fewer samples for each, which spreads its thresholds over its range.
+   * Computes the threshold of each signature bit, as the mean of one component over a sample of the
+   * elements. A component that gets many bits uses a smaller sample for each bit, which spreads its
+   * thresholds over its range.
    */
   Signatures(ElementPages elements) {
     this.elements = elements;

@@ -11,10 +11,10 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * VSIM and VLINKS. Graphs differ between replicas, so a reply that may come from one is marked as
- * replica-specific, and has a fixed charge. A script could store such a reply, so searches in
- * scripts are exact. A long search runs in slices if its router allows that, and otherwise ends at
- * the limit of elements.
+ * VSIM and VLINKS. Graphs differ between replicas, so a reply that may come from a graph is marked
+ * as replica-specific, and counts as a fixed size against replicated limits. A script could store
+ * such a reply, so searches in scripts are exact. A long search runs in slices if its router allows
+ * that, and otherwise ends at the limit on the elements that one command may examine.
  */
 @NullMarked
 final class SimilarityQuery {
@@ -29,7 +29,8 @@ final class SimilarityQuery {
           + " executed";
 
   /**
-   * A replica may have to scan, so an entry's budget is charged one scan for this many searches.
+   * A search within a log entry is charged at least a scan of the set divided by this number,
+   * because a replica without a graph has to scan.
    */
   private static final int SEARCHES_OF_SCAN = 32;
 
@@ -43,7 +44,10 @@ final class SimilarityQuery {
   private int excluded = VectorSet.NONE;
   private int count = DEFAULT_COUNT;
 
-  /** The count before it was cut to the set's size, which can change between slices. */
+  /**
+   * The requested COUNT before it is capped at the set's size. It is kept because that size can
+   * change between slices.
+   */
   private long askedCount = DEFAULT_COUNT;
 
   private int ef = DEFAULT_EF;
@@ -74,8 +78,8 @@ final class SimilarityQuery {
   }
 
   /**
-   * Executes VLINKS. A set may have no graph, so the reply is one level with the element's M
-   * nearest neighbors.
+   * Executes VLINKS. Small sets have no graph, so the reply always shows a single graph level, with
+   * the element's M nearest neighbors.
    */
   static void links(Execution x) {
     boolean withScores = x.args.count() == 3 && x.args.is(2, "WITHSCORES");
@@ -158,7 +162,10 @@ final class SimilarityQuery {
     x.result.repliedAtRandom();
   }
 
-  /** Compares with all elements. Every replica counts the same work, as old log entries did. */
+  /**
+   * Searches exactly, by comparing the query with all elements. Every replica counts the same work,
+   * which must stay as it was for old log entries.
+   */
   private long[] scan(byte[] stored) {
     Rejection.unless(
         x.mayLookAt(1)); // earlier searches in a transaction may have used up the limit
@@ -178,7 +185,9 @@ final class SimilarityQuery {
     return nearest.within(2.0 * epsilon, count, sorting);
   }
 
-  /** Begins or continues this replica's own search, and replies. */
+  /**
+   * Begins or continues a search whose result and cost may differ between replicas, and replies.
+   */
   private void search(byte[] stored) {
     Rejection.unless(x.mayLookAt(1));
     SimilaritySearch.Terms terms =

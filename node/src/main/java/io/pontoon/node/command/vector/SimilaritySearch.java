@@ -11,8 +11,9 @@ import org.roaringbitmap.RoaringBitmap;
 
 /**
  * One replica's search of a large set, which can continue over several executions of its command.
- * It examines the elements that the graph proposes, or else all. An element that changes meanwhile
- * is examined again, so the results are those of the set in the last slice.
+ * It examines the candidates that the graph returns, or all elements if there is no usable graph.
+ * An element that changes meanwhile is examined again, so the results are those of the set in the
+ * last slice.
  */
 @NullMarked
 final class SimilaritySearch {
@@ -28,9 +29,9 @@ final class SimilaritySearch {
   /**
    * The parameters that determine a search's results.
    *
-   * @param slot and {@code id} name the set's pages
+   * @param slot together with {@code id}, identifies the set's pages
    * @param vector the query in its stored form
-   * @param filter its text, which is empty without one
+   * @param filter the filter's text; empty if there is no filter
    * @param excluded the number of an element to leave out of the results, or {@link VectorSet#NONE}
    */
   record Terms(
@@ -55,7 +56,10 @@ final class SimilaritySearch {
   private @Nullable Nearest nearest;
   private @Nullable GraphSearch graphSearch;
 
-  /** The number of extra results that are kept to replace those that change. */
+  /**
+   * The number of results that are collected beyond the requested count, to replace results whose
+   * elements change during the search.
+   */
   private int spare;
 
   private int lost;
@@ -68,7 +72,10 @@ final class SimilaritySearch {
     changed.add(number);
   }
 
-  /** Works for a slice. Returns the results up to a distance, or null if it needs another. */
+  /**
+   * Continues the search for one slice. Returns the results within {@code distance} of the query,
+   * or null if the search needs another slice.
+   */
   long @Nullable [] advance(SearchSlice slice, double distance) {
     current = slice;
     try {
@@ -117,7 +124,7 @@ final class SimilaritySearch {
     return nearest;
   }
 
-  /** Returns whether the graph has proposed all its elements. */
+  /** Continues the graph search, and returns whether it has finished. */
   private boolean searchGraph(SearchSlice slice) {
     while (graphSearch != null && !slice.isOver()) {
       GraphSearch search = graphSearch;

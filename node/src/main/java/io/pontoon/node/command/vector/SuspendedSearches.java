@@ -10,14 +10,18 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The searches of one replica that wait for their next slice. A repeated command continues the
- * oldest search with its terms, so clients with equal queries may swap searches, which is harmless.
+ * oldest search that has the same parameters, so clients with equal queries may swap searches,
+ * which is harmless.
  */
 @NullMarked
 public final class SuspendedSearches {
-  /** A search is dropped when its router has not asked for this long. */
+  /** A suspended search is dropped when its router has not continued it for this long. */
   private static final long IDLE_NANOS = 5_000_000_000L;
 
-  /** The most suspended searches. Each change of a set visits them all. */
+  /**
+   * The maximum number of suspended searches. It is limited because each change of a vector set
+   * visits all of them.
+   */
   private static final int SEARCHES_MAX = 4096;
 
   /** A search up to this size is never refused because of other searches' memory use. */
@@ -30,13 +34,19 @@ public final class SuspendedSearches {
   private final LongConsumer addHeap;
   private long now;
 
-  /** The arguments give access to the node's heap for queries in progress. */
+  /**
+   * {@code heapLeft} and {@code addHeap} read and charge the node's heap budget for queries in
+   * progress.
+   */
   public SuspendedSearches(LongSupplier heapLeft, LongConsumer addHeap) {
     this.heapLeft = heapLeft;
     this.addHeap = addHeap;
   }
 
-  /** Returns false, and does nothing, if there is no room. */
+  /**
+   * Keeps a search until its next slice. Returns false, and does nothing, if the limit on searches
+   * or their memory is reached.
+   */
   boolean add(SimilaritySearch search) {
     long bytes = search.heapBytes();
     if (entries.size() == SEARCHES_MAX || bytes > Math.max(SMALL_BYTES, heapLeft.getAsLong())) {
@@ -57,7 +67,7 @@ public final class SuspendedSearches {
     return null;
   }
 
-  /** An element of the set with this ID was added, replaced or removed. */
+  /** Called when an element of the set with this ID was added, replaced or removed. */
   public void changed(long id, int number) {
     for (int i = 0; i < entries.size(); i++) {
       if (entries.get(i).search.terms.id() == id) {
@@ -66,7 +76,10 @@ public final class SuspendedSearches {
     }
   }
 
-  /** Ends the searches of the set with this ID; their commands begin again. */
+  /**
+   * Drops the suspended searches of the set with this ID. Their commands start over when the router
+   * repeats them.
+   */
   public void drop(long id) {
     dropIf(entry -> entry.search.terms.id() == id);
   }

@@ -8,14 +8,17 @@ import java.util.function.IntPredicate;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** A position in a filter or in attributes, with the tokens that both have. */
+/**
+ * A cursor over the text of a filter or of an element's attributes. It reads the tokens that both
+ * syntaxes share.
+ */
 @NullMarked
 final class TextCursor {
   private byte[] text;
   private int end;
   private int at;
 
-  /** The range of the string or word that was skipped last. */
+  /** The start of the string or word that was skipped last; {@link #tokenTo} is its end. */
   private int tokenFrom;
 
   private int tokenTo;
@@ -25,7 +28,10 @@ final class TextCursor {
     end = bytes.length;
   }
 
-  /** Replaces the text with a copy of native memory. A scan reuses one buffer in this way. */
+  /**
+   * Replaces the text with a copy of {@code length} bytes of native memory. This lets a scan reuse
+   * one buffer for all elements.
+   */
   void load(long address, int length) {
     if (text.length < length) {
       text = new byte[Math.max(length, 2 * text.length)];
@@ -93,7 +99,10 @@ final class TextCursor {
     return token();
   }
 
-  /** Skips the string that the next character opens, and returns whether it ends. */
+  /**
+   * Skips the quoted string that begins at the next character, and returns whether it has a closing
+   * quote.
+   */
   boolean skipQuoted() {
     byte quote = (byte) peek(0);
     int next = at + 1;

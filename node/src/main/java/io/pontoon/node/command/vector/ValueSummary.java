@@ -18,7 +18,7 @@ final class ValueSummary {
 
   static final long UNKNOWN = 0xfff9L << PAYLOAD_BITS;
 
-  /** The attributes lack the field, or it is damaged or an object. */
+  /** The summary of a field that the attributes lack, or whose value is damaged or an object. */
   static final long MISSING = 0xfffaL << PAYLOAD_BITS;
 
   private static final long NULL = 0xfffbL << PAYLOAD_BITS;
@@ -51,7 +51,10 @@ final class ValueSummary {
     };
   }
 
-  /** Strings are compared with numbers by their value, so a mixed array has no useful summary. */
+  /**
+   * Summarizes an array. An array that mixes strings and numbers has no useful summary, because
+   * filters compare a string with a number by its numeric value.
+   */
   private static long ofArray(List<?> values) {
     long tag = values.isEmpty() ? STRINGS : arrayTag(of(values.getFirst()));
     long bits = 0;
@@ -65,7 +68,10 @@ final class ValueSummary {
     return tag | bits;
   }
 
-  /** The sorted members of a constant array, which are more selective than its Bloom filter. */
+  /**
+   * The sorted summaries of a constant array's members. Searching them gives fewer false positives
+   * than the array's Bloom filter.
+   */
   static long[] members(List<?> values) {
     return values.stream().mapToLong(value -> normalized(of(value))).sorted().toArray();
   }
@@ -80,7 +86,7 @@ final class ValueSummary {
         | (1L << ((hash & Integer.MAX_VALUE) % PAYLOAD_BITS));
   }
 
-  /** Gives both zeros the same bits, because they are equal. */
+  /** Gives 0.0 and -0.0 the same summary, because they compare as equal. */
   private static long normalized(long summary) {
     return summary == Long.MIN_VALUE ? 0 : summary;
   }

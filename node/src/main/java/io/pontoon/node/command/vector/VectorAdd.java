@@ -6,8 +6,8 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * VADD. Besides Redis's forms it takes {@code STORED} and a vector as an existing set stores it.
- * Imports need that, because quantizing a vector again would change it.
+ * VADD. In addition to Redis's syntax, it accepts the keyword {@code STORED} followed by an already
+ * quantized vector. Imports need this, because quantizing a vector again would change it.
  */
 @NullMarked
 final class VectorAdd {

@@ -40,7 +40,7 @@ final class VectorArguments {
     return args.bytes(at++);
   }
 
-  /** Reads a name or attributes that will be stored. */
+  /** Reads the next argument as an element's name or attributes, which will be stored. */
   byte[] text() {
     Rejection.unless(args.length(at) <= VectorElement.TEXT_MAX, VectorElement.TOO_LARGE);
     return bytes();

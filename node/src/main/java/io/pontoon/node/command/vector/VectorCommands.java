@@ -6,7 +6,10 @@ import java.util.Arrays;
 import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.NullMarked;
 
-/** The commands for single elements of a vector set, for its names and for its description. */
+/**
+ * The commands that access single elements of a vector set, list its elements' names, or describe
+ * the set.
+ */
 @NullMarked
 final class VectorCommands {
   private static final int NUMBER_BYTES = 32;
@@ -99,8 +102,8 @@ final class VectorCommands {
   }
 
   /**
-   * Executes VINFO. It reports the expected height of a graph of this size as the level. Sets have
-   * no ids to report.
+   * Executes VINFO. The maximum level that it reports is the expected height of an HNSW graph of
+   * this size. Sets have no ids, so {@code vset-uid} is always 0.
    */
   static void info(Execution x) {
     VectorSet set = VectorSet.open(x);
@@ -158,7 +161,10 @@ final class VectorCommands {
     return given;
   }
 
-  /** The rank of a bound. Appending a zero byte gives the smallest name that sorts after it. */
+  /**
+   * The number of names that sort before a range bound, or with {@code isBehind} up to and
+   * including it. Appending a zero byte to the bound gives the smallest name that sorts after it.
+   */
   private static long rank(VectorSet set, byte[] bound, boolean isBehind) {
     return set.rank(Arrays.copyOfRange(bound, 1, bound.length + (isBehind ? 1 : 0)));
   }

@@ -15,8 +15,8 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public record VectorElement(byte[] name, byte[] stored, byte[] attributes) {
   /**
-   * Limits names and attributes, because a filter parses attributes on the heap and VREM moves an
-   * entire element.
+   * The maximum length of an element's name or attributes. It is needed because a filter parses
+   * attributes on the heap, and VREM moves an entire element.
    */
   static final int TEXT_MAX = 1 << 20;
 
@@ -25,7 +25,7 @@ public record VectorElement(byte[] name, byte[] stored, byte[] attributes) {
           + TEXT_MAX
           + " bytes; store them in another key";
 
-  /** Joins the parts of a stored vector. */
+  /** Builds a stored vector from its quantized components, its original length and its range. */
   public static byte[] stored(byte[] components, float length, float range) {
     byte[] stored = Arrays.copyOf(components, components.length + Quantization.TAIL);
     ByteBuffer.wrap(stored)

@@ -23,10 +23,10 @@ final class VectorSet {
   static final int NONE = -1;
   static final int DEFAULT_EF_CONSTRUCTION = 200;
 
-  /** The overhead of a graph node, without its vector and links. */
+  /** The memory overhead of a graph node in bytes, excluding its vector and links. */
   private static final int NODE_BYTES = 80;
 
-  /** The graph has no more links than this for any M. */
+  /** The most links that a graph node has, however large the option M is. */
   private static final int LINKS_MAX = 256;
 
   final ElementPages elements;
@@ -88,7 +88,7 @@ final class VectorSet {
     return (int) number;
   }
 
-  /** The number of names before this one. */
+  /** The number of element names that sort before {@code name}. */
   long rank(byte[] name) {
     OrderedBytes key = key(name);
     return names.rank(entry, 0, key.array(), key.length());
@@ -108,7 +108,10 @@ final class VectorSet {
     }
   }
 
-  /** {@code number} is what {@link #find} returns for the element's name. */
+  /**
+   * Adds or replaces an element. {@code number} is what {@link #find} returns for the element's
+   * name.
+   */
   void put(Execution x, int number, VectorElement element) {
     if (number == NONE) {
       setNumber(x, element.name(), elements.size());

@@ -20,7 +20,9 @@ public record VectorSetDump(SetFormat format, long size, boolean hasAttributes) 
   private static final int HAS_MATRIX = 1;
   private static final int HAS_ATTRIBUTES = 2;
 
-  /** The numbers of an element on the lowest level, without its links. */
+  /**
+   * How many numbers end a dumped element that is only on graph level 0, not counting its links.
+   */
   private static final int NUMBERS = 5;
 
   private static final int FIELD_BYTES = 10;
@@ -69,7 +71,10 @@ public record VectorSetDump(SetFormat format, long size, boolean hasAttributes) 
     return bytes;
   }
 
-  /** Skips the element's links. Redis leaves the range undefined unless the quantization is Q8. */
+  /**
+   * Reads one dumped element, and skips its links. Redis leaves the vector's range undefined unless
+   * the quantization is Q8.
+   */
   public VectorElement readElement(ModuleInput in) {
     byte[] name = in.readString();
     byte[] attributes = hasAttributes ? in.readString() : new byte[0];
@@ -96,7 +101,10 @@ public record VectorSetDump(SetFormat format, long size, boolean hasAttributes) 
     }
   }
 
-  /** Begins the value. The caller adds the elements, and ends it. */
+  /**
+   * Writes the header of the dump. The caller must then write the elements, and end the returned
+   * output.
+   */
   public ModuleOutput write(ValueWriter writer) {
     ModuleOutput out = new ModuleOutput(writer, ModuleType.VECTOR_SET, 0);
     out.writeUnsigned(format.dimension());
@@ -119,7 +127,10 @@ public record VectorSetDump(SetFormat format, long size, boolean hasAttributes) 
     return (4 + NUMBERS + links) * FIELD_BYTES;
   }
 
-  /** {@code links} are the numbers of other elements, each of which must link back. */
+  /**
+   * Writes one element. {@code links} are the numbers of other elements, each of which must link
+   * back.
+   */
   public void writeElement(ModuleOutput out, int number, VectorElement element, int[] links) {
     writeString(out, element.name(), element.name().length);
     if (hasAttributes) {

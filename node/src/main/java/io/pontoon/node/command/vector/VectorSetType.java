@@ -17,7 +17,7 @@ import org.jspecify.annotations.NullMarked;
 /** The data type of vector sets. */
 @NullMarked
 public final class VectorSetType implements ModuleDataType {
-  /** The heap that a restored element takes besides its bytes. */
+  /** The heap overhead of an element during RESTORE, in bytes. */
   private static final int ELEMENT_HEAP = 96;
 
   private static final int STEPS_OF_INSERTION = 6 * Work.STEPS_OF_ELEMENT;

@@ -12,16 +12,19 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class WalkPlan {
-  /** About how many nodes a walk visits for each candidate that it keeps. */
+  /** About how many graph nodes a search visits for each candidate that it keeps. */
   static final int VISITS_PER_EF = 10;
 
   private static final int SAMPLES_MAX = 256;
   private static final int PASSED_ENOUGH = 24;
 
-  /** The steps of a scan for one element, besides the filter's. */
+  /** The cost in steps of scanning one element, excluding the evaluation of the filter. */
   private static final int STEPS_OF_SCANNING = 2;
 
-  /** A scan finds every match, so it may cost this multiple of what FILTER-EF allows a walk. */
+  /**
+   * A scan may cost this multiple of the work that FILTER-EF allows a graph walk, because a scan
+   * finds every match.
+   */
   private static final int SCAN_ALLOWANCE = 2;
 
   private WalkPlan() {}

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The result of a command that stores a sorted set. Its members are collected on the heap and
  * written page by page, which is several times as fast as inserting each. Members beyond the heap
- * limit are inserted one by one. So are all members before cluster version 6, to produce the same
- * pages as older replicas.
+ * limit are inserted one by one. Before cluster version 6 all members are inserted one by one, to
+ * produce the same pages as older replicas.
  */
 @NullMarked
 final class StoredSortedSet {
@@ -58,7 +58,7 @@ final class StoredSortedSet {
     }
     x.work().addInsertion();
     beginDraft();
-    if (merge == null) { // another lookup would change the work counted for old log entries
+    if (merge == null) { // no lookup: old entries count no such work
       draft = sets.put(draft, score, member, 0, length, x.seed);
       return;
     }
@@ -96,7 +96,7 @@ final class StoredSortedSet {
     x.reply.integer(size);
   }
 
-  /** Leaves the keyspace as it was. */
+  /** Drops the collected result without changing the destination key. */
   void discard() {
     if (draft != ABSENT) {
       x.keyspace.discard(draft, SORTED_SET);

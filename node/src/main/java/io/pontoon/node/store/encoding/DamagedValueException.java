@@ -20,7 +20,10 @@ public final class DamagedValueException extends IllegalStateException {
     return new DamagedValueException("page " + number + " is missing");
   }
 
-  /** Describes this exception, or another one that reading malformed bytes has caused. */
+  /**
+   * Returns the description of the damage for an exception from reading a value. Exceptions of
+   * other classes get a generic description.
+   */
   public static String problem(RuntimeException thrown) {
     return thrown instanceof DamagedValueException && thrown.getMessage() != null
         ? thrown.getMessage()

@@ -3,8 +3,8 @@ package io.pontoon.node.store.encoding;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Validates what was read from a stored value. The method is not in the exception's class, because
- * HotSpot does not inline the methods of exceptions.
+ * Validates what was read from a stored value. The method is not in {@link DamagedValueException},
+ * because HotSpot does not inline the methods of exception classes.
  */
 @NullMarked
 public final class Integrity {

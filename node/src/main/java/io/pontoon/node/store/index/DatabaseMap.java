@@ -5,8 +5,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Maps each database to the prefix under which its keys are stored. SWAPDB exchanges two of these
- * numbers instead of renaming keys; the keyspace translates names at its boundary. Immutable.
+ * Maps each database to the prefix under which its keys are stored. SWAPDB exchanges two prefixes
+ * in this map instead of renaming keys; the keyspace translates names at its boundary. Immutable.
  */
 @NullMarked
 public final class DatabaseMap {

@@ -5,9 +5,10 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The steps of work on one keyspace that its {@link Traffic} does not show, such as comparisons and
- * pattern matching. It also reports the progress of all work, so that a lane can tell its peers
- * that it is busy in the middle of any long command. Owned by the keyspace's lane.
+ * Counts the steps of work on one keyspace that its {@link Traffic} does not show, such as
+ * comparisons and pattern matching. It also reports the progress of all work, so that a lane can
+ * tell other nodes during a long command that it is busy and has not failed. Owned by the
+ * keyspace's lane.
  */
 @NullMarked
 public final class Effort {
@@ -24,7 +25,8 @@ public final class Effort {
   public Effort() {}
 
   /**
-   * The listener gets the steps since its last call, some of which may not have been executed yet.
+   * Sets the listener for progress reports. It gets the number of steps since its last call, some
+   * of which may not have been executed yet.
    */
   public void onProgress(LongConsumer next) {
     listener = next;
@@ -43,14 +45,17 @@ public final class Effort {
   }
 
   /**
-   * A running total. As with {@link Traffic}, decisions may depend only on its increase during one
-   * command.
+   * The running total of the counted steps. As with {@link Traffic}, decisions may depend only on
+   * its increase during one command.
    */
   public long spent() {
     return spent;
   }
 
-  /** Counts steps that are the same on every replica on which the command's reply is the same. */
+  /**
+   * Counts steps of work, and reports them as progress. The amount must be the same on all replicas
+   * on which the command gives the same reply.
+   */
   public void spend(long steps) {
     spent += steps;
     report(steps);
@@ -64,7 +69,10 @@ public final class Effort {
     };
   }
 
-  /** Reports steps that are counted elsewhere, or that may differ between replicas. */
+  /**
+   * Reports steps as progress without counting them. Use it for steps that are counted elsewhere,
+   * or that may differ between replicas.
+   */
   public void report(long steps) {
     unreported += steps;
     if (unreported >= REPORTED_STEPS) {

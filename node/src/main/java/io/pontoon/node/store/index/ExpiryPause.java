@@ -3,9 +3,9 @@ package io.pontoon.node.store.index;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The setting {@code expiry-paused-until}. During an import only the source may decide that a key
- * has expired, because a renewal can still be in transit. Keys keep their deadlines meanwhile. The
- * pause is a lease, so expiry resumes if the importer dies.
+ * The setting {@code expiry-paused-until}. During an import only the source server may decide that
+ * a key has expired, because a command that extends the key's TTL can still be in transit. Keys
+ * keep their deadlines meanwhile. The pause is a lease, so expiry resumes if the importer dies.
  */
 @NullMarked
 public final class ExpiryPause {
@@ -22,12 +22,14 @@ public final class ExpiryPause {
     unixAhead = millis;
   }
 
-  /** Whether expiry is paused at this time of the log. */
+  /** Whether expiry is paused at log time {@code now}. */
   public boolean covers(long now) {
     return now <= lastMillisecond();
   }
 
-  /** The log's time at which the pause ends; {@link Long#MIN_VALUE} if there is none. */
+  /**
+   * The last millisecond of the pause, in log time; {@link Long#MIN_VALUE} if there is no pause.
+   */
   public long lastMillisecond() {
     return until == 0 ? Long.MIN_VALUE : Math.min(until, Long.MAX_VALUE / 2) - unixAhead - 1;
   }

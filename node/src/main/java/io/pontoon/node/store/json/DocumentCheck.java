@@ -61,7 +61,10 @@ public final class DocumentCheck {
     require(document.claimedPages() + free.size() == bound, "a page is neither used nor free");
   }
 
-  /** Returns the position after the value. {@code depth} containers surround it. */
+  /**
+   * Checks the value that begins at {@code at} and is nested in {@code depth} containers. Returns
+   * the position after it.
+   */
   private int value(byte[] text, int at, int depth) {
     require(depth <= JsonText.DEPTH_MAX, "it is nested too deeply");
     switch (text[at]) {
@@ -118,7 +121,9 @@ public final class DocumentCheck {
     return value(text, at, depth + 1);
   }
 
-  /** Returns the position after the comma that ends each item of a leaf. */
+  /**
+   * Checks one element or member of a leaf, and returns the position after the comma that ends it.
+   */
   private int leafItem(byte[] leaf, int from, boolean isMember, int depth) {
     int end = item(leaf, from, isMember, depth);
     require(leaf[end] == ',', NO_JSON);
@@ -185,7 +190,10 @@ public final class DocumentCheck {
         "the index of an object disagrees with its members");
   }
 
-  /** Sums the entries below a page of a {@link NameIndex}, whose hashes begin with these bits. */
+  /**
+   * Checks the subtree of a {@link NameIndex} at {@code page}, and returns a checksum of its
+   * entries. Their hashes must begin with the {@code used} bits of {@code prefix}.
+   */
   private long index(int page, int used, long prefix) {
     byte[] bytes = page(page);
     long sum = 0;

@@ -20,8 +20,9 @@ import org.jspecify.annotations.Nullable;
  * The pages of one document during one command. Written pages stay on the heap until {@link
  * #flush}, so that a command that fails has changed nothing.
  *
- * <p>Page 0 lists free page numbers, which keeps the numbers of a document that is used as a queue
- * small. It begins with the number of a page that holds an earlier, full list.
+ * <p>Page 0 lists free page numbers for reuse, so that page numbers stay small in a document that
+ * is used as a queue. When that list is full it moves to another page, and page 0 begins with that
+ * page's number.
  */
 @NullMarked
 final class DocumentPages {
@@ -125,7 +126,7 @@ final class DocumentPages {
     return page;
   }
 
-  /** Returns an unused number, whose page the caller must write. */
+  /** Returns an unused page number. The caller must then write that page. */
   int allocate() {
     if (bound == 0) {
       write(bound++, new byte[Integer.BYTES]);
@@ -150,7 +151,10 @@ final class DocumentPages {
     write(FREE_LIST, longer);
   }
 
-  /** Bounds the recursion through references, which form a cycle in a damaged document. */
+  /**
+   * Called before a reference to a page is followed. Limits the recursion depth, because references
+   * can form a cycle in a damaged document.
+   */
   void enterReference() {
     require(++references <= JsonText.DEPTH_MAX + 1, "it is nested too deeply");
   }

@@ -16,13 +16,16 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The pending change of one value, and those of the values in it. Edits refer to the document as it
- * was before any of them, so a value that a path selects twice changes once. Replacing or removing
- * a value overrides the edits within it.
+ * The pending change of one JSON value, together with the pending changes of the values nested in
+ * it. Edits refer to the document as it was before any of them, so a value that a path selects
+ * twice changes once. Replacing or removing a value overrides the edits within it.
  */
 @NullMarked
 public final class Edit {
-  /** The heap of an edit with its entry in its parent's map, and of that map. */
+  /**
+   * The bytes of heap that an edit takes, including its entry in its parent's map of children and
+   * the overhead of that map.
+   */
   private static final int HEAP_BYTES = 128;
 
   /** Replaces {@code removed} elements from {@code index} on. */
@@ -30,8 +33,8 @@ public final class Edit {
 
   record Member(Slice name, Slice value) {}
 
-  // The same positions as in JsonNode. The node itself is not kept, because it holds a copy of its
-  // page.
+  // The value's positions in its page's text, as in JsonNode. The node itself is not kept, because
+  // it holds a copy of its page.
   final int itemFrom;
   final int from;
   final int to;
@@ -92,7 +95,10 @@ public final class Edit {
     added.put(name.asKey(), new Member(name, value.text()));
   }
 
-  /** Inserts elements into this array. No element of it may be removed by its own edit. */
+  /**
+   * Inserts elements into this array at {@code index}. It must not be combined with a {@link
+   * #remove} of one of the array's elements.
+   */
   public void insert(int index, List<Parsed> values) {
     budget.step(values.size());
     values.forEach(value -> JsonText.checkDepth(depth + 1 + value.depth()));

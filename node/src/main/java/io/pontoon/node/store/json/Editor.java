@@ -48,8 +48,8 @@ final class Editor {
   }
 
   /**
-   * Packs a value, and charges the copy as steps, because a buffer can hold one copy for each match
-   * before it becomes pages.
+   * Appends a value's stored form with {@link Packer}. The copy is charged to the budget, because
+   * the output can hold one copy for each match of a path before it is moved to pages.
    */
   private void pack(Slice value, ByteWriter out) {
     pages.budget.step(1 + Math.min(value.length(), Packer.INLINE_MAX) / 16);

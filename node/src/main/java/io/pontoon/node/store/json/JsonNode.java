@@ -32,7 +32,10 @@ public final class JsonNode {
    */
   final long place;
 
-  /** Where the node's item begins in its page's text. For a member, that is at its name. */
+  /**
+   * The position in the page's text at which this element or member begins. A member begins at its
+   * name.
+   */
   final int itemFrom;
 
   final int from;
@@ -79,15 +82,18 @@ public final class JsonNode {
   }
 
   /**
-   * The items of an inline container. The slice may extend past the last item; {@link #next} finds
-   * the end.
+   * The elements or members of a container that is stored in its parent's text. The slice may
+   * extend past the last of them; {@link #next} finds the end.
    */
   private Slice items() {
     boolean isEmpty = bytes[from + 1] == ']' || bytes[from + 1] == '}';
     return new Slice(bytes, from + 1, isEmpty ? from + 1 : bytes.length);
   }
 
-  /** The position of the item after one that ends at {@code end}, or the end of the items. */
+  /**
+   * The position of the element or member that follows the one that ends at {@code end}; the end of
+   * {@code items} if there is none.
+   */
   private static int next(Slice items, int end) {
     return items.bytes()[end] == ',' ? end + 1 : items.to();
   }
@@ -113,7 +119,10 @@ public final class JsonNode {
     return depth;
   }
 
-  /** The text of a number, boolean or null. That of other values may hold references. */
+  /**
+   * The text of a number, boolean or null. For a string, array or object, the text may contain
+   * references to pages.
+   */
   public Slice text() {
     return new Slice(bytes, from, to());
   }
@@ -123,7 +132,7 @@ public final class JsonNode {
     return new Slice(bytes, itemFrom, from - 1);
   }
 
-  /** Whether its parent is an array. */
+  /** Whether this value's parent is an array. */
   public boolean isElement() {
     return parent != null && parent.kind() == JsonKind.ARRAY;
   }
@@ -226,8 +235,8 @@ public final class JsonNode {
   }
 
   /**
-   * Visits all children, and fails if their number differs from the count that the reply has
-   * announced.
+   * Visits all children, and fails if their number differs from {@code announced}, the count that
+   * was already written to the reply.
    */
   public void forEachChild(int announced, Consumer<JsonNode> visitor) {
     int[] left = {announced};

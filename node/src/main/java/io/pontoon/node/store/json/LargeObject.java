@@ -37,7 +37,7 @@ final class LargeObject {
 
   private static final long[] NO_ENTRIES = {};
 
-  /** Returns false to end the visit. */
+  /** Receives the object's leaves one by one, and returns false to end the visit. */
   interface Visitor {
     boolean visit(int leaf, Slice members);
   }
@@ -48,7 +48,10 @@ final class LargeObject {
   private final byte[] stored;
   private final byte[] head;
 
-  /** Entries for the index, which adds many at once much faster than one by one. */
+  /**
+   * The entries that are not in the {@link NameIndex} yet. They are collected because adding many
+   * together is much faster than adding them one by one.
+   */
   private long[] unindexed = NO_ENTRIES;
 
   private int unindexedCount;
@@ -105,7 +108,10 @@ final class LargeObject {
     return true;
   }
 
-  /** Passes each leaf that may hold a quoted name to {@code accepts}, until it returns true. */
+  /**
+   * Passes each leaf that may hold the member with this quoted name to {@code accepts}, until
+   * {@code accepts} returns true.
+   */
   void find(Slice name, IntPredicate accepts) {
     index.find(getInt(head, INDEX), hash(name.bytes(), name.from()), accepts);
   }
@@ -175,7 +181,10 @@ final class LargeObject {
     }
   }
 
-  /** Indexes members under their leaf. Those before {@code newFrom} were in {@code oldLeaf}. */
+  /**
+   * Adds members to the name index under {@code leaf}. Members before position {@code newFrom} have
+   * moved from {@code oldLeaf}, so their old index entries are removed.
+   */
   private void reindex(Slice members, int leaf, int oldLeaf, int newFrom) {
     byte[] text = members.bytes();
     for (int at = members.from(); at < members.to(); at = Leaves.MEMBERS.next(text, at)) {
@@ -203,7 +212,10 @@ final class LargeObject {
     pages.addLeafBytes(bytes.length);
   }
 
-  /** Sets a neighbour of a leaf, or the matching end of the list if there is no such leaf. */
+  /**
+   * Sets the previous or next pointer of a leaf, as {@code side} selects. If {@code leaf} is {@link
+   * DocumentPages#NONE}, it sets the list's last or first pointer instead.
+   */
   private void link(int leaf, int side, int neighbour) {
     if (leaf == NONE) {
       putInt(head, side == NEXT ? FIRST : LAST, neighbour);
@@ -214,7 +226,10 @@ final class LargeObject {
     }
   }
 
-  /** Returns the object's page; {@link DocumentPages#NONE} when no member is left. */
+  /**
+   * Completes the changes. Returns the number of the object's head page, or {@link
+   * DocumentPages#NONE} if no member is left.
+   */
   int finish() {
     if (size() == 0) {
       pages.free(page);
@@ -228,7 +243,10 @@ final class LargeObject {
     return page;
   }
 
-  /** Frees all pages, and passes on the members, whose values may have pages too. */
+  /**
+   * Frees all pages of the object, and passes its members to {@code freed}, because their values
+   * may have pages too.
+   */
   void free(Consumer<Slice> freed) {
     visit(
         (leaf, members) -> {

@@ -21,13 +21,17 @@ final class LeafTree {
   static final int CHILD_BYTES = 2 * Integer.BYTES;
 
   /**
-   * The maximum height. It allows more leaves than a document can have, even with sparse branches.
+   * The maximum height of the tree. It allows more leaves than a document can have, even if the
+   * branches have few children.
    */
   static final int HEIGHT_MAX = 16;
 
   record Child(int page, int count) {}
 
-  /** Returns false to end the visit. {@code first} is the index of the leaf's first item. */
+  /**
+   * Receives leaves one by one, and returns false to end the visit. {@code first} is the index of
+   * the leaf's first item.
+   */
   interface Visitor {
     boolean visit(byte[] leaf, int first);
   }
@@ -39,7 +43,7 @@ final class LeafTree {
     boolean affects(int first, int end);
   }
 
-  /** Returns the items that replace those of a leaf. */
+  /** Computes the new items of a leaf from its old items. */
   interface Change {
     Run apply(Run leaf, int first);
   }
@@ -93,7 +97,7 @@ final class LeafTree {
     return true;
   }
 
-  /** Stores items in new leaves, and adds these to a list for {@link #build}. */
+  /** Stores items in new leaves, and appends those leaves to {@code to}, for {@link #build}. */
   void addLeaves(Slice items, List<Child> to) {
     leaves.cut(items).forEach(run -> to.add(addLeaf(run)));
   }
@@ -108,7 +112,11 @@ final class LeafTree {
     return root(addBranches(children, 1), 1);
   }
 
-  /** Returns the new root, or {@link DocumentPages#NONE}. Indexes are those before the change. */
+  /**
+   * Applies {@code change} to the leaves that {@code scope} selects. Returns the new root, or
+   * {@link DocumentPages#NONE} if no item is left. Item indexes refer to the tree before the
+   * change.
+   */
   int change(int root, Scope scope, Change change) {
     byte[] branch = branch(root, HEIGHT_MAX + 1);
     List<Child> top = new ArrayList<>(1);
@@ -124,7 +132,8 @@ final class LeafTree {
 
   private void changeBranch(
       int page, byte[] branch, int start, Scope scope, Change change, List<Child> to) {
-    // Most changes keep the counts, so children are listed only from the first difference on.
+    // Most changes leave all child counts as they are, so the list of children is built only once a
+    // child differs.
     List<Child> children = new ArrayList<>();
     List<Child> changed = new ArrayList<>(1);
     int listed = 1;

@@ -19,11 +19,13 @@ enum Leaves {
 
   private static final int TARGET_BYTES = 768;
 
-  /** A leaf that grows beyond this is split, unless it holds only one item. */
+  /** The size in bytes above which a leaf is split, unless it holds only one item. */
   private static final int BYTES_MAX = 1280;
 
   /**
-   * @param count its elements, members or bytes of string content
+   * The text of one leaf.
+   *
+   * @param count the number of its elements, members or bytes of string content
    */
   record Run(Slice text, int count) {}
 

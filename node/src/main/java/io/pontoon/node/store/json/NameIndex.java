@@ -40,8 +40,8 @@ final class NameIndex {
   }
 
   /**
-   * The offset in a branch of the child for a hash, of which the first {@code used} bits are
-   * already consumed.
+   * The offset within a branch page of the child that a hash leads to. The first {@code used} bits
+   * of the hash have been consumed by the branches above.
    */
   private static int childAt(int hash, int used) {
     requireBranchAt(used);
@@ -49,8 +49,8 @@ final class NameIndex {
   }
 
   /**
-   * Fails if all bits of the hash are already consumed, because such a branch must be part of a
-   * cycle.
+   * Fails if the branches above have consumed all bits of the hash. A branch that deep must be part
+   * of a cycle in a damaged trie.
    */
   static void requireBranchAt(int used) {
     require(used < Integer.SIZE, "the index of an object is too deep");
@@ -73,7 +73,7 @@ final class NameIndex {
     }
   }
 
-  /** Adds entries, and reorders their array. */
+  /** Adds the first {@code count} entries to the trie. This reorders the array. */
   int add(int root, long[] entries, int count) {
     Arrays.sort(entries, 0, count);
     return count == 0 ? root : add(root, 0, entries, 0, count);
@@ -126,7 +126,7 @@ final class NameIndex {
     }
   }
 
-  /** Removes an entry that the trie has. */
+  /** Removes an entry, which must be in the trie. */
   int remove(int root, long entry) {
     return remove(root, 0, entry);
   }

@@ -12,10 +12,16 @@ import org.jspecify.annotations.Nullable;
 /** Copies a value in one pass, and moves each part of it that is too large to pages. */
 @NullMarked
 final class Packer {
-  /** The longest value that stays in the text of its parent or in the cell of its key. */
+  /**
+   * The length in bytes of the longest value that stays in the text of its parent or in the cell of
+   * its key. Longer values move to pages.
+   */
   static final int INLINE_MAX = 2048;
 
-  /** The items of a large container go to leaves whenever this many bytes have been collected. */
+  /**
+   * The elements or members of a large container are moved to leaves whenever this many bytes of
+   * them have been collected.
+   */
   private static final int BATCH_BYTES = 64 << 10;
 
   private final DocumentPages pages;
@@ -40,7 +46,7 @@ final class Packer {
     }
   }
 
-  /** Returns the position after the value. */
+  /** Copies the value that begins at {@code from}, and returns the position after it. */
   private int value(int from) {
     if (in[from] == '[' || in[from] == '{') {
       return container(from);

@@ -12,7 +12,7 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public final class Compactor {
-  /** The owner's walk over all its references to cells. */
+  /** Implemented by the arena's owner, to iterate in steps over all its references to cells. */
   @FunctionalInterface
   public interface Walk {
     long END = -1;
@@ -32,7 +32,7 @@ public final class Compactor {
     TRIM
   }
 
-  /** One step examines about this many slabs. */
+  /** The approximate number of slabs that one {@link #step} examines. */
   private static final int SLABS_OF_STEP = 1024;
 
   private final CellArena arena;
@@ -41,7 +41,9 @@ public final class Compactor {
   private final LongSupplier otherSlack;
   private Phase phase = Phase.IDLE;
 
-  /** The next size class, position of the walk, or slab, depending on the phase. */
+  /**
+   * Where the current phase continues: at a size class, a position of the {@link Walk}, or a slab.
+   */
   private long cursor;
 
   public Compactor(CellArena arena, Walk walk) {
@@ -107,7 +109,10 @@ public final class Compactor {
     return phase != Phase.IDLE;
   }
 
-  /** Runs an entire pass at once, for callers that cannot delay a client. */
+  /**
+   * Runs an entire compaction pass without interruption. Use it only where no client can be
+   * delayed.
+   */
   public void run() {
     begin();
     while (isRunning()) {
@@ -116,8 +121,8 @@ public final class Compactor {
   }
 
   /**
-   * Moves every small cell at once, and returns whether the walk has reached all of them. Tests use
-   * this to find references that the walk misses.
+   * Moves every small cell in one call, and returns whether the {@link Walk} has reached all of
+   * them. Tests use this to find references that the walk misses.
    */
   public boolean moveAll() {
     slabs.evacuateAll();
@@ -135,7 +140,10 @@ public final class Compactor {
     cursor = first;
   }
 
-  /** Idle memory is returned first, because it is the cheapest to return. */
+  /**
+   * Performs one step of choosing the slabs to evacuate. Before that, idle memory is returned to
+   * the system, because this needs no cell to move.
+   */
   private void choose() {
     if (cursor == 0 && arena.releaseOne()) {
       return;

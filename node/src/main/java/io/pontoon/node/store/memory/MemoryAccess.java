@@ -83,9 +83,9 @@ final class MemoryAccess {
   }
 
   /**
-   * A handle that takes a source, a destination and a length. Each of the first two is a byte array
-   * and an offset from {@link #arrayBase}, or null and an address. The caller checks the bounds of
-   * arrays.
+   * A handle that takes a source, a destination and a length. The source and the destination are
+   * each a byte array and an offset from {@link #arrayBase}, or null and an address. The caller
+   * checks the bounds of arrays.
    */
   MethodHandle copier() {
     return unsafe == null ? bind(this, "copy", COPY) : bind(unsafe, "copyMemory", COPY);

@@ -6,16 +6,19 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * A long array of bytes outside the heap, freed when the last user of its memory releases it. Only
- * the part that has been written is resident. A keyspace may be one of the users: a long string is
- * then stored, or sent, without being copied. Not thread-safe.
+ * A large, reference-counted byte array outside the heap. Only the part that has been written is
+ * resident. A keyspace may hold one of the references, so that a long string is stored or sent
+ * without being copied. Not thread-safe.
  */
 @NullMarked
 public final class NativeBytes {
   /** Spare room before and after the bytes, so that a part of them can become a cell in place. */
   private static final int MARGIN = NativeMemory.PAGE;
 
-  /** Creating a cell in place may overwrite this many leading bytes, even if they are shared. */
+  /**
+   * The number of leading bytes that may be overwritten when the keyspace turns these bytes into a
+   * cell in place, even if other references to them exist.
+   */
   public static final int HEAD = 4 << 10;
 
   /** A block allocated by the C library, and its reference count. */
@@ -81,7 +84,10 @@ public final class NativeBytes {
     return block;
   }
 
-  /** The address of a range. Always checked: a mistake would access foreign memory. */
+  /**
+   * The address of a range. The bounds are always checked, because a wrong range would access
+   * unrelated memory.
+   */
   public long address(int at, int count) {
     if (block.users == 0) {
       throw new IllegalStateException("the bytes have been freed");

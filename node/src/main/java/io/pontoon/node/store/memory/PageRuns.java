@@ -22,13 +22,13 @@ final class PageRuns {
   private static final int RANGE_MIN = 2 * SizeClasses.MAX;
   private static final int RANGES_OF_EXTENT = 64;
 
-  /** The ranges of one length. */
+  /** A pool of address ranges that all have the same length. */
   private static final class Pool {
     final int rangeBytes;
 
     /**
-     * The addresses of free ranges, with the number of resident pages added to each. The last
-     * {@link #warm} entries have resident pages.
+     * The addresses of the free ranges. Each range's number of resident pages is stored in the low
+     * bits of its address. Only the last {@link #warm} entries have resident pages.
      */
     long[] free = new long[RANGES_OF_EXTENT];
 
@@ -69,7 +69,7 @@ final class PageRuns {
     return warmBytes;
   }
 
-  /** Returns the address of a run; {@code bytes} are whole pages. */
+  /** Allocates a run and returns its address. {@code bytes} must be a multiple of the page size. */
   long allocate(long bytes) {
     Pool pool = pool(bytes);
     if (pool.freeCount == 0) {
@@ -86,7 +86,10 @@ final class PageRuns {
     return address;
   }
 
-  /** Frees a run, which stays resident for the next one until {@link #coolOne}. */
+  /**
+   * Frees a run. Its pages stay resident for the next allocation, until {@link #coolOne} returns
+   * them to the system.
+   */
   void free(long address, long bytes) {
     Pool pool = pool(bytes);
     pool.push(address + bytes / PAGE);

@@ -19,7 +19,10 @@ public final class ReusedBuffers {
     shrinkers.add(shrinker);
   }
 
-  /** Counts that a buffer replaces its array, and returns the new one. */
+  /**
+   * Counts the growth of a buffer whose array {@code old} is replaced by {@code next}, and returns
+   * {@code next}.
+   */
   public byte[] replace(byte[] old, byte[] next) {
     count(next.length - old.length);
     return next;

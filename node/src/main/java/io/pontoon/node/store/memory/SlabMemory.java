@@ -37,7 +37,9 @@ final class SlabMemory {
   private final IntStack warm = new IntStack();
   private final IntStack cold = new IntStack();
 
-  /** The slabs from here to {@link #end} were never handed out. */
+  /**
+   * The first slab that was never handed out. All slabs from this one to {@link #end} are unused.
+   */
   private int fresh = SLABS_OF_CHUNK;
 
   /** An exclusive upper bound on the slab numbers. */
@@ -93,13 +95,16 @@ final class SlabMemory {
     }
   }
 
-  /** Returns the pages after a slab's first bytes to the system; false if none was resident. */
+  /**
+   * Returns the pages after the first {@code bytes} bytes of a slab to the system. The result is
+   * false if none of them was resident.
+   */
   boolean trim(int slab, int bytes) {
     int kept = Math.ceilDiv(bytes, PAGE);
     if (pages[slab] <= kept) {
       return false;
     }
-    // The kernel would otherwise fill the gap again to make a huge page.
+    // With huge pages enabled, the kernel would make the discarded pages resident again.
     useHugePages(slab / SLABS_OF_CHUNK, false);
     NativeMemory.discard(address(slab) + (long) kept * PAGE, SLAB - (long) kept * PAGE);
     residentPages -= pages[slab] - kept;
@@ -107,7 +112,7 @@ final class SlabMemory {
     return true;
   }
 
-  /** Returns one warm slab to the system. */
+  /** Returns the resident pages of one idle slab to the system. */
   void coolOne() {
     // The unused rest of the last huge page is resident too, and would otherwise never be returned.
     while (fresh < end() && pages[fresh] > 0) {
@@ -129,7 +134,10 @@ final class SlabMemory {
     chunks = new long[0];
   }
 
-  /** Whether a chunk may use huge pages. A keyspace with only a few keys must not cost one. */
+  /**
+   * Whether a chunk may use huge pages. The first chunk may not, so that a keyspace with only a few
+   * keys does not occupy an entire huge page.
+   */
   private static boolean mayBeHuge(int chunk) {
     return chunk > 1;
   }

@@ -147,9 +147,9 @@ final class Slabs {
   }
 
   /**
-   * Begins to evacuate the emptiest slabs of a class, as many as have enough cells to fill the
-   * holes of the others and a part of one new slab. Returns the number of slabs that it has
-   * examined.
+   * Begins to evacuate the emptiest slabs of a size class. It chooses enough slabs that their cells
+   * fill the holes of the remaining slabs, plus part of one new slab. Returns the number of slabs
+   * that it has examined.
    */
   int evacuateSparse(int ofClass) {
     int first = notFull[ofClass];

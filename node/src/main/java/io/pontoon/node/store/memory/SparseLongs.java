@@ -14,7 +14,7 @@ public final class SparseLongs {
   private static final int PAGE_SHIFT = 4;
   private static final int PAGE_MASK = (1 << PAGE_SHIFT) - 1;
 
-  /** The page of all parts that were never written. */
+  /** The shared page that represents every part of the array that was never written. */
   private final long[] blank = new long[PAGE_MASK + 1];
 
   private long[][] pages = {};
@@ -52,7 +52,7 @@ public final class SparseLongs {
     page[index & PAGE_MASK] = value;
   }
 
-  /** Returns the new value. */
+  /** Adds {@code more} to an element, and returns its new value. */
   public long add(int index, long more) {
     long sum = get(index) + more;
     set(index, sum);
@@ -71,7 +71,10 @@ public final class SparseLongs {
     }
   }
 
-  /** The first index from this one on whose element may have been written, or the length. */
+  /**
+   * The first index at or after {@code index} whose element may have been written; the array's
+   * length if there is none.
+   */
   @SuppressWarnings("ReferenceEquality") // The blank page is recognized by its identity.
   public int skipUnwritten(int index) {
     int page = index >>> PAGE_SHIFT;

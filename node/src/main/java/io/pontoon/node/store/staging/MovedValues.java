@@ -16,8 +16,8 @@ public final class MovedValues {
   private static final int WHOLE = 0;
 
   /**
-   * Marks a large hash with expiring fields. It has a second series of pages, which only staging
-   * can transfer.
+   * The format code of a large hash with expiring fields. Its expiry times are in a second series
+   * of pages, which only {@link StagedValues} can transfer.
    */
   private static final int STAGED = 1;
 

@@ -13,7 +13,9 @@ public final class Bits {
     words = memory.longs();
   }
 
-  /** Makes room for the IDs below {@code end}. The bits of the others must be clear. */
+  /**
+   * Resizes the bitmap to hold the IDs below {@code end}. The bits of all higher IDs must be clear.
+   */
   public void fit(int end) {
     wordCount = Math.ceilDiv(end, Long.SIZE);
     words.fit(wordCount);
@@ -32,7 +34,7 @@ public final class Bits {
     return words.get(index);
   }
 
-  /** Overwrites a bitmap with the bits of a window. */
+  /** Copies the bits of one {@link Window} of IDs into {@code bits}, overwriting its content. */
   public void copy(int window, long[] bits) {
     int first = window * Window.WORDS;
     int count = Math.min(bits.length, wordCount - first);

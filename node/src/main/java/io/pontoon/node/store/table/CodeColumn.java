@@ -4,7 +4,8 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * A column of unsigned codes, in which 0 stands for none. It keeps the lowest and highest code of
- * each 64 elements, so that a search for the first rows of an order skips nearly all of them.
+ * each block of 64 elements, so that a search for the first rows in sort order can skip nearly all
+ * blocks.
  */
 @NullMarked
 public final class CodeColumn {
@@ -25,7 +26,9 @@ public final class CodeColumn {
     highs = memory.longs();
   }
 
-  /** Makes room for the IDs below {@code newEnd}. The codes of the others must be 0. */
+  /**
+   * Resizes the column to hold the IDs below {@code newEnd}. The codes of all higher IDs must be 0.
+   */
   public void fit(int newEnd) {
     end = newEnd;
     codes.fit(end);

@@ -7,7 +7,8 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class Column {
   /**
-   * Limits what one resize has to clear. Large blocks are moved by remapping pages, without a copy.
+   * The most spare elements that a resize adds, which limits how much it has to clear. Frequent
+   * resizes are cheap, because large blocks are moved by remapping pages, without a copy.
    */
   private static final int SLACK_MAX = 32_768;
 
@@ -70,8 +71,9 @@ public final class Column {
   }
 
   /**
-   * Selects among the 64 elements from {@code first} on. Returns the {@code candidates} whose
-   * values are between {@code min} and {@code max}, compared as unsigned numbers.
+   * Filters the 64 elements from index {@code first} on. {@code candidates} has one bit for each of
+   * them. Returns the candidate bits whose elements are between {@code min} and {@code max},
+   * compared as unsigned numbers.
    */
   long select(int first, long candidates, long min, long max) {
     long base = address + (long) first * Long.BYTES;
@@ -91,9 +93,9 @@ public final class Column {
   }
 
   /**
-   * Keeps those of the first {@code count} IDs whose elements are from {@code min} to {@code max},
-   * as unsigned numbers, and returns how many. The reads have a loop of their own, in which nothing
-   * depends on them, so their cache misses overlap.
+   * Filters the first {@code count} IDs of the array in place, and returns how many remain. An ID
+   * is kept if its element is from {@code min} to {@code max}, as unsigned numbers. The elements
+   * are read in a separate loop in which nothing depends on them, so their cache misses overlap.
    */
   public int retain(int[] ids, int count, long min, long max) {
     long base = address;
@@ -114,8 +116,8 @@ public final class Column {
   }
 
   /**
-   * Selects among the 64 ints from {@code first} on, and returns the candidates whose values are in
-   * a bitmap.
+   * Filters the 64 ints from index {@code first} on. {@code candidates} has one bit for each of
+   * them. Returns the candidate bits whose ints are set in the bitmap {@code members}.
    */
   public long selectMembers(int first, long candidates, long[] members) {
     long base = address + (long) first * Integer.BYTES;

@@ -20,7 +20,7 @@ public final class Dictionary {
   private final Column strings;
   private final Column hashes;
 
-  /** The links of the buckets' chains hold an ID plus one, so that zero ends a chain. */
+  /** For each ID, the next ID in its hash bucket's chain plus one, so that zero ends a chain. */
   private final Column next;
 
   private final Column buckets;
@@ -48,7 +48,8 @@ public final class Dictionary {
   }
 
   /**
-   * The eight bytes from {@code from} on as a number, whose unsigned order is that of the bytes.
+   * Packs the eight bytes from {@code from} on into a long, padded with zeros. Comparing such longs
+   * as unsigned numbers gives the order of the bytes.
    */
   public static long head(byte[] bytes, int from) {
     long head = 0;
@@ -62,7 +63,7 @@ public final class Dictionary {
     return size;
   }
 
-  /** All IDs in use are below this. */
+  /** An exclusive upper bound on the IDs in use. */
   public int end() {
     return end;
   }
@@ -80,8 +81,8 @@ public final class Dictionary {
   }
 
   /**
-   * Finds a string that may have been added several times, and returns the ID that passes {@code
-   * accepted}.
+   * Returns the first ID of this string that {@code accepted} accepts, or {@link #ABSENT}. A string
+   * has several IDs if it was added several times.
    */
   public int find(byte[] string, IntPredicate accepted) {
     if (size == 0) {
@@ -134,7 +135,7 @@ public final class Dictionary {
     return memory.load(strings.get(id));
   }
 
-  /** Compares a string with that of an ID in byte order. */
+  /** Compares {@code string} with the string that has this ID, in byte order. */
   public int compare(byte[] string, int id) {
     long address = cells.address(strings.get(id));
     return KeyHash.compare(
@@ -158,7 +159,7 @@ public final class Dictionary {
     buckets.setInt(bucket, id + 1);
   }
 
-  /** Moves a bucket's strings to where they belong at the current size. */
+  /** Rehashes the strings of one bucket for the current number of buckets. */
   private void redistribute(int bucket) {
     int id = buckets.getInt(bucket) - 1;
     buckets.setInt(bucket, 0);

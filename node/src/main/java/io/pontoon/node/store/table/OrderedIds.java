@@ -8,9 +8,9 @@ import java.util.function.IntPredicate;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * IDs in the order of their unsigned 64-bit keys: a two-level B-tree with off-heap leaves. Among
- * equal keys the caller decides, with a predicate that tells whether an ID precedes the one sought.
- * A position is valid until the next change.
+ * IDs in the order of their unsigned 64-bit keys: a two-level B-tree with off-heap leaves. The
+ * caller orders IDs with equal keys, by a predicate that tells whether a stored ID precedes the ID
+ * that it is looking for. A position is valid until the next change.
  */
 @NullMarked
 public final class OrderedIds {
@@ -34,7 +34,10 @@ public final class OrderedIds {
     memory.holdsCells(() -> leafCount, leaf -> leaves[leaf] = cells.relocate(leaves[leaf]));
   }
 
-  /** The position of the first entry that does not precede the one sought. */
+  /**
+   * The position of the first entry that has a higher key, or has this key and an ID that {@code
+   * precedes} rejects.
+   */
   public long seek(long key, IntPredicate precedes) {
     int low = 0;
     int high = leafCount;
@@ -58,7 +61,7 @@ public final class OrderedIds {
     return leaf + 1 == leafCount ? END : position(leaf + 1, 0);
   }
 
-  /** The position before one that is not the first. */
+  /** The position of the entry before {@code position}, which must not be the first position. */
   public long previous(long position) {
     if (position != END && (int) position > 0) {
       return position - 1;
@@ -102,7 +105,8 @@ public final class OrderedIds {
     long position = seek(key, precedes);
     int leaf = position == END ? leafCount - 1 : leaf(position);
     if (position == END && (leafCount == 0 || sizes[leaf] == LEAF_MAX)) {
-      // Ascending keys, such as timestamps, fill each leaf completely.
+      // Start a new leaf instead of splitting, so that ascending keys such as timestamps fill each
+      // leaf.
       insertLeaf(++leaf);
     }
     int at = position == END ? sizes[leaf] : (int) position;
@@ -123,7 +127,7 @@ public final class OrderedIds {
     resizeLeaf(leaf, sizes[leaf] + 1);
   }
 
-  /** Removes an entry that is present. */
+  /** Removes an entry, which must be present. */
   public void remove(long key, IntPredicate precedes) {
     long position = seek(key, precedes);
     int leaf = leaf(position);

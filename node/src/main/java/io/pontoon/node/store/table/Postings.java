@@ -10,7 +10,7 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public final class Postings {
-  /** A term's handle and size. */
+  /** The bytes that each term takes in the columns: its handle and its number of documents. */
   public static final int ROW_BYTES = Long.BYTES + Integer.BYTES;
 
   private static final long DIRECTORY = Long.MIN_VALUE;
@@ -45,7 +45,10 @@ public final class Postings {
     }
   }
 
-  /** Makes room for the terms below {@code end}. The sets of the others must be empty. */
+  /**
+   * Resizes the columns to hold the term IDs below {@code end}. All higher terms must have no
+   * documents.
+   */
   public void fit(int end) {
     handles.fit(end);
     sizes.fit(end);
@@ -55,7 +58,7 @@ public final class Postings {
     return sizes.getInt(term);
   }
 
-  /** Adds a document that is absent. */
+  /** Adds a document to a term's set, which must not contain it yet. */
   public void add(int term, int document) {
     int size = size(term);
     long handle = handles.get(term);
@@ -67,7 +70,7 @@ public final class Postings {
     sizes.setInt(term, size + 1);
   }
 
-  /** Removes a document that is present. */
+  /** Removes a document from a term's set, which must contain it. */
   public void remove(int term, int document) {
     int size = size(term) - 1;
     long handle = handles.get(term);
@@ -96,7 +99,10 @@ public final class Postings {
     return at < size && NativeMemory.getInt(address + 4L * at) == document;
   }
 
-  /** Sets the bits of a term's documents in a window, and returns how many items it read. */
+  /**
+   * Sets the bits of a term's documents in the bitmap of one {@link Window}. Returns the number of
+   * words or documents that it read.
+   */
   public int addTo(int term, int window, long[] bits) {
     long handle = handles.get(term);
     if (handle < 0) {
@@ -118,7 +124,10 @@ public final class Postings {
     return 8 + at - first;
   }
 
-  /** Fills an array with a term's documents from an ID on, and returns how many there are. */
+  /**
+   * Fills {@code into} with a term's documents whose IDs are at least {@code from}, and returns how
+   * many it has stored.
+   */
   public int read(int term, int from, int[] into) {
     long handle = handles.get(term);
     int size = size(term);

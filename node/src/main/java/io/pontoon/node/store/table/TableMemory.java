@@ -12,7 +12,7 @@ import org.jspecify.annotations.NullMarked;
 /** Owns and counts the memory of one index's tables. Not thread-safe. */
 @NullMarked
 public final class TableMemory {
-  /** A table's references to cells, by IDs. */
+  /** A table that refers to cells; see {@link #holdsCells}. */
   private record Holder(IntSupplier end, IntConsumer relocation) {}
 
   private static final int IDS_OF_STEP = 16;
@@ -43,7 +43,7 @@ public final class TableMemory {
     holders.add(new Holder(end, relocation));
   }
 
-  /** A new, empty column in which every positive element is a cell. */
+  /** A new, empty column in which every positive element refers to a cell. */
   public Column cellColumn() {
     Column column = longs();
     holdsCells(
@@ -56,7 +56,10 @@ public final class TableMemory {
     return column;
   }
 
-  /** A position has a holder's index in its upper half, and an ID in its lower one. */
+  /**
+   * Relocates the cells of a few IDs from {@code position} on, and returns the next position. A
+   * position has the index of a {@link Holder} in its upper half, and an ID in its lower half.
+   */
   private long relocate(long position) {
     int index = (int) (position >>> Integer.SIZE);
     if (index == holders.size()) {
@@ -95,7 +98,7 @@ public final class TableMemory {
     return cell;
   }
 
-  /** The byte string in a cell of {@link #store}. */
+  /** The byte string in a cell that {@link #store} has returned. */
   public byte[] load(long cell) {
     long address = cells.address(cell);
     byte[] bytes = new byte[NativeMemory.getInt(address)];
@@ -143,8 +146,8 @@ public final class TableMemory {
   }
 
   /**
-   * Counts bytes of the columns that no ID uses. They are slack and not data, because no eviction
-   * frees them and a renumbering does.
+   * Counts the bytes of column rows that no ID uses. They are reported as unused memory and not as
+   * data, because evicting keys does not free them; only renumbering the IDs does.
    */
   void countIdle(long bytes) {
     idleBytes += bytes;

@@ -24,7 +24,7 @@ public final class Window {
     return new long[Math.min(WORDS, Math.ceilDiv(end, Long.SIZE))];
   }
 
-  /** The first ID of a word of a window's bitmap. */
+  /** The document ID that the lowest bit of word {@code word} represents in a window's bitmap. */
   public static int first(int window, int word) {
     return (window << SHIFT) + word * Long.SIZE;
   }

@@ -6,8 +6,8 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * Sets of documents within one window: a sorted array of 16-bit offsets while it is sparse, and a
- * bitmap when it is dense. A handle has the set's size and cell, and is 0 for an empty set. Each
- * change returns the new handle.
+ * bitmap when it is dense. A set's handle packs its size and its cell, and is 0 for an empty set.
+ * Each change returns the new handle.
  */
 @NullMarked
 final class WindowSets {
@@ -24,7 +24,7 @@ final class WindowSets {
     this.cells = memory.cells();
   }
 
-  /** Adds an offset that is absent. */
+  /** Adds an offset, which must not be in the set yet. */
   long add(long set, int offset) {
     int size = size(set);
     if (set < 0) {
@@ -45,7 +45,7 @@ final class WindowSets {
     return (size + 1) * ONE + cell;
   }
 
-  /** Removes an offset that is present. */
+  /** Removes an offset, which must be in the set. */
   long remove(long set, int offset) {
     int size = size(set) - 1;
     long address = address(set);
@@ -95,7 +95,8 @@ final class WindowSets {
   }
 
   /**
-   * Appends {@code first} plus each member from an offset on, and returns the array's new count.
+   * Appends the members that are at least {@code from} to {@code into}, starting at index {@code
+   * filled}, with {@code first} added to each. Returns the new number of filled elements.
    */
   int read(long set, int first, int from, int[] into, int filled) {
     if (set == 0) {

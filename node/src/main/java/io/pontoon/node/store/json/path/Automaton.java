@@ -14,14 +14,14 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells whether a {@link RegexProgram} matches a part of one text. It keeps the sets of
- * instructions that it reaches as the states of a lazy DFA, so most characters cost one look-up.
- * Old log entries must replay as they did, so its results are exactly those of RE2/J 1.8, unless it
- * is told to follow Unicode.
+ * Tells whether a {@link RegexProgram} matches anywhere in one text. It is a lazy DFA: each set of
+ * instructions that it reaches becomes a cached state, so most characters cost one lookup. Its
+ * results are exactly those of RE2/J 1.8, so that old log entries replay as they did, unless it is
+ * created with {@code followsUnicode}.
  */
 @NullMarked
 public final class Automaton {
-  // RE2/J's conditions at a position.
+  // The bits of RE2/J's empty-width assertions that can hold at a position in the text.
   private static final int BEGIN_LINE = 1;
   private static final int END_LINE = 2;
   private static final int BEGIN_TEXT = 4;
@@ -37,7 +37,10 @@ public final class Automaton {
    */
   static final int TRANSITIONS_MAX = 4096;
 
-  /** The instructions that follow the last character. */
+  /**
+   * A state of the DFA: the instructions that are active after the last character, and the cached
+   * transitions to other states.
+   */
   private record State(BitSet instructions, Map<Integer, State> transitions) {}
 
   private final RegexProgram program;
@@ -46,7 +49,10 @@ public final class Automaton {
   private final State start = new State(new BitSet(), new LinkedHashMap<>());
   private final int[] stack;
 
-  /** The step in which each instruction was last visited, and each class last tested. */
+  /**
+   * For each instruction, the matching step in which it was last visited. {@link #testedIn} is the
+   * same for each character class.
+   */
   private final int[] visitedIn;
 
   private final int[] testedIn;
@@ -61,8 +67,10 @@ public final class Automaton {
   }
 
   /**
-   * @param followsUnicode whether words have the letters of all scripts, and the text has only one
-   *     beginning
+   * Creates an automaton for one text.
+   *
+   * @param followsUnicode whether word boundaries count the letters of all scripts, and the text
+   *     begins only at position 0; RE2/J also sees a beginning after each non-ASCII character
    */
   Automaton(RegexProgram program, boolean followsUnicode) {
     this.followsUnicode = followsUnicode;
@@ -74,10 +82,11 @@ public final class Automaton {
   }
 
   /**
-   * An automaton for any number of texts, in which each byte is a character.
+   * Creates an automaton that can be reused for any number of texts, and treats each byte as a
+   * character.
    *
-   * @param sharers how many automata share the bound on the heap
-   * @param work gets the steps for each transition that is computed
+   * @param sharers the number of automata among which the limit on cached transitions is divided
+   * @param work receives the cost in steps of each transition that is computed
    */
   public static Automaton ofBytes(com.google.re2j.Pattern pattern, int sharers, LongConsumer work) {
     Automaton automaton = new Automaton(new RegexProgram(pattern));
@@ -122,7 +131,10 @@ public final class Automaton {
     }
   }
 
-  /** RE2/J treats the position after any non-ASCII character as the beginning of the text. */
+  /**
+   * The empty-width assertions that hold between two characters. RE2/J treats the position after
+   * any non-ASCII character as the beginning of the text.
+   */
   private int conditions(int before, int after) {
     return (before == END || (before >= 0x80 && !followsUnicode && !readsBytes)
             ? BEGIN_TEXT | BEGIN_LINE
@@ -140,7 +152,10 @@ public final class Automaton {
     return rune == '_' || (rune >= 0 && Character.isLetterOrDigit(rune));
   }
 
-  /** The state after a character; null if a match ends before it. */
+  /**
+   * The state that follows {@code from} after the character {@code rune}; null if a match ends
+   * before that character.
+   */
   private @Nullable State advance(State from, int conditions, int rune) {
     int key = rune * 2 * NO_WORD_BOUNDARY + conditions;
     State known = from.transitions.get(key);

@@ -28,14 +28,20 @@ final class Comparisons {
     };
   }
 
-  /** Compares each pair of values as {@link #atVersion8} compares two single ones. */
+  /**
+   * Builds a comparison that holds if {@link #atVersion8} holds for any pair of values from the two
+   * terms. {@code !=} is the negation of {@code ==}.
+   */
   static Filter ofRedis7(Term left, Operator operator, Term right) {
     return operator == Operator.NOT_EQUAL
         ? new Filter.Not(ofRedis7(left, Operator.EQUAL, right))
         : new Filter.AnyPair(left, (one, other) -> atVersion8(one, operator, other), right);
   }
 
-  /** {@code finds} takes the pattern, then the text. */
+  /**
+   * Builds the filter for a regular expression match. {@code finds} takes the pattern, then the
+   * text.
+   */
   static Filter matching(Term text, BiPredicate<Slice, Slice> finds, Term pattern) {
     return new Filter.AnyPair(
         text,
@@ -51,7 +57,10 @@ final class Comparisons {
         left, (one, other) -> haveOrder(one, other) && accepts.test(order(one, other)), right);
   }
 
-  /** Scalars of one kind have an order, in which false comes before true. */
+  /**
+   * Whether two values can be compared by order, which requires scalars of the same kind. False
+   * sorts before true.
+   */
   private static boolean haveOrder(JsonNode one, JsonNode other) {
     JsonKind kind = one.kind();
     return kind.isNumeric()

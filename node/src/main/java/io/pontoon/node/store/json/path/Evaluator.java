@@ -86,7 +86,7 @@ final class Evaluator {
     int lowest = step > 0 ? 0 : -1;
     int start = bound(range.start(), step > 0 ? 0 : size - 1, size, lowest);
     int end = bound(range.end(), step > 0 ? size : -1, size, lowest);
-    if (step > 0 && step <= 16) { // A scan is cheaper than a search for each element.
+    if (step > 0 && step <= 16) { // A scan beats a search for each element.
       return array.forEachElement(
           start, end, each -> (each.index() - start) % step != 0 || visitor.test(each));
     }
@@ -143,7 +143,7 @@ final class Evaluator {
     };
   }
 
-  /** The term's value; null unless it has exactly one. */
+  /** The value that a filter operand selects; null if it selects no value or several. */
   private @Nullable JsonNode value(Term term, JsonNode current) {
     if (term instanceof Filter.Literal(JsonNode literal)) {
       return literal;

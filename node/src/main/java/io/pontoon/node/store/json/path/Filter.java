@@ -23,12 +23,12 @@ sealed interface Filter {
   record AnyPair(Term left, BiPredicate<JsonNode, JsonNode> test, Term right) implements Filter {}
 
   /**
-   * A comparison in entries of cluster version 8, where a term with several values counts as
-   * missing.
+   * A comparison in log entries of cluster version 8, where an operand that selects several values
+   * counts as missing.
    */
   record Comparison(Term left, Operator operator, Term right) implements Filter {}
 
-  /** A regular expression match in entries of cluster version 8; see {@link Comparison}. */
+  /** A regular expression match in log entries of cluster version 8; see {@link Comparison}. */
   record Match(Term text, Term pattern, Regex regex) implements Filter {}
 
   /**

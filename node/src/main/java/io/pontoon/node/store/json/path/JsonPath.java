@@ -23,7 +23,9 @@ public final class JsonPath {
   private final List<Segment> segments;
   private final JsonBudget budget;
 
-  /** The syntax error of a path from {@link #parseLeniently}. */
+  /**
+   * The syntax error that {@link #parseLeniently} has found in this path; null if there is none.
+   */
   private final @Nullable JsonException mistake;
 
   private JsonPath(
@@ -82,7 +84,8 @@ public final class JsonPath {
   }
 
   /**
-   * Whether a text is a legacy path. Its first name may begin with a dollar sign, like a JSONPath.
+   * Whether a text is a legacy path and not a JSONPath. A leading dollar sign makes it a JSONPath
+   * only if a dot, a bracket or nothing follows.
    */
   public static boolean isLegacy(Slice text) {
     if (text.length() == 0 || text.first() != '$') {
@@ -93,7 +96,10 @@ public final class JsonPath {
         && text.bytes()[text.from() + 1] != '[';
   }
 
-  /** Whether commands reply with one value, and not with an array of all matches. */
+  /**
+   * Whether this is a legacy path, for which commands reply with one value instead of an array of
+   * all matches.
+   */
   public boolean isLegacy() {
     return isLegacy(text);
   }

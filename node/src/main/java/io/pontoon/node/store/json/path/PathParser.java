@@ -140,7 +140,8 @@ final class PathParser {
     if (left instanceof Query query) {
       return new Filter.Exists(query);
     }
-    // Redis treats any constant as true. That would be surprising for false, which stays an error.
+    // Redis treats any constant condition as true. That would be surprising for the constant false,
+    // so it stays an error.
     if (followsRedis8 && left instanceof Literal(JsonNode value) && value.text().first() != 'f') {
       return new Filter.All(List.of());
     }

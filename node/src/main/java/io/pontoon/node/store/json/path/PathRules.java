@@ -2,7 +2,9 @@ package io.pontoon.node.store.json.path;
 
 import org.jspecify.annotations.NullMarked;
 
-/** The syntax, errors and filters that a path follows. */
+/**
+ * The dialects of JSON paths, which differ in syntax, error messages and the evaluation of filters.
+ */
 @NullMarked
 public enum PathRules {
   /**

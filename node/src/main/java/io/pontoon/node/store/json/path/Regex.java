@@ -20,12 +20,15 @@ final class Regex {
   private static final int STEPS_OF_INSTRUCTION = 16;
   private static final int MATCH_WORK_OF_STEP = 24;
 
-  /** While instructions times characters is below this, RE2/J's own matcher is faster. */
+  /**
+   * The automaton is used once the number of instructions times the text's length reaches this
+   * value. Below it, RE2/J's own matcher is faster.
+   */
   private static final int AUTOMATON_FROM = 4_000;
 
   /**
-   * The steps for compiling a class. One such as {@code \pL} expands to hundreds of ranges, and
-   * case folding visits each letter.
+   * The cost in steps of compiling a character class. A class such as {@code \pL} expands to
+   * hundreds of ranges, and case folding visits each letter.
    */
   private static final int STEPS_OF_CLASS = 500;
 
@@ -61,7 +64,7 @@ final class Regex {
   }
 
   /**
-   * Returns whether the pattern is valid.
+   * Compiles a pattern, and returns whether it is valid.
    *
    * @throws JsonException if it exceeds a limit
    */
@@ -131,8 +134,9 @@ final class Regex {
   }
 
   /**
-   * An upper bound on the expanded length that needs no parser. A repetition that may follow a
-   * group is assumed to repeat everything before it.
+   * Computes an upper bound on a pattern's length after its counted repetitions are expanded,
+   * without parsing it. A repetition that may follow a group is assumed to repeat everything before
+   * it.
    */
   private static long expandedLength(String pattern) {
     long length = 0;

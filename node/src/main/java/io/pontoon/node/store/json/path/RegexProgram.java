@@ -43,7 +43,7 @@ final class RegexProgram {
 
   final int start;
 
-  /** What must hold at the beginning of every match. */
+  /** The empty-width assertions that must hold at the beginning of every match. */
   final int startCondition;
 
   /** Whether any instruction asks for a word boundary or its absence. */
@@ -58,7 +58,7 @@ final class RegexProgram {
    */
   final int[] arguments;
 
-  /** The distinct tests of a character. */
+  /** The distinct character classes that the instructions test. */
   final List<IntPredicate> classes = new ArrayList<>();
 
   private record ClassKey(int operation, int flags, IntBuffer ranges) {}

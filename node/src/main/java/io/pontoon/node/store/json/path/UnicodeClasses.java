@@ -15,7 +15,8 @@ final class UnicodeClasses {
   private static final String WORD = "\\pL\\pM\\p{Nd}\\p{Nl}\\p{Pc}";
   private static final String SPACE = "\\t-\\r\\x{85}\\pZ";
 
-  // A negated class cannot hold another, so these list the assigned characters of the complement.
+  // A negated class cannot be nested in another class, so these constants list the assigned
+  // characters outside WORD and SPACE.
   private static final String NO_WORD =
       "\\p{No}\\p{Pd}\\p{Ps}\\p{Pe}\\p{Pi}\\p{Pf}\\p{Po}\\pZ\\pC\\x{1f000}-\\x{1faff}\\pS";
   private static final String NO_SPACE =
@@ -84,7 +85,10 @@ final class UnicodeClasses {
     };
   }
 
-  /** Each replacement ends with a named class, so that a hyphen after it does not start a range. */
+  /**
+   * Rewrites one token of a bracketed class to its Unicode form. Each replacement ends with a named
+   * class, so that a hyphen after it does not start a range.
+   */
   private static String member(String token) {
     return switch (token) {
       case "\\w" -> WORD;

@@ -19,8 +19,8 @@ public final class BsonDecoder {
   private static final int INT64 = 18;
 
   /**
-   * The heap per input byte. An escape takes six bytes, and the text is copied into a buffer that
-   * doubles.
+   * The bytes of heap that are needed for each input byte. An escape takes six bytes, and the text
+   * is copied into a buffer that doubles.
    */
   private static final int HEAP_OF_BYTE = 18;
 
@@ -36,9 +36,9 @@ public final class BsonDecoder {
   }
 
   /**
-   * Translates a document to an object.
+   * Translates a BSON document to the text of a JSON object.
    *
-   * @throws JsonException if it is damaged or has another type
+   * @throws JsonException if the document is damaged or holds a type that JSON lacks
    */
   public static Slice toText(Slice bson, JsonBudget budget) {
     budget.hold((long) HEAP_OF_BYTE * bson.length());

@@ -19,7 +19,10 @@ public final class CborDecoder {
   private static final int MAP = 5;
   private static final int TAG = 6;
 
-  /** From this value of a head's low five bits on, the argument follows in 1, 2, 4 or 8 bytes. */
+  /**
+   * If the low five bits of a CBOR item's first byte are at least this value, the item's argument
+   * follows in 1, 2, 4 or 8 bytes.
+   */
   private static final int ONE_BYTE = 24;
 
   private static final int EIGHT_BYTES = 27;
@@ -68,7 +71,9 @@ public final class CborDecoder {
     return (in[at] & 0xff) >>> 5;
   }
 
-  /** Reads a head and returns its argument. */
+  /**
+   * Reads the head of a CBOR item, and returns its argument, which is a value, a length or a tag.
+   */
   private long argument() {
     int info = in[at++] & 31;
     check(info <= EIGHT_BYTES);

@@ -17,7 +17,7 @@ public enum FloatType {
   FP32("F32"),
   FP64("F64");
 
-  /** This many digits identify every float of 16 bits. */
+  /** The number of decimal digits that is enough to identify every 16-bit float. */
   private static final int HALF_DIGITS = 5;
 
   private static final int STEPS_OF_NUMBER = 2;

@@ -42,24 +42,29 @@ public final class JsonBudget {
     }
   }
 
-  /** Counts the bytes of a value that are scanned after its visit was counted. */
+  /** Charges for scanning {@code bytes} bytes of a value whose visit has already been charged. */
   public void passed(long bytes) {
     step(bytes / BYTES_OF_STEP);
   }
 
-  /** Counts a visit that scans this many bytes. */
+  /** Charges for visiting one value and scanning {@code bytes} bytes of it. */
   public void scanned(long bytes) {
     step(1 + bytes / BYTES_OF_STEP);
   }
 
-  /** Charges the steps that have not been charged yet. */
+  /**
+   * Passes the steps that have accumulated since the last batch to the command's charge callback.
+   */
   public void settle() {
     long steps = uncharged;
     uncharged = 0;
     charge.accept(steps);
   }
 
-  /** Counts a temporary copy of this many bytes. */
+  /**
+   * Charges the time for a temporary copy of {@code bytes} bytes, and checks that the copy fits the
+   * heap limit.
+   */
   public void borrow(int bytes) {
     scanned(bytes);
     hold(bytes);

@@ -13,7 +13,7 @@ public final class JsonFormatter implements TextSink {
   private boolean inString;
   private boolean isEscaped;
 
-  /** The last byte opened an array or object, which stays on one line if it is empty. */
+  /** Whether the last byte opened an array or object. An empty one stays on one line. */
   private boolean hasOpened;
 
   public JsonFormatter(TextSink out, Slice indent, Slice newline, Slice space) {

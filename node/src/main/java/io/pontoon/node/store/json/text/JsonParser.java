@@ -43,12 +43,15 @@ public final class JsonParser {
   private int depth;
   private int deepest;
 
-  /** The result is this output, followed by the input from {@link #copied} on. */
+  /**
+   * The canonical text so far; null while the input has needed no change. The result is this
+   * output, followed by the input from {@link #copied} on.
+   */
   private @Nullable ByteWriter out;
 
   private int copied;
 
-  /** The heap of the output, as charged to the budget. */
+  /** The bytes of heap that the output has been charged to the budget. */
   private int held;
 
   private JsonParser(Slice input, int lengthMax, long seed, JsonBudget budget) {
@@ -115,7 +118,8 @@ public final class JsonParser {
   }
 
   /**
-   * Drops the input from {@code from} to the current position. The caller appends the replacement.
+   * Leaves the input from {@code from} to the current position out of the result. Returns the
+   * output, to which the caller appends the replacement.
    */
   private ByteWriter replaceFrom(int from) {
     ByteWriter output = copyUpTo(from);

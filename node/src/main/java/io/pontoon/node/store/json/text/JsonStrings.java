@@ -23,7 +23,8 @@ public final class JsonStrings {
   private JsonStrings() {}
 
   /**
-   * Returns a mask whose lowest set bit is in the word's first byte that is below {@code bound}.
+   * Tests the eight bytes of {@code word} together. Returns a mask whose lowest set bit is in the
+   * first byte that is below {@code bound}; 0 if there is none.
    */
   private static long below(long word, int bound) {
     return (word - ONES * bound) & ~word & HIGH_BITS;
@@ -51,7 +52,10 @@ public final class JsonStrings {
     }
   }
 
-  /** The first byte that is a quote, a backslash, a control character or not ASCII; or the end. */
+  /**
+   * The position of the first byte that is a quote, a backslash, a control character or not ASCII;
+   * {@code to} if there is none.
+   */
   static int nextSpecial(byte[] text, int from, int to) {
     int at = from;
     for (; at + Long.BYTES <= to; at += Long.BYTES) {
@@ -67,7 +71,10 @@ public final class JsonStrings {
     return at;
   }
 
-  /** The first control character, or the end. Canonical text has none. */
+  /**
+   * The position of the first control character; {@code to} if there is none, as in all canonical
+   * text.
+   */
   public static int nextControl(byte[] text, int from, int to) {
     int at = from;
     while (at + Long.BYTES <= to && below((long) WORDS.get(text, at), ' ') == 0) {
@@ -147,12 +154,14 @@ public final class JsonStrings {
     return Slice.of(out);
   }
 
-  /** The length of the escape or plain byte at {@code at}, which stands for one byte of content. */
+  /** The length of the escape or plain byte at {@code at}, which encodes one byte of content. */
   public static int unitLength(byte[] text, int at) {
     return text[at] != '\\' ? 1 : text[at + 1] == 'u' ? 6 : 2;
   }
 
-  /** The number of bytes that the text between the quotes stands for. */
+  /**
+   * The length in bytes of a string's content after unescaping, given the text between its quotes.
+   */
   public static int contentLength(Slice escaped) {
     int length = 0;
     for (int at = escaped.from(); at < escaped.to(); at += unitLength(escaped.bytes(), at)) {
@@ -161,7 +170,7 @@ public final class JsonStrings {
     return length;
   }
 
-  /** Appends the bytes that the text between the quotes stands for. */
+  /** Appends a string's unescaped content, given the text between its quotes. */
   public static void unescape(Slice escaped, ByteWriter out) {
     byte[] text = escaped.bytes();
     for (int at = escaped.from(); at < escaped.to(); at += unitLength(text, at)) {

@@ -46,7 +46,7 @@ public final class MemberNames {
     members[count++] = ((long) hash << 32) | position;
   }
 
-  /** Whether two members since the mark have the same hash. */
+  /** Whether two member names of the object that began at {@code mark} have the same hash. */
   boolean mayHaveDuplicates(int mark) {
     if (count - mark > Long.SIZE) {
       Arrays.sort(members, mark, count);
@@ -78,12 +78,15 @@ public final class MemberNames {
     return (int) members[i];
   }
 
-  /** Removes the duplicates from the object that begins at {@code start} and ends the output. */
+  /**
+   * Removes duplicate members from the object that extends from position {@code start} to the end
+   * of {@code out}.
+   */
   void removeDuplicates(int mark, ByteWriter out, int start) {
     byte[] text = out.array();
     Arrays.sort(members, mark, count);
-    // Each name becomes one entry, with the position of its first member in the high half and of
-    // its last in the low half.
+    // Each distinct name becomes one entry. Its high half is the position of the name's first
+    // occurrence, and its low half that of the last.
     int unique = mark;
     for (int i = mark, run = mark, runHash = 0; i < count; i++) {
       run = i == mark || hash(i) != runHash ? unique : run;
@@ -120,7 +123,7 @@ public final class MemberNames {
     return new Slice(text, at, JsonStrings.end(text, at));
   }
 
-  /** Returns the heap of the stack to the budget. */
+  /** Releases the stack's memory from the command's heap budget. */
   void close() {
     budget.release(members);
   }

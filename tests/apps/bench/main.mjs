@@ -59,7 +59,10 @@ const notes = [];
 const compilerShare = (result) => result.compilerCpu / Math.max(result.cpu, 1);
 const percent = (share) => `${Math.round(100 * share)} %`;
 
-/** Runs a workload once. One that cannot run is reported and dropped, and the result is undefined. */
+/**
+ * Runs a workload once. If it fails, it is reported and removed from the list of workloads, and the
+ * result is undefined.
+ */
 async function run(name, server, overrides) {
   const settle = () => sleep(Math.min(700, 1000 * seconds));
   try {
@@ -73,8 +76,8 @@ async function run(name, server, overrides) {
 }
 
 /**
- * Runs the workloads in turn, each until the JIT compilers are idle during its slice or the overall
- * time limit is reached.
+ * Runs the workloads in turn. Each repeats until the JIT compilers are idle while it runs, or until
+ * `limitSeconds` have passed in total.
  */
 async function warmUp(server, limitSeconds) {
   const deadline = Date.now() + 1000 * limitSeconds;
@@ -158,7 +161,7 @@ async function worstDuring(name, what, disrupt) {
 
 async function rollingRestart() {
   await promisify(execFile)(options["rolling-restart"], ["cluster", "rolling-restart", "--dir", options.cluster]);
-  await sleep(20_000); // The last node takes its leaderships back when it is warm.
+  await sleep(20_000); // The last node gets its leaderships back only after it has warmed up.
 }
 
 async function split() {
@@ -216,13 +219,13 @@ function printComparisons(results) {
   }
 }
 
-// The first workload runs on processes that have just started, and the second on code that was
-// compiled for the first.
+// Cold measurements: the first workload runs on processes that have just started, and the second on
+// a JVM that has been warmed up only by the first.
 const coldSeconds = Math.min(COLD_SECONDS, warmUpSeconds);
 const cold = [];
 for (const name of options.cold && coldSeconds > 0 ? [...names].slice(0, 2) : []) {
   if (cold.length > 0) await run(cold[0].name, pontoon, { seconds: coldSeconds });
-  await run(name, redis); // The client's own JIT compiler must not count against the cluster.
+  await run(name, redis); // Warms up the client's JIT compiler, which would slow the next run.
   const result = names.has(name) && (await run(name, pontoon, { seconds: coldSeconds, settle: async () => {} }));
   if (result) cold.push({ name, result, when: cold.length === 0 ? "after the start" : "as a new workload" });
 }

@@ -138,7 +138,10 @@ async function multiBrpop(trial, set = "lists", lists = LISTS) {
   await trial.measure();
 }
 
-/** Measures seconds 3 to 6 on keys that the cluster has never seen. */
+/**
+ * The MULTI and BRPOP workload on keys that the cluster has never seen, measured from second 3 to
+ * second 6.
+ */
 function multiBrpopOnNewKeys(trial) {
   const prefix = `new${random(1e9)}`;
   Object.assign(trial, { seconds: 3, settle: () => sleep(3000) });
@@ -176,7 +179,10 @@ function backlog(lists) {
   };
 }
 
-/** redis-benchmark runs for a number of requests, so a short run first finds the number that fills the trial. */
+/**
+ * redis-benchmark takes a number of requests and not a duration, so a short run first estimates how
+ * many requests fill the trial.
+ */
 function redisBenchmark(test, pipeline) {
   const run = async (trial, name, requests, depth) => {
     const options = ["-p", trial.server.port, "-t", name, "-n", requests, "-P", depth, "-c", 50, "-r", 100_000, "-d", VALUE.length, "--csv"];

@@ -58,7 +58,7 @@ test("the shallow checkpointer keeps the last checkpoint", async (t) => {
 });
 
 test("the store reads its own writes, pages, and finds the nearest items", async (t) => {
-  // The number in a text is its angle on a circle.
+  // A fake embedding: the number in a text is taken as an angle on the unit circle.
   const embedding = (text) => [Math.cos(parseFloat(text) / 20), Math.sin(parseFloat(text) / 20), 0.1, 0];
   const embed = { embedDocuments: async (texts) => texts.map(embedding) };
   const store = await RedisStore.fromConnString(url, { index: { dims: 4, embed, fields: ["text"] } });

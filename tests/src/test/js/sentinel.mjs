@@ -18,7 +18,8 @@ async function repeat(title, command) {
   }
 }
 
-// With several clients, the result is their address only if all have the same.
+// Runs one ioredis client for each set of options, and reports the distinct addresses that answered
+// them.
 function ioredis(title, optionsOfEach, command) {
   const clients = optionsOfEach.map((options) =>
     new Redis({ name, sentinels: sentinels(), sentinelCommandTimeout: 2000, ...options }).on('error', () => {}));
@@ -29,7 +30,8 @@ function ioredis(title, optionsOfEach, command) {
   });
 }
 
-// Their delays differ, so that some are reconnecting whenever +switch-master arrives.
+// The clients have different retry delays, so that some are reconnecting whenever +switch-master
+// arrives.
 const detectors = Array.from({ length: 20 }, (_, i) => ({ failoverDetector: true, retryStrategy: () => 5 * i }));
 
 ioredis('ioredis', [{ socketTimeout: 10_000 }], (client) => client.incr('ioredis'));

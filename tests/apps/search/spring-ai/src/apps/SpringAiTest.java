@@ -19,7 +19,7 @@ import org.springframework.ai.vectorstore.redis.RedisVectorStore.MetadataField;
 import redis.clients.jedis.JedisPooled;
 
 class SpringAiTest {
-  /** The number in a text is its angle on a circle. */
+  /** A fake embedding model: the number in a text is taken as an angle on a circle. */
   private static final class Circle implements EmbeddingModel {
     @Override
     public EmbeddingResponse call(EmbeddingRequest request) {

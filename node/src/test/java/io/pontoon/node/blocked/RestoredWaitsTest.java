@@ -17,7 +17,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A replica that was loaded from a snapshot treats waits and watches as the others do. */
+/**
+ * A replica that was loaded from a snapshot treats blocked commands and WATCHes exactly as the
+ * replica that wrote the snapshot does.
+ */
 final class RestoredWaitsTest {
   private static final long LOOP = 7;
   private static final long HOUR = 3_600_000;
@@ -71,7 +74,10 @@ final class RestoredWaitsTest {
     assertEquals(blocked.awaited(), restored().awaited());
   }
 
-  /** A stored reply makes the group remember the router loop after its waits have expired. */
+  /**
+   * The group still remembers a router loop whose blocked commands have expired, because it stores
+   * a reply for that loop.
+   */
   @Test
   void aWaitOfARouterThatWasHeldLongAgoExpiresAtTheSameTime() {
     block(blocked, 1, "a");

@@ -127,7 +127,9 @@ class WaitQueueTest {
     assertEquals(0, blocked.bytes());
   }
 
-  /** Measures the work by allocation, which does not depend on the machine's speed. */
+  /**
+   * Measures the cost of a wake-up in allocated bytes, which do not depend on the machine's speed.
+   */
   @ParameterizedTest
   @ValueSource(
       strings = {"await list k 0", "blpop k 0", "xreadgroup GROUP g c BLOCK 0 STREAMS k >"})
@@ -162,8 +164,8 @@ class WaitQueueTest {
   }
 
   /**
-   * Compares the index with a scan from the queue's head, which is how old log entries were
-   * applied.
+   * The index of blocked commands must find the same commands as a scan from the queue's head,
+   * because old log entries were applied with that scan.
    */
   @Test
   void theIndexFindsWhatAScanFinds() {

@@ -129,7 +129,8 @@ final class ArraysAndVectorSetsTest {
     lines[99] += " TRUTH";
     String replies = TransactionCommandsTest.exec(store, 0, lines);
     assertTrue(replies.startsWith("*100" + " *1 $2 e0".repeat(90) + " -ERR"), replies);
-    // An exact search has a replicated reply, which must not depend on this replica's local work.
+    // The TRUTH search is not refused: its reply is replicated, so it must not depend on the work
+    // that this replica has spent on earlier searches.
     assertTrue(replies.endsWith("elements; not executed *1 $2 e0"), replies);
     assertEquals("*1 $2 e0", run(lines[0]));
   }

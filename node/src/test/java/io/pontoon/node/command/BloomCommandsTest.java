@@ -273,7 +273,10 @@ class BloomCommandsTest {
     assertEquals(":0", run("BF.CARD k"));
   }
 
-  /** The loaded layer has five hashes, but its error rate gives the next one a thousand. */
+  /**
+   * The loaded Bloom filter layer uses five hash functions, but the error rate in its header makes
+   * the next layer use a thousand.
+   */
   @Test
   void theProbesOfNewLayersFollowFromTheErrorRate() {
     byte[] header = HEADER.getBytes(ISO_8859_1);
@@ -291,7 +294,10 @@ class BloomCommandsTest {
     }
   }
 
-  /** The profile -Plong raises the number of inputs, {@code hostile.inputs}. */
+  /**
+   * The Maven profile -Plong raises the number of inputs, which is the property {@code
+   * hostile.inputs}.
+   */
   @Test
   void damagedHeadersAndPayloadsAreRefusedOrWork() {
     SplittableRandom random = new SplittableRandom(Long.getLong("test.seed", 1));

@@ -19,20 +19,21 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * Every row of the command table counts as a use of the keys that it names, for eviction. {@code
- * IdleTimeTest} has the commands that read keys without naming them.
+ * Every command that names a key must record an access to it, as LRU and LFU eviction require.
+ * {@code IdleTimeTest} covers the commands that read keys without naming them.
  */
 class CommandUseTest {
   private static final int ROUNDS = 150;
 
-  /** The commands that do not count as a use in Redis either. */
+  /** The commands that record no access to their keys, as in Redis. */
   private static final Set<String> NO_USE =
       names(
           "exists has type ttl pttl expiretime pexpiretime memory|usage object|encoding"
               + " object|idletime object|refcount");
 
   /**
-   * The commands that may finish before they reach all their keys. They must use their first key.
+   * The commands that may finish before they reach all their keys. They must record an access to
+   * their first key.
    */
   private static final Set<String> FIRST_KEY_ONLY =
       names(
@@ -93,7 +94,7 @@ class CommandUseTest {
     keys.removeIf(key -> entry(key) == Keyspace.ABSENT);
     keys.forEach(key -> store.keyspace.use().touch(entry(key), store.now - 60_000));
     String reply = store.run(command.toArray(String[]::new));
-    // A count of 0 is answered without the key.
+    // With a count of 0, these two commands reply without reading the key.
     if (reply.startsWith("-")
         || (reply.equals("*0") && row.name().matches("arlastitems|vrandmember"))) {
       return;

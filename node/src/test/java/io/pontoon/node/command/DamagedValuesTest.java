@@ -135,7 +135,10 @@ class DamagedValuesTest {
     return isPaged ? NativeMemory.getLong(keyspace.valueAddress(entry) + Pages.ID) : 0;
   }
 
-  /** Verifies and undoes the last round, and damages the value in another way. */
+  /**
+   * Verifies and undoes the commands that ran on the damaged value, and then damages it
+   * differently.
+   */
   private void damageAnew(List<Damage.Page> pages) {
     if (store.keyspace.journals().isUndoable()) {
       onBoth(each -> each.sweep("k"));
@@ -157,7 +160,7 @@ class DamagedValuesTest {
 
   private String word(CommandSpec row, String type, String name) {
     if (type.equals("key")) {
-      // Commands that replace any value would soon end each round.
+      // Commands that overwrite a value get the damaged key less often, or it would not last.
       boolean replaces =
           row.isWrite()
               && (name.equals("destination") || row.group().matches("generic|string|bitmap"));
@@ -212,7 +215,8 @@ class DamagedValuesTest {
       throw new AssertionError(words + " has thrown", thrown);
     }
     String text = new String(reply, ISO_8859_1);
-    // An old write must replay as it did, even though its reply then has a wrong element count.
+    // A write from an old log entry must replay unchanged, even if its reply then has a wrong
+    // element count.
     boolean mayMiscount =
         isOldEntry && !Store.TABLE.find(words.getFirst()).has(CommandSpec.Flag.READONLY);
     assertTrue(mayMiscount || Replies.isOne(reply), () -> words + " has a malformed reply");
@@ -270,7 +274,8 @@ class DamagedValuesTest {
   }
 
   /**
-   * Ignores leaked pages of a hash's expiry times, because only their root records the page count.
+   * Removes the reports of leaked pages for a hash with expiring fields. Only the root page of the
+   * expiry times records their page count, so damage to it leaks the other pages.
    */
   private static List<Finding> unlessLeaked(List<Finding> findings, PagedSample sample) {
     return findings.stream()

@@ -31,7 +31,9 @@ class DataTypeContractTest {
   private static final int PAGED_ELEMENTS = 1500;
 
   /**
-   * @param add adds element number n to the key {@code k}, which it creates for number 0
+   * A value of one type.
+   *
+   * @param add adds the n-th element to the key {@code k}; element 0 creates the key
    * @param read a command that returns all content of the key {@code k}
    */
   record Sample(String name, BiConsumer<Store, Integer> add, String read) {}

@@ -27,7 +27,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 class KeyspaceCheckTest {
   private static final byte[] FOREIGN = "the bytes of some other value's page".getBytes(ISO_8859_1);
 
-  /** In these types, a missing page after the first represents zeros. */
+  /**
+   * The types in which a missing page, other than the first, represents zeros and is not damage.
+   */
   private static final Set<String> SPARSE =
       Set.of("MBbloom--", "MBbloomCF", "CMSk-TYPE", "TopK-TYPE");
 

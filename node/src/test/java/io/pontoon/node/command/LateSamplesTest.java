@@ -22,11 +22,17 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** TS.MADD on a series with rules has the results of single samples, at a linear cost. */
+/**
+ * TS.MADD on a series with compaction rules has the same results as adding the samples one by one,
+ * and its cost is linear in their number.
+ */
 class LateSamplesTest {
   private final Random random = new Random(Long.getLong("test.seed", 1));
 
-  /** The series {@code k} with a rule for each duration. It applies changes as a router does. */
+  /**
+   * The series {@code k}, with one compaction rule for each bucket duration. Applies the changes to
+   * the rules' destinations as a router would.
+   */
   private static final class Source implements AutoCloseable {
     final Store store = new Store(Limits.STANDARD);
     final List<String> keys = new ArrayList<>(List.of("k"));
@@ -61,7 +67,7 @@ class LateSamplesTest {
       return new String(store.runUnchecked(Store.TABLE.internal(name), args), ISO_8859_1);
     }
 
-    /** Each sample is a time and a value. Returns their replies. */
+    /** Adds the samples, each given as a time and a value, and returns the reply for each. */
     List<String> add(List<String> samples) {
       byte[] reply = store.runPlanned(("TS.MADD k " + String.join(" k ", samples)).split(" "));
       List<String> replies = new ArrayList<>();
@@ -132,7 +138,8 @@ class LateSamplesTest {
   void aDayOfLateSamplesTakesLinearWork(String order) {
     long tenth = work(order, 8_640);
     long day = work(order, 86_400);
-    // The map of a day's blocks has more leaves. Quadratic work would be a hundred times as much.
+    // The bound is 25 and not 10, because a day's index of blocks has more leaves. Quadratic work
+    // would give a ratio of 100.
     assertTrue(day < 25 * tenth, day + " steps for a day, and " + tenth + " for a tenth");
   }
 
@@ -160,7 +167,7 @@ class LateSamplesTest {
   void anOldLogEntryIsRefusedAsItWas() {
     try (Source source = new Source(9, "", "avg", 86_400_000)) {
       source.add(IntStream.range(0, 80_000).mapToObj(i -> 1_000 * i + " 1").toList());
-      // Refused duplicates count the work of their bucket without taking its time.
+      // A refused duplicate is charged its bucket's work but runs fast, which keeps this short.
       List<String> replies = source.add(Collections.nCopies(2_700, "0 1"));
       assertTrue(replies.getLast().contains("too many samples"), replies.getLast());
     }

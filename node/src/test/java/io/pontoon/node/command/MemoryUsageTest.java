@@ -6,7 +6,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The estimate of {@code MEMORY USAGE} follows a large value when it shrinks. */
+/** The estimate of {@code MEMORY USAGE} decreases when a large value shrinks. */
 class MemoryUsageTest {
   private static final int ELEMENTS = 8_000;
 

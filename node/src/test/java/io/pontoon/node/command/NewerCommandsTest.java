@@ -10,8 +10,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Commands of Redis 8 and Valkey 9: replies recorded from those servers, and what depends on the
- * clock or the cluster version. {@code NewerConformanceTest} compares with the servers themselves.
+ * Tests the commands of Redis 8 and Valkey 9 against replies recorded from those servers, and their
+ * dependence on the clock and the cluster version. {@code NewerConformanceTest} compares with the
+ * running servers.
  */
 class NewerCommandsTest {
   private final Store store = new Store();

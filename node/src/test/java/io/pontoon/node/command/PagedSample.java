@@ -13,8 +13,9 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * A value in pages under the key {@code k}. Every type has one through {@link
- * DataTypeContractTest}, and some have more for their other structures.
+ * A value under the key {@code k} that is large enough to be stored in pages. {@link
+ * DataTypeContractTest} supplies one sample for each type, and types with several page structures
+ * have more samples.
  */
 record PagedSample(String name, ValueType type, Consumer<Store> fill) {
   private static final int ELEMENTS = 1100;

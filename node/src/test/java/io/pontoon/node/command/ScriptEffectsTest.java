@@ -10,7 +10,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class ScriptEffectsTest {
   /**
-   * The seed of all scripts here. Scripts that a lock delays until the same entry share their seed.
+   * The random seed of all scripts in this test. In a cluster, scripts share a seed if they waited
+   * for a lock and resume in the same log entry.
    */
   private static final long SEED = 7;
 
@@ -20,7 +21,10 @@ class ScriptEffectsTest {
     return reply;
   }
 
-  /** A restarted replica has run scripts from its log, outside any entry with effects. */
+  /**
+   * A restarted replica has re-executed scripts from its log. That must not make it match later
+   * scripts with the wrong recorded effects.
+   */
   @ParameterizedTest
   @CsvSource({"1, 0", "0, 1"})
   void eachScriptGetsItsOwnEffectsAfterARestart(int recoveredByLeader, int recoveredByFollower) {

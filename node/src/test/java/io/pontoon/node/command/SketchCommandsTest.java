@@ -158,7 +158,8 @@ class SketchCommandsTest {
 
   @Test
   void oneIncrementDecaysABucketAsManyAdditionsDo() {
-    // Decaying a count of 20 to zero takes the sum of 0.9^-c tries on average, which is 72.25.
+    // Decay takes 72.25 tries on average to reduce a count of 20 to zero: the sum of 0.9^-c for c
+    // from 1 to 20.
     for (String line : List.of("TOPK.INCRBY k b 200", "TOPK.ADD k" + " b".repeat(200))) {
       double sum = 0;
       for (int i = 0; i < 400; i++) {

@@ -19,7 +19,7 @@ class SuggestionCommandsTest {
     return store.run(line.split(" ", -1));
   }
 
-  /** The strings of an array, without their lengths. */
+  /** Runs FT.SUGGET, and returns the strings of its reply without their RESP lengths. */
   private String get(String arguments) {
     return run("FT.SUGGET k " + arguments).replaceAll("^\\*\\d+ ?|\\$\\d+ ", "");
   }

@@ -16,7 +16,7 @@ class LoadTimersTest {
   private final ClusterMap atRest = FourNodes.map(3, 3).next(77);
   private final LoadTimers timers = new LoadTimers(4_000);
 
-  /** A map in which a pinned slot has yet to move. */
+  /** A cluster map that pins two slots together, while they are still in different groups. */
   private ClusterMap pinning() {
     int other =
         IntStream.range(1, 16_384)

@@ -9,7 +9,10 @@ import io.pontoon.node.heartbeat.Heartbeat;
 import io.pontoon.node.replica.NodeLeases.Support;
 import org.junit.jupiter.api.Test;
 
-/** In these tests node 2 supports node 1's leases, and its clock is {@link #AHEAD} of node 1's. */
+/**
+ * In these tests, node 2 grants node 1's leases by echoing its heartbeats. Node 2's clock is ahead
+ * of node 1's by {@link #AHEAD}.
+ */
 final class HeartbeatLeasesTest {
   private static final long MILLI = 1_000_000;
   private static final long AHEAD = 5_000;

@@ -56,14 +56,14 @@ class IncomingSnapshotsTest {
     node.settle();
   }
 
-  /** Finishing a second load would free the state that the first load gave to the replica. */
+  /** Loading the snapshot a second time would free the state that the replica already uses. */
   @Test
   void aSnapshotWhoseChunksArriveTwiceIsLoadedOnce() {
     arrives(offer);
     handleOneFromDisk();
     arrives(offer);
     arrives(wholeFile);
-    handleOneFromDisk(); // The reply to the second offer asks for the file from its start.
+    handleOneFromDisk(); // asks for the file again from its start
     arrives(wholeFile);
     while (!fromDisk.isEmpty()) {
       handleOneFromDisk();

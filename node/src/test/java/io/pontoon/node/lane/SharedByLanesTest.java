@@ -26,7 +26,7 @@ class SharedByLanesTest {
   private static final long MILLI = 1_000_000;
   private static final long WALL_AT_START = 1_790_000_000_000L;
 
-  /** A clock whose reader stalls before each reading of the wall clock. */
+  /** A clock that simulates a stall of the calling thread before each reading of the wall clock. */
   private static final class StallingClock implements Clock {
     long nanos;
     long stallNanos;

@@ -107,7 +107,9 @@ class DataMigrationTest {
     assertEquals(new TreeSet<>(Files.readAllLines(dir.resolve("expected.txt"))), found);
   }
 
-  /** The checksum that replicas compare, of one group after its whole log. */
+  /**
+   * Returns the state checksum of one group on one node, after the group's whole log is applied.
+   */
   private Digest digest(int node, int group) throws IOException {
     try (Disk disk = Disk.readOnly(node(node))) {
       long cluster = NodeFiles.clusterId("pontoon");
@@ -151,7 +153,7 @@ class DataMigrationTest {
 
               @Override
               public void run() {
-                if (++steps != 2) { // a retry repeats the conversion step, so let it pass
+                if (++steps != 2) { // step 2 repeats the interrupted step
                   throw new Interrupted();
                 }
               }

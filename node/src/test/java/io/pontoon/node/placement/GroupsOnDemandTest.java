@@ -45,7 +45,10 @@ final class GroupsOnDemandTest {
   private final Controller controller;
   private long millis;
 
-  /** The commands per second that clients would like to send, and that the cluster can serve. */
+  /**
+   * The commands per second that clients try to send, and the commands per second that the cluster
+   * can serve.
+   */
   private long demand;
 
   private long capacity = Long.MAX_VALUE;
@@ -159,8 +162,8 @@ final class GroupsOnDemandTest {
   }
 
   /**
-   * The time that a lane spends on followers. Every node has every group, and executes all its
-   * writes.
+   * The milliseconds that a lane spends on its follower replicas. In the model, every node has a
+   * replica of every group and executes all writes.
    */
   private int followerMillis(long[] wanted, int lane) {
     long work = IntStream.rangeClosed(1, 3).mapToLong(node -> wanted[node * LANES + lane]).sum();

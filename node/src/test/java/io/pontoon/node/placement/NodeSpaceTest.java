@@ -23,7 +23,7 @@ class NodeSpaceTest {
     return cluster;
   }
 
-  /** Three nodes hold three groups, and a fourth is empty. */
+  /** A cluster in which three nodes hold three groups, and a fourth node is empty. */
   private static ModelCluster withSpare(long groupBytes) {
     return sized(ModelCluster.of("z z z z", 3, "1 2 4", "1 2 3", "2 3 1", "3 1 2"), groupBytes);
   }

@@ -26,7 +26,10 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 
-/** Pins under synthetic reports: the planner, the history and the map together. */
+/**
+ * Tests how slots get pinned together, by feeding synthetic usage reports through the pin planner,
+ * the usage history and the cluster map.
+ */
 @NullMarked
 final class PinPlannerTest {
   private static final int HOT = 100;
@@ -105,7 +108,10 @@ final class PinPlannerTest {
     assertEquals(Pins.NONE, pins());
   }
 
-  /** Reports the sets once in ten seconds, as often as a steady set needs. */
+  /**
+   * Reports the usages once every ten seconds, for as many windows as a set of slots needs to count
+   * as steadily used.
+   */
   private void runRarely(List<SlotUsage> usages) {
     for (int i = 0; i < UsageHistory.STEADY_WINDOWS; i++) {
       now += 10_000;
@@ -143,7 +149,7 @@ final class PinPlannerTest {
     int hub = slot(1, 0);
     List<SlotUsage> sets =
         List.of(
-            usage(3 * HOT, hub, slot(1, 1)), // these are in one group until the hub moves
+            usage(3 * HOT, hub, slot(1, 1)), // both slots start in one group
             usage(2 * HOT, hub, slot(2, 0), slot(2, 1)),
             usage(HOT, slot(2, 0), slot(3, 0), slot(4, 0)));
     run(3, sets);

@@ -13,8 +13,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests which groups split, and where their parts go. All work consists of writes, which followers
- * repeat.
+ * Tests which groups split, and on which nodes the new groups are placed. All load consists of
+ * writes, which followers execute too.
  */
 final class SplitChoiceTest {
   private static final long LANE = 100_000;
@@ -98,7 +98,10 @@ final class SplitChoiceTest {
     assertEquals(List.of(), added(plan), plan.decisions()::toString);
   }
 
-  /** Node 1 leads groups 1 and 7 on one lane. No other group is light enough for an exchange. */
+  /**
+   * Node 1 leads groups 1 and 7 on the same lane, and group 1 has a hot slot. No other group has so
+   * little load that swapping leaders would help.
+   */
   @Test
   void aQuietGroupIsNotSplitForAHotSlotOnItsLane() {
     String[] orders = {"3 1 2", "1 2 3", "2 3 1"};

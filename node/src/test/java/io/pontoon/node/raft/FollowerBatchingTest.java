@@ -188,8 +188,8 @@ final class FollowerBatchingTest {
   }
 
   /**
-   * Without this, a failover would wait for the prompt follower's timeout instead of the earlier of
-   * two.
+   * A follower that refuses its vote to a candidate with a shorter log must campaign after the
+   * plain election timeout. Any extra delay would lengthen the failover.
    */
   @Test
   void aFollowerThatRejectsAShorterLogCampaignsWithoutFurtherDelay() {

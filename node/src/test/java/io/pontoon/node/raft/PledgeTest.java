@@ -12,7 +12,10 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Three cores with node leases; replica 1 leads. A tick is 10 ms, and a promise ten ticks. */
+/**
+ * Tests leases with three Raft cores, of which replica 1 leads. A tick is 10 ms, and a follower's
+ * promise not to vote lasts ten ticks.
+ */
 final class PledgeTest {
   private static final long TICK = 10_000_000;
   private final List<RaftCore> cores = new ArrayList<>();

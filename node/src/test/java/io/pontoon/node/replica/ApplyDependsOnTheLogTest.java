@@ -53,7 +53,10 @@ class ApplyDependsOnTheLogTest {
 
   private static final int PASSES_MAX = 40;
 
-  /** This row occurs only within a trial or a part, so it need not succeed on its own. */
+  /**
+   * The internal command that is sent only inside a script trial or a transaction, so it need not
+   * succeed when sent alone.
+   */
   private static final String NEVER_ALONE = "conditions";
 
   private static final List<CommandSpec> ROWS =
@@ -105,7 +108,8 @@ class ApplyDependsOnTheLogTest {
     traffic = new RandomTraffic(random, group);
     ROWS.forEach(row -> withoutSuccess.add(row.name()));
     withoutSuccess.remove(NEVER_ALONE);
-    // Groups always refuse these, and routers then send internal rows.
+    // Groups always refuse the commands that change compaction rules; routers send internal
+    // commands instead.
     ROWS.stream()
         .filter(LinkedCall::changesRules)
         .forEach(row -> withoutSuccess.remove(row.name()));
@@ -238,12 +242,18 @@ class ApplyDependsOnTheLogTest {
     }
   }
 
-  /** The rows that await keys are sent within a write. */
+  /**
+   * Whether the command is sent as a read. The internal "await" commands are not, because routers
+   * send them inside a write.
+   */
   private static boolean isRead(CommandSpec row) {
     return !row.isWrite() && !row.name().startsWith("await");
   }
 
-  /** Does what leaders and nodes do between commands. */
+  /**
+   * Simulates what happens between commands: time passes, transactions end, limits change and
+   * snapshots are loaded.
+   */
   private void disturb() {
     group.now += random.nextInt(random.nextInt(20) == 0 ? 3_000 : 30);
     group.seed = random.nextLong();

@@ -18,7 +18,10 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** A batch that is slow or has large replies defers commands or holds replies, and fails none. */
+/**
+ * When a batch is slow or has large replies, the group postpones its commands or holds back its
+ * replies, but no command fails.
+ */
 final class BatchBoundsTest {
   private static final long MILLI = 1_000_000;
 
@@ -78,7 +81,10 @@ final class BatchBoundsTest {
     assertEquals(0, announced.getLast());
   }
 
-  /** Counts the pause announcements during one command, with a clock that runs very fast. */
+  /**
+   * Counts how often one command announces that it will pause the lane, under a clock that runs
+   * very fast.
+   */
   private long announcementsDuring(String setup, String line) {
     group.clusterVersion(ClusterVersion.COUNTED_WORK);
     group.write(setup);

@@ -9,8 +9,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests a consumer group in which a consumer that awaits a turn is blocked ahead of one that reads
- * directly.
+ * Tests a stream's consumer group with two blocked consumers: the first waits to be told that it
+ * may read, and the second reads as soon as it is woken.
  */
 final class ConsumerTurnsTest {
   private static final String READ = "GROUP g c BLOCK 0 STREAMS s >";

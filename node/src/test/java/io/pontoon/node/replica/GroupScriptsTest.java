@@ -22,7 +22,7 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Scripts that may use their whole group, and transactions that hold them. */
+/** Tests scripts that may access any key of their group, alone and inside transactions. */
 class GroupScriptsTest {
   private static final CommandTable TABLE = CommandTable.standard();
   private static final String NOT_LOCAL = text(ScriptRefusal.NOT_LOCAL);

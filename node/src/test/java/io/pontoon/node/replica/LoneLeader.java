@@ -76,7 +76,10 @@ final class LoneLeader {
     replica.doWork();
   }
 
-  /** Runs enough cycles to apply a batch and one that waited for it. */
+  /**
+   * Runs enough of the replica's work cycles to apply one batch and a second batch that waited for
+   * the first.
+   */
   void settle() {
     for (int i = 0; i < 4; i++) {
       cycle();

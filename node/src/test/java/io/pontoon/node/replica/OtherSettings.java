@@ -24,7 +24,10 @@ final class OtherSettings {
 
   private OtherSettings() {}
 
-  /** Numbers have their lowest value, or else their highest. */
+  /**
+   * Builds the configuration. A numeric setting gets its minimum, or its maximum if the minimum is
+   * the default.
+   */
   static NodeConfig ofEverySetting() {
     NodeConfig config = NodeConfig.defaults();
     for (Setting<?> setting : NodeConfig.SCHEMA.settings()) {

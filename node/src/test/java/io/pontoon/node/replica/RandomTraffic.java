@@ -45,11 +45,17 @@ final class RandomTraffic {
   private static final byte[] SESSION = Database.named(Database.SESSIONS, bytes("client"));
   private static final String CALL = "return {redis.pcall(unpack(ARGV)), math.random(9)}";
 
-  /** These replies differ between replicas, so they are often nested in other commands. */
+  /**
+   * The commands whose replies differ between replicas. They are often chosen for nesting in other
+   * commands, where such a reply could affect the replicated state.
+   */
   private static final List<String> UNLIKE =
       List.of("scan", "keys", "randomkey", "object|idletime", "object|freq", "memory|usage");
 
-  /** Commands refer to this many of the latest transactions, watches and blocked commands. */
+  /**
+   * Generated commands refer only to this many of the latest transactions, watches and blocked
+   * commands.
+   */
   private static final int RECENT = 3;
 
   private final RandomGenerator random;
@@ -71,7 +77,9 @@ final class RandomTraffic {
     return transactions;
   }
 
-  /** Whether the part of this transaction may be committed. */
+  /**
+   * Whether the group has prepared the transaction with this number, so that it may be committed.
+   */
   boolean isGranted(long number) {
     Transactions.Part part =
         group.machine.transactions().part(new Transactions.Id(PartCommand.LOOP, number));
@@ -104,7 +112,8 @@ final class RandomTraffic {
   }
 
   /**
-   * Returns the first replica's string reply, or this element of its array reply; empty otherwise.
+   * Executes a read and returns its string reply, or the string at index {@code element} of an
+   * array reply. The result is empty for any other reply.
    */
   private byte[] ask(byte[] read, int element) {
     group.readAll(List.of(read));
@@ -246,7 +255,7 @@ final class RandomTraffic {
           case PartHeader.HOLDS -> List.of(of(TABLE.internal("fetch"), anyKey()));
           case IN_PLACE -> {
             group.write(
-                PartCommand.prepare(transactions + 1, IN_PLACE)); // This part acquires the journal.
+                PartCommand.prepare(transactions + 1, IN_PLACE)); // acquires the undo journal
             yield List.of(script());
           }
           default -> random.nextInt(3) == 0 ? planned() : List.of(keyed(), heldRow(false), keyed());
@@ -257,7 +266,10 @@ final class RandomTraffic {
     return PartCommand.holding(COMPOUND.part(), header.encode(), List.of(), commands);
   }
 
-  /** The calls of a script that a router runs, which may also read all keys. */
+  /**
+   * Generates the commands that a router sends for a script that it runs itself. They may include
+   * reads of all keys.
+   */
   private List<byte[]> planned() {
     Conditions conditions = new Conditions(group.now - random.nextInt(3), random.nextInt(2), 3);
     List<byte[]> calls = List.of(keyed(), data(rowToCall()), keyed());
@@ -308,13 +320,16 @@ final class RandomTraffic {
     return row.hasKeys() && (mayWrite || !row.isWrite()) ? data(row) : heldRow(mayWrite);
   }
 
-  /** Routers send a flush in a transaction of its own kind. */
+  /**
+   * Picks a command for a script to call. Flushes are excluded, because routers send them in a
+   * special kind of transaction.
+   */
   private CommandSpec rowToCall() {
     CommandSpec row = random.nextInt(4) == 0 ? TABLE.find(pick(UNLIKE)) : pick(DATA_ROWS);
     return row.isWrite() && !row.hasKeys() ? rowToCall() : row;
   }
 
-  /** A write with keys. */
+  /** Generates a write command that has keys. */
   private byte[] keyed() {
     CommandSpec row = pick(DATA_ROWS);
     return row.isWrite() && row.hasKeys() ? data(row) : keyed();

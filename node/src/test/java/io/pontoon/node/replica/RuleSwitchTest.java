@@ -36,7 +36,7 @@ class RuleSwitchTest {
   private final List<TwoReplicas> groups = List.of(new TwoReplicas(), new TwoReplicas());
   private ClusterMap map = FourNodes.map(2, 3);
 
-  /** The group that gets the rule's keys, and the other one. */
+  /** The group to which the new prefix rule moves its keys; {@code source} is the other group. */
   private final int target = map.slots().of(NEXT.slot(bytes("q:")));
 
   private final int source = 3 - target;

@@ -20,7 +20,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Reservations at a leader that is briefly too busy for the batch that they were made for. */
+/**
+ * Tests reservations at a leader that is briefly too busy to accept the batch for which the keys
+ * were reserved.
+ */
 class RunOrderTest {
   private static final long RUNS = 5;
   private static final long OTHER = 6;
@@ -99,8 +102,8 @@ class RunOrderTest {
   }
 
   /**
-   * The router has resent a batch whose reply was late, after sending the request for its next
-   * round.
+   * The router has already reserved the key for its next batch when it resends the previous batch,
+   * whose reply was late.
    */
   @Test
   void aRepeatedBatchDoesNotWaitForItsOwnSessionsReservation() {

@@ -55,7 +55,7 @@ class SlicedScriptsTest {
     return PartCommand.encode(TABLE.internal(row), header, bytes(""), bytes(source), bytes("0"));
   }
 
-  /** Begins transaction 1 and runs the first slice. */
+  /** Begins transaction 1, and runs the first slice of the script in it. */
   private String begin(String source) {
     assertEquals("*0", next());
     PartHeader header =

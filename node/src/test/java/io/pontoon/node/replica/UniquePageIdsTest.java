@@ -85,7 +85,7 @@ class UniquePageIdsTest {
     String reply = group.write(prepare(1, 0, "sadd {k}a" + members("m"), "spop {k}a 3"));
     group.clusterVersion(committedAt);
     if (preparedAt == 10) {
-      // This set gets the page ID that the trial used.
+      // This new set takes the page ID that the transaction's trial execution used.
       group.write(exec("sadd {k}b" + members("n")));
     }
     group.write(commit(1));

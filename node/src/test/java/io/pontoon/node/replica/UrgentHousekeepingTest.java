@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 final class UrgentHousekeepingTest {
   private static final int CALLS_MAX = 50;
 
-  /** One uncommitted entry of this size fills the log. */
+  /** A payload so large that one uncommitted entry with it fills the log. */
   private static final byte[] PADDING = new byte[8 << 20];
 
   private int calls;

@@ -26,7 +26,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 
-/** Groups with one index for each lane, which are searched in rounds as a router does it. */
+/**
+ * A fixture of groups with one search index for each lane. It runs a query in several rounds of
+ * requests, as a router does.
+ */
 final class IndexedGroups implements AutoCloseable {
   private static final int STEPS_OF_MOVE = 20_000;
 
@@ -40,17 +43,17 @@ final class IndexedGroups implements AutoCloseable {
   boolean isStrict;
   boolean expectsOneGroup;
 
-  /** Whether the last search would be repeated, because rows changed. */
+  /** Whether a router would repeat the last search, because result rows changed while it ran. */
   boolean wasShort;
 
-  /** The most work that one step has done. */
+  /** The most work that a single step of a search has done. */
   long longestStep;
 
   int routerPauses;
 
   private long steps;
 
-  /** One keyspace, its index and the slots that it answers for. */
+  /** One group: its keyspace, its search index and the slots that it owns. */
   final class Group implements Documents {
     final Store store = new Store();
     final int source = groups.size() % groupsOfLane;
@@ -174,8 +177,8 @@ final class IndexedGroups implements AutoCloseable {
   }
 
   /**
-   * Pairs the groups of each lane. A pair is searched as one, as if the other groups were led
-   * elsewhere.
+   * Splits the groups into pairs. The two groups of a pair share an index and are searched
+   * together, as if one lane led only them.
    */
   private List<List<Group>> pairs() {
     List<List<Group>> pairs = new ArrayList<>();
@@ -209,8 +212,8 @@ final class IndexedGroups implements AutoCloseable {
   }
 
   /**
-   * Moves all cells, because a compaction may run between any two steps of a query and must find
-   * every cell.
+   * Relocates all memory cells, as a compaction may do between any two steps of a query. That fails
+   * if the compaction cannot find a cell.
    */
   private void moveAllCells() {
     for (Group group : groups) {

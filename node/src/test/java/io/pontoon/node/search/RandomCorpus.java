@@ -9,14 +9,17 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** Random documents, and random queries of dialect 2 with a plain predicate for each. */
+/**
+ * Generates random documents and random queries in query dialect 2. Each query comes with a Java
+ * predicate that tells which documents match.
+ */
 final class RandomCorpus {
   static final String SCHEMA =
       "SCHEMA $.title AS title TEXT NOSTEM WEIGHT 2 SORTABLE $.body AS body TEXT NOSTEM"
           + " $.tags AS tags TAG INDEXMISSING $.n AS n NUMERIC $.at AS at GEO"
           + " $.v AS v VECTOR FLAT 6 TYPE FLOAT32 DIM 2 DISTANCE_METRIC L2";
 
-  /** The query vector {@code $q} is the origin. */
+  /** A generated document. Its vector is (x, y), and the query vector {@code $q} is (0, 0). */
   record Document(
       String key,
       List<String> title,

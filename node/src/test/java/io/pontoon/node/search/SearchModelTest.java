@@ -98,7 +98,7 @@ class SearchModelTest {
       if (random.nextInt(100) < percentDeleted) {
         continue;
       }
-      // The first value is overwritten in place, so the index sees updates too.
+      // Sometimes write a first value that is then overwritten, so that the index sees updates too.
       if (random.nextInt(4) == 0) {
         run("JSON.SET", key, "$", corpus.document(key).json());
       }

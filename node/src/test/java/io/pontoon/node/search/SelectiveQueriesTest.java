@@ -12,8 +12,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Listing one condition's documents gives the same rows as a scan, with work proportional to the
- * matches.
+ * A query that enumerates the documents of its most selective condition returns the same rows as a
+ * full scan, with work proportional to the matches.
  */
 class SelectiveQueriesTest {
   private static final int SIZE = 20_000;
@@ -70,7 +70,7 @@ class SelectiveQueriesTest {
             "NOCONTENT DIALECT 2 LIMIT %d 5 SORTBY n %s"
                 .formatted(i % 7, random.nextBoolean() ? "ASC" : "DESC");
         groups.slice = 1L + random.nextInt(2000);
-        // A union has no required condition, so it scans all windows.
+        // A union has no condition that every match must meet, so it forces a full scan.
         List<?> scanned = search(groups, "(" + query + ")|absent", options);
         assertEquals(scanned, search(groups, query, options), query);
         List<Object> uncounted = new ArrayList<>(scanned);

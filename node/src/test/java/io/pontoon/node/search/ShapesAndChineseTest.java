@@ -10,7 +10,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** The fields and texts that libraries analyze. */
+/** Tests geographic shapes and Chinese text, which are analyzed by third-party libraries. */
 class ShapesAndChineseTest {
   private static String find(IndexedGroups index, String relation, String shape) {
     return index
@@ -45,7 +45,8 @@ class ShapesAndChineseTest {
       index.write("HSET", "wide", "s", "POLYGON((-45 45,45 45,45 60,-45 60,-45 45))");
       index.write("HSET", "fiji", "s", "POLYGON((176 -20,-178 -20,-178 -15,176 -15,176 -20))");
       index.write("HSET", "cap", "s", "POLYGON((10.1 80,130 80,-110 80,10.1 80))");
-      // The southern edge peaks at atan(sqrt(2)), or 54.7356 degrees.
+      // The southern edge of "wide" is a great circle, which reaches latitude atan(sqrt(2)), or
+      // 54.7356 degrees.
       assertEquals("[0]", find(index, "CONTAINS", "POINT(0 54.735)"));
       assertEquals("[1, wide]", find(index, "CONTAINS", "POINT(0 54.736)"));
       assertEquals("[0]", find(index, "CONTAINS", "POINT(0 -17)"));

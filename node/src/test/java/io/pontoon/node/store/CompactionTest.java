@@ -92,7 +92,10 @@ class CompactionTest {
     assertEquals(5, keyspace.use().idleSeconds(entry, 1_700_000_005_000L));
   }
 
-  /** The same writes go to a keyspace that is never compacted. */
+  /**
+   * Compares the compacted keyspace with a second one that gets the same writes and is never
+   * compacted.
+   */
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3})
   void snapshotsChecksumsAndUndoAreUnaffected(long seed) {

@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/** Damages the pages of a keyspace, as a value with the same page ID would. */
+/** Damages a value's pages in a keyspace, as a second value with the same page ID would. */
 public final class Damage {
   /** A copy of a page's entry. */
   @SuppressWarnings("ArrayRecordComponent") // Pages are never compared.

@@ -13,7 +13,10 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** A page ID is in use exactly while its slot has an entry under it, or an undo can restore one. */
+/**
+ * A page ID counts as used exactly while its slot has a page with that ID, or an undo can restore
+ * such a page.
+ */
 class PageIdsTest {
   private static final int SLOT = 7;
   private static final long ID = 1 << 16;

@@ -17,13 +17,13 @@ import org.junit.jupiter.api.Test;
 final class SwappedDatabasesTest {
   private static final int DATABASES = 4;
 
-  /** The last key begins like a database prefix. */
+  /** The key names. The last one begins with the bytes that encode a database in a stored name. */
   private static final List<byte[]> KEYS =
       List.of(new byte[0], "a".getBytes(ISO_8859_1), Database.named(2, "a".getBytes(ISO_8859_1)));
 
   private final SplittableRandom random = new SplittableRandom(1);
 
-  /** The length of each name's value. */
+  /** The expected contents: the length of the value for each stored key name. */
   private Map<ByteBuffer, Integer> model = new HashMap<>();
 
   @SuppressWarnings("ByteBufferBackingArray") // each key wraps an entire array

@@ -10,7 +10,10 @@ class UndoJournalTest {
   private static final byte[] KEY = {'k'};
   private static final byte[] ONE = {1};
 
-  /** The size of the journal after this many writes of one byte, a new expiry and an append. */
+  /**
+   * The size of the undo journal after {@code writes} one-byte writes, one change of the expiry and
+   * one append.
+   */
   private static long journalBytes(int length, int writes) {
     try (Keyspace keyspace = new Keyspace()) {
       keyspace.putString(KEY, 0, 1, new byte[length], 0, length, Keyspace.NO_EXPIRY);

@@ -10,7 +10,10 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Recovery leaves the checksums of large entries to the replay, which must find all damage. */
+/**
+ * WAL recovery does not verify the checksums of large entries. The later replay does, and must find
+ * all damage.
+ */
 class WalLargeEntriesTest {
   private static final WalConfig CONFIG = WalConfig.of(77, 3).withSizes(32 << 10, 1 << 20, 4096);
   private static final String FIRST = Segment.nameOf(1);
@@ -20,7 +23,10 @@ class WalLargeEntriesTest {
   private final List<Integer> offsets = new ArrayList<>();
   private WalRig rig;
 
-  /** The first segment gets a compacted, a superseded, a settled and an unsettled entry. */
+  /**
+   * Writes four entries of group 1 to the first segment: one that is compacted away, one that a
+   * later term overwrites, one that is marked as settled, and one that is not.
+   */
   @BeforeEach
   void write() throws IOException {
     rig = new WalRig(disk, CONFIG, 5);

@@ -63,7 +63,9 @@ final class Archiving implements AutoCloseable {
     }
   }
 
-  /** The lag every 100 ms, ascending. */
+  /**
+   * Samples the archiver's lag in seconds every 100 ms, and returns the samples in ascending order.
+   */
   private List<Double> lags(double seconds) {
     List<Double> lags = new ArrayList<>();
     for (double end = Run.seconds() + seconds; Run.seconds() < end; Run.pause(100)) {
@@ -114,7 +116,8 @@ final class Archiving implements AutoCloseable {
   }
 
   /**
-   * Alternates rounds with and without an archiver, whose share of the processors is added back.
+   * Measures throughput in alternating rounds with and without an archiver. The result is corrected
+   * for the processor time that the archiver takes from the cluster.
    */
   static void cost(Run run) throws Exception {
     List<Double> ratios = new ArrayList<>();
@@ -175,7 +178,7 @@ final class Archiving implements AutoCloseable {
     try (Cluster cluster = new Cluster(run, "", CLUSTER)) {
       Writer.fill(run, cluster.port, keys, 64).complete();
       try (Archiving archive = new Archiving(run, cluster)) {
-        // An entry has about 88 bytes for each of these writes.
+        // Each of these writes takes about 88 bytes in the log.
         Writer.overwrite(cluster.port, keys, 64, run.scaled(11_400_000), RATE).join().complete();
         archive.catchUp();
         restore = archive.command("restore", archive.url, "--temp-dir=" + run.directory);

@@ -13,12 +13,15 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The rows of {@link NewerTypes} for arrays: their rate relative to a durable Redis, compared with
- * the same ratio for lists.
+ * The {@link NewerTypes} benchmarks for arrays. Pontoon's rate relative to a Redis that syncs every
+ * write is compared with the same ratio for lists.
  */
 @NullMarked
 final class ArrayRows {
-  /** The minimum ratio, which allows for a variation of about a fifth between runs. */
+  /**
+   * The minimum for the arrays' ratio divided by the lists' ratio. It allows for a variation of
+   * about a fifth between runs.
+   */
   private static final double LEAST = 0.8;
 
   /**
@@ -52,7 +55,10 @@ final class ArrayRows {
         "LRANGE l# 500 599");
   }
 
-  /** Each array command is followed by the list command that it is compared with. */
+  /**
+   * Measures pairs of commands. In {@code commands}, each array command is followed by the list
+   * command that it is compared with.
+   */
   private static void measure(Run run, Cluster cluster, String... commands) throws Exception {
     Path program = Path.of(run.text("redis"), "bin", "redis-server");
     try (RedisServer redis =

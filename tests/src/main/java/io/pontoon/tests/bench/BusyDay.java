@@ -128,7 +128,9 @@ final class BusyDay implements Clock {
     return new Reply(reply.type(), null, parts);
   }
 
-  /** The seconds that a command takes. It must succeed, and print the expected words. */
+  /**
+   * Runs a command and returns its duration in seconds. It must succeed and print {@code expected}.
+   */
   private double time(Map<String, String> environment, String expected, String... words)
       throws Exception {
     List<String> line = new ArrayList<>(List.of(run.launcher));
@@ -148,7 +150,10 @@ final class BusyDay implements Clock {
     return Run.seconds() - began;
   }
 
-  /** Writes without syncing, which would take longer than all that is measured. */
+  /**
+   * An object store that writes without syncing, because the syncs would take longer than the
+   * measured work.
+   */
   private record UnsyncedStore(Path root, DirectoryStore files) implements ObjectStore {
     @Override
     public void put(String name, byte[] content) throws StoreException {

@@ -85,7 +85,10 @@ final class Detection {
     return all;
   }
 
-  /** The milliseconds after which each observer has last logged the node in this state. */
+  /**
+   * For each observing node, the milliseconds from the fault until it last logged that the faulty
+   * node is in this state.
+   */
   private List<Long> seen(String state) throws IOException {
     List<Long> millis = new ArrayList<>();
     for (String observer : logLengths.keySet()) {

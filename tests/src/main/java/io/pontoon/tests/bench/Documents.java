@@ -50,7 +50,7 @@ final class Documents {
     static final Shape PIPELINED = new Shape("50 pipelines of 16", "-c 50 -P 16");
   }
 
-  /** The rates of two sides, in each round. */
+  /** The rates of the two compared setups, with one value for each round. */
   record Rates(List<Double> first, List<Double> second) {
     static double median(List<Double> rates) {
       return Run.median(rates, rate -> rate);
@@ -110,7 +110,10 @@ final class Documents {
     memory(run);
   }
 
-  /** Only the rows that compare SET and GET with the checkout that {@code --before} names. */
+  /**
+   * Runs only the benchmarks that compare SET and GET with the checkout that {@code --before}
+   * names.
+   */
   static void plainCommandsOnly(Run run) throws Exception {
     try (Cluster cluster = new Cluster(run, "", CLUSTER)) {
       new Documents(run, cluster).plainCommands(Path.of(run.text("before"), "ops", "pontoon"));
@@ -118,8 +121,8 @@ final class Documents {
   }
 
   /**
-   * One side of a comparison. Each call runs for about {@code --seconds}, estimated from the
-   * previous call's rate.
+   * Returns a function that measures the rate of one of two compared setups. Each call runs for
+   * about {@code --seconds}, estimated from the previous call's rate.
    */
   private Callable<Double> side(Cluster on, Shape shape, int keys, String... command) {
     double[] rate = {2000};
@@ -215,7 +218,10 @@ final class Documents {
     }
   }
 
-  /** Both documents are in one group, and the same path leads to the field of a random item. */
+  /**
+   * Compares access to one field of a large and of a small JSON document. Both are in the same
+   * group, and are accessed with the same path.
+   */
   private void oneField() throws Exception {
     cluster.call("JSON.SET", "{f}large", "$", items(KEYS));
     cluster.call("JSON.SET", "{f}small", "$", items(1));

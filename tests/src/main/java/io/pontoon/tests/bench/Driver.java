@@ -22,7 +22,10 @@ public final class Driver {
 
   private Driver() {}
 
-  /** The arguments are the launcher, an empty directory to work in, and then the user's. */
+  /**
+   * The arguments are the launcher's path, an empty working directory, and then the user's
+   * arguments.
+   */
   public static void main(String[] args) {
     Locale.setDefault(Locale.ROOT);
     Runtime.getRuntime()

@@ -31,7 +31,7 @@ final class Failover {
           """,
           Failover::measure);
 
-  /** Enough keys that a group without any is rare. */
+  /** The number of keys for each group. It is high enough that a group rarely gets none. */
   private static final int KEYS_PER_GROUP = 4;
 
   private static final int GIVE_UP_SECONDS = 30;
@@ -81,7 +81,8 @@ final class Failover {
         (connection, start, end, succeeded) -> {
           if (succeeded) {
             writing.add(connection);
-            // The dead node may have answered a write that began before the kill.
+            // Count only writes that began after the kill; the killed node may have answered
+            // earlier ones.
             if (start > killed.get()) {
               recovered.putIfAbsent(connection, end);
             }

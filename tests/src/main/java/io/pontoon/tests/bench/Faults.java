@@ -86,7 +86,7 @@ final class Faults {
     }
   }
 
-  /** Returns how many keys fill the fullest node to {@link #FILL}. */
+  /** Returns the number of keys that fill the fullest node to {@link #FILL}. */
   private static int fill(Cluster cluster) throws Exception {
     int keys = 6_000;
     Writer.fill(cluster.run, cluster.port, keys, Writer.LARGE);

@@ -186,7 +186,7 @@ final class Fragmentation implements AutoCloseable {
     }
   }
 
-  /** Waits a moment, notes the peaks, and returns the store's memory. */
+  /** Waits 10 ms, updates the peak memory figures, and returns the store's resident bytes. */
   private long sample() throws IOException {
     Run.pause(10);
     long store = info("allocator_resident");

@@ -25,7 +25,7 @@ final class IdleGroups {
           """,
           IdleGroups::measure);
 
-  /** A process's totals since its start. */
+  /** The counters of one process, summed since it started. */
   private record Totals(double at, double processor, double wakeUps, double messages) {}
 
   private IdleGroups() {}
@@ -79,7 +79,7 @@ final class IdleGroups {
     }
   }
 
-  /** A node's number, or 0 for a router. */
+  /** Returns the number of the node with this process name, or 0 for a router. */
   private static int node(String name) {
     return name.startsWith("node") ? Integer.parseInt(name.substring("node".length())) : 0;
   }

@@ -102,7 +102,7 @@ final class Import {
       run.print(
           "caught up after %.0f s and %,d writes"
               .formatted(Run.seconds() - began, writer.stop().succeeded()));
-      Run.pause(3_000); // The tool's next report then covers the last write.
+      Run.pause(3_000); // lets the import tool report the last write
       awaitCaughtUp(tool, log);
       run.print(
           "the import has used %.1f s of CPU and at most %d MiB of memory"

@@ -135,7 +135,10 @@ final class LaneStops {
         .sum();
   }
 
-  /** Writes until a snapshot begins, and changes members until it is complete. */
+  /**
+   * Writes until the node begins a snapshot, and then changes collection members until the snapshot
+   * is complete.
+   */
   private void snapshot() throws IOException {
     SplittableRandom random = new SplittableRandom(0);
     String filler = "0".repeat(64 << 10);
@@ -220,7 +223,7 @@ final class LaneStops {
         if (i >= WARM_UP) {
           answers.add(took);
           undisturbed = Math.max(undisturbed, took - ownWait - (after.waited - before.waited));
-          // While this client waited for a processor, the lane may have answered and done other
+          // Subtract this client's wait for a processor, in which the lane may have done other
           // work.
           processor = Math.max(processor, after.ran - before.ran - ownWait);
         }

@@ -12,7 +12,10 @@ import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
-/** The workload {@code newer-types}. Each family of types has its rows in a class of its own. */
+/**
+ * The workload {@code newer-types}. Each family of data types has its benchmarks in a separate
+ * class.
+ */
 @NullMarked
 final class NewerTypes {
   static final Workload WORKLOAD =
@@ -31,7 +34,7 @@ final class NewerTypes {
   static final String RANDOM = "__rand_int__";
   static final String PIPELINED = "-c 50 -P 16";
 
-  /** A new cluster warms up for this many times {@code --warm-up} before its first row. */
+  /** The warm-up of a new cluster before its first benchmark, in multiples of {@code --warm-up}. */
   private static final int FIRST_WARM_UPS = 4;
 
   /** The rate of a short run is unreliable, so the next run is at most this many times longer. */
@@ -82,7 +85,8 @@ final class NewerTypes {
   }
 
   /**
-   * Measures a rate. Each call runs for about {@code --seconds}, estimated from the previous call.
+   * Returns a function that measures a command's rate. Each call runs for about {@code --seconds},
+   * estimated from the previous call.
    */
   static Callable<Double> side(Run run, RedisBenchmark client, String options, String... command) {
     double[] requests = {100};
@@ -102,9 +106,10 @@ final class NewerTypes {
   }
 
   /**
-   * The rates of each side by round, with the peers last. The cluster's commands warm up together,
-   * because a new one makes the compilers discard code that they share. A peer only has to find the
-   * length of its runs.
+   * Measures all rates in several rounds, and returns one list for each entry of {@code ours} and
+   * then of {@code peers}. Pontoon's commands warm up together, because a new command makes the JIT
+   * compilers discard shared code. The other servers run briefly first, only to calibrate the
+   * number of requests.
    */
   static List<List<Double>> rounds(
       Run run, List<Callable<Double>> ours, List<Callable<Double>> peers) throws Exception {
@@ -123,7 +128,10 @@ final class NewerTypes {
     return rates;
   }
 
-  /** Reports the ratio of the first side's rate to the last's, which must reach {@code least}. */
+  /**
+   * Reports the rate of the first of {@code sides} divided by that of the last. The target is a
+   * ratio of at least {@code least}.
+   */
   static void report(Run run, String name, double least, List<List<Double>> sides) {
     Documents.Rates rates = new Documents.Rates(sides.getFirst(), sides.getLast());
     run.report(name, rates.toString(), "at least " + least, rates.ratio() >= least);

@@ -94,7 +94,7 @@ final class PubSub {
         received.add(count);
       }
     } catch (IOException closed) {
-      // If it was closed too early, the total shows that.
+      // A connection that closed too early shows as missing bytes in the total.
     }
   }
 }

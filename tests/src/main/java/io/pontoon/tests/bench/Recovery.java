@@ -82,7 +82,10 @@ final class Recovery {
     }
   }
 
-  /** Returns false while the router answers with errors, and throws if data was lost. */
+  /**
+   * Whether the cluster serves its data again. Returns false while the router answers with errors,
+   * and throws if data was lost.
+   */
   private static boolean isBack(Cluster cluster, Writer writer, int keys) {
     try (RespConnection connection = RespConnection.open(cluster.port)) {
       int samples = Math.min(SAMPLES, keys);

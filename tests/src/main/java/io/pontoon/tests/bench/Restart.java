@@ -40,7 +40,10 @@ final class Restart {
         Math.max(loaded, overwritten) <= redis);
   }
 
-  /** Returns the median seconds that node 3 takes to start, and leaves it dead. */
+  /**
+   * Kills and restarts node 3 several times, and returns its median start time in seconds. Leaves
+   * the node stopped.
+   */
   static double killAndTime(Cluster cluster) throws Exception {
     Run.await(60, 0, () -> cluster.isCaughtUp(VICTIM));
     cluster.kill(VICTIM);

@@ -109,7 +109,10 @@ final class Scaling {
         * most(Arrays.stream(values).map(value -> Math.abs(value / mean(values) - 1)).toArray());
   }
 
-  /** Loads are averages over four seconds; this is the average of three of those. */
+  /**
+   * Returns each node's load metric as the mean of three readings. Each reading is itself an
+   * average over four seconds.
+   */
   private static double[] average(Cluster cluster, int nodes, String metric) throws Exception {
     double[] sums = new double[nodes];
     for (int i = 0; i < 3; i++) {
@@ -225,8 +228,8 @@ final class Scaling {
   }
 
   /**
-   * Measures the busiest lane by counted work, relative to the load that the cluster served
-   * meanwhile.
+   * Measures the counted work of the busiest lane, divided by the load that the cluster served,
+   * with 3, 6 and 12 nodes.
    */
   static void busiestLane(Run run) throws Exception {
     try (Cluster cluster = start(run, 3, 6)) {

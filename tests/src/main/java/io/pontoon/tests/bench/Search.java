@@ -14,7 +14,8 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The workload {@code search}. Its other rows are in {@link VectorRows} and {@link SearchOutages}.
+ * The workload {@code search}. Further benchmarks of it are in {@link VectorRows} and {@link
+ * SearchOutages}.
  */
 @NullMarked
 final class Search {

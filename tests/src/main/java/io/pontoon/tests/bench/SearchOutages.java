@@ -18,7 +18,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
-/** The rows of {@link Search} for bulk loads, rebuilds, restarts and the memory limit. */
+/** The {@link Search} benchmarks for bulk loads, rebuilds, restarts and the memory limit. */
 @NullMarked
 final class SearchOutages {
   private static final int QUERIES_OF_SECOND = 50;
@@ -63,7 +63,10 @@ final class SearchOutages {
     }
   }
 
-  /** Reports queries at a fixed rate during an action. Each is timed from when it was due. */
+  /**
+   * Sends queries at a fixed rate while the action runs, and reports their latency, counted from
+   * each query's scheduled time.
+   */
   static void during(Cluster cluster, String what, Load.Source query, Action action)
       throws Exception {
     Sample sample = queries(cluster, query, action);
@@ -228,7 +231,10 @@ final class SearchOutages {
         Math.abs(percent - 100) <= 10);
   }
 
-  /** The cluster has the default deadline, and each node waits for the one before to be ready. */
+  /**
+   * Measures queries during a rolling restart, with the default command deadline. Each node
+   * restarts when the previous one is ready.
+   */
   private void rollingRestart() throws Exception {
     try (Cluster cluster =
         new Cluster(

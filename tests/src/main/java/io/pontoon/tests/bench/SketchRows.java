@@ -9,7 +9,10 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
-/** The rows of {@link NewerTypes} for sketches. Each side sends random items to one key. */
+/**
+ * The {@link NewerTypes} benchmarks for sketches. Each compared command sends random items to one
+ * key.
+ */
 @NullMarked
 final class SketchRows {
   private static final String OPTIONS = NewerTypes.PIPELINED + " -r 1000000";

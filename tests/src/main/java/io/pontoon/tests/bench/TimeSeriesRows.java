@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
-/** The rows of {@link NewerTypes} for time series. */
+/** The {@link NewerTypes} benchmarks for time series. */
 @NullMarked
 final class TimeSeriesRows {
   private static final int BUCKETS = 1_000;
@@ -21,7 +21,10 @@ final class TimeSeriesRows {
 
   private TimeSeriesRows() {}
 
-  /** Both commands take their time from the server, and spread over 10,000 keys. */
+  /**
+   * Compares TS.ADD with XADD. Both take their timestamp from the server, and are spread over
+   * 10,000 keys.
+   */
   static void add(Run run, Cluster cluster) throws Exception {
 
     RedisBenchmark client = cluster.benchmark();
@@ -39,7 +42,10 @@ final class TimeSeriesRows {
             List.of()));
   }
 
-  /** The series has a sample each second, of a wave that is rounded to two decimals. */
+  /**
+   * Measures range queries on a series with one sample per second. The values form a wave, rounded
+   * to two decimals.
+   */
   static void range(Run run, Cluster cluster) throws Exception {
     int count = run.scaled(1_000) * BUCKETS;
     long bucket = count / BUCKETS * INTERVAL_MILLIS;

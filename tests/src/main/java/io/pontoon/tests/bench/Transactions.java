@@ -48,7 +48,7 @@ final class Transactions {
     }
   }
 
-  /** A row of the table; {@code base} is the name of the row whose median it is divided by. */
+  /** One line of the result table. Its median is divided by that of the line named {@code base}. */
   private record Case(String prefix, int port, int connections, Kind kind, String base) {
     String name() {
       return connections + " | " + prefix + kind.title;

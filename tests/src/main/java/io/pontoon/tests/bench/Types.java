@@ -37,7 +37,10 @@ final class Types {
   private static final int ITEMS = 1_000_000;
   private static final int ITEMS_PER_REQUEST = 1_000;
 
-  /** {@code command} returns the command that adds {@code step} items, from the given one on. */
+  /**
+   * How one type is filled. {@code command} maps an item's number to the command that adds {@code
+   * step} items, starting with that one.
+   */
   private record Case(long items, int step, LongFunction<String> command) {}
 
   private Types() {}

@@ -18,7 +18,7 @@ final class ValueShapes {
    */
   record Shape(String name, int keys, BiConsumer<Request, String> writer) {}
 
-  /** Indexes the shape {@code documents}. */
+  /** The command that creates the search index for the shape {@code documents}. */
   static final String[] INDEX =
       words(
           "FT.CREATE documents PREFIX 1 documents: SCHEMA text TEXT tags TAG number NUMERIC"
@@ -70,7 +70,7 @@ final class ValueShapes {
     StringBuilder vector = new StringBuilder();
     for (int i = 0; i < 64; i++) {
       request.random.ints(3, 'a', 'z').forEach(vector::appendCodePoint);
-      vector.append('?'); // The exponent of a float between 0.5 and 1.
+      vector.append('?'); // the high byte of a float between 0.5 and 1
     }
     String number = Integer.toString(request.random.nextInt());
     request.add("HSET", key, "text", text, "tags", tags, "number", number, "vector", "" + vector);

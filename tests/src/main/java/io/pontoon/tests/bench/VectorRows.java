@@ -22,7 +22,8 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rows of {@link Search} for vectors. Each graph is built once, the peers' in the background.
+ * The {@link Search} benchmarks for vectors. Each graph is built once; the other servers build
+ * theirs in the background.
  */
 @NullMarked
 final class VectorRows {
@@ -30,7 +31,10 @@ final class VectorRows {
   private static final int EF_MAX = 1000;
   private static final int BATCH = 10;
 
-  /** A server with the lowest ef that reaches {@link #RECALL}. */
+  /**
+   * A server, and the lowest ef (the number of search candidates) at which it reaches {@link
+   * #RECALL}.
+   */
   record Tuned(VectorServer server, int ef, double recall) {
     @Override
     public String toString() {
@@ -39,8 +43,8 @@ final class VectorRows {
   }
 
   /**
-   * A server to compare with. {@code least} gives the minimum ratio of our rate to the peer's, by
-   * the number of groups.
+   * A server to compare with. {@code least} maps the number of groups to the minimum ratio of
+   * Pontoon's rate to that server's.
    */
   private record Peer(String name, IntToDoubleFunction least, Future<Tuned> built) {}
 
@@ -116,7 +120,10 @@ final class VectorRows {
     return tune(server, expected, oneIn, RECALL);
   }
 
-  /** Doubles ef until the recall is reached, then bisects. */
+  /**
+   * Finds the lowest ef (the number of search candidates) that reaches {@code recall}, by doubling
+   * and then bisecting.
+   */
   static Tuned tune(VectorServer server, Neighbors expected, int oneIn, double recall)
       throws Exception {
     int tooLow = Neighbors.K - 1;
@@ -285,8 +292,8 @@ final class VectorRows {
   }
 
   /**
-   * Reports the recall at the ef of the plain queries, and, if it is too low, the ef that is
-   * needed.
+   * Reports the recall and rate at the given ef. If the recall is too low, also reports the ef that
+   * would be needed.
    */
   private void recall(String row, VectorServer server, Neighbors expected, int oneIn, int ef)
       throws Exception {

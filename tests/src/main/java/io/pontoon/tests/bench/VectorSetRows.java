@@ -13,13 +13,14 @@ import java.util.List;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.NullMarked;
 
-/** The rows of {@link NewerTypes} for vector sets: VSIM compared with Redis at equal recall. */
+/** The {@link NewerTypes} benchmarks for vector sets: VSIM compared with Redis at equal recall. */
 @NullMarked
 final class VectorSetRows {
   private static final int DIMENSION = 384;
 
   /**
-   * Quantization limits the recall, so both sides must reach this share of a very wide search's.
+   * Both servers must reach this share of the recall of a search with {@code WIDE_EF} candidates. A
+   * fixed target would not work, because quantization limits the recall.
    */
   static final double RECALL_SHARE = 0.98;
 
@@ -40,7 +41,7 @@ final class VectorSetRows {
           VectorRows.tune(server(cluster.port, neighbors), neighbors, 1, recall);
       VectorRows.Tuned theirs = VectorRows.tune(peer, neighbors, 1, recall);
       double seconds = run.decimal("seconds");
-      ours.server().rate(ours.ef(), run.decimal("warm-up")); // The SIMD kernels compile late.
+      ours.server().rate(ours.ef(), run.decimal("warm-up")); // the JIT compiles SIMD code late
       NewerTypes.report(
           run,
           "VSIM over %,d vectors with %s (recall %s), and Redis's (%s)"
@@ -53,7 +54,10 @@ final class VectorSetRows {
     }
   }
 
-  /** Gives both servers the same set, and waits for the graphs of the cluster's three nodes. */
+  /**
+   * Writes the same vector set to the cluster and to Redis, and waits until all three nodes have
+   * built their graphs.
+   */
   static void fill(
       Cluster cluster,
       RedisServer redis,

@@ -62,7 +62,7 @@ final class ModelGossip implements GossipNetwork.Receiver {
     if (frame.kind() == GossipFrame.Kind.ASKED) {
       byte[] answer =
           new byte[frame.subject().equals(SYNC) ? members * SYNC_BYTES_PER_MEMBER : MEMBER_BYTES];
-      random.nextBytes(answer); // the size is that after compression
+      random.nextBytes(answer); // incompressible, as the sizes are after compression
       network.send(
           network.frame(GossipFrame.Kind.ANSWERED, 1, frame.from(), frame.subject(), answer));
     }

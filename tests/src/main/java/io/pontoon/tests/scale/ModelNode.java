@@ -44,14 +44,17 @@ import org.jspecify.annotations.Nullable;
 final class ModelNode implements NodeMessageHandler, PeerHandler {
   static final int LANES = 8;
 
-  /** The nodes up to this ID apply every patch to a map of their own. */
+  /**
+   * The highest ID of a node that keeps its own copy of the cluster map and applies every patch to
+   * it.
+   */
   static final int PATCHING_NODES = 30;
 
   private static final long SECOND = 1_000_000_000;
   private static final long HEARTBEAT_NANOS =
       NodeConfig.defaults().get(NodeConfig.RAFT_ELECTION_TIMEOUT) * 1_000_000L / 2;
 
-  /** The length of a real announcement, of which the model reads only the epoch. */
+  /** The length of a real announcement message. The model reads only its map epoch. */
   private static final int ANNOUNCE_BYTES = 48;
 
   private static final long GROUP_BYTES = 100L << 20;

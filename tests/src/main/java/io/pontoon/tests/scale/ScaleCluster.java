@@ -44,13 +44,19 @@ public interface ScaleCluster extends AutoCloseable {
   /** Stops a node permanently. */
   void kill(int node);
 
-  /** Turns the periodic traffic on or off. A cluster that cannot save that work ignores it. */
+  /**
+   * Turns heartbeats and other periodic traffic on or off, to save simulation time. An
+   * implementation may ignore the call.
+   */
   default void periodicTraffic(boolean on) {}
 
   /** Connects the router loop to every node, as its clients would. */
   void useEveryGroup();
 
-  /** The rounds in which replicas have moved so far; empty if moves do not run in rounds. */
+  /**
+   * The number of rounds of replica moves so far; empty if this cluster does not move replicas in
+   * rounds.
+   */
   OptionalInt rounds();
 
   @Override

@@ -179,7 +179,7 @@ public final class ScaleModel implements ScaleCluster {
             this::isAlive,
             1,
             new Surroundings(node));
-    made.zoneDeadAfter(60_000); // the wait for a lost zone is not measured
+    made.zoneDeadAfter(60_000); // shortened, since this wait is not measured
     made.pollReportsWith(node::pollReports);
     return made;
   }
@@ -294,7 +294,7 @@ public final class ScaleModel implements ScaleCluster {
           group.replicas().stream()
               .filter(replica -> replica.role() != GroupInfo.Role.LEAVING)
               .mapToInt(GroupInfo.ReplicaInfo::id);
-      // An unused ID makes the configuration newer than every replica that leaves.
+      // Adding an unused replica ID makes the configuration newer than every leaving replica.
       int[] voters = IntStream.concat(staying, IntStream.of(group.nextReplica())).toArray();
       request(new MapChange.ConfigReached(group.id(), GroupConfig.of(voters)));
     }

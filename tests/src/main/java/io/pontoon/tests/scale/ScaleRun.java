@@ -22,7 +22,7 @@ public final class ScaleRun {
   private static final long SECOND = 1_000 * MILLI;
   private static final int IDLE_SECONDS = 4;
 
-  /** A map without moves that stays the same for this long has converged. */
+  /** The cluster has converged when its map has no moves and has not changed for this long. */
   private static final long QUIET_NANOS = 8 * SECOND;
 
   private static final long PATIENCE_NANOS = 3_600 * SECOND;
@@ -39,7 +39,10 @@ public final class ScaleRun {
    */
   public record Idle(Use mean, Use max, Use meta) {}
 
-  /** What the router loop received for a leader move, and when all had its map. */
+  /**
+   * The bytes that the router loop received during a leader move, and the time until every process
+   * had the new map.
+   */
   public record LeaderMove(long loopBytes, long nanos) {}
 
   /** Replicas that were created, and the time from the first change of the map to the last. */
@@ -101,8 +104,8 @@ public final class ScaleRun {
   }
 
   /**
-   * Measures a leader move. It is requested as an operator's move, because the controller would
-   * undo one of its own.
+   * Measures a leader move. It is requested as a manual move, because the controller would undo any
+   * other.
    */
   private LeaderMove leaderMove() {
     cluster.useEveryGroup();
@@ -150,8 +153,8 @@ public final class ScaleRun {
   }
 
   /**
-   * Runs until the map meets the goal. The time begins when a replica is created, so the wait for a
-   * dead node does not count.
+   * Runs until the cluster map meets the goal. Timing starts when the first replica is created, so
+   * the wait to declare a node dead does not count.
    */
   private Convergence converge(String what, Predicate<ClusterMap> goal) {
     long began = cluster.now();

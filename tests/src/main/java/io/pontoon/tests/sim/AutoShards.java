@@ -13,15 +13,16 @@ import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * What {@link FaultKind#AUTO_SHARDS} and {@link FaultKind#PACKED_LEADERS} change in a plan. Other
- * plans stay as they are.
+ * Applies {@link FaultKind#AUTO_SHARDS} and {@link FaultKind#PACKED_LEADERS} to a simulation's
+ * plan. Plans without these kinds are unchanged.
  */
 @NullMarked
 final class AutoShards {
   private static final long SECOND = 1_000_000_000;
 
   /**
-   * The share of default clusters that keep the thresholds, and so seldom leave their one group.
+   * The share of clusters with default settings that also keep the default split thresholds, and so
+   * seldom grow beyond one group.
    */
   private static final double DEFAULT_THRESHOLDS = 0.4;
 
@@ -52,7 +53,7 @@ final class AutoShards {
       return node.with(
           PlacementConfig.LOAD_MIN, NodeConfig.defaults().get(PlacementConfig.LOAD_MIN));
     }
-    // Only groups far below the limit are merged.
+    // Worlds in which nodes leave get a higher size limit, since only groups far below it merge.
     int groupBytesMax = settings.faults().contains(FaultKind.LEAVE) ? 4 << 20 : 64 << 10;
     return node.with(PlacementConfig.SLOT_MOVES, 0)
         .with(PlacementConfig.SLOT_MOVES_PER_NODE, 512)

@@ -13,8 +13,8 @@ final class Congestion {
   private static final long MILLI = 1_000_000;
 
   /**
-   * A number of additional replicas on a node with which no batch fits a replica's share of the
-   * buffers.
+   * A replica count so large that, when a node divides its buffers by it, no batch fits into one
+   * replica's share.
    */
   private static final int CROWD = 1 << 28;
 

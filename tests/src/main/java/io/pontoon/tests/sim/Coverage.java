@@ -43,7 +43,10 @@ public final class Coverage {
     return counts;
   }
 
-  /** Counts what the final map shows, in a world whose groups only the controller has changed. */
+  /**
+   * Counts the splits and merges that the final cluster map shows, if only the controller has
+   * changed the groups.
+   */
   public void ended() {
     ClusterMap map = world.watch().map();
     count(RareEvent.AUTOMATIC_SPLIT, isAutomatic() && map.nextGroup() > world.plan().groups());
@@ -87,7 +90,7 @@ public final class Coverage {
         .anyMatch(client -> client.awaits(words -> words.length > 1 && words[1].equals("CUT")));
   }
 
-  /** Follows one replica, and counts what coincides with its changes. */
+  /** Observes one replica, and counts the rare events that coincide with its changes of state. */
   final class OfReplica {
     private final SimNode node;
     private final Replica replica;

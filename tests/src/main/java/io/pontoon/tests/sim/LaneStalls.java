@@ -14,7 +14,10 @@ import org.jspecify.annotations.NullMarked;
 final class LaneStalls {
   private static final long SHORTEST_NANOS = 2_000_000;
 
-  /** A stall begins within this many clock reads, which is about the number in one tick. */
+  /**
+   * The maximum number of clock reads before a stall begins, about as many as a lane makes in one
+   * tick.
+   */
   private static final int READS_MAX = 8;
 
   private final SimWorld world;
@@ -25,11 +28,11 @@ final class LaneStalls {
 
   void strike(Fault fault, SimProcess process, SimRandom random) {
     List<SimThread> loops = process.loops();
-    // A single lane is not stalled, because it writes the WAL under a lock that the simulator
-    // cannot
+    // A node's only lane is never stalled: it writes the WAL under a lock that the simulator cannot
     // hold.
     if (process.isUp() && loops.size() > 1) {
-      // The first lane runs the node's heartbeat, and so shares the most with the others.
+      // Prefer the first lane: it runs the heartbeat, and so shares the most state with other
+      // lanes.
       SimThread loop = random.chance(0.5) ? loops.getFirst() : random.pick(loops);
       stallUntil(loop, world.time() + fault.lasts(), random);
     }

@@ -18,12 +18,15 @@ final class MemoryFaults {
   private static final long MILLI = 1_000_000;
   private static final long LOOK_NANOS = 100 * MILLI;
 
-  /** Eviction starts up to 0.75 s after a node has reached its limit. */
+  /**
+   * The time allowed for eviction to start, which takes up to 0.75 s after a node has reached its
+   * limit.
+   */
   private static final long EVICTION_STARTS_NANOS = 1_000 * MILLI;
 
   /**
-   * The maximum excess of the data over the limit. It is more than the keys with a TTL occupy, so
-   * that a volatile policy sometimes runs out of them.
+   * The maximum number of bytes by which the data exceeds {@code maxmemory}. Keys with a TTL occupy
+   * less than that, so a volatile policy sometimes runs out of keys to evict.
    */
   private static final long EXCESS_BYTES_MAX = 100 << 10;
 

@@ -13,9 +13,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Checks that placement alone causes no error at a router, once the cluster has started. Clients
- * that lock all keys can make others time out without any placement, so a command that was in
- * flight together with such a lock is only checked for the errors that name placement.
+ * Checks that moving slots, replicas and leaders causes no client error once the cluster has
+ * started. A client that locks all keys can make other commands time out regardless of moves.
+ * Commands that overlap such a lock are therefore checked only for errors that mention placement.
  */
 @NullMarked
 final class PlacementErrors {
@@ -33,14 +33,14 @@ final class PlacementErrors {
   private final SimWorld world;
   private final boolean applies;
 
-  /** The clients that wait for a command that locks all keys, or for a transaction with one. */
+  /** The clients that have a command in flight that locks all keys, alone or in a transaction. */
   private final Set<SimClient> locking = new HashSet<>();
 
   private final LogPayload.Reader reader = new LogPayload.Reader();
 
   private long lockedUntil = -1;
 
-  /** When a replica last appended an entry under a full buffer budget. */
+  /** When a replica last appended an entry while its node's buffer budget was used up. */
   private long buffersFullAt = -1;
 
   PlacementErrors(SimWorld world) {

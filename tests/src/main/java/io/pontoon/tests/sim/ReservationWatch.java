@@ -15,14 +15,17 @@ import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Checks that a reserved run enters a leader's log under its reservation. Clients see a lost
- * reservation only if they read the right key in the right millisecond.
+ * Checks that a pipeline's batch enters the leader's log while its keys are still reserved. Clients
+ * alone would notice a lost reservation only if they read the right key in the right millisecond.
  */
 @NullMarked
 final class ReservationWatch {
   private static final long MILLI = 1_000_000;
 
-  /** The blocking moves. A batch of them has the flags of a reserved run, but only one group. */
+  /**
+   * The blocking move commands. A batch of them has the same flags as a batch with a reservation,
+   * but involves only one group.
+   */
   private static final Set<String> MOVES = Set.of("blmove", "brpoplpush");
 
   private final SimWorld world;
@@ -30,7 +33,7 @@ final class ReservationWatch {
   private final long deadline;
   private final LogPayload.Reader reader = new LogPayload.Reader();
 
-  /** The batches in the log. A repeated one needs no reservation. */
+  /** The batches that are already in the log. A resent batch needs no reservation. */
   private final Set<ReservedBatches.Id> logged = new HashSet<>();
 
   private long timeouts;
@@ -46,7 +49,7 @@ final class ReservationWatch {
 
   /** Checks an entry that the replica has just appended. */
   void appended(Entry entry) {
-    // Scenarios have no planned faults, and do not record their disruptions.
+    // Skip scripted scenarios: they have no planned faults, and do not record their disruptions.
     if (world.plan().faults().isEmpty()
         || !(replica.machine() instanceof KeyspaceStateMachine machine)) {
       return;
@@ -80,8 +83,8 @@ final class ReservationWatch {
 
   private void check(Reservations reservations, long session, long seq) {
     ReservedBatches.Id id = new ReservedBatches.Id(session, seq);
-    // A joint round that is refused after its deadline is resent without a reservation. Its
-    // clients got INDETERMINATE, so its writes have no place in the order.
+    // A joint round that is refused after its deadline is resent without a reservation. Its clients
+    // have already got INDETERMINATE, so its writes need not keep their order.
     if (!logged.add(id)
         || world.reservedBatches().wasSentJointlyBefore(id, world.now() - deadline)) {
       return;

@@ -8,15 +8,16 @@ import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Draws a node's own settings at each of its starts, as in a rolling change. Every number of the
- * table of settings is drawn unless it is listed here, between the world's value and twice that.
+ * Picks new random settings for a node each time it starts, as in a rolling change of
+ * configuration. Every numeric setting that is not listed here gets a value between the world's
+ * value and twice that.
  */
 @NullMarked
 final class SeparateSettings {
   /** The name prefixes of the settings that keep the world's value. */
   private static final List<String> SHARED =
       List.of(
-          // They identify the node, or must be equal on all founders.
+          // These identify the node, or must be equal on all founding nodes.
           "node.id",
           "node.port",
           "client.port",

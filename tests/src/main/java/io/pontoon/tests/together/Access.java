@@ -49,12 +49,12 @@ record Access(Verb verb, String key, String element, int millis) {
     return !element.isEmpty();
   }
 
-  /** Whether it writes a key that can be read back. */
+  /** Whether this access writes a key that can be read back. */
   boolean stores() {
     return verb == Verb.RPUSH || verb == Verb.APPEND || verb == Verb.SET || verb == Verb.LEASE;
   }
 
-  /** The read that shows what it {@link #stores}. */
+  /** Returns the read that shows the element that this access {@link #stores}. */
   Access readBack() {
     Verb read = verb == Verb.LEASE ? Verb.GET_LEASE : Verb.GET;
     return new Access(verb == Verb.RPUSH ? Verb.LRANGE : read, key, "");
@@ -74,12 +74,12 @@ record Access(Verb verb, String key, String element, int millis) {
     return verb == Verb.LRANGE ? List.of(verb.command, key, "0", "-1") : List.of(verb.command, key);
   }
 
-  /** The step of the client that receives this queue item or message. */
+  /** The history step for a client that receives this queue item or message. */
   static Step received(String key, String element) {
     return new Read(key + "/" + element, List.of(delivery(element)));
   }
 
-  /** The step when there is no reply. */
+  /** The history step for this access if it got no reply. */
   Step unanswered() {
     return writes() ? appended(0) : new Read(key, null);
   }
@@ -103,7 +103,10 @@ record Access(Verb verb, String key, String element, int millis) {
         : new Append(key + "/" + element, delivery(element), place);
   }
 
-  /** A move appends a queue's item to a list, and the checker takes each name only once. */
+  /**
+   * The name under which a queue item's delivery is recorded. It differs from the element, because
+   * a move also appends the element to a list and the checker needs unique names.
+   */
   private static String delivery(String element) {
     return "item " + element;
   }

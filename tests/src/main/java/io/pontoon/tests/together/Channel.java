@@ -28,7 +28,7 @@ public enum Channel {
     return subscribe + " " + key;
   }
 
-  /** A key of the slot whose group has the channel. */
+  /** A key of the slot that determines which group handles the channel. */
   public String home() {
     return home;
   }

@@ -47,7 +47,7 @@ public final class PipelineHistory {
   private final List<Transaction> transactions = new ArrayList<>();
   private final List<Message> messages = new ArrayList<>();
 
-  /** The reads that show every key that a command was to write. */
+  /** The reads that together cover every key that any command tried to write. */
   private final Set<Access> readBacks = new LinkedHashSet<>();
 
   private final List<String> enqueued = new ArrayList<>();
@@ -140,7 +140,10 @@ public final class PipelineHistory {
     transactions.add(new Transaction(unordered(), steps, now, now, Fate.ANSWERED, description));
   }
 
-  /** Returns a new client number, for an entry that has no place in its connection's order. */
+  /**
+   * Returns an unused client number, so that the checker does not order the history entry with any
+   * connection's other commands.
+   */
   private int unordered() {
     return -1 - transactions.size();
   }
@@ -165,7 +168,7 @@ public final class PipelineHistory {
       sent = clock.mark();
     }
 
-    /** Returns the description of the entry. */
+    /** Adds the steps to the history, and returns the entry's description. */
     String add(List<Step> steps, Fate fate) {
       long now = clock.mark();
       String end =
@@ -260,8 +263,8 @@ public final class PipelineHistory {
     }
 
     /**
-     * Records an access of a stopped script. The script has changed no key, but may have published
-     * before its first write.
+     * Records an access of a script that {@code maxmemory} stopped. The script has changed no key,
+     * but may have published before its first write.
      */
     private void stopped(Access access) {
       Fate fate = access.verb() == Verb.PUBLISH ? Fate.UNKNOWN : Fate.REFUSED;
@@ -288,7 +291,8 @@ public final class PipelineHistory {
         failed(Fate.UNKNOWN);
         return;
       }
-      // Each script may have been stopped by itself, and after it had published.
+      // Record the calls separately: maxmemory may have stopped any script, even after it
+      // published.
       for (Call call : calls) {
         List<Step> onKeys = new ArrayList<>();
         for (Access access : call.accesses()) {
@@ -409,8 +413,9 @@ public final class PipelineHistory {
   }
 
   /**
-   * Attributes list items that no reply has named to moves without a reply. If a list has more such
-   * items than moves, the rest are reported as invented.
+   * Finds queue items that appear in a list although no reply to a move named them, and attributes
+   * them to moves that got no reply. If a list has more such items than such moves, the checker
+   * reports the rest as never written.
    */
   private void addUnansweredMoves() {
     Map<String, Set<String>> itemsByList = new HashMap<>();

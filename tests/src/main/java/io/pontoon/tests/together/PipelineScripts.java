@@ -27,26 +27,29 @@ final class PipelineScripts {
       "local r = {} for i, key in ipairs(KEYS) do r[i] = redis.call('RPUSH', key, ARGV[i]) end";
 
   /**
-   * Spins after the writes, so a group that gives up has to undo them. A lookup by a long string
-   * counts for 1,000 steps, and takes no more time than one.
+   * Lua code that burns work budget after the writes, so that a group that aborts the script has to
+   * undo them. A table lookup with a long string is charged 1,000 steps, but runs as fast as one.
    */
   private static final String SPIN =
       " local n = tonumber(ARGV[#ARGV]) if n > 0 then local s = string.rep('x', 32000)"
           + " local t = {[s] = 1} for i = 1, n, 1000 do n = t[s] end end";
 
-  /** More steps than a group allows. */
+  /** A number of Lua steps that exceeds a group's budget for one script. */
   private static final String OVER_BUDGET = "2200000";
 
   /** Padding that makes a script long enough for groups to store it. */
   private static final String PADDING = " ".repeat(4200);
 
   /**
-   * Limits how often a script exceeds the budget, because it is then undone and repeated in the
-   * router, which delays its connection.
+   * Only every n-th script exceeds the work budget, because such a script is undone and repeated in
+   * the router, which delays its connection.
    */
   private static final int OVER_BUDGET_EVERY = 150;
 
-  /** A plain script that counts for more steps than a log entry's budget of work. */
+  /**
+   * A script that uses only its declared key, and is charged more Lua steps than the work budget of
+   * a log entry.
+   */
   private static final String SLOW =
       "local s = string.rep('x', 64000) local t = {[s] = 1} local n for i = 1, 100 do"
           + " n = t[s]".repeat(11)
@@ -54,7 +57,10 @@ final class PipelineScripts {
 
   private int scripts;
 
-  /** A slow script that makes this {@code APPEND}, and can be part of a run over several groups. */
+  /**
+   * Builds a slow script that executes this {@code APPEND}. A router can send it together with a
+   * pipeline's commands for other groups.
+   */
   static Call slow(Access append) {
     return new Call(
         List.of("EVAL", SLOW, "1", append.key(), append.element()),
@@ -89,7 +95,7 @@ final class PipelineScripts {
     boolean isOverBudget = ++scripts % OVER_BUDGET_EVERY == 0;
     kind += isOverBudget ? ", over budget" : "";
     argv.add(isOverBudget ? OVER_BUDGET : "0");
-    // Only a script without that loop can be part of a run over several groups.
+    // A router sends a script together with commands for other groups only if it lacks SPIN's loop.
     source += isOverBudget || client.percent(25) ? SPIN + " return r" : " return r";
     if (client.percent(4)) {
       kind += ", long";

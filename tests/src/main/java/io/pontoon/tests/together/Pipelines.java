@@ -27,7 +27,7 @@ public final class Pipelines {
   private static final List<String> QUEUE_TAGS = TAGS.subList(0, 3);
   private static final int DEPTH_MAX = 30;
 
-  /** The members of each tag's index, which a sort puts into its patterns. */
+  /** The members of each hash tag's index key, which SORT substitutes into its patterns. */
   static final List<String> DIGITS = List.of("0", "1");
 
   private static final List<Integer> LEASE_MILLIS = List.of(3, 10, 30, 100, 300);
@@ -51,7 +51,7 @@ public final class Pipelines {
   /** The writes of the newest pipeline, in order. */
   private List<Access> newest = new ArrayList<>();
 
-  /** The tags whose index is known to exist. */
+  /** The hash tags whose index key, the source of their SORT commands, is known to exist. */
   private final Set<String> indexed = new HashSet<>();
 
   /** For each tag, the keys with a TTL that were written last. */
@@ -89,7 +89,9 @@ public final class Pipelines {
     return indexed.contains(tag);
   }
 
-  /** A tag that has a queue, and a second one, of another group if there is one. */
+  /**
+   * Picks two hash tags: one that has a queue, and one from another group if there is such a tag.
+   */
   List<String> tagsApart(Asker client) {
     String first = client.pick(QUEUE_TAGS);
     int group = groupOfKey.applyAsInt(first);
@@ -175,7 +177,10 @@ public final class Pipelines {
     }.alone("SADD", index(tag), DIGITS.get(0), DIGITS.get(1));
   }
 
-  /** Reads strings through patterns: mostly those of the index's slot, else of other slots. */
+  /**
+   * Builds a SORT that reads strings through GET patterns, mostly in the slot of the sorted key and
+   * sometimes in other slots.
+   */
   private Call sort(Asker client, String tag, List<String> tags) {
     List<String> patterns = new ArrayList<>();
     for (int i = client.below(2); i >= 0; i--) {
@@ -235,7 +240,7 @@ public final class Pipelines {
     return new Deed() {
       @Override
       void done(List<Reply> replies) {
-        // the transaction is recorded whether or not it was aborted
+        // nothing to record: the transaction is recorded even if it is aborted
       }
     }.alone("WATCH", key);
   }
@@ -339,8 +344,8 @@ public final class Pipelines {
   }
 
   /**
-   * Reads the keys of these writes in reverse order. Once one write is seen, every following read
-   * must find its write too.
+   * Reads the keys of these writes in reverse order. Once a read sees its write, all following
+   * reads must see their earlier writes too.
    */
   private List<List<Request>> readBackwards(Asker client, Connection by, List<Access> writes) {
     List<List<Request>> reads = new ArrayList<>();

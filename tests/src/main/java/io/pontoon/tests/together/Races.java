@@ -27,7 +27,7 @@ public final class Races {
     SLOW_SCRIPTS
   }
 
-  /** More messages than a router publishes in one step. */
+  /** A number of messages that is more than a router publishes in one step. */
   private static final int MANY_MESSAGES = 260;
 
   private final Pipelines source;
@@ -54,7 +54,7 @@ public final class Races {
     return feature;
   }
 
-  /** The hash tags of all its keys. */
+  /** The hash tags of all keys that these pipelines use. */
   public List<String> tags() {
     return tags;
   }
@@ -83,7 +83,7 @@ public final class Races {
     return reads;
   }
 
-  /** A blocking move between its keys. */
+  /** A blocking move between two of the keys that these pipelines use. */
   public List<Request> move(Asker client, Connection by, Consumer<String> onItem) {
     String tag = tags.getFirst();
     return history.move(by, onItem, Pipelines.queue(tag), source.list(client, tag), "0.3");

@@ -90,8 +90,8 @@ final class SharedDocuments implements SharedTask {
   }
 
   /**
-   * The command that inserts an item into one filter. Equal filters also have the same false
-   * positives.
+   * The command that inserts the current item into one of the two Bloom filters. Both get the same
+   * items, so they also have the same false positives.
    */
   private String[] insert(int side) {
     return new String[] {

@@ -25,7 +25,10 @@ import org.jspecify.annotations.NullMarked;
 /** An archiver that runs during the faults, and the comparison of its restore with the cluster. */
 @NullMarked
 final class Archiving implements AutoCloseable {
-  /** The number of bases in a run. Several let the final check replay each one up to the next. */
+  /**
+   * The number of bases (full snapshots) that the archiver takes in a run. With several, the final
+   * check can replay the log from each base to the next.
+   */
   private static final int BASES = 5;
 
   private static final int KEY_WORDS = 4;

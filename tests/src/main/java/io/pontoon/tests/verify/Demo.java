@@ -156,7 +156,10 @@ final class Demo {
     awaitCaughtUp(world, node);
   }
 
-  /** Waits until every replica answers, and has all entries that its leader had at that time. */
+  /**
+   * Waits until every replica answers, and then until each has all entries that its leader had at
+   * that moment.
+   */
   private void awaitCaughtUp(World world, String node) throws StartupException {
     Supplier<Optional<Replication>> whole =
         () ->

@@ -27,7 +27,8 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true)
 public final class DemoCommand implements Callable<Integer>, Verb {
   /**
-   * After Ctrl-C the demo has this long to finish starting a process, which must get its pid file.
+   * The seconds that the demo gets after Ctrl-C to finish starting a process, so that the process
+   * has a pid file and can be stopped.
    */
   private static final int STOP_SECONDS = 2;
 

@@ -21,7 +21,7 @@ final class Growth implements AutoCloseable {
 
   private static final String VALUE = "v".repeat(2_000);
 
-  /** The keys of a whole run fill about five groups. */
+  /** The number of keys that a whole run writes, enough to fill about five groups. */
   private static final long KEYS = 5 * GROUP_BYTES / VALUE.length();
 
   private static final int CONNECT_MILLIS = 1_000;

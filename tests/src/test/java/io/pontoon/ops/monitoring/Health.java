@@ -35,7 +35,7 @@ record Health(PromQl q, String history) {
 
   private static final String NOT_A_NODE = "process!~\"node.*\"";
 
-  /** 1 for each cluster that was scraped within the history. */
+  /** A query that returns 1 for each cluster that was scraped during the last {@code history}. */
   String clusters() {
     return group(CLUSTER, seen(MetricName.GROUPS) + " or " + seen(MetricName.BUILD_INFO));
   }
@@ -44,7 +44,7 @@ record Health(PromQl q, String history) {
     return "last_over_time(" + q.over(name, history, matchers) + ")";
   }
 
-  /** 1 for each node that is scraped. */
+  /** A query that returns 1 for each node that Prometheus scrapes successfully. */
   String nodesUp() {
     return group(NODE, q.gauge(MetricName.GROUPS));
   }
@@ -58,13 +58,16 @@ record Health(PromQl q, String history) {
     return max(CLUSTER, q.gauge(MetricName.MAP_NODES)) + " - " + nodeCount();
   }
 
-  /** 1 for each active node of the cluster map that is not scraped. */
+  /** A query that returns 1 for each node that is active in the cluster map but not scraped. */
   String nodesMissingFromMap() {
     return on(
         NODE, byPeer("group", q.gauge(MetricName.MAP_NODE_ACTIVE) + " == 1"), "unless", nodesUp());
   }
 
-  /** 1 for each node that is not scraped. Uses the history if no node reports the cluster map. */
+  /**
+   * A query that returns 1 for each node that is not scraped. If no node reports the cluster map,
+   * it uses the nodes that were scraped earlier.
+   */
   String nodesDown() {
     String gone = on(NODE, group(NODE, seen(MetricName.GROUPS)), "unless", nodesUp());
     String known = q.gauge(MetricName.MAP_NODE_ACTIVE) + " or " + nodeShortfall() + " <= 0";
@@ -111,10 +114,11 @@ record Health(PromQl q, String history) {
   }
 
   /**
-   * Whether a group has no leader. One node that knows no leader, among others that do, is only
-   * isolated. But in a large cluster a group may have one replica left, or none, so the leaders are
-   * also counted when several nodes are unreachable. They are not counted otherwise, since a leader
-   * may just not be scraped.
+   * The condition that some group has no leader. A single node that knows no leader while others do
+   * is merely isolated, and does not count. In a large cluster, though, a group may have one
+   * replica left or none, so when several nodes are unreachable, the number of leaders is compared
+   * with the number of groups. At other times that comparison would be wrong for a leader that is
+   * merely not scraped.
    */
   Condition noLeader() {
     String share = aggregate("avg", CLUSTER, q.gauge(MetricName.GROUPS_LEADERLESS) + " > bool 0");

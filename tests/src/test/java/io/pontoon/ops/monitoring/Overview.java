@@ -37,7 +37,7 @@ final class Overview {
   private static final PromQl Q = new PromQl(Dashboards.SELECTED, List.of());
   private static final Health HEALTH = new Health(Q, "1d");
 
-  /** The window of status panels, whatever time range is shown. */
+  /** The time window of the status panels, independent of the dashboard's time range. */
   private static final String RECENT = "2m";
 
   private static final String NO_RUNBOOK = "";
@@ -54,7 +54,10 @@ final class Overview {
   private static final String FAILURE_RATIO =
       HEALTH.failures(RECENT) + " / (" + HEALTH.commands(RECENT) + " > 0)";
 
-  /** A cluster or node is in the first state of a list whose expression has a result for it. */
+  /**
+   * A state that a status panel can show. States are listed by priority, and a cluster or node is
+   * in the first one whose expression returns a result for it.
+   */
   private record State(String text, Color color, String runbook, String expression) {}
 
   private static final List<State> CLUSTER_STATES =
@@ -172,8 +175,8 @@ final class Overview {
   }
 
   /**
-   * The query for the first matching state. The last state, which is the healthy one, has the value
-   * 0, and the others count up from it.
+   * Builds the query that returns the first matching state as a number: 0 for the last state of the
+   * list, which is the healthy one, 1 for the state before it, and so on.
    */
   private static String firstState(String by, List<State> states) {
     List<String> parts = new ArrayList<>();

@@ -8,7 +8,7 @@ import org.jspecify.annotations.NullMarked;
 /**
  * The colours of a panel's values, and the values that are shown as words.
  *
- * @param steps ascending; each colours the values from its own up to the next
+ * @param steps the thresholds in ascending order; each sets the colour up to the next threshold
  */
 @NullMarked
 record Scale(List<Step> steps, List<Word> words) {
@@ -42,7 +42,7 @@ record Scale(List<Step> steps, List<Word> words) {
     words = List.copyOf(words);
   }
 
-  /** A scale that starts at zero with this colour. */
+  /** A scale whose first colour, which applies from zero upwards, is the given one. */
   static Scale of(Color color) {
     return NONE.from(0, color);
   }

@@ -28,8 +28,9 @@ import io.pontoon.node.store.memory.NativeMemory;
 import java.util.Set;
 
 /**
- * What a log entry does depends only on the log, so nothing that belongs to one node may reach a
- * state machine. A leader puts such a value into the log instead, as it does with size limits.
+ * The effect of a log entry must depend only on the log, so a state machine may not read any
+ * node-specific value. The leader writes such values into the log instead, as it does with size
+ * limits.
  */
 @AnalyzeClasses(
     packages = {"io.pontoon.common", "io.pontoon.node", "io.pontoon.router", "io.pontoon.ops"},
@@ -75,7 +76,7 @@ class ApplyLawsTest {
   static final ArchRule APPLY_SEES_NOTHING_OF_ITS_PROCESS =
       noClasses()
           .that(APPLY.or(belongToAnyOf(KeyspaceStateMachines.class)))
-          // The first bounds only the replies to reads, and the second chooses a system call.
+          // LongReplies limits only replies to reads, and NativeMemory picks a system call.
           .and()
           .doNotBelongToAnyOf(LongReplies.class, NativeMemory.class)
           .should()
@@ -86,9 +87,10 @@ class ApplyLawsTest {
                       access.getTarget().getFullName().matches(OF_THE_PROCESS)));
 
   /**
-   * The session limits serve logs from before cluster version 9, and the policy decides only
-   * replies that are marked as replica-specific. {@code ApplyDependsOnTheLogTest} shows that for
-   * all three.
+   * A state machine may read only three node settings. The two session limits apply only to logs
+   * from before cluster version 9. The eviction policy affects only replies that are marked as
+   * replica-specific. {@code ApplyDependsOnTheLogTest} confirms that none of them changes the
+   * state.
    */
   @ArchTest
   static void oneFactoryMakesStateMachinesAndReadsOnlyTheseSettings(JavaClasses all) {

@@ -9,7 +9,7 @@ import javax.xml.xpath.XPathFactory;
 import org.junit.jupiter.api.Test;
 import org.xml.sax.InputSource;
 
-/** The Maven build keeps what the launcher relies on. */
+/** Checks the properties of the Maven build that the launcher script relies on. */
 final class BuildTest {
   private static final Path POM = Places.launcher().getParent().resolveSibling("pom.xml");
 

@@ -151,7 +151,10 @@ final class CiCoverageTest {
                     setting(id, "excludedGroups", profile)));
   }
 
-  /** A comma-separated setting of one of Surefire's executions, or else that of the plugin. */
+  /**
+   * The values of a comma-separated setting in one Surefire execution, or in the plugin's
+   * configuration if the execution lacks the setting.
+   */
   private static List<String> setting(String execution, String name, String profile) {
     String plugin = "//plugin[artifactId='maven-surefire-plugin']";
     String own = text(plugin + "//execution[id='" + execution + "']/configuration/" + name);

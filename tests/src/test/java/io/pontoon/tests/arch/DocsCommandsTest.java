@@ -102,14 +102,17 @@ class DocsCommandsTest {
         path -> Files.exists(Sources.root().resolve(path)));
   }
 
-  /** Checks the first group of each match, and that the pattern still finds enough of them. */
+  /**
+   * Checks the first capture group of each match in the docs, and that there are at least {@code
+   * atLeast} matches.
+   */
   private static void assertAllValid(
       boolean code, String regex, int atLeast, Predicate<String> isValid) throws IOException {
     Pattern pattern = Pattern.compile(regex);
     Set<String> invalid = new TreeSet<>();
     int found = 0;
     for (Path page : Pages.all()) {
-      // These name chart values and fields of INFO, which look like settings or metrics.
+      // These pages name chart values and INFO fields, which look like settings or metrics.
       if (!code && (page.endsWith("info.md") || page.getParent().endsWith("charts/pontoon"))) {
         continue;
       }

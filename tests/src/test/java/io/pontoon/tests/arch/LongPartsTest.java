@@ -24,12 +24,15 @@ final class LongPartsTest {
   private static final String WHOLE = "whole";
   private static final Pattern LONG_TAG = Pattern.compile("@([a-z.]*\\.)?Tag\\(\"long\"\\)");
 
-  /** A test that reads one of these properties searches further with {@code -Plong}. */
+  /**
+   * Matches the system properties that {@code -Plong} raises. A test that reads one of them covers
+   * more cases in that profile.
+   */
   private static final Pattern DEPTH =
       Pattern.compile(
           "getInteger\\(\"(variants\\.turns|sim\\.cluster\\.worlds|sim\\.raft\\.worlds)\"");
 
-  /** The words of each part. */
+  /** For each part of {@code long-parts.txt}, by name, the words that define it. */
   private static final Map<String, List<String>> PARTS = new LinkedHashMap<>();
 
   private static final List<TestClass> CLASSES = new ArrayList<>();
@@ -88,7 +91,10 @@ final class LongPartsTest {
     assertEquals(Map.of(), misplaced, "list each of these in one part of tests/long-parts.txt");
   }
 
-  /** The number of turns into which a test's variants are divided. Each part runs one turn. */
+  /**
+   * The number of shares into which a test's mutation variants are divided ({@code
+   * -Dvariants.turns}). Each part of the long tests runs one share.
+   */
   private static int turns(TestClass test) {
     String option = "-Dvariants.turns=";
     return test.parts().stream()

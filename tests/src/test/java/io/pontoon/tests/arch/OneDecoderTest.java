@@ -24,13 +24,13 @@ class OneDecoderTest {
       Pattern.compile(
           String.join(
               "|",
-              // A reply's byte, against a number or a constant instead of one of RESP's characters.
+              // A reply's byte compared with a number or constant that is not a RESP character.
               BYTE + "\\s*[=!]=\\s*([1-9]|0x|\\(byte\\)|[A-Z])",
               "(?i:repl(y|ies))\\w*(\\.(array|bytes)\\(\\))?\\[[^\\]]+\\]\\s*[=!]=\\s*0",
-              // A reply, against a constant or an encoded signal.
+              // A whole reply compared with a constant or an encoded signal.
               "Arrays\\.equals\\([^;{?&|]*(Signal\\.|Refusal\\.|\\.reply\\(\\))",
               "Arrays\\.equals\\(\\s*repl(y|ies),[^;{&|]*\\b[A-Z_]{3,}\\b",
-              // The text of a reply or an error, against anything.
+              // The text of a reply or an error compared with anything.
               "(String|ByteStrings\\.of|ReplyScan\\.text)\\((repl(y|ies)|from)\\b[^;()]*\\)"
                   + COMPARES,
               "(?i:failure|error)(\\(\\))?\\.(text|detail)\\(\\)" + COMPARES,
@@ -38,8 +38,8 @@ class OneDecoderTest {
               "Signal\\.\\w+\\.[A-Z_]+" + COMPARES));
 
   /**
-   * The files that look for Redis errors, which are signals only for the one command that each
-   * handles.
+   * The files that may inspect replies. Each looks for a Redis error that has a special meaning for
+   * one command only.
    */
   private static final Set<String> EXCEPTIONS =
       Set.of(

@@ -20,7 +20,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A failure here means that an existing archive cannot be restored. Never rewrite the records. */
+/**
+ * Reads recorded archives. A failure here means that users' existing archives cannot be restored,
+ * so never rewrite the recordings.
+ */
 final class ArchiveFormatTest {
   @Test
   void theDumpOfAnArchiveIsPrivate(@TempDir Path directory) throws Exception {

@@ -11,7 +11,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
-/** The manual's walk-through, with the command line and SeaweedFS. */
+/**
+ * Runs the manual's walk-through of continuous backup, with the command line and SeaweedFS as the
+ * S3 store.
+ */
 @ExtendWith(TargetExtension.class)
 @ResourceLock(TargetExtension.LOCK)
 @Tag("integration")

@@ -28,7 +28,9 @@ import org.junit.jupiter.api.io.TempDir;
 final class ArchiveKillsTest {
   private static final int WRITERS = 2;
 
-  /** Settings with which bases and pruning run all the time, so that kills interrupt them. */
+  /**
+   * Settings that make the archiver take bases and prune constantly, so that kills interrupt both.
+   */
   private static final String[] BUSY = {
     "--archive.interval=200ms", "--archive.base-every=1s", "--archive.retention=2s"
   };
@@ -98,7 +100,10 @@ final class ArchiveKillsTest {
     }
   }
 
-  /** Returns the last archiver. */
+  /**
+   * Kills and restarts the nodes, the archiver and the store, and returns the archiver that is
+   * running at the end.
+   */
   private static Process killEverything(ArchiveTools tools, TestCluster cluster)
       throws InterruptedException {
     Process archiver = tools.startArchiver(cluster, BUSY);
@@ -220,7 +225,7 @@ final class ArchiveKillsTest {
       long before = archive.cut();
       fill(client, 2_000);
       long inside = System.currentTimeMillis();
-      archive.base(); // The log never reaches this one.
+      archive.base(); // The archived log has a gap before this base.
       archive.cut();
       assertTrue(
           assertThrows(IOException.class, () -> archive.stringsAt(Restore.LATEST))

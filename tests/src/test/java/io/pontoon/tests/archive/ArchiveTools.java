@@ -72,7 +72,7 @@ final class ArchiveTools implements AutoCloseable {
         () -> what + "; the archiver said: " + Processes.read(output), Await.PATIENCE, condition);
   }
 
-  /** Waits until a point later than this call can be restored. */
+  /** Waits until the archive has a restorable point that is later than the start of this call. */
   void awaitArchived(Target cluster) {
     long began = System.nanoTime();
     await(

@@ -14,7 +14,10 @@ import io.pontoon.ops.archive.Range;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The point before a flush is replayed from a base that was taken before it. */
+/**
+ * To restore the state just before a flush, the log must be replayed from a base (a set of
+ * snapshots) that was taken before that flush.
+ */
 final class BaseForFlushTest {
   private static final String RUN = "0000000000000001";
 
@@ -25,7 +28,10 @@ final class BaseForFlushTest {
         new Manifest("c", "", new byte[0], 0, new byte[0], ReplaySettings.NONE, List.of(part)));
   }
 
-  /** The flush happens at 5 s, while its leader's clock is behind, right or ahead. */
+  /**
+   * Asserts that only the first base is chosen for a flush at 5 s, whether the leader's clock was
+   * slow, right or fast.
+   */
   private static void assertOnlyFirstBaseFits(Range range, int group) {
     LogName listedIn = new LogName(5, 5_000, RUN, 1, true);
     for (long time : new long[] {0, 5_000, 60_000}) {
@@ -53,7 +59,7 @@ final class BaseForFlushTest {
     assertOnlyFirstBaseFits(range, 2);
   }
 
-  /** Group 2 is added, flushed and removed while the object that lists the flush is not stored. */
+  /** Group 2 is added, flushed and removed before the log object that lists the flush is stored. */
   @Test
   void aLaterBaseWithAnEarlierAnchorIsNotChosen() {
     Base later = new Base(new BaseName(4, 9_000, RUN), base(4, 1, 500).manifest());

@@ -31,7 +31,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Every option of the table goes through a backup and an archive into a new cluster. */
+/**
+ * Changes every option, and checks that a backup and an archive both carry it into a new cluster.
+ */
 @Tag("integration")
 final class RestoredOptionsTest {
   private static final int KEYS = 20;
@@ -61,7 +63,10 @@ final class RestoredOptionsTest {
     return directory.resolve(name + ".rdb");
   }
 
-  /** Takes the points "before" and "after" of an archive, and a backup, around all changes. */
+  /**
+   * Changes every option. Records an archive point before the changes, and a second point and a
+   * backup after them.
+   */
   @BeforeAll
   static void changeEveryOption() throws Exception {
     source = TestCluster.start(1, 2);
@@ -113,7 +118,7 @@ final class RestoredOptionsTest {
     }
   }
 
-  /** A valid value that is not the current one. */
+  /** Returns a valid value for the option that differs from {@code current}. */
   private static String other(ConfigOption option, String current) {
     Stream<String> near =
         current.matches("-?[0-9]+")

@@ -76,7 +76,7 @@ final class SteppedArchive implements AutoCloseable {
         Randomness.system());
   }
 
-  /** Begins a new run, in which a base is always due. */
+  /** Starts a new archiver, which takes a base whenever the test asks for one. */
   Archiver begin(Sealer with) throws IOException {
     Schedule schedule = new Schedule(1, 0, retention);
     return Archiver.start(
@@ -94,7 +94,7 @@ final class SteppedArchive implements AutoCloseable {
     return start();
   }
 
-  /** Begins a run, and stores its first cut. */
+  /** Starts an archiver, and stores its first cut of the logs. */
   Archiver start() throws IOException {
     if (archiver != null) {
       archiver.close();

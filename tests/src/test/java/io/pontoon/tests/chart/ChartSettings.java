@@ -18,7 +18,9 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Generates what the chart knows of the server's settings, one line for each. */
+/**
+ * Generates the Helm chart's descriptions of the server's settings, with one line for each setting.
+ */
 final class ChartSettings {
   private final SortedMap<String, ValueKind<?>> kinds = new TreeMap<>();
 

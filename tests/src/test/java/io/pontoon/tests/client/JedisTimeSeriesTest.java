@@ -35,7 +35,7 @@ class JedisTimeSeriesTest {
       jedis.tsCreate("sums");
       assertEquals("OK", jedis.tsCreateRule("raw", "sums", AggregationType.SUM, 10));
       assertEquals(1, jedis.tsAdd("raw", 1, 0.5));
-      @SuppressWarnings("unchecked") // The method has generic varargs.
+      @SuppressWarnings("unchecked") // Jedis's method has generic varargs.
       List<Long> added = jedis.tsMAdd(Map.entry("raw", new TSElement(2, 2)));
       assertEquals(List.of(2L), added);
       assertEquals(11, jedis.tsIncrBy("raw", 3, 11));

@@ -95,8 +95,8 @@ final class SentinelClients implements AutoCloseable {
   }
 
   /**
-   * Starts the Lettuce client. A plain connection of Lettuce stays on a server that hangs, also
-   * with Redis's Sentinel.
+   * Starts the Lettuce client. It uses a MasterReplica connection, because a plain one stays
+   * connected to a server that hangs, even with Redis's own Sentinel.
    */
   private void startLettuce(List<Integer> sentinels) {
     RedisURI.Builder uri =
@@ -147,8 +147,9 @@ final class SentinelClients implements AutoCloseable {
   }
 
   /**
-   * Waits until every client is served where it belongs. A client of replicas may be on the master,
-   * since it keeps its connection when its replica is promoted.
+   * Waits until the clients of the master are served by the port {@code master}, and the clients of
+   * replicas by one of {@code serving}. The latter may be on the master too, because a client keeps
+   * its connection when its replica is promoted.
    */
   void awaitServed(String state, int master, List<Integer> serving) {
     results.clear();

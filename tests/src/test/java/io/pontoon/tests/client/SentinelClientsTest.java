@@ -27,7 +27,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Six libraries at once, through each state that the manual lists for a router. */
+/**
+ * Runs six Sentinel client libraries together, while a router goes through each state that the
+ * manual lists.
+ */
 @NullMarked
 @Tag("integration")
 @Tag("long")
@@ -46,8 +49,8 @@ final class SentinelClientsTest {
   }
 
   /**
-   * Starts the node. Nothing listens at its address in the map, so routers use the address in their
-   * own settings.
+   * Starts the node. The address that it publishes in the cluster map is unreachable, so each
+   * router must use the proxy address in its own settings.
    */
   private Node startNode() throws StartupException {
     return Node.start(

@@ -240,7 +240,10 @@ final class SentinelTest {
     }
   }
 
-  /** The events until the old master is a replica that is down, with N for each number. */
+  /**
+   * Ends the master, and returns the Sentinel events until the old master is reported as a replica
+   * that is down. Each number in them is replaced by N.
+   */
   private static Set<String> eventsOfFailover(int sentinel, Runnable endMaster) {
     try (RespConnection subscriber = RespConnection.open(sentinel)) {
       subscriber.call("PSUBSCRIBE", "*");
@@ -299,7 +302,8 @@ final class SentinelTest {
     sentinels.forEach(port -> uri.withSentinel("127.0.0.1", port));
     Set<String> addresses =
         sentinels.stream().map(port -> "127.0.0.1:" + port).collect(Collectors.toSet());
-    // Otherwise the pool keeps a connection that was in use during the switch, until it fails.
+    // Without validation, the pool would keep a connection to the old master that was borrowed
+    // during the failover.
     JedisPoolConfig validating = new JedisPoolConfig();
     validating.setTestOnBorrow(true);
     try (RedisClient client = RedisClient.create(uri.build());

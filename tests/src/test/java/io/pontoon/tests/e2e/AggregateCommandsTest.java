@@ -127,7 +127,8 @@ class AggregateCommandsTest {
   void transactionsAndScriptsSeeTheirWritesAndReadEachPageOnce() {
     ask("FT.CREATE stock PREFIX 1 stock: SCHEMA n NUMERIC");
     long id = cursor(ask("FT.AGGREGATE items * SORTBY 1 @n MAX 3 WITHCURSOR COUNT 1"));
-    // The query makes each run begin again under locks, after the cursor has been read.
+    // The query makes the router restart the transaction under locks, after it has already read the
+    // cursor.
     ask("MULTI");
     ask("FT.CURSOR READ items " + id);
     ask("HSET stock:a n 2");

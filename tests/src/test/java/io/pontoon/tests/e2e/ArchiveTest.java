@@ -19,7 +19,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The archive of {@code mvn package}, unpacked outside the checkout into a path with a space. */
+/**
+ * Tests the release archive that {@code mvn package} builds, unpacked outside the checkout into a
+ * path with a space.
+ */
 @Tag("integration")
 @Tag("long")
 class ArchiveTest {

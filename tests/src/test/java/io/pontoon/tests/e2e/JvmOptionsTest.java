@@ -9,7 +9,10 @@ import io.pontoon.tests.harness.Processes;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A later JDK will deny memory access through {@code sun.misc.Unsafe}, and then remove it. */
+/**
+ * Pontoon must not depend on deprecated JDK internals: a later JDK will deny memory access through
+ * {@code sun.misc.Unsafe}, and then remove it.
+ */
 @Tag("integration")
 final class JvmOptionsTest {
   private static final String DENY = "--sun-misc-unsafe-memory-access=deny";

@@ -27,7 +27,7 @@ class LocalityRulesTest {
     return Integer.toString(Slots.plain(hashed.getBytes(US_ASCII)));
   }
 
-  /** Sends a change, and repeats it if it times out on a busy machine. */
+  /** Sends a change of the prefix rules, and repeats it if it times out on a busy machine. */
   private static void change(RespConnection connection, String verb) {
     Reply changed =
         Retry.call(
@@ -75,7 +75,10 @@ class LocalityRulesTest {
     }
   }
 
-  /** The node that serves a key's plain slot serves the key, and the others name that slot. */
+  /**
+   * Checks that the nodes' client ports ignore prefix rules: a key is served by the node that owns
+   * its ordinary Redis slot, and other nodes redirect with that slot's number.
+   */
   private static void checkNodePorts(TestCluster cluster) {
     for (int job = 1; job <= 20; job++) {
       String key = "jobs:mail:" + job;

@@ -52,7 +52,7 @@ final class RebuildTest {
       assertEquals(1, compilations(), "only the simulator is compiled");
       assertEquals(built, Files.getLastModifiedTime(checkout.resolve("ops/target/pontoon.jar")));
 
-      // A class at the front of each jar moves all others to other offsets.
+      // Adding a class at the front of each jar shifts the offsets of all other classes.
       addClass("common");
       addClass("node");
       run(launcher(), "simulate", "--help");

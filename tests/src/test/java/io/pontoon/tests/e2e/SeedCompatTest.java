@@ -21,7 +21,10 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A cluster that starts with {@code seed-compat} has the exact forms of the older stores. */
+/**
+ * A cluster that is started with {@code seed-compat} reproduces the exact commands and replies of
+ * the stores that preceded Pontoon.
+ */
 @Tag("integration")
 final class SeedCompatTest {
   private static int httpPort;

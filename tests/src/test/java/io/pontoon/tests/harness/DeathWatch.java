@@ -31,14 +31,20 @@ public final class DeathWatch {
     EXPECTED.add(pid);
   }
 
-  /** Returns the process to give to the test. */
+  /**
+   * Starts to watch a process. The test must use the returned wrapper, which reports intended
+   * kills.
+   */
   Process watch(Process process, Path log) {
     EXPECTED.remove(process.pid());
     logs.put(process, log);
     return new WatchedProcess(process);
   }
 
-  /** Checks before a {@code pontoon cluster} command, which may replace a crashed process. */
+  /**
+   * Checks for crashes before a {@code pontoon cluster} command runs, because that command may
+   * restart a crashed process.
+   */
   void beforeCommand(List<String> words) {
     if (!words.contains("cluster")) {
       return;

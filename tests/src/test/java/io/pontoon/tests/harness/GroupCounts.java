@@ -9,7 +9,7 @@ import java.util.stream.Stream;
  * different code. {@code -Dtest.groups=1} or {@code -Dtest.groups=6} selects one.
  */
 public final class GroupCounts {
-  /** For {@code @MethodSource}. */
+  /** The name of the method that supplies the group counts, for use in {@code @MethodSource}. */
   public static final String SOURCE = "io.pontoon.tests.harness.GroupCounts#all";
 
   private GroupCounts() {}

@@ -105,9 +105,10 @@ public final class SeaweedServer implements AutoCloseable {
       try {
         admin.createBucket(create -> create.bucket(BUCKET));
       } catch (BucketAlreadyExistsException | BucketAlreadyOwnedByYouException restarted) {
-        // The bucket is from an earlier start or try.
+        // The bucket exists from an earlier start or attempt.
       }
-      // A new store accepts one object at once, and further ones only 15 s after its start.
+      // Write twice: a new store accepts one object immediately, but the next only 15 s after its
+      // start.
       probe.put("up", new byte[1]);
       probe.put("up", new byte[1]);
       probe.delete("up");

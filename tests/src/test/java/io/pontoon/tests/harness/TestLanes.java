@@ -10,7 +10,10 @@ final class TestLanes {
 
   private TestLanes() {}
 
-  /** The lanes for processes that the calling test class starts; one if no test class calls. */
+  /**
+   * The number of lanes for the processes that the calling test class starts; 1 if the caller is
+   * not a test class.
+   */
   static int ofCallingTest() {
     return StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE)
         .walk(
@@ -27,12 +30,18 @@ final class TestLanes {
     return unlessOverridden(simpleName.hashCode() % 2 == 0 ? SEVERAL : 1);
   }
 
-  /** The lanes of a cluster that test classes share. A single group could not use several. */
+  /**
+   * The number of lanes for a cluster that test classes share. A cluster with one group gets one
+   * lane, since it cannot use more.
+   */
   static int ofSharedCluster(int groups) {
     return unlessOverridden(groups > 1 ? SEVERAL : 1);
   }
 
-  /** The JVM option with which a node has this many lanes by default: one for two processors. */
+  /**
+   * The JVM option that makes a node default to this many lanes. A node starts one lane for every
+   * two processors.
+   */
   static String javaOption(int lanes) {
     return "-XX:ActiveProcessorCount=" + 2 * lanes;
   }

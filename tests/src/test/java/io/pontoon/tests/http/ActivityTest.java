@@ -95,7 +95,10 @@ final class ActivityTest {
         : String.join(" ", reply.parts().stream().map(ActivityTest::flat).toList());
   }
 
-  /** Waits until the view matches all patterns, and returns it. */
+  /**
+   * Runs {@code load} repeatedly until the reply to {@code ACTIVITY} for this view matches all
+   * patterns, and returns that reply.
+   */
   private static String await(RespConnection client, String view, Runnable load, String... all) {
     String[] shown = {""};
     Await.until(

@@ -39,7 +39,7 @@ final class HttpRouter implements AutoCloseable {
       return JsonParser.parseString(text()).getAsJsonObject();
     }
 
-    /** Status and body, with single quotes for double ones. */
+    /** The status and body as one text, with single quotes in place of double quotes. */
     String shown() {
       return status + " " + text().replace('"', '\'');
     }

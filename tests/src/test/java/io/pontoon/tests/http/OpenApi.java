@@ -12,7 +12,10 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Checks responses against the served description, and tracks which operations have succeeded. */
+/**
+ * Checks responses against the OpenAPI description that the router serves, and tracks which
+ * operations have succeeded.
+ */
 final class OpenApi {
   private final JsonObject root;
   private final Set<String> unseen = new TreeSet<>();

@@ -30,7 +30,10 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** One node and routers in this process. Every response is checked against the description. */
+/**
+ * Tests the REST API with one node and routers in this process. Every response is checked against
+ * the OpenAPI description.
+ */
 @Tag("integration")
 final class RestApiTest {
   private static final String OK = "200 {'success':true,'data':'OK'}";

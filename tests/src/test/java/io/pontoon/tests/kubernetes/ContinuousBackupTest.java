@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
-/** A release is archived, deleted with its volumes, and restored by the README's commands. */
+/** A Helm release is archived, deleted with its volumes, and restored by the README's commands. */
 @Tag("kubernetes")
 @ResourceLock(Release.CLUSTER)
 final class ContinuousBackupTest {
@@ -40,7 +40,7 @@ final class ContinuousBackupTest {
     try (KubernetesClient client = new KubernetesClientBuilder().build()) {
       Release first = Release.in(client, directory, namespace, "");
       first.type("command kubectl create namespace " + namespace);
-      // A missing SeaweedFS would only skip the test, and a release must not pass without it.
+      // A missing SeaweedFS must fail this test and not skip it, because publishing depends on it.
       try (SeaweedServer store = assertDoesNotThrow(() -> SeaweedServer.start(ownAddress(first)))) {
         String own = System.getProperty("kubernetes.values", "");
         Files.writeString(
@@ -146,7 +146,7 @@ final class ContinuousBackupTest {
     return content;
   }
 
-  /** Waits until a point later than this call can be restored. */
+  /** Waits until the archive has a restorable point that is later than the start of this call. */
   private static void awaitArchived(Release release) {
     long began = System.nanoTime();
     try (RespConnection client = connect(release)) {

@@ -28,7 +28,7 @@ class ManualExamplesTest {
     assertTrue(start.find(), "the README no longer says how to start its demonstration");
     try (Terminal terminal = new Terminal()) {
       terminal.type(start.group(1));
-      // The demonstration comes first, so that no other example prepares the cluster for it.
+      // Run the README's demonstration first, so that it cannot rely on data from another example.
       Example.of("README.md").reversed().forEach(terminal::type);
       int typed = 0;
       for (String page : Example.pages()) {

@@ -73,7 +73,10 @@ class ManualProceduresTest {
         .filter(page -> !List.of(DEPLOY, BACKUP, ProductionPageTest.PAGE).contains(page));
   }
 
-  /** A comment in an example may name the options of the cluster. */
+  /**
+   * Runs a page against {@code pontoon dev}. If a comment on the page gives that command with
+   * options, they are used.
+   */
   @ParameterizedTest
   @MethodSource("otherPages")
   void aPageBesideADevelopmentCluster(String page) {

@@ -25,9 +25,10 @@ import java.util.regex.Pattern;
  * examples keep their ports, so a test must hold the lock {@link #PORTS}.
  *
  * <p>No command may fail unless its page says so. In a transcript, the lines below a command are
- * its reply. A comment promises the output if it begins with a quoted text or JSON, and its
- * beginning if it begins with a word in capitals. With {@code shows "text"}, the command is
- * repeated until its output contains that text.
+ * its expected reply. A comment after a command can also state the expected output: all of it if
+ * the comment begins with a quoted text or JSON, and its beginning if the comment begins with a
+ * word in capitals. With {@code shows "text"}, the command is repeated until its output contains
+ * that text.
  */
 final class Terminal implements AutoCloseable {
   static final String PORTS = "the default ports";
@@ -138,8 +139,8 @@ final class Terminal implements AutoCloseable {
   }
 
   /**
-   * Runs a command in bash. Its words are also passed after the script, because the launcher must
-   * see which processes they kill.
+   * Runs a command in bash. Its words are also passed as unused arguments, so that the test
+   * launcher can see which processes the command kills.
    */
   private Processes.Ended bash(String command) {
     String script =
@@ -157,8 +158,8 @@ final class Terminal implements AutoCloseable {
    */
   private record Step(String connection, String command, List<String> reply) {
     /**
-     * Whether this step has an open transaction. A transaction must be one step, because the ECHO
-     * that ends a step would be queued in it.
+     * Whether this step has a MULTI without its EXEC. A transaction must be sent as one step,
+     * because the ECHO that marks the end of a step would be queued in it.
      */
     boolean isOpenTransaction() {
       return command.startsWith("MULTI") && !command.endsWith("EXEC");

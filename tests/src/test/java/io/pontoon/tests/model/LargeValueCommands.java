@@ -75,7 +75,10 @@ final class LargeValueCommands {
       vector: VCARD <key> ; VGETATTR <key> <member> ; VSETATTR <key> <member> {"a":"<large>"} ; VRANGE <key> - + <p>
       """;
 
-  /** How commands are sent. Among mixed ones, scripts that do not declare their keys occur too. */
+  /**
+   * How commands are sent. {@code MIXED} combines the other kinds, and adds scripts that do not
+   * declare their keys.
+   */
   private enum Kind {
     COMMAND,
     MULTI,
@@ -111,10 +114,13 @@ final class LargeValueCommands {
         .flatMap(tag -> IntStream.range(0, 2 * KEYS).mapToObj(number -> tag + letter + number));
   }
 
-  /** Two pipelines. The first ends with the copies, so that they can be compared unchanged. */
+  /**
+   * Returns the two pipelines of a round. The first ends by copying values, so that the copies can
+   * be compared before the second changes them.
+   */
   List<List<List<String>>> nextRound() {
     String type = TYPES.get(rounds++ % 2 == 0 ? random.nextInt(2) : rounds / 2 % TYPES.size());
-    // Types share their keys and so replace each other, but Redis cannot copy a vector set.
+    // All types use the same keys, except vector sets, which Redis cannot copy.
     canCopy = !type.equals("vector");
     List<String> pool = new ArrayList<>(names(canCopy ? "k" : "w").toList());
     if (random.nextInt(4) > 0) {
@@ -182,7 +188,10 @@ final class LargeValueCommands {
     }
   }
 
-  /** A script that returns its calls' replies. Only one that declares its keys is pipelined. */
+  /**
+   * Builds a script that executes the commands and returns their replies. Routers pipeline it only
+   * if it declares its keys.
+   */
   private List<String> script(List<List<String>> commands, boolean declaresKeys) {
     List<String> declared = new ArrayList<>();
     List<String> arguments = new ArrayList<>();
@@ -248,7 +257,10 @@ final class LargeValueCommands {
     return "m" + number + "v".repeat(number % 40 == 7 ? 3000 : number % 5 * 25);
   }
 
-  /** The texts for consecutive numbers, often more than a listpack holds. */
+  /**
+   * Joins the results of {@code text} for a random range of numbers, often more than fit in a Redis
+   * listpack.
+   */
   private String run(IntFunction<String> text) {
     int first = random.nextInt(random.nextBoolean() ? 12 : 200);
     return join(1 + random.nextInt(250), number -> text.apply(first + number));

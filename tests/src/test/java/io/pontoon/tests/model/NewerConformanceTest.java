@@ -23,7 +23,10 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The commands of Redis 8.8 and Valkey 9.1 give the same replies and keyspace events as there. */
+/**
+ * The commands of Redis 8.8 and Valkey 9.1 give the same replies and keyspace events in Pontoon as
+ * in those servers.
+ */
 @ForEachGroupCount
 @ExtendWith(TargetExtension.class)
 @ResourceLock(TargetExtension.LOCK)
@@ -110,7 +113,7 @@ class NewerConformanceTest {
               .filter(key -> pair.theirs.client().call("EXISTS", key).number() == 1)
               .forEach(pair::swapDumps);
           pair.compare(
-              "VSIM f32 VALUES 6 1 2 3 4 5 6 EF 999 COUNT 999"); // Redis follows our links.
+              "VSIM f32 VALUES 6 1 2 3 4 5 6 EF 999 COUNT 999"); // Redis searches our graph.
         }
       }
     }

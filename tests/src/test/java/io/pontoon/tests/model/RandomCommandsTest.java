@@ -28,7 +28,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
 /**
- * Random commands choose uniformly, and independently of their neighbours, however they are sent.
+ * Commands that pick at random choose uniformly, and independently of the commands before and after
+ * them, however they are sent.
  */
 @ForEachGroupCount
 @ExtendWith(TargetExtension.class)
@@ -153,8 +154,8 @@ class RandomCommandsTest {
       for (int i = 0; i < calls; i += BATCH) {
         for (Reply reply : batch(command.replace("SIZE", "" + size), mode)) {
           List<Reply> all = reply.parts() == null ? List.of(reply) : reply.parts();
-          // Distinct elements are not independent and may be sorted, so only one of them is
-          // sampled.
+          // The elements of a reply with a positive count are distinct and may be sorted, so they
+          // are not independent and only one is sampled.
           (command.endsWith("-5") ? all : List.of(all.get(random.nextInt(all.size()))))
               .forEach(
                   each ->

@@ -119,7 +119,7 @@ final class ServerPair implements AutoCloseable {
     }
   }
 
-  /** Each side restores the key as the other has dumped it. */
+  /** Dumps the key on both servers, and restores each dump on the other server. */
   void swapDumps(String key) {
     String fromTheirs = theirs.dump(key);
     theirs.restore(key, ours.dump(key));
@@ -184,7 +184,10 @@ final class ServerPair implements AutoCloseable {
                       + Double.parseDouble(found.group(1)));
     }
 
-    /** Rounds the idle times in a reply. A released entry counts as idle since 1970. */
+    /**
+     * Rounds the idle times in a reply, and caps them, because a released stream entry counts as
+     * idle since 1970.
+     */
     private static String roundIdleTimes(String reply) {
       return IDLE.matcher(reply)
           .replaceAll(

@@ -34,7 +34,8 @@ final class Uniformity {
           IntStream.range(lag, sample.size())
               .map(i -> Math.floorMod(sample.get(i) - sample.get(i - back), range))
               .toArray();
-      // Counting only the repetitions needs a much smaller sample than counting each difference.
+      // The second test counts only equal numbers, which needs a much smaller sample than counting
+      // every difference.
       if (isUnlikely(IntStream.of(differences), range, _ -> 1.0 / range)
           || isUnlikely(
               IntStream.of(differences).map(Integer::signum),

@@ -303,7 +303,10 @@ class OutageTest {
     expect(shown(title, BROKEN), Map.of("{}", value));
   }
 
-  /** Runs all checks. Exactly these alerts fire; a name is followed by its node, if it has one. */
+  /**
+   * Runs all checks, and asserts that exactly these alerts fire. The name of an alert about a node
+   * is followed by a space and the node.
+   */
   private void alerts(String... names) throws IOException {
     Map<String, Double> expected = new LinkedHashMap<>();
     for (String name : names) {

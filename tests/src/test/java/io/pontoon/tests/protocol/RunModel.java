@@ -17,11 +17,14 @@ import java.util.Set;
  */
 final class RunModel {
   enum Kind {
-    /** Sends both writes as one run. */
+    /** A client that pipelines both writes, and reserves both keys first. */
     RUN,
-    /** Sends both writes in one message to the lane that it believes to lead both groups. */
+    /**
+     * A client that sends both writes in one message, to the lane that it believes to lead both
+     * groups.
+     */
     JOINT_RUN,
-    /** Sends its second write after the reply to the first. */
+    /** A client that sends its second write after the reply to the first. */
     WRITER,
     /** Like {@code WRITER}, but with reads, which do not go through the log unless they must. */
     READER,
@@ -40,11 +43,19 @@ final class RunModel {
     RESERVES_LOCKED_KEYS,
     OVERLOOKS_UNAPPLIED_PREPARES,
     RESERVATION_ENDS_BEFORE_APPLY,
-    /** The lane takes the part of a joint round whose key it could reserve. */
+    /**
+     * A lane that can reserve only one key of a joint round accepts that write, and refuses the
+     * other.
+     */
     TAKES_PART_OF_A_ROUND,
-    /** The router resends the part of a joint round to a new leader before the lane has decided. */
+    /**
+     * The router resends one write of a joint round to a new leader, before the first lane has
+     * accepted or refused the round.
+     */
     RESENDS_AN_UNDECIDED_ROUND,
-    /** A leader dies or its reservation expires. This is the documented exception. */
+    /**
+     * A leader dies or its reservation expires. The documentation allows reordering in this case.
+     */
     LEADER_FORGETS
   }
 
@@ -58,11 +69,11 @@ final class RunModel {
   private enum Phase {
     IDLE,
     RESERVED,
-    /** Its reservation was granted, and the leader no longer has it. */
+    /** The client's reservation was granted, but the leader has lost it. */
     FORGOTTEN,
     REFUSED,
     LOGGED,
-    /** In the log, with a reservation that lasts until it is applied. */
+    /** The write is in the log, and its key stays reserved until the write is applied. */
     LOGGED_RESERVED,
     LOCKED,
     DONE
@@ -140,7 +151,10 @@ final class RunModel {
     }
   }
 
-  /** A step whose key was not reserved, or that follows such a step, is sent later by itself. */
+  /**
+   * Adds the successor states for a client of kind {@code RUN}. If a key could not be reserved, its
+   * write and any later write are sent one at a time.
+   */
   private void run(
       List<Group> state, int group, int client, Phase own, Phase other, boolean isFirst) {
     boolean answered = other != Phase.IDLE || flaw == Flaw.SENDS_BEFORE_ALL_HAVE_ANSWERED;
@@ -162,8 +176,9 @@ final class RunModel {
   }
 
   /**
-   * The lane may refuse at any time, because a leadership may have left. The router then sends the
-   * writes in turn. A round that is taken enters both logs in one step.
+   * Adds the successor states for a client of kind {@code JOINT_RUN}. The lane may always refuse
+   * the round, because it may no longer lead both groups; the router then sends the writes one at a
+   * time. An accepted round enters both logs in one step.
    */
   private void jointRun(
       List<Group> state, int group, int client, Phase own, Phase other, boolean isFirst) {
@@ -203,7 +218,7 @@ final class RunModel {
     return group.log.stream().anyMatch(client -> clients.get(client).kind == kind);
   }
 
-  /** A command for the log waits while its key is reserved. */
+  /** Appends the client's command to the group's log, unless the key is reserved. */
   private void propose(List<Group> state, int group, int client) {
     if (!state.get(group).phases.contains(Phase.RESERVED)
         || flaw == Flaw.WRITES_IGNORE_RESERVATIONS) {

@@ -13,7 +13,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** A run over groups keeps its order with any two other clients, and needs each of its rules. */
+/**
+ * Checks {@link RunModel}: a pipeline over two groups keeps its order alongside any two other
+ * clients, and loses it if any rule of the protocol is dropped.
+ */
 class RunModelTest {
   /**
    * The combinations of clients. Transactions lock the groups in ascending order, as they do when

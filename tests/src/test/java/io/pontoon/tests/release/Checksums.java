@@ -31,7 +31,10 @@ final class Checksums {
     return replay(directory, _ -> {});
   }
 
-  /** Also shows each group's state machine to {@code atEnd}, after its last entry. */
+  /**
+   * Replays the directory, and also passes each group's state machine to {@code atEnd} after its
+   * last entry.
+   */
   @SuppressWarnings("EnumOrdinal") // the log stores the ordinal of an entry kind
   static List<String> replay(Path directory, Consumer<StateMachine> atEnd) throws IOException {
     try (Disk disk = Disk.readOnly(directory)) {

@@ -10,7 +10,7 @@ import java.util.stream.Collectors;
 
 /**
  * How the reply to a command is compared with its recording. Errors are always compared exactly,
- * and so are the replies of all rows that no constant names.
+ * and so are the replies of commands that no constant lists.
  */
 enum Comparison {
   /** The order of the elements is not defined. */
@@ -26,11 +26,16 @@ enum Comparison {
           + " object|idletime object|freq memory|usage json.debug|memory client|id xpending"
           + " xinfo|consumers xinfo|stream command|count slowlog|len ft.info ft.profile ft.hybrid"),
 
-  /** A description of the server, which must keep all its names and may get more. */
+  /**
+   * The reply describes the server. It must keep all recorded field names, and may gain new ones.
+   */
   SAME_NAMES(
       "info client|info client|list cluster|info memory|stats stats hello acl|cat command|list"),
 
-  /** The content is random, is meant for people, or describes the machines. */
+  /**
+   * Only the reply's type is compared, because its content is random, is meant for people, or
+   * describes the machines.
+   */
   SAME_TYPE(
       "srandmember spop hrandfield zrandmember vrandmember randomkey scan dump function|dump"
           + " acl|genpass acl|log lolwut latency|.* slowlog|get hotkeys|get memory|doctor"
@@ -39,7 +44,7 @@ enum Comparison {
           + " upgrade|status locality locality|.* cluster|(slots|shards|nodes|myid|myshardid|links)"
           + " function|stats activity|.*"),
 
-  /** A read at a weak level may miss the writes before it. */
+  /** Any value is accepted, because a read at a weak consistency level may miss earlier writes. */
   ANY_VALUE(""),
 
   EXACT("");
@@ -118,7 +123,10 @@ enum Comparison {
     return reply.parts() == null ? List.of(reply) : reply.parts();
   }
 
-  /** The names in the lines of a text, or the words among the parts of any depth. */
+  /**
+   * The field names in a reply: those at the start of a text's lines, or the words at any depth of
+   * an array.
+   */
   private static Set<String> names(Reply reply) {
     Set<String> names = new TreeSet<>();
     if (reply.parts() == null) {

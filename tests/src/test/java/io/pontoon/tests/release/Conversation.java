@@ -67,7 +67,10 @@ record Conversation(String name, List<List<String>> commands, List<Reply> replie
     return commands.getFirst().equals(List.of("FLUSHALL"));
   }
 
-  /** Whether no other conversation can change its replies. */
+  /**
+   * Whether the conversation uses only its own keys, so that no other conversation can change its
+   * replies.
+   */
   boolean hasOwnKeys() {
     return name.startsWith(DRAWN) && !beginsEmpty();
   }

@@ -6,9 +6,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Records the conversations of a release. Unlike {@link Recorder} it runs on today's jars, because
- * it draws commands from today's table. A second cluster must give the same replies, so that no
- * recording depends on a clock or a seed.
+ * Records the conversations of a release. Unlike {@link Recorder}, it runs on the current build's
+ * jars, because it generates commands from the current command table. A second cluster must give
+ * the same replies, so that no recording depends on a clock or a seed.
  */
 public final class ConversationRecorder {
   private ConversationRecorder() {}
@@ -48,7 +48,10 @@ public final class ConversationRecorder {
     Files.move(file, release.conversations());
   }
 
-  /** The script and the manual in both protocols, without the commands that the release lacks. */
+  /**
+   * The conversations from {@code conversations.txt} and the manual, in RESP2 and RESP3, without
+   * the commands that the release lacks.
+   */
   private static List<Conversation> written(Path checkout, List<String> rows) throws Exception {
     Path script = Path.of(ConversationRecorder.class.getResource("/conversations.txt").toURI());
     List<Conversation> written = new ArrayList<>(ScriptedConversations.read(script));

@@ -17,11 +17,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * The recordings cover every row, and their comparison fails for every difference that is not
- * listed.
+ * The recorded conversations cover every command, and comparing them fails for every difference
+ * that {@code corrections.txt} does not list.
  */
 final class ConversationsTest {
-  /** The rows without a conversation, and why. */
+  /** The commands that no conversation covers, each with the reason. */
   private static final Map<String, String> UNRECORDED =
       Map.of(
           "shutdown", "it could stop the router",

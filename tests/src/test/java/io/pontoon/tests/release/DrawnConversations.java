@@ -58,7 +58,9 @@ final class DrawnConversations {
   private String prefix = "";
   private int serial;
 
-  /** Asks the release at this port for the arguments that only a server can make. */
+  /**
+   * Asks the release at this port for the arguments that only a server can produce, such as dumps.
+   */
   DrawnConversations(List<String> rows, int port) {
     this.rows = rows;
     types =
@@ -119,7 +121,7 @@ final class DrawnConversations {
    * and key 3 has another type.
    */
   private Conversation draw(CommandSpec row) {
-    // Which of several errors these rows report depends on the groups of their keys.
+    // These commands get keys of one slot, because over several groups their error may vary.
     prefix = row.name().matches("xread.*|json.mset") ? "{" + ++serial + "}:" : ++serial + ":";
     String type = TYPES.containsKey(row.group()) ? row.group() : pick(types);
     if (row.name().startsWith("sort") && types.contains("list")) {

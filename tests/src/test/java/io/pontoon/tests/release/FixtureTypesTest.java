@@ -28,8 +28,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("integration")
 final class FixtureTypesTest {
   /**
-   * The forms that cannot occur: a string is always stored in its cell, and these other types are
-   * paged at any size.
+   * The combinations of size and type that cannot occur: a string is never paged, and the other
+   * listed types are paged at any size.
    */
   private static final Set<String> IMPOSSIBLE =
       Set.of(

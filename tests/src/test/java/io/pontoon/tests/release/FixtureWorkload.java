@@ -48,7 +48,7 @@ final class FixtureWorkload implements AutoCloseable {
 
   /** Writes the log tail; call it when the snapshots are on disk. */
   void runAfterSnapshots() {
-    run("DEL old:string:pieced"); // so that the checksum after each later entry need not read it
+    run("DEL old:string:pieced"); // keeps the checksums of later entries cheap
     run("CONFIG SET zset-max-listpack-entries 32 maxmemory-samples 7 tcp-keepalive 120");
     run("ACL SETUSER bob off nopass allkeys +@all -flushall");
     finishWaits("old");
@@ -166,7 +166,7 @@ final class FixtureWorkload implements AutoCloseable {
     call("EVAL", undeclared, "0", p + ":time:undeclared:");
   }
 
-  /** The hash tags {@code a} to {@code h} cover both groups. */
+  /** Writes transactions. Their hash tags {@code a} to {@code h} cover both groups. */
   private void transactions(String p) {
     run("WATCH {a}%s:count", p);
     run("MULTI");
@@ -205,7 +205,10 @@ final class FixtureWorkload implements AutoCloseable {
     run("XADD %s:newer:stream IDMP producer first * n 6", p);
   }
 
-  /** The first script runs in slices in one group, and the second in chunks over both groups. */
+  /**
+   * Runs two long scripts: one that a single group executes over several log entries, and one that
+   * writes to both groups.
+   */
   private void longScripts(String p) {
     String sliced = "for i = 1, 30000 do redis.call('HINCRBY', KEYS[1], i % 10, i) end";
     call("EVAL", sliced, "1", p + ":long:sliced");
@@ -259,7 +262,10 @@ final class FixtureWorkload implements AutoCloseable {
     many("BF.MADD", p + ":bloom", 1_500, i -> "e" + i);
   }
 
-  /** Both encodings, several chunks, and rules with open buckets into both groups. */
+  /**
+   * Writes time series with both encodings and several chunks, and compaction rules with open
+   * buckets whose destinations are in both groups.
+   */
   private void timeSeries(String p) {
     String key = p + ":series:large";
     run("TS.CREATE %s CHUNK_SIZE 128 DUPLICATE_POLICY SUM LABELS kind fixture phase %s", key, p);
@@ -287,7 +293,10 @@ final class FixtureWorkload implements AutoCloseable {
     run("TDIGEST.MERGE %s:digest:merged 1 %s:digest", p, p);
   }
 
-  /** The script stores a dump, whose links every replay must therefore reproduce. */
+  /**
+   * Writes arrays and vector sets. A script stores the dump of a vector set, so every replay must
+   * reproduce the same graph links.
+   */
   private void arraysAndVectorSets(String p) {
     run("ARMSET %s:array:sparse 1 a 9000 2.5 18446744073709551614 last", p);
     many("ARINSERT", p + ":array:large", LARGE, i -> i + "x".repeat(30));
@@ -416,7 +425,7 @@ final class FixtureWorkload implements AutoCloseable {
 
   private void finishWaits(String p) {
     for (String key : List.of("{a}%s:early-target", "{b}%s:early-target")) {
-      push(key, p); // release 364e894f wakes the move, which finds nothing and replies nil
+      push(key, p); // release 364e894f wakes the blocked move, which replies nil
     }
     for (String key : List.of("early-source", "timed-out")) {
       push("{a}%s:" + key, p);

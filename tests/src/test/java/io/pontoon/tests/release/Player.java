@@ -13,7 +13,7 @@ import java.util.function.Supplier;
 
 /** Sends conversations to a cluster, each on a connection of its own. */
 final class Player {
-  /** Bounds the unread replies, so that neither side blocks in a write. */
+  /** The maximum number of unread replies, so that neither client nor server blocks in a write. */
   private static final int PIPELINE_MAX = 200;
 
   /** The number of conversations with separate keys that run concurrently. */
@@ -101,7 +101,7 @@ final class Player {
         operator.call("ACL", "DELUSER", user);
       }
     }
-    // Each flush waits until no router has the scripts any more, so it is sent only if it matters.
+    // These flushes are slow, since they wait for all routers, so send them only before scripts.
     if (next.commands().stream()
         .map(Conversation::rowOf)
         .anyMatch(row -> row.matches("evalsha.*|fcall.*|script.*|function.*"))) {

@@ -41,7 +41,7 @@ public final class Recorder {
   private void write(ReleaseRecord release) throws Exception {
     processes.startCluster();
     Path archive = work.resolve("archive");
-    // An encrypted archive would not compress; ArchiveFormatTest has a small one.
+    // The archive is not encrypted, so that it compresses. ArchiveFormatTest covers encryption.
     processes.start(
         "archive",
         "run",

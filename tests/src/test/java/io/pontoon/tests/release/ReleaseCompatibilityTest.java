@@ -14,12 +14,15 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** A failure here means that an upgrade would break. Fix the code; never rewrite the records. */
+/**
+ * Checks this build against the recordings of all releases. A failure means that an upgrade would
+ * break: fix the code, and never rewrite the recordings.
+ */
 @Tag("integration")
 final class ReleaseCompatibilityTest {
   /**
    * The releases whose replies are checked here, one for each announced Redis version. {@link
-   * ReleaseRepliesTest} replays all releases, at each stage.
+   * ReleaseRepliesTest} checks all releases, at each stage of an upgrade.
    */
   private static final Set<String> WITH_REPLIES = Set.of("79719b98", "39709de4");
 

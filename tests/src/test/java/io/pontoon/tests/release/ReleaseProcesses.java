@@ -18,7 +18,10 @@ final class ReleaseProcesses implements AutoCloseable {
   private final int nodePort;
   private final List<Process> processes = new ArrayList<>();
 
-  /** {@code work} takes the logs and the data. {@code firstPort} and the next one must be free. */
+  /**
+   * Logs and data are written to {@code work}. {@code firstPort} and the port after it must be
+   * free.
+   */
   ReleaseProcesses(Path launcher, Path work, int firstPort) {
     this.launcher = launcher;
     this.work = work;

@@ -59,7 +59,8 @@ record ReleaseRecord(Path directory) {
   }
 
   /**
-   * The first release has this in place of {@link #data}, because it needs {@code pontoon migrate}.
+   * The data directory of the first release, which is stored instead of {@link #data} because it
+   * needs {@code pontoon migrate}.
    */
   Path firstFormat() {
     return directory.resolve("first-format.zip");

@@ -13,8 +13,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Replays every release's conversations in each situation in which its clients can reach this
- * build.
+ * Replays every release's conversations against this build: before and after {@code UPGRADE
+ * FINISH}, and after a restore.
  */
 @Tag("integration")
 @Tag("long")

@@ -22,7 +22,7 @@ import java.util.function.UnaryOperator;
 
 /**
  * The table of alerts, each with a way to provoke its condition in a simulated cluster. Clients use
- * the first router, so that the second one must learn of their troubles from the nodes.
+ * only the first router, so the second router must learn of each problem from the nodes.
  */
 abstract class AlertConditions extends Scenario {
   /**
@@ -90,7 +90,7 @@ abstract class AlertConditions extends Scenario {
           new Row("ArchiveBehind warning", it -> it.archive(90_000, 0, 0)),
           new Row("ArchiveGap warning", it -> it.archive(0, 0, 1)),
           new Row("ArchiveBaseOld warning", it -> it.archive(0, Duration.ofDays(3).toMillis(), 0)),
-          // The simulator has no TLS, so these set the expiry that a process takes from its files.
+          // The simulator has no TLS, so these rows set the certificate's expiry directly.
           new Row(
               "CertificateEnds critical",
               it -> it.node(1).core().certificateExpiry(() -> it.inHours(5))),
@@ -238,8 +238,8 @@ abstract class AlertConditions extends Scenario {
   }
 
   /**
-   * Restarts a node from an old copy of its data. The second node stays down, so that no majority
-   * can refill the old copy.
+   * Restarts node 3 from an old copy of its data. Node 2 stays down, so that no majority can bring
+   * node 3 up to date.
    */
   private void restoreOldCopy() {
     SimDisk copy = node(3).disk().copy();

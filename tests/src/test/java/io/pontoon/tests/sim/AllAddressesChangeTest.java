@@ -30,8 +30,8 @@ final class AllAddressesChangeTest {
   }
 
   /**
-   * If the founders move after the joined node has started again, neither side has an address of
-   * the other, and only a restart with current seeds helps.
+   * If the founders change their addresses after the node that joined later has restarted, neither
+   * side knows an address of the other. Only a restart with current seed addresses then helps.
    */
   @ParameterizedTest
   @ValueSource(booleans = {false, true})

@@ -48,7 +48,10 @@ final class BackPressureTest extends Scenario {
     }
   }
 
-  /** Two of the four groups have their leader on one node, and give their replies the same id. */
+  /**
+   * Two of the four groups have their leader on the same node, and use the same ID for their long
+   * replies.
+   */
   @Test
   @Tag("long")
   void longRepliesOfSeveralGroupsAreNotMixedUp() {

@@ -36,7 +36,7 @@ final class BufferBudgetTest extends Scenario {
                 .with(NodeConfig.RAFT_LOG_BYTES_MAX, 8L << 20));
   }
 
-  /** The sum over a node's replicas, at the node where it is largest. */
+  /** Sums {@code bytes} over each node's replicas, and returns the largest sum. */
   private long most(ToLongFunction<Replica> bytes) {
     long most = 0;
     for (SimNode node : world.nodes()) {

@@ -89,7 +89,7 @@ final class CatchUpTest extends Scenario {
   @Test
   void theIdleMetaGroupDoesNotKeepTheLog() {
     startWithData(0);
-    pass(60 * SECOND); // Followers keep their logs for this long after the start.
+    pass(60 * SECOND); // followers keep their whole logs for the first minute
     write(8 * KEYS);
 
     await("a truncated log", () -> leader(GROUP).core().wal().status().oldestSegment() > 1);

@@ -9,7 +9,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A read at any level gets its turn at a key that transactions lock without a gap. */
+/**
+ * A read at any consistency level is served even if transactions keep its key locked continuously.
+ */
 @Tag("integration")
 final class ContendedReadsTest extends Scenario {
   private static final int WRITERS = 6;

@@ -128,7 +128,10 @@ final class EvictionAcrossGroupsTest extends Scenario {
     check("DBSIZE", ":12");
   }
 
-  /** The transaction may itself be one of the writes that wait for eviction. */
+  /**
+   * A transaction locks a key that eviction would choose, and may itself be waiting for eviction to
+   * free memory.
+   */
   @Test
   void aLockedKeyDoesNotStopEviction() {
     start(
@@ -152,7 +155,10 @@ final class EvictionAcrossGroupsTest extends Scenario {
     judge();
   }
 
-  /** The router sends the commit after the write, and only the commit lets eviction continue. */
+  /**
+   * A transaction locks all keys, so eviction cannot continue until it commits. The router sends
+   * that commit after a write that is waiting for eviction.
+   */
   @ParameterizedTest
   @ValueSource(ints = {1, 2})
   void aLockOfAllKeysEndsAlthoughEvictionIsBehind(int lanes) {

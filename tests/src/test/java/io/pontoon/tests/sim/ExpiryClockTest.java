@@ -8,7 +8,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** After a full outage, only the logs show which of two wall clocks is wrong. */
 @Tag("integration")
 final class ExpiryClockTest extends Scenario {
-  /** The outdated node sees the wrong clock first, and the last node then sees both. */
+  /**
+   * After the outage, the node with the outdated log first meets the node with the wrong clock. The
+   * third node starts last, and meets both.
+   */
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5, 6})
   void aNodeWithAnOutdatedLogDoesNotAdoptAWallClockThatIsBehindAnotherLog(long seed) {

@@ -127,7 +127,10 @@ final class IdleTimeTest extends Scenario {
   private static final Map<String, String> DOCUMENT_READS =
       new TreeMap<>(Map.of("ft.get", "hash FT.GET i {ID}key", "ft.mget", "hash FT.MGET i {ID}key"));
 
-  /** The other reads without keys see only names, indexes, or rows that were loaded before. */
+  /**
+   * The other read commands without key arguments. They read no value, only names, indexes or
+   * results that were loaded earlier.
+   */
   private static final String READS_NO_VALUE =
       "randomkey|keys|scan|dbsize|lolwut|ts.queryindex|ft.(_list|info|cursor|tagvals|explain|explaincli"
           + "|syndump|dictdump|spellcheck)";

@@ -74,7 +74,10 @@ final class InfoFieldsTest extends AlertConditions {
     return listed.endsWith("*") ? name.startsWith(listed.replace("*", "")) : listed.equals(name);
   }
 
-  /** The names in code spans, each with the value after its colon, if any. */
+  /**
+   * Parses a page of the manual: returns the field names in its code spans, each with the value
+   * after its colon, if any.
+   */
   private static Map<String, String> listed(String text) {
     Map<String, String> fields = new TreeMap<>();
     CODE.matcher(text)

@@ -14,7 +14,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Runs whose groups are all led by one lane, which travel in one message. */
+/**
+ * Tests pipelines whose groups are all led by one lane. The router sends their reservations and
+ * batches in one message, a joint round.
+ */
 @Tag("integration")
 final class JointRoundsTest extends Scenario {
   private String first;
@@ -24,8 +27,8 @@ final class JointRoundsTest extends Scenario {
   private SimClient client;
 
   /**
-   * Starts the cluster and sends a first run, which opens the sessions with a round of
-   * reservations.
+   * Starts the cluster and sends a first pipeline, whose separate round of reservations opens the
+   * router's sessions.
    */
   private void startPacked() {
     startPacked(3_600_000);
@@ -81,7 +84,10 @@ final class JointRoundsTest extends Scenario {
     assertEquals(List.of(":1", ":1"), awaitAll(replies));
   }
 
-  /** The router learns of the new leader while its round is still in flight to the old one. */
+  /**
+   * One group gets a new leader, and the router learns of it while its joint round is still in
+   * flight to the old leader.
+   */
   @ParameterizedTest
   @ValueSource(ints = {1, 2})
   void aRunKeepsItsOrderWhenLeadershipSeparates(int leaving) {
@@ -114,7 +120,8 @@ final class JointRoundsTest extends Scenario {
     separateLeaderOf(3);
     delay(home, router(1), 450 * MILLI);
 
-    // The refused round leaves a gap in the session of group 1, which the later run must not pass.
+    // The refused round leaves a gap in group 1's sequence numbers. The later pipeline must not
+    // overtake the missing batch.
     await("the later run", () -> call("GET " + second).equals("$1"));
 
     check("GET " + first, "$1");
@@ -145,7 +152,8 @@ final class JointRoundsTest extends Scenario {
   }
 
   /**
-   * Only the second group's entry reaches the followers, because the first has no Append to spare.
+   * Only the second group's entry reaches the followers, because the first group may send no
+   * further Append until its previous one is answered.
    */
   @Test
   void eachCommandRunsOnceIfOnlySomeEntriesWereReplicated() {
@@ -166,7 +174,10 @@ final class JointRoundsTest extends Scenario {
     check("MGET " + first + " " + second, "[$1, $1]");
   }
 
-  /** Another router changes the keys after the reads were sent, which would fail a validation. */
+  /**
+   * Another router changes the keys after the reads were sent. Reads that had to validate their
+   * snapshot would then be repeated.
+   */
   @ParameterizedTest
   @ValueSource(strings = {"MGET %s %s", "GET %s; GET %s", "MGET %1$s %2$s; MGET %2$s %1$s"})
   void readsOfOneLaneAreNotRepeatedAfterAChange(String line) {
@@ -182,8 +193,9 @@ final class JointRoundsTest extends Scenario {
   }
 
   /**
-   * The first group's entries wait for its only Append, so the run's write to the second is applied
-   * before the MSET that the run follows.
+   * The first group's entries wait until its Append in flight is answered. So the pipeline's write
+   * to the second group is applied before an MSET that precedes the pipeline in the first group's
+   * log.
    */
   @Test
   void aReadThatSeesARunSeesTheWritesThatTheRunFollows() {

@@ -28,7 +28,10 @@ final class LastFounderTest extends Scenario {
     check("GET k", "$v");
   }
 
-  /** A node with an empty disk relays no gossip, so only the seeds bring the others together. */
+  /**
+   * A node with an empty disk relays no gossip, so the other two nodes can find each other only
+   * through their seed addresses.
+   */
   @Test
   void twoNodesWithNewAddressesFindEachOtherBesideOneWithAnEmptyDisk() {
     SimNode founder = replaceTwoFounders();
@@ -101,7 +104,10 @@ final class LastFounderTest extends Scenario {
     check("GET k", "$v");
   }
 
-  /** The router's map has the old directory of the only node that it can still find. */
+  /**
+   * The router can reach only one node. That node was wiped, so the router's cluster map still has
+   * the ID of its former data directory.
+   */
   @Test
   void aRouterGetsTheMapFromANamedNodeThatWasWipedAndHasMoved() {
     SimNode founder = replaceTwoFounders();
@@ -129,7 +135,7 @@ final class LastFounderTest extends Scenario {
     check("GET k", "$v");
   }
 
-  /** Returns the founder that stays. */
+  /** Replaces two of the founding nodes by new nodes, and returns the founder that stays. */
   private SimNode replaceTwoFounders() {
     start(1);
     check("SET k v", "+OK");

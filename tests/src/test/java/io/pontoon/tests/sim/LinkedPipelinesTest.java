@@ -18,7 +18,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The cost and the order of pipelines whose commands may reach linked keys. */
+/**
+ * Tests the cost and order of pipelines whose commands may also write keys that they do not name,
+ * such as the destination of a compaction rule.
+ */
 @Tag("integration")
 final class LinkedPipelinesTest extends Scenario {
   private static final int SERIES = 100;
@@ -45,11 +48,14 @@ final class LinkedPipelinesTest extends Scenario {
       pass(MILLI / 10);
     }
     replies.forEach(reply -> assertFalse(reply.get().startsWith("-"), reply.get()));
-    pass(50 * MILLI); // Commits follow the reply.
+    pass(50 * MILLI); // commits arrive after the client's reply
     return new Cost(entries() - before, nanos, replies.getLast().get());
   }
 
-  /** Asserts that the linked pipeline needs far fewer round trips than one for each series. */
+  /**
+   * Asserts that the pipeline on series with compaction rules needs far fewer round trips than it
+   * has series.
+   */
   private static void assertFewRounds(Cost plain, Cost linked, String last) {
     assertTrue(linked.last().contains(last), linked.last());
     assertTrue(linked.entries() <= 6 * plain.entries(), linked + " against " + plain);
@@ -98,7 +104,10 @@ final class LinkedPipelinesTest extends Scenario {
     assertFewRounds(plain, pipeline("TS.DELETERULE raw# day#"), "OK");
   }
 
-  /** Buckets of three seconds end while the pipelines are sent, at a time that the log chooses. */
+  /**
+   * Three-second compaction buckets close while the pipelines are sent. The samples get their
+   * timestamps from the log, so the router cannot predict when.
+   */
   @Test
   void noLaterWriteOvertakesASampleThatEndsABucket() {
     start(Long.getLong("test.seed", 1));
@@ -128,7 +137,10 @@ final class LinkedPipelinesTest extends Scenario {
     assertEquals("[[:0, +100]]", call("TS.RANGE " + sums + total));
   }
 
-  /** Each sample adds 1 to the sum, wherever it is, and then to the counter. */
+  /**
+   * The writer adds a sample of 1 and then increments a counter. A reader sums the compacted
+   * series, including its open bucket, between two reads of that counter.
+   */
   @Test
   void aLinkedReadShowsOneMomentAndKeepsItsOrder() {
     start(Long.getLong("test.seed", 1));
@@ -160,7 +172,10 @@ final class LinkedPipelinesTest extends Scenario {
     }
   }
 
-  /** Slow replies first limit the connection to few commands in flight. */
+  /**
+   * The connection first gets slow replies, which make the router allow it only a few commands in
+   * flight.
+   */
   @Test
   void lateSamplesShareFewTransactionsAfterSlowCommands() {
     start(1);

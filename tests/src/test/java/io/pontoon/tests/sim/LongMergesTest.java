@@ -11,7 +11,10 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A merge in slices has the same result as a merge in one piece, which a script executes. */
+/**
+ * A sketch merge that is split into slices has the same result as the same merge in a script, where
+ * it is not split.
+ */
 class LongMergesTest extends Scenario {
   private List<String> keys;
   private String sliced;
@@ -30,7 +33,10 @@ class LongMergesTest extends Scenario {
         .collect(Collectors.joining(" "));
   }
 
-  /** A list of sources. They repeat, so that a few keys fill several slices. */
+  /**
+   * A list of source keys for a merge. Keys repeat, so that a few keys give enough work for several
+   * slices.
+   */
   private String sources(int count) {
     return count + " " + join(count, i -> keys.get(i * i % 7 % keys.size()));
   }

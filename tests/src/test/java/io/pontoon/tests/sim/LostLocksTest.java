@@ -51,7 +51,8 @@ final class LostLocksTest extends Scenario {
     world.network().heal();
     assertTrue(hasLocks(2));
 
-    // This write takes the released key, and waits for the command in group 2.
+    // This write locks the released key in group 1, and waits for the first command's lock in group
+    // 2.
     ask(router(2), writeBoth, "+OK");
     judge();
   }

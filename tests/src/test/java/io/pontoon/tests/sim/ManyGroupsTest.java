@@ -103,7 +103,7 @@ final class ManyGroupsTest extends Scenario {
   private static List<String> summary(String info) {
     return info.lines()
         .filter(line -> line.matches("(pontoon_|master_repl_offset).*"))
-        .map(line -> line.replaceFirst(",lag=\\d+", "")) // the age of a report
+        .map(line -> line.replaceFirst(",lag=\\d+", "")) // the lag depends on a report's age
         .toList();
   }
 }

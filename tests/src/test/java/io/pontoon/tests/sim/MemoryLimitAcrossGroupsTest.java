@@ -108,14 +108,17 @@ final class MemoryLimitAcrossGroupsTest extends Scenario {
     pass(30 * SECOND);
     check("CONFIG SET maxmemory 2000000", "+OK");
     pass(30 * SECOND);
-    world.nemesis().request(new MapChange.Rebalance(true)); // a new map that wakes no group
+    world.nemesis().request(new MapChange.Rebalance(true)); // a map change that wakes no group
     pass(30 * SECOND);
 
     assertTrue(world.watch().replicasOf(1).stream().allMatch(Replica::isAsleep));
     refused("SET " + key(2) + " v");
   }
 
-  /** The group holds the keys twice until it switches to the new rule. */
+  /**
+   * Until a group switches to the new prefix rule, it stores the affected keys twice. That must not
+   * cause eviction.
+   */
   @Test
   void aNewPrefixRuleEvictsNothing() {
     start(1);

@@ -11,7 +11,10 @@ import org.junit.jupiter.api.Test;
 final class MoveIntoFullLogTest extends Scenario {
   private static final String VALUE = "v".repeat(20 << 10);
 
-  /** A dropped piece would keep its slot frozen for three simulated seconds. */
+  /**
+   * If the destination dropped a piece of the slot's data, the slot would stay frozen for three
+   * simulated seconds.
+   */
   @Test
   void aPieceWaitsForRoomInsteadOfBeingDropped() {
     start(1, config -> config.with(NodeConfig.RAFT_LOG_BYTES_MAX, 16L << 10));

@@ -67,7 +67,10 @@ public final class NodeScenarios extends Scenario {
     }
   }
 
-  /** A group's leadership leaves while two joint rounds of one connection are in flight. */
+  /**
+   * One group gets a new leader while two joint rounds (pipelines sent to a lane in one message) of
+   * one connection are in flight.
+   */
   private void roundBehindRefused() {
     JointRoundsTest rounds = new JointRoundsTest();
     try {
@@ -97,7 +100,10 @@ public final class NodeScenarios extends Scenario {
         () -> !snapshots(node).equals(before));
   }
 
-  /** The slots that a new rule takes keys from and to are asked to move while keys are copied. */
+  /**
+   * While keys are being copied for a new prefix rule, moves are requested for their source and
+   * destination slots.
+   */
   private void moveDuringRuleChange() {
     start(seed);
     List<String> keys = List.of(key(1), key(1), key(2), key(2));
@@ -128,7 +134,7 @@ public final class NodeScenarios extends Scenario {
     List<SimNode> others = world.nodes().stream().filter(node -> !node.equals(source)).toList();
     SimNode down = others.getFirst();
     SimNode up = others.getLast();
-    // A node has at most two lanes here, so odd groups share one.
+    // A node has at most two lanes here, so all groups with odd IDs share a lane.
     List<Integer> groups =
         source.core().map().groups().stream()
             .filter(group -> group.id() % 2 == 1 && group.replicaOn(source.id()) != null)
@@ -251,7 +257,10 @@ public final class NodeScenarios extends Scenario {
     check("SET " + key(GROUP) + " 1", "+OK");
   }
 
-  /** No entry follows the snapshot, so only the snapshot can restore the group's time. */
+  /**
+   * A node restarts with no log entry after its snapshot, so only the snapshot can restore the
+   * group's log time.
+   */
   private void restartAtSnapshot() {
     start(seed, config -> config.with(NodeConfig.RAFT_CHECKSUM_EVERY, 3_600_000));
     check("SET " + key(GROUP) + " 1", "+OK");

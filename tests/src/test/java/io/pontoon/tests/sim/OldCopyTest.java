@@ -60,7 +60,7 @@ final class OldCopyTest extends Scenario {
     check("INCR " + key, ":" + ++count);
   }
 
-  /** Writes, and leaves the nodes time to store each other's marks. */
+  /** Writes, and gives the nodes time to record how far each other's logs have advanced. */
   private void writeAndWait() {
     write();
     pass(3 * SECOND);
@@ -77,8 +77,8 @@ final class OldCopyTest extends Scenario {
   }
 
   /**
-   * Restarts the router, because a group that has lost writes would wait for them in the router's
-   * session until its deadline.
+   * Restarts the router to end its session. A group that has lost writes would otherwise wait for
+   * the missing sequence numbers until the deadline.
    */
   private void restartRouter() {
     router(2).die(SimProcess.End.KILLED);
@@ -90,7 +90,10 @@ final class OldCopyTest extends Scenario {
     return node.core().lanes().of(GROUP).replicas().find(GROUP);
   }
 
-  /** Waits until every group has replaced the third node's replica that {@code before} lists. */
+  /**
+   * Waits until each of the third node's replicas in the map {@code before} has been replaced by a
+   * new one.
+   */
   private void awaitRefill(ClusterMap before) {
     for (GroupInfo old : before.groups()) {
       await(
@@ -129,7 +132,7 @@ final class OldCopyTest extends Scenario {
       world.nodes().forEach(OldCopyTest::stayDown);
       third.restore(copy, WHOLE);
       world.nodes().forEach(this::bringUp);
-      awaitRefill(before); // the second time, this includes replicas that the copy does not know
+      awaitRefill(before); // the second pass includes replicas that are newer than the copy
       writeAndWait();
       before = first.core().map();
     }
@@ -153,7 +156,7 @@ final class OldCopyTest extends Scenario {
     bringUp(first);
     bringUp(third);
     pass(3 * SECOND);
-    stayDown(third); // the quarantine must outlast a restart, when the peer's proof is gone
+    stayDown(third); // the quarantine must survive a restart, which loses the peer's proof
     bringUp(third);
     pass(3 * SECOND);
     assertNull(world.watch().leaderOf(GROUP));
@@ -192,7 +195,10 @@ final class OldCopyTest extends Scenario {
     assertTrue(third.isLost());
   }
 
-  /** The leader remembers acknowledgements that the follower has forgotten. */
+  /**
+   * The follower loses entries that it has acknowledged, and the leader still counts them as
+   * stored.
+   */
   @ParameterizedTest
   @EnumSource(names = {"EVERYSEC", "OS"})
   void aFollowerThatLosesUnsyncedEntriesCatchesUpUnderItsOldId(FsyncPolicy fsync) {
@@ -219,7 +225,10 @@ final class OldCopyTest extends Scenario {
     return replicaOn(leader(GROUP)).lastIndex();
   }
 
-  /** The first node dies as the copy is made, so it cannot tell that the copy is old. */
+  /**
+   * The first node dies just as the third node's disk is copied, so it cannot later tell that the
+   * copy is outdated.
+   */
   @ParameterizedTest
   @ValueSource(ints = {0, 20})
   void aReplicaWhoseCommittedLogConflictsStopsAndKeepsItsData(int laterWrites) {
@@ -238,7 +247,7 @@ final class OldCopyTest extends Scenario {
     third.restore(copy, WHOLE);
     bringUp(first);
     bringUp(third);
-    // Elections until the new history has the higher term, and so wins against the second node.
+    // Force elections until the restored history has a higher term than the second node's log.
     for (int elections = 0; elections < 3; elections++) {
       SimNode leader = leader(GROUP);
       stayDown(leader);

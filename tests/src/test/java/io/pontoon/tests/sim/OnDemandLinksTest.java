@@ -24,7 +24,10 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A cluster that is too large for a mesh, with a few groups that leave most nodes empty. */
+/**
+ * Tests a cluster that is too large to connect every pair of nodes. It has few groups, so most
+ * nodes are empty.
+ */
 @Tag("integration")
 final class OnDemandLinksTest extends Scenario {
   private static final int NODES = Neighbors.MESH_NODES_MAX + 2;

@@ -54,7 +54,7 @@ final class OutagesTest extends Scenario {
     check("LRANGE " + list + " 0 -1", "[$a, $b]");
   }
 
-  /** The router has lost its session, and with it the ID under which the command waits. */
+  /** The router has lost its session, and with it the ID of its blocked command. */
   @Test
   void aGroupKeepsNoReplyThatNoRouterExpects() {
     start(
@@ -121,7 +121,8 @@ final class OutagesTest extends Scenario {
     List<SimNode> others = world.nodes().stream().filter(node -> !node.equals(survivor)).toList();
     String stuck = key(1);
     check("SET " + stuck + " 0", "+OK");
-    // The controller adds a replica on every live node, so the last one dies as it loses its own.
+    // The controller adds a replica on every live node, so the last node must die just when its
+    // replica is removed.
     cutPower(others.getFirst());
     pass(2 * SECOND);
     for (SimNode other : others) {
@@ -198,7 +199,7 @@ final class OutagesTest extends Scenario {
     judge();
   }
 
-  /** The empty group has granted its part, and is deleted before it gets the commit. */
+  /** An empty group has prepared the transaction, and is deleted before it gets the commit. */
   @Test
   void aTransactionOnAllKeysIsAnsweredWhenOneOfItsGroupsIsDeleted() {
     start(

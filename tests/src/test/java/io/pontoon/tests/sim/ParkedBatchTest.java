@@ -8,12 +8,16 @@ import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A batch that waits at its leader for one reservation, while a second run arrives. */
+/**
+ * Tests a batch that waits at its leader for one pipeline's reservation, while a second pipeline
+ * arrives.
+ */
 @Tag("integration")
 final class ParkedBatchTest extends Scenario {
   /**
-   * The MSET is parked until the first run's batch arrives, and precedes the second run's. So a
-   * client that sees the second run in another group must see the MSET.
+   * The MSET waits until the first pipeline's batch arrives, and is ordered before the second
+   * pipeline's batch. So a client that sees the second pipeline's write in another group must also
+   * see the MSET.
    */
   @Test
   void aReadThatSeesARunSeesTheParkedWriteBeforeIt() {

@@ -47,7 +47,8 @@ final class PipelinesTest extends Scenario {
   }
 
   /**
-   * Sends a pipeline of 40 operations twice, and counts the second time, when scripts are known.
+   * Sends a pipeline of 40 operations twice, and returns the log entries per operation of the
+   * second pass, in which the scripts are already loaded.
    */
   private double entriesPerOperation(IntFunction<String> operation) {
     String line = IntStream.range(0, CALLERS).mapToObj(operation).collect(Collectors.joining("; "));
@@ -59,7 +60,7 @@ final class PipelinesTest extends Scenario {
     Supplier<String> last = ask(client, router(2), line, null, true);
     await("the last reply", () -> last.get() != null);
     assertFalse(last.get().startsWith("-"), last.get());
-    pass(50 * MILLI); // Commits follow the reply, and must always count.
+    pass(50 * MILLI); // commits arrive after the reply, and must be counted
     return (entries() - before) / (double) CALLERS;
   }
 
@@ -132,7 +133,10 @@ final class PipelinesTest extends Scenario {
     check("XADD t 1 f v; XREAD STREAMS t 0", "[[$t, [[$1-0, [$f, $v]]]]]");
   }
 
-  /** Returns the simulated time from the reply to {@code first} to that of 200 reads after it. */
+  /**
+   * Sends {@code first}, waits for its reply, and returns the simulated time that 200 pipelined
+   * reads then take.
+   */
   private long nanosOfReadsBehind(String first) {
     SimClient client = client();
     client.depth(Integer.MAX_VALUE);
@@ -306,7 +310,10 @@ final class PipelinesTest extends Scenario {
     }
   }
 
-  /** A read that finds an expired key is executed in the log, where reservations count too. */
+  /**
+   * A read that finds an expired key is executed through the log. It must wait for reservations
+   * there too.
+   */
   @Test
   void aReadOfAnExpiredKeyDoesNotPassAReservation() {
     String[] keys = keysAtDifferentLeaders();

@@ -14,7 +14,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A reserved run is visible in group 2 while its batch for group 1 is still in flight. */
+/**
+ * Tests the time in which a pipeline's write is already visible in group 2, while its batch for
+ * group 1 is still in flight and only a reservation protects its keys.
+ */
 @Tag("integration")
 final class ReservationGapsTest extends Scenario {
   private SimNode home;
@@ -40,7 +43,10 @@ final class ReservationGapsTest extends Scenario {
     return line.replace("#", tag);
   }
 
-  /** Returns when the run's last write is visible. Its other commands arrive after 425 ms. */
+  /**
+   * Sends the commands to group 1 with a delay of 425 ms, followed by a write to group 2. Returns
+   * when that write is visible.
+   */
   private List<Supplier<String>> sendDelayed(String line) {
     delay(home, router(1), 50 * MILLI);
     List<Supplier<String>> replies = send(client(), router(1), tagged(line) + "; INCR " + later);
@@ -70,7 +76,8 @@ final class ReservationGapsTest extends Scenario {
   }
 
   /**
-   * The cases exceed an entry's work budget, 32 times that budget, and the budget for kept replies.
+   * The three cases exceed, in this order, the work budget of a log entry, 32 times that budget,
+   * and the limit for stored replies.
    */
   @ParameterizedTest
   @CsvSource({
@@ -91,8 +98,8 @@ final class ReservationGapsTest extends Scenario {
   }
 
   /**
-   * The first script loops as often as its argument says. The second is plain, and reads a long
-   * value often.
+   * The first script loops in proportion to a value's length. The second has a fixed loop, and
+   * reads a long value 100 times.
    */
   @ParameterizedTest
   @ValueSource(
@@ -137,7 +144,10 @@ final class ReservationGapsTest extends Scenario {
     assertEquals(":1", awaitAll(replies).get(1));
   }
 
-  /** The script waits for a lock on its declared key, and reads another when the commit comes. */
+  /**
+   * The script waits for a transaction's lock on its declared key. When that transaction commits,
+   * the script resumes and accesses an undeclared key that is reserved.
+   */
   @Test
   void aScriptThatACommitResumesDoesNotPassAReservation() {
     routerCount = 3;
@@ -207,7 +217,10 @@ final class ReservationGapsTest extends Scenario {
     assertFalse(before.equals("$null") && after.equals("$v"), "an expired key has returned");
   }
 
-  /** The session is known when the keys are reserved, and another entry expires it. */
+  /**
+   * The router's session exists when the keys are reserved, but another log entry expires it before
+   * the batch arrives.
+   */
   @Test
   void aRunKeepsItsOrderIfItsSessionExpiresBehindTheReservation() {
     startApart(1_000);
@@ -223,7 +236,10 @@ final class ReservationGapsTest extends Scenario {
     assertEquals("$1", seen);
   }
 
-  /** The transaction locks the source before the grant, and its other part is late. */
+  /**
+   * A transaction locks the source list of a blocked move before the pipeline's reservation is
+   * granted, and commits late because its other group is slow.
+   */
   @Test
   void aMoveThatACommitWakesDoesNotPassAReservation() {
     routerCount = 3;
@@ -261,7 +277,10 @@ final class ReservationGapsTest extends Scenario {
     assertFalse(before.equals("$null") && after.equals("$v"), "an expired key has returned");
   }
 
-  /** The transaction holds the name in all databases, so the run's first write has to wait. */
+  /**
+   * A lock covers a key's name in all databases, so the pipeline's first write must wait for the
+   * transaction.
+   */
   @ParameterizedTest
   @CsvSource({"0, 3", "3, 0"})
   void aKeyThatIsLockedInAnotherDatabaseIsNotReserved(int ofLock, int ofRun) {
@@ -283,7 +302,10 @@ final class ReservationGapsTest extends Scenario {
     assertEquals(List.of(":1", ":1"), awaitAll(run));
   }
 
-  /** The transaction has locked the key, and sees the run in the other group. */
+  /**
+   * The transaction has locked the key in one group, and sees the pipeline's write in the other
+   * group.
+   */
   @ParameterizedTest
   @ValueSource(ints = {0, 3})
   void aLockedKeyIsNotReservedInAnyDatabase(int database) {

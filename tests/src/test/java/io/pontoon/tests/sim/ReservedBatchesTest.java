@@ -9,7 +9,10 @@ import io.pontoon.common.protocol.ClientBatch;
 import java.nio.ByteBuffer;
 import org.junit.jupiter.api.Test;
 
-/** Only an overdue batch of a joint round may enter the log without its reservation. */
+/**
+ * A batch may enter the log without its reservation only if it was sent in a joint round and its
+ * deadline has passed.
+ */
 final class ReservedBatchesTest {
   private static final long RESERVED_REQUEST = 0x1000_0000_0001_0001L;
 

@@ -10,7 +10,10 @@ import org.junit.jupiter.api.Test;
 
 @Tag("integration")
 final class ReturningReplicaTest extends Scenario {
-  /** The new replica starts after the last map change, and must finish its own move as leader. */
+  /**
+   * The new replica starts after the last change of the cluster map, and must complete its own move
+   * as the group's leader.
+   */
   @Test
   void aGroupReturnsToANodeThatStillDeletesItsOldReplica() {
     start(1, 1, config -> config.with(NodeConfig.CLUSTER_REPLICAS, 1));
@@ -35,7 +38,10 @@ final class ReturningReplicaTest extends Scenario {
     assertEquals(home, leader(1));
   }
 
-  /** Each file operation waits behind a stall, so the node skips the map without its replica. */
+  /**
+   * Delays the node's file operations by half a second, {@code stalls} times in a row, so that the
+   * node never acts on the cluster map that lacks its replica.
+   */
   private void slowDownFiles(SimNode node, int stalls) {
     if (stalls > 0) {
       node.stallFiles(SECOND / 2);

@@ -21,7 +21,7 @@ final class RollingSettingsTest extends Scenario {
     restart(follower(), config -> config.with(NodeConfig.SESSION_EXPIRY, 2_000));
     for (int orders = 1; orders <= 3; orders++) {
       check("INCR orders", ":" + orders);
-      check("SET lock 1 EX 3", "+OK"); // Its expiry is a log entry during the pause.
+      check("SET lock 1 EX 3", "+OK"); // its expiry adds a log entry during the pause
       pass(5 * SECOND);
     }
     world.watch().checkEqual();

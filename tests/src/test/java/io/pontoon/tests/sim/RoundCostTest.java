@@ -20,7 +20,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * The cost to three nodes of one round on a shared connection, and where its scripts are executed.
+ * Tests what one round of commands from all callers of a shared connection costs three nodes, and
+ * where its scripts are executed.
  */
 @Tag("integration")
 final class RoundCostTest extends Scenario {
@@ -103,7 +104,8 @@ final class RoundCostTest extends Scenario {
     world.nodes().forEach(node -> delay(node, router(2), 50 * MILLI));
     Supplier<String> last = msets(client, CALLERS / 2);
     pass(20 * MILLI);
-    // Commands that arrive during a run show that several callers share the connection.
+    // Commands that arrive while others are in flight tell the router that callers share the
+    // connection.
     msets(client, CALLERS / 2);
     for (int round = 0; round <= ROUNDS; round++) {
       for (long end = world.time() + 10 * SECOND; last.get() == null; pass(MILLI / 10)) {

@@ -102,7 +102,10 @@ final class ShardChannelsTest extends Scenario {
     expect("both", "both");
   }
 
-  /** The router's map is stale, so it expects the run's group to return the second message. */
+  /**
+   * The router's cluster map is outdated, so it wrongly expects the pipeline's group to hand the
+   * second message back for publishing.
+   */
   @ParameterizedTest
   @ValueSource(
       strings = {
@@ -130,7 +133,10 @@ final class ShardChannelsTest extends Scenario {
     expect("a", "b");
   }
 
-  /** Outside the group of slot 0, the router publishes the first message after the transaction. */
+  /**
+   * In any group but the one with slot 0, the router publishes the transaction's message only after
+   * the transaction has finished.
+   */
   @ParameterizedTest
   @ValueSource(
       strings = {
@@ -207,7 +213,10 @@ final class ShardChannelsTest extends Scenario {
     expect(("a".repeat(300) + "b").split(""));
   }
 
-  /** The reservation takes long enough for the router to learn of the move. */
+  /**
+   * The reservation takes long enough for the router to learn that the channels have moved to
+   * another group.
+   */
   @Test
   void messagesKeepTheirOrderWhenTheChannelsMoveDuringAReservation() {
     start(1, 3, config -> config.with(NodeConfig.LANES, 3));
@@ -230,7 +239,10 @@ final class ShardChannelsTest extends Scenario {
     expect("a", "b");
   }
 
-  /** All mailboxes move with slot 0, and a group drops a mailbox that is not read. */
+  /**
+   * The routers' mailboxes move together with slot 0, and a group drops a mailbox that nobody
+   * reads. The shard subscriber must keep its mailbox in the old group.
+   */
   @Test
   void aShardSubscriberOutlivesMovesOfOtherSlots() {
     start(1);
@@ -247,7 +259,10 @@ final class ShardChannelsTest extends Scenario {
     expect("a");
   }
 
-  /** While events are off, the subscription is confirmed without the silent group. */
+  /**
+   * While keyspace events are off, the router confirms a subscription without waiting for the
+   * unreachable group.
+   */
   @Test
   void eventsThatAGroupMayMissCloseTheConnection() {
     start(1, 3, config -> config.with(NodeConfig.CLUSTER_REPLICAS, 1));

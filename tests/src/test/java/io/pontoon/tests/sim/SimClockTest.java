@@ -6,7 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import org.junit.jupiter.api.Test;
 
 final class SimClockTest extends Scenario {
-  /** A slow thread reads the clock ahead of the world, so changes of rate begin only there. */
+  /**
+   * A slow thread reads the clock at a time that the simulation has not reached yet, so a change of
+   * rate may take effect only after that reading.
+   */
   @Test
   void twoChangesOfRateLeaveTheReadingsBeforeThemUnchanged() {
     start(1);

@@ -12,7 +12,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A slow reply names the cause of its delay, and its command is not blamed in SLOWLOG. */
+/**
+ * The report of a slow reply names the cause of the delay, and SLOWLOG does not blame the delayed
+ * command.
+ */
 @Tag("integration")
 final class SlowRepliesTest extends Scenario {
   private static final long DELAY = 150 * MILLI;

@@ -43,8 +43,8 @@ final class SnapshotReadsTest extends Scenario {
   }
 
   /**
-   * The first key is read before two writes and the second one after them. By the router's clock
-   * the read takes less time than the second key has been unchanged by its node's clock.
+   * The first key is read before two writes, and the second key after them. The router's slow clock
+   * makes the read seem shorter than the time for which the second key has been unchanged.
    */
   @ParameterizedTest
   @ValueSource(ints = {ClusterVersion.FLOOR - 1, ClusterVersion.RUNS - 1, ClusterVersion.CURRENT})

@@ -8,10 +8,16 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** A Bloom filter with a long run of absent pages goes to another group. */
 @Tag("integration")
 final class SparseFilterTest extends Scenario {
-  /** The size of a chunk. Three of them exceed 256 KiB, so that the filter is staged. */
+  /**
+   * The size of a BF.LOADCHUNK chunk. Three of them exceed 256 KiB, so that the filter is sent to
+   * the other group in pieces.
+   */
   private static final int CHUNK = 100_000;
 
-  /** The filter has about 54,000 page numbers and 293 pages, so its second piece is empty. */
+  /**
+   * The filter spans about 54,000 page numbers but stores only 293 pages, so the second piece of
+   * its transfer is empty.
+   */
   @ParameterizedTest
   @CsvSource({"RENAME,+OK", "COPY,:1"})
   void aPieceWithoutPagesDoesNotStopTheTransfer(String command, String reply) {

@@ -12,7 +12,10 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A shared connection waits for every frozen slot that it uses, so slots must move in waves. */
+/**
+ * A connection that many callers share waits for every frozen slot that it uses. So a split must
+ * freeze many slots together, and not one after the other.
+ */
 @Tag("integration")
 final class SplitUnderLoadTest extends Scenario {
   private static final int CALLERS = 50;

@@ -6,7 +6,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** One reachable replica serves {@code ANY}, even for the first such read. */
+/**
+ * One reachable replica is enough to serve a read at level {@code ANY}, even the router's first
+ * read at that level.
+ */
 @Tag("integration")
 final class StaleReadsTest extends Scenario {
   enum Before {

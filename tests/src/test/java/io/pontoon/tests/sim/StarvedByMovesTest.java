@@ -19,7 +19,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Slot moves do not starve a transaction until its deadline. */
 @Tag("integration")
 final class StarvedByMovesTest extends Scenario {
-  /** Each attempt arrives after another of its slots has left. */
+  /**
+   * Each time the router retries the transaction, another of its slots has moved to a different
+   * group.
+   */
   @Test
   void aTransactionThatMovesKeepAbortingIsServed() {
     start(1, config -> config.with(NodeConfig.CLUSTER_REPLICAS, 1));
@@ -39,7 +42,10 @@ final class StarvedByMovesTest extends Scenario {
     judge();
   }
 
-  /** The script's two trials outlast its deadline, and the second finds that its key has left. */
+  /**
+   * The script's two trial calls together take longer than its deadline, and the second finds that
+   * its key has moved to another group.
+   */
   @Test
   void aLongAttemptThatAMoveAbortsDoesNotCountAgainstTheDeadline() {
     start(1, config -> config.with(NodeConfig.CLUSTER_REPLICAS, 1));
@@ -57,7 +63,10 @@ final class StarvedByMovesTest extends Scenario {
     judge();
   }
 
-  /** Each of four trials takes three seconds, which makes more than two deadlines. */
+  /**
+   * Each of the script's four trial calls takes three seconds, so its first attempt lasts more than
+   * twice the deadline.
+   */
   @Test
   void theFirstLongAttemptDoesNotCountHoweverLongItWas() {
     start(1, config -> config.with(NodeConfig.CLUSTER_REPLICAS, 1));
@@ -101,7 +110,10 @@ final class StarvedByMovesTest extends Scenario {
     await("the move", () -> groupOf(key) == 2);
   }
 
-  /** The lock of all keys stays in the source for as long as the other group is delayed. */
+  /**
+   * SWAPDB keeps all keys of the slot's source group locked for as long as the other group is
+   * delayed.
+   */
   @Test
   void aSlotThatWaitsForALockOfAllKeysIsNotClosedAfterwards() {
     start(1, config -> config.with(NodeConfig.CLUSTER_REPLICAS, 1));
@@ -122,8 +134,8 @@ final class StarvedByMovesTest extends Scenario {
   }
 
   /**
-   * The last attempt waits for a slow group for longer than one request pauses the leaders. If it
-   * begins late, it continues past the deadline.
+   * The transaction's last attempt waits for a slow group for longer than a single request to pause
+   * slot moves lasts. If the attempt begins late, it also outlasts the deadline.
    */
   @ParameterizedTest
   @ValueSource(longs = {0, 3_400})

@@ -67,7 +67,10 @@ class TimeSeriesTest extends Scenario {
     expect("TS.DELETERULE RAW SUMS", "-ERR TSDB: compaction rule does not exist");
   }
 
-  /** A pipeline of samples is one call, unless it creates a series or writes a destination. */
+  /**
+   * The router sends a pipeline of samples as one call, unless a sample creates a series or writes
+   * to a rule's destination.
+   */
   @ParameterizedTest
   @ValueSource(strings = {"TS.ADD RAW 5 x", "TS.ADD new 5 1", "TS.ADD SUMS 0 7 ON_DUPLICATE SUM"})
   void pipelinedLateSamplesHaveTheRepliesOfSingleOnes(String other) {
@@ -185,7 +188,7 @@ class TimeSeriesTest extends Scenario {
 
   @Test
   void aLabelQueryInSlicesHasTheResultOfOneInATransaction() {
-    // Empty buckets make each series take a fifth of a slice.
+    // The empty buckets between the two samples make each series cost a fifth of a slice of work.
     for (int i = 0; i < 12; i++) {
       String key = key(1 + i % 2);
       expect("TS.ADD " + key + " 0 " + i + " LABELS room a", ":0");

@@ -55,7 +55,10 @@ final class TransactionGapsTest extends Scenario {
     return reply.get();
   }
 
-  /** Returns when group 1 has prepared the transaction. Group 2 gets its part after 1.5 s. */
+  /**
+   * Sends a transaction, and returns when group 1 has prepared it. Group 2 gets its part only after
+   * 1.5 s.
+   */
   private Supplier<String> holdUp(String line) {
     delay(router(1), leader(2), 1_500 * MILLI);
     Supplier<String> reply = ask(router(1), tagged(line), null);
@@ -216,7 +219,10 @@ final class TransactionGapsTest extends Scenario {
     judge();
   }
 
-  /** The lease is alive when the read begins to wait for another key, and gone at its turn. */
+  /**
+   * The key {@code #lease} still exists when the read begins to wait for another key, and has
+   * expired when the read is executed.
+   */
   @Test
   void aKeyExpiresWhileItsReaderWaitsForAnother() {
     expect("SET #lease v PX 700", "+OK");
@@ -257,7 +263,10 @@ final class TransactionGapsTest extends Scenario {
     expect(CACHED + "GET #k", "$new");
   }
 
-  /** From its second call on, the router knows that the script is long and sends it in slices. */
+  /**
+   * From the script's second call on, the router knows that it is long and has it executed over
+   * several log entries.
+   */
   @Test
   void aLongScriptInvalidatesTheNearCache() {
     String eval =
@@ -287,7 +296,10 @@ final class TransactionGapsTest extends Scenario {
     expect(CACHED + "LLEN #to", ":1");
   }
 
-  /** The release of one of its keys must not give the flush its turn while others are held. */
+  /**
+   * The flush must not start when one of its keys is unlocked, while another transaction still
+   * holds other keys.
+   */
   @Test
   void aFlushThatNamesAnExpiringKeyWaitsForAllHolders() {
     expect("SET #lease v EX 100; SET #count 5", "+OK");

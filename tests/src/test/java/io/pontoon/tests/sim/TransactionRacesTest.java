@@ -52,7 +52,10 @@ final class TransactionRacesTest extends Scenario {
     judge();
   }
 
-  /** The source has committed, the destination has only prepared. */
+  /**
+   * The slot moves when its source group has committed the SWAPDB, but its destination has only
+   * prepared it.
+   */
   @Test
   void aSlotThatMovesDuringSwapdbIsSwappedOnce() {
     check("SELECT 5; SET " + first + " five", "+OK");

@@ -115,7 +115,10 @@ final class UnfitNodesTest extends Scenario {
     assertEquals(terms, terms());
   }
 
-  /** The open segment must have room: a replica that cannot store a term counts as dead. */
+  /**
+   * The WAL's open segment must have room left, because a replica that cannot store a new term
+   * counts as dead.
+   */
   @Test
   void aFullDiskAndADeadNodeRefuseWritesCleanly() {
     start(SEED, 3, config -> config.with(NodeConfig.WAL_SEGMENT_BYTES, 256L << 10));
@@ -139,7 +142,7 @@ final class UnfitNodesTest extends Scenario {
     node.timing().slowness((int) (250 * MILLI / world.plan().syncNanos()));
   }
 
-  /** A tick can come before a new replica has handled its first {@code Ready}. */
+  /** On a slow node, a new replica can get a tick before it has handled its first {@code Ready}. */
   @Test
   void aSlowNodeStartsNewReplicas() {
     startWithSeed(1);
@@ -174,7 +177,7 @@ final class UnfitNodesTest extends Scenario {
     fillMemoryAndKillTheSuccessor();
   }
 
-  /** With this seed, the full node's first tick after the leader's death precedes the other's. */
+  /** With this seed, the node at its memory limit is the first to tick after the leader's death. */
   @Test
   void aNodeAtItsMemoryLimitLosesTheElectionAfterAnIdleLeaderDies() {
     startWithSeed(979_560_976);
@@ -238,7 +241,9 @@ final class UnfitNodesTest extends Scenario {
     assertFalse(call("NODES").contains("rebuilding:"));
   }
 
-  /** Writes must not use up the room that the full node needs to vote and to confirm reads. */
+  /**
+   * Writes must not use up the disk space that the full node needs to vote and to confirm reads.
+   */
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void aFullNodeThatLagsAndADeadNodeStillServeReads(boolean leaderDies) {

@@ -38,7 +38,10 @@ public final class UnnamedKeyScenario extends Scenario {
     judge();
   }
 
-  /** The run is visible in group 2, and its batch is still in flight to group 1. */
+  /**
+   * Sorts while a pipeline's write is visible in group 2, and its batch for group 1 is still in
+   * flight.
+   */
   private void readReserved() {
     String later = key(2);
     delay(leader(1), router(1), 50 * MILLI);
@@ -51,7 +54,9 @@ public final class UnnamedKeyScenario extends Scenario {
     judge();
   }
 
-  /** The client has its reply, and the commit is still in flight to group 1. */
+  /**
+   * Sorts while a transaction's client has its reply, and the commit is still in flight to group 1.
+   */
   private void readLocked() {
     delay(leader(2), router(1), 300 * MILLI);
     ask(router(1), "MSET " + job + " locked " + key(2) + " v", "+OK");

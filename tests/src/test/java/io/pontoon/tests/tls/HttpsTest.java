@@ -17,7 +17,10 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The REST API takes the client port's TLS; probes on the same port stay plain. */
+/**
+ * The REST API uses the client port's TLS settings, while health probes on the HTTP port stay
+ * unencrypted.
+ */
 @Tag("integration")
 final class HttpsTest {
   private static final String GET = "GET /api/v1/get/k HTTP/1.0\r\n\r\n";

@@ -30,7 +30,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The comparison behind an import's exit code finds every single change, on either side. */
+/**
+ * The data comparison that decides an import's exit code must find every single change, in the
+ * source or in the target.
+ */
 @Tag("integration")
 @Tag("long")
 class ImportComparisonTest {

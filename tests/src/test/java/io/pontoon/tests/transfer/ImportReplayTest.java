@@ -45,8 +45,8 @@ class ImportReplayTest {
   private static final String SAFE = "safe to switch";
 
   /**
-   * The initial data. Its open buckets have counted an expired sample, and have missed one from
-   * before their rule.
+   * The initial data. The open compaction bucket of {@code a} includes a sample that has since
+   * expired, and that of {@code b} lacks a sample that was added before its rule.
    */
   private static final String BASE =
       """

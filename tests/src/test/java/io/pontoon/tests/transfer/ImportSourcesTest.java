@@ -74,7 +74,7 @@ class ImportSourcesTest {
         CuttingProxy proxy = new CuttingProxy(redis.port());
         RandomWriter writer = writer(List.of(redis.port()))) {
       RunningImport.fill(redis);
-      proxy.cutAfter(30_000); // inside the snapshot
+      proxy.cutAfter(30_000); // cuts inside the snapshot
       try (RunningImport running = new RunningImport(proxy.port(), pontoon, Flag.COMPARE)) {
         running.await("safe to switch");
         proxy.downDuring(() -> writer.await(500));
@@ -90,7 +90,7 @@ class ImportSourcesTest {
         running.await("starting over");
         call(redis, "CONFIG", "SET", "repl-backlog-size", "10mb");
         running.awaitNext("; 0 bytes behind");
-        proxy.cutAfter(5_000); // inside a command
+        proxy.cutAfter(5_000); // cuts inside a command
         writer.await(500);
         proxy.downDuring(() -> writer.await(2500));
         writer.stop();
@@ -192,7 +192,8 @@ class ImportSourcesTest {
       Path aof = dir.resolve(release.matches("redis-[56].*") ? "appendonly.aof" : "appendonlydir");
       RunningImport.fill(redis);
       for (String preamble : List.of("yes", "no")) {
-        // Redis 8.8 can add a duplicate XADD when it loads an AOF, so it could not judge those.
+        // No duplicate XADDs: Redis 8.8, which is the reference here, may add them when it loads an
+        // AOF.
         try (RandomWriter writer = new RandomWriter(TestSeed.VALUE, List.of(redis.port()), false)) {
           writer.await(500);
           call(redis, "CONFIG", "SET", "aof-use-rdb-preamble", preamble);

@@ -79,7 +79,10 @@ class ImportTest {
     }
   }
 
-  /** {@link ImportSourcesTest} does this for every release and every kind of source. */
+  /**
+   * Breaks the connection to the source during a live import. {@link ImportSourcesTest} does the
+   * same for every release and every kind of source.
+   */
   @Test
   void aServerIsFollowedThroughBrokenLinks(Target target) {
     try (RedisServer redis = new RedisServer("--repl-diskless-sync-delay", "0");

@@ -257,8 +257,8 @@ class ImportVerdictTest {
   }
 
   /**
-   * Asserts that a vector set read in pages equals its dump. The comparison reads one that way if
-   * it is too large for DUMP.
+   * Asserts that a vector set gives the same summary when it is read page by page as when it is
+   * dumped. The import's comparison reads it page by page if it is too large for DUMP.
    */
   private void assertReadInPagesAsDumped(String key) {
     ValueSummary paged = ValueSummary.ofPages(0);
@@ -361,7 +361,7 @@ class ImportVerdictTest {
   @Tag("long")
   @Test
   void aConsumerKeepsTheTimeOfItsLastDelivery() throws IOException {
-    // As Redis 7.2 writes it: a consumer that was seen, and has never got an entry.
+    // A stream as Redis 7.2 dumps it, with a consumer that was seen but never got an entry.
     ValueWriter value = new ValueWriter(64);
     StreamWriter stream = new StreamWriter(value, ValueForm.STREAM_LISTPACKS_3);
     stream.endEntries(0);

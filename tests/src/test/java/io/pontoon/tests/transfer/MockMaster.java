@@ -22,8 +22,9 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * A master with the newer types, for which Redis needs modules. A Pontoon cluster holds its data
- * and answers its reads, a backup is its snapshot, and writes are replicated as they were sent.
+ * A mock Redis master with the data types for which Redis needs modules. A Pontoon cluster holds
+ * its data and answers its reads, a backup serves as its snapshot, and writes are replicated as
+ * they were sent.
  */
 final class MockMaster implements AutoCloseable {
   private static final String ID = "1".repeat(40);

@@ -160,8 +160,8 @@ final class RandomWriter implements AutoCloseable {
   }
 
   /**
-   * Renews the session keys. One that has wrongly expired counts from 1 again, which the comparison
-   * detects.
+   * Renews the TTLs of the session keys. A key that has wrongly expired restarts its counter at 1,
+   * which the comparison of the data detects.
    */
   private void renew(int millis) {
     if (selects) {

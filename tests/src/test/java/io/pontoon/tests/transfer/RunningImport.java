@@ -23,7 +23,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 /** A live import in this process. */
 final class RunningImport implements AutoCloseable {
   /**
-   * A script that writes, for each type, one value that is longer than a piece and some short ones.
+   * A script that writes, for each type, some short values and one that is too long for the import
+   * to send in one piece.
    */
   static final String FILL =
       """

@@ -2,7 +2,10 @@ package io.pontoon.tests.variant;
 
 import java.util.List;
 
-/** Wrong results of commands over several groups, which only a replay on one keyspace shows. */
+/**
+ * Mutation variants that give wrong results for commands over several groups. Only a replay on a
+ * single keyspace detects them.
+ */
 final class CommandVariants {
   static final String SIMULATION = "io.pontoon.tests.sim.run.CommandSimulation";
 

@@ -18,8 +18,8 @@ final class PageVariants {
   private static final String RESEEDING = "      seed = derivedSeed(id);";
 
   /**
-   * The expected failures. The reference store gives each command its own seed, so only the cluster
-   * is damaged.
+   * Matches the expected failure messages. The reference store gives each command its own seed, so
+   * a variant damages only the cluster.
    */
   private static final String DAMAGE = "^(a damaged store: group|no serial order|stops by itself)";
 
@@ -51,7 +51,10 @@ final class PageVariants {
               .andIn(VALUES, FETCH_SEED, SHARED_SEED)
               .under("none", 5));
 
-  /** A variant that also uses the search for a free page ID from before cluster version 10. */
+  /**
+   * Builds a variant that also restores the search for a free page ID from before cluster version
+   * 10, which overlooked values that had lost their first pages.
+   */
   private static Variant missingTrimmedValues(
       String name, String source, String find, String replace) {
     return Variant.of(name, source, find, replace, SEEDS, DAMAGE)

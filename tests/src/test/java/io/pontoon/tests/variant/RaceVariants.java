@@ -2,7 +2,10 @@ package io.pontoon.tests.variant;
 
 import java.util.List;
 
-/** Faults of order that need several clients on the same keys, and a slow link. */
+/**
+ * Mutation variants that break a pipeline's order, but only with several clients on the same keys
+ * and a slow link.
+ */
 final class RaceVariants {
   static final String SIMULATION = "io.pontoon.tests.sim.run.RaceSimulation";
 

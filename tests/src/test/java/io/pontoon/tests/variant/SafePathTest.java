@@ -6,7 +6,10 @@ import io.pontoon.tests.sim.UnnamedKeyScenario;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Every row declares its keys, so a build without SORT's declaration simulates a new command. */
+/**
+ * Checks that a command that does not declare its extra keys still respects locks and reservations.
+ * All real commands declare them, so the test compiles a build without SORT's declaration.
+ */
 @Tag("integration")
 final class SafePathTest {
   @Test

@@ -17,7 +17,7 @@ final class Documents implements AutoCloseable {
     store = new Store(limits);
   }
 
-  /** The reply with spaces for its line ends. */
+  /** Runs a command, and returns its RESP reply with spaces in place of the line ends. */
   String run(String... words) {
     byte[][] bytes =
         Arrays.stream(words)
@@ -26,7 +26,7 @@ final class Documents implements AutoCloseable {
     return new String(store.runRaw(bytes), StandardCharsets.UTF_8).replace("\r\n", " ").strip();
   }
 
-  /** The content of a string reply, or else the whole reply. */
+  /** Runs a command. Returns the content of a string reply, and any other reply in full. */
   String text(String... words) {
     String reply = run(words);
     return reply.startsWith("$") && reply.contains(" ")

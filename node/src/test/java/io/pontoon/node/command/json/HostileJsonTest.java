@@ -79,7 +79,7 @@ class HostileJsonTest {
     assertRefused("reply exceeds", "JSON.GET", "k", "$[" + "*,".repeat(9) + "*]", "NEWLINE", large);
   }
 
-  /** The limits are those of a 10 MiB heap. */
+  /** Uses the size limits that a node with a 10 MiB heap would have. */
   @Test
   void copiesAndIndexesOfLargeArgumentsFitTheHeap() {
     String text = '"' + "x".repeat(1 << 20) + '"';

@@ -14,7 +14,10 @@ class JsonCommandsTest {
     documents.close();
   }
 
-  /** Each line is a command without its prefix, an arrow and the reply. A "␣" is a space. */
+  /**
+   * Runs a script in which each line has a command without the prefix "JSON.", an arrow and the
+   * expected reply. A "␣" is a space.
+   */
   private void check(String script) {
     for (String line : script.strip().split("\n", -1)) {
       String[] sides = line.split(" -> ", 2);

@@ -69,7 +69,7 @@ class JsonFuzzTest {
       String text = mutated(Model.text(Model.random(random, random.nextInt(12))));
       String reply = documents.run("JSON.SET", "k", "$", text);
       if (reply.contains("lone surrogate") || reply.contains("out of range")) {
-        continue; // Jackson accepts these, and Redis does not.
+        continue; // Jackson accepts such input; Redis does not.
       }
       String expected;
       try {
@@ -83,7 +83,10 @@ class JsonFuzzTest {
     }
   }
 
-  /** Equality relies on one text for each double, however it was written. */
+  /**
+   * JSON values are compared by their text, so each double must have one stored text, however the
+   * client wrote it.
+   */
   @Test
   void everyDoubleHasOneTextThatReadsBackExactly() {
     for (int i = 0; i < INPUTS; i++) {

@@ -122,7 +122,10 @@ class JsonModelTest {
     return before - children.size() + children.stream().mapToInt(JsonModelTest::purge).sum();
   }
 
-  /** Patches of nested matches would depend on their order. */
+  /**
+   * Tests JSON.MERGE, except for recursive paths: their matches can be nested, and the result would
+   * then depend on the order of patching.
+   */
   private void merge(String patch) {
     if (!path.descends() && !path.matches().isEmpty()) {
       assertEquals("+OK", run("JSON.MERGE", patch));

@@ -30,8 +30,9 @@ class JsonVersionsTest {
   }
 
   /**
-   * Each line is a command without its prefix, an arrow and the reply. The beginning of version 8's
-   * reply follows "was" if it differs. A "␣" is a space.
+   * Runs a script in which each line has a command without the prefix "JSON.", an arrow and the
+   * expected reply. If cluster version 8 replies differently, the line continues with "was" and the
+   * beginning of that reply. A "␣" is a space.
    */
   private void check(String script) {
     for (String line : script.strip().split("\n", -1)) {

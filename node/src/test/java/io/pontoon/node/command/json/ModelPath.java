@@ -45,7 +45,7 @@ record ModelPath(String text, List<Place> matches, boolean descends) {
     return Model.list(element.parent().value()).size();
   }
 
-  /** Picks a random step, usually one that selects something in the sample. */
+  /** Picks a random JSONPath step, usually one that selects a child of {@code sample}. */
   private static Step step(RandomGenerator random, Place sample) {
     List<Place> children = sample.children();
     int bound = children.size() + 2;

@@ -58,7 +58,10 @@ final class GroupSizesTest {
     return sizes.excess(MAXMEMORY, false) > 0;
   }
 
-  /** One lane gets the new map before the departed group's lane has measured again. */
+  /**
+   * A group leaves the node, and one lane gets the new cluster map before the lane that had the
+   * group has measured its size again.
+   */
   @Test
   void aGroupThatLeavesTheNodeCountsOnce() {
     GroupSizes sizes = new GroupSizes(1);

@@ -5,7 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.Test;
 
-/** Simulates a lane that reads no entries while it syncs. */
+/**
+ * Tests when one WAL sync is shared by the entries of several nodes. The simulated lane reads no
+ * entries while it syncs.
+ */
 class SharedSyncTest {
   private static final long SYNC = 500_000;
   private static final long SKEW = 100_000;
@@ -20,7 +23,10 @@ class SharedSyncTest {
     return writes(nodes);
   }
 
-  /** The entries of these nodes arrive a moment apart; returns the number of syncs. */
+  /**
+   * Simulates one entry from each of these nodes, arriving {@code SKEW} apart, and returns the
+   * number of syncs.
+   */
   private int writes(int... nodes) {
     now += 10 * SYNC;
     long start = now;

@@ -5,7 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.Test;
 
-/** A reservation is granted only to a session that new sessions will not displace. */
+/**
+ * A group grants a reservation only to a router session that new sessions cannot evict from its
+ * session table.
+ */
 class SessionDisplacementTest {
   private static final SessionLimits LIMITS = new SessionLimits(16, 60_000);
 

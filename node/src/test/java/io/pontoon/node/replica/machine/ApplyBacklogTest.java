@@ -13,7 +13,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A follower acknowledges first and applies afterwards, which clients cannot observe. */
+/**
+ * A follower acknowledges entries before it applies them. Clients must not be able to observe that
+ * delay.
+ */
 class ApplyBacklogTest {
   private final ReadWorld world = new ReadWorld();
   private final Replica leader = world.replica(1).replica;
@@ -71,8 +74,8 @@ class ApplyBacklogTest {
   }
 
   /**
-   * A read at level ALL on another replica has relied on the commit index that this follower
-   * reported.
+   * A read at level ALL on another replica has returned a write, relying on this follower's commit
+   * index. A later local read on this follower must return that write too.
    */
   @Test
   void aLocalReadIsNotOlderThanAnEarlierReadOfAll() {
@@ -96,7 +99,7 @@ class ApplyBacklogTest {
     assertEquals(follower.raftStatus().commit(), follower.appliedIndex());
   }
 
-  /** Snapshots begin at a tick. */
+  /** A follower must apply its backlog on each tick, because that is when snapshots begin. */
   @Test
   void itCatchesUpAtATick() {
     write("set k a");

@@ -49,7 +49,10 @@ class GraphFilesTest {
     index.close();
   }
 
-  /** Leaves all vectors pending, as a backfill does. */
+  /**
+   * Simulates a restart: all vectors are in the index but not yet linked into its graph, as after a
+   * backfill.
+   */
   private void restart() throws IOException {
     store = SnapshotStore.open(disk, 7);
     index.close();

@@ -26,7 +26,10 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Tests that a replica's indexes follow its keys in slices, and that idle indexes add no cost. */
+/**
+ * Tests that a replica updates its search indexes in short slices of work when keys change, and
+ * that idle indexes add no cost.
+ */
 final class GroupIndexesTest {
   private final Store store = new Store();
   private final IndexDefinitions definitions = new IndexDefinitions();
@@ -68,7 +71,10 @@ final class GroupIndexesTest {
     store.close();
   }
 
-  /** Runs one cycle and one turn of a lane, and returns whether there was work. */
+  /**
+   * Runs one work cycle of the replica and one turn of the lane's indexing, and returns whether
+   * there was work.
+   */
   private boolean turn() {
     indexes.review();
     boolean hasWork = lane.review();
@@ -79,7 +85,7 @@ final class GroupIndexesTest {
     return hasWork;
   }
 
-  /** Returns the number of turns. */
+  /** Runs turns until no work is left, and returns their number. */
   private int settle() {
     int turns = 0;
     while (turn()) {

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The graph of a vector set follows every change of the stored value. */
+/** The search graph of a vector set is updated for every change of the stored value. */
 final class SetGraphsTest {
   private static final int SIZE = 1100;
 

@@ -20,8 +20,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Filtered and sliced searches of a large vector set. The reference is TRUTH in one piece, which
- * uses neither the graph nor the columns.
+ * Tests VSIM on a large vector set, with filters and split into slices of work. Results are
+ * compared with an uninterrupted TRUTH search, which uses neither the graph nor the attribute
+ * columns.
  */
 final class SetSearchTest {
   private static final String QUERY = "VSIM k VALUES 4 3 -1 4 1 ";
@@ -180,7 +181,10 @@ final class SetSearchTest {
     assertTrue(slices > 3);
   }
 
-  /** The nearest elements are removed, moved and hidden between the slices. */
+  /**
+   * Between two slices of the search, the nearest elements are removed, moved away or changed so
+   * that the filter rejects them.
+   */
   @ParameterizedTest
   @ValueSource(strings = {"TRUTH", "EF 1000000"})
   void aSlicedSearchShowsTheSetOfItsLastSlice(String effort) {

@@ -32,7 +32,7 @@ class ExactSearchTest {
             NearestSearch search = index.nearest(type.encode(b), 1, 0, Candidates.ALL, (x, y) -> 0);
             IndexFixture.run(search);
             double expected = distance(metric, a, b);
-            // Scaling to length one rounds the 16-bit types.
+            // Normalizing a vector to length one adds a rounding error for the 16-bit types.
             double error = metric == Metric.COSINE && type.bytes() == 2 ? 0.01 : 1e-6;
             assertEquals(
                 expected,

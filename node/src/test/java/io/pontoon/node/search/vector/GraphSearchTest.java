@@ -80,8 +80,8 @@ class GraphSearchTest {
   }
 
   /**
-   * The tighter clusters cannot be told apart by the upper halves of the floats, which walks
-   * compare.
+   * Graph searches compare only the upper 16 bits of each float. With the smaller spreads, those
+   * bits cannot distinguish the vectors of a cluster.
    */
   @ParameterizedTest
   @ValueSource(doubles = {0.5, 0.15, 0.005})

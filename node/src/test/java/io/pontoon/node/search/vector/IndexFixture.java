@@ -82,7 +82,10 @@ final class IndexFixture implements AutoCloseable {
     return found;
   }
 
-  /** Checks the recall at 10, and that it does not come from a scan. */
+  /**
+   * Checks the recall of the 10 nearest vectors, and that the search used the graph and not a full
+   * scan.
+   */
   void assertRecall(VectorIndex of, RoaringBitmap filter) {
     int hits = 0;
     long walkWork = 0;

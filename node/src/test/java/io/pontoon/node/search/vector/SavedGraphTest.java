@@ -31,7 +31,10 @@ class SavedGraphTest {
     return pieces;
   }
 
-  /** The documents get other numbers, as after a restart. */
+  /**
+   * Loads a saved graph into an index whose documents have different numbers, as they do after a
+   * restart.
+   */
   private void load(List<byte[]> pieces) {
     restarted.close();
     fixture.documents.forEach((document, vectors) -> restarted.put(2 * SIZE - document, vectors));

@@ -43,7 +43,10 @@ final class KnownDirectoriesTest {
     }
   }
 
-  /** An exception would end the lane, and with it the process. */
+  /**
+   * The connection must be closed without an exception, which would end the lane and with it the
+   * process.
+   */
   @Test
   void aPeerThatIsNoNodeLosesItsConnection() {
     Peer router = new Peer();

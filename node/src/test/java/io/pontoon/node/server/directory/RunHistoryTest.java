@@ -6,7 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import org.junit.jupiter.api.Test;
 
 class RunHistoryTest {
-  /** The first run wrote from 10 to 50, and the second is still running. */
+  /**
+   * A node that was started twice. Its first process wrote WAL positions 10 to 50, and its second
+   * is still running.
+   */
   private final RunHistory history = RunHistory.NONE.begin(111, 10).endedAt(50).begin(222, 60);
 
   private static RunHistory.Mark mark(long run, long runId, long position) {

@@ -40,13 +40,13 @@ final class CountingStore implements Stage.Server, AutoCloseable {
   private static final int SHOWN_MAX = 200;
 
   /**
-   * What a case has cost.
+   * The cost of one case.
    *
-   * @param rows the rows of the command table that it has executed
-   * @param steps its counted work
+   * @param rows the command table rows of the commands that it executed
+   * @param steps its work in the units that the store counts
    * @param nanos its processor time
-   * @param silentNanos the longest part of that in which it neither reported progress nor had
-   *     announced a pause
+   * @param silentNanos the longest stretch of processor time in which it neither reported progress
+   *     nor had announced a pause
    */
   record Cost(Set<CommandSpec> rows, boolean isWrite, long steps, long nanos, long silentNanos) {}
 
@@ -80,7 +80,7 @@ final class CountingStore implements Stage.Server, AutoCloseable {
     heardAt = now;
   }
 
-  /** Prepares, measures and cleans up. */
+  /** Prepares the case's data, measures its commands, and removes the data. */
   Cost measure(Stage stage, ExpensiveInput input) {
     List<List<String>> commands = stage.prepare(input);
     rows.clear();

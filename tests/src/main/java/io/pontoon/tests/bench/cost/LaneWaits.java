@@ -117,7 +117,7 @@ public final class LaneWaits {
         RespConnection connection = RespConnection.open(redis.port)) {
       Stage stage = new Stage(new Client(connection), run.number("elements"));
       for (ExpensiveInput input : inputs) {
-        if (!input.toString().matches(".*(JSON|BF|FT)\\..*")) { // These need modules.
+        if (!input.toString().matches(".*(JSON|BF|FT)\\..*")) { // these commands need Redis modules
           results.put(input, execute(redis.port, connection, stage, input));
         }
       }

@@ -30,12 +30,12 @@ final class Stage {
     this.size = size;
   }
 
-  /** A stage of the same size on another connection. */
+  /** Returns a stage with the same input size that sends its commands to {@code other}. */
   Stage on(Server other) {
     return new Stage(other, size);
   }
 
-  /** Returns the commands to measure. */
+  /** Creates the case's data, and returns the commands to measure. */
   List<List<String>> prepare(ExpensiveInput input) {
     if (input.needsOwnDatabase()) {
       flush();

@@ -28,7 +28,7 @@ final class Client implements AutoCloseable {
     to.sendCommand(() -> command.getBytes(StandardCharsets.US_ASCII), arguments);
   }
 
-  /** Sends the commands of {@code steps} steps in pipelines. */
+  /** Calls {@code step} {@code steps} times, and sends the commands that it queues in pipelines. */
   void pipelined(int steps, ObjIntConsumer<Pipeline> step) {
     for (int i = 0; i < steps; i++) {
       step.accept(pipeline, i);
@@ -38,7 +38,10 @@ final class Client implements AutoCloseable {
     }
   }
 
-  /** Waits for the replies of each step before the next one. */
+  /**
+   * Calls {@code step} {@code steps} times, and waits for the replies to its commands after each
+   * call.
+   */
   void oneByOne(int steps, ObjIntConsumer<Pipeline> step) {
     for (int i = 0; i < steps; i++) {
       step.accept(pipeline, i);

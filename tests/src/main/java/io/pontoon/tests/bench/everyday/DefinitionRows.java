@@ -11,7 +11,7 @@ import redis.clients.jedis.search.schemafields.NumericField;
 import redis.clients.jedis.search.schemafields.TagField;
 import redis.clients.jedis.search.schemafields.TextField;
 
-/** The rows of {@link Everyday} for bulk definitions, which must take linear time. */
+/** The {@link Everyday} benchmarks that add definitions in bulk, which must take linear time. */
 @NullMarked
 final class DefinitionRows {
   private static final String INDEX = "index";
@@ -72,7 +72,10 @@ final class DefinitionRows {
         List.of(TextField.of("title"), TagField.of("kind"), NumericField.of("price")));
   }
 
-  /** Different numbers give different words of about seven characters, in no order. */
+  /**
+   * Returns a word of about seven characters that is unique for the number. The words do not sort
+   * like their numbers.
+   */
   private static String word(int number) {
     return Integer.toUnsignedString(number * 0x9e3779b1, Character.MAX_RADIX);
   }

@@ -8,7 +8,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
-/** The workload {@code everyday}. Each family of types has its rows in a class of its own. */
+/**
+ * The workload {@code everyday}. Each family of data types has its benchmarks in a separate class.
+ */
 @NullMarked
 public final class Everyday {
   public static final Workload WORKLOAD =

@@ -13,7 +13,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.NullMarked;
 
-/** Measures and prints rows on one cluster, while another client reads from all its groups. */
+/**
+ * Measures benchmarks ({@link Row}) on one cluster and prints their results, while another client
+ * reads from all groups.
+ */
 @NullMarked
 final class Meter implements AutoCloseable {
   static final String HEADER =
@@ -26,12 +29,15 @@ final class Meter implements AutoCloseable {
   private static final int WAIT_MILLIS_MAX = 100;
 
   /**
-   * Lengthens the turns of rows that are judged by processor time, which Linux counts in steps of
-   * 10 ms.
+   * The factor by which a measurement is lengthened if it is judged by processor time, which Linux
+   * counts only in steps of 10 ms.
    */
   private static final int PROCESSOR_TURN_FACTOR = 5;
 
-  /** The mean of a side's repetitions, in milliseconds. */
+  /**
+   * The mean elapsed time and processor time of one repetition of a {@link Row.Side}, in
+   * milliseconds.
+   */
   private record Cost(double time, double processor) {}
 
   private record Turn(Cost use, Cost plain) {
@@ -79,8 +85,8 @@ final class Meter implements AutoCloseable {
   }
 
   /**
-   * Measures the turns of a row. If the first turn exceeds the time limit, it needs no warm-up and
-   * is the only one.
+   * Measures a benchmark several times. If the first measurement exceeds the time limit, it needs
+   * no warm-up and is the only one.
    */
   private List<Turn> turns(Row row, Client client) throws IOException {
     other.take();

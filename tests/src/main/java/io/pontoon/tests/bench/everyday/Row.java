@@ -5,10 +5,10 @@ import java.util.function.IntFunction;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * A use case, and the plain commands that it is compared with.
+ * One benchmark: a use case, and the plain commands that it is compared with.
  *
- * @param ratioMax the most that the use may cost, in multiples of the plain form
- * @param byProcessor whether the cost is the servers' processor time instead of the client's time
+ * @param ratioMax the maximum cost of {@code use}, in multiples of the cost of {@code plain}
+ * @param byProcessor whether the cost is the servers' processor time instead of the elapsed time
  */
 @NullMarked
 record Row(

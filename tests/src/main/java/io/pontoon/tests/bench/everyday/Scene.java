@@ -5,7 +5,7 @@ import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 
-/** Rows that share their data, which {@code setup} writes into an empty cluster. */
+/** Benchmarks that share their data, which {@code setup} writes into an empty cluster. */
 @NullMarked
 record Scene(Consumer<Client> setup, List<Row> rows) {
   Scene(Consumer<Client> setup, Row... rows) {

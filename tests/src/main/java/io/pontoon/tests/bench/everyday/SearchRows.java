@@ -18,7 +18,7 @@ import redis.clients.jedis.search.schemafields.NumericField;
 import redis.clients.jedis.search.schemafields.TagField;
 import redis.clients.jedis.search.schemafields.TextField;
 
-/** The rows of {@link Everyday} for searches and aggregations over a shop's products. */
+/** The {@link Everyday} benchmarks for searches and aggregations over a shop's products. */
 @NullMarked
 final class SearchRows {
   private static final String INDEX = "products";

@@ -20,7 +20,7 @@ import redis.clients.jedis.timeseries.TSMGetParams;
 import redis.clients.jedis.timeseries.TSMRangeParams;
 import redis.clients.jedis.timeseries.TSRangeParams;
 
-/** The rows of {@link Everyday} for time series. */
+/** The {@link Everyday} benchmarks for time series. */
 @NullMarked
 final class SeriesRows {
   private static final long SECOND = 1_000;
@@ -155,7 +155,10 @@ final class SeriesRows {
         Row.linear("ts-backfill-linear", late, samples, count -> backfill(count, true)));
   }
 
-  /** The series already has a sample of a later day. Each TS.MADD carries an hour. */
+  /**
+   * Adds old samples to a series that already has a sample from a later day. Each TS.MADD carries
+   * one hour of samples.
+   */
   private static Side backfill(int samples, boolean hasRules) {
     Consumer<Pipeline> create =
         to -> {
@@ -182,7 +185,10 @@ final class SeriesRows {
                         i -> hour * HOUR + i * SECOND)));
   }
 
-  /** Each series has an hour of samples at intervals of ten seconds, and one of ten zones. */
+  /**
+   * The queries of a dashboard. Each series has an hour of samples at intervals of ten seconds, and
+   * is labelled with one of ten zones.
+   */
   private Scene dashboards() {
     BiConsumer<Pipeline, String> create =
         (to, key) -> {

@@ -17,7 +17,7 @@ import redis.clients.jedis.json.Path2;
 import redis.clients.jedis.params.VAddParams;
 import redis.clients.jedis.params.VSimParams;
 
-/** The rows of {@link Everyday} for JSON, sketches, vector sets and arrays. */
+/** The {@link Everyday} benchmarks for JSON, sketches, vector sets and arrays. */
 @NullMarked
 final class TypeRows {
   private static final int KEYS = 100;
@@ -26,7 +26,7 @@ final class TypeRows {
 
   private final Run run;
 
-  /** The number of steps in a pipelined row. */
+  /** The number of operations in a pipelined benchmark. */
   private final int steps;
 
   private TypeRows(Run run) {
@@ -120,7 +120,10 @@ final class TypeRows {
             count));
   }
 
-  /** A week has a digest of 100 latencies for each minute, and a sketch for each hour. */
+  /**
+   * Merges a week of data: one t-digest of 100 latencies for each minute, and one sketch for each
+   * hour.
+   */
   private Scene merges() {
     int minutes = run.scaled(10_080);
     int hours = run.scaled(168);

@@ -102,7 +102,7 @@ public final class Cluster implements AutoCloseable {
     return pids;
   }
 
-  /** The cells of the rows of {@code SHARDS}. */
+  /** Runs {@code SHARDS}, and returns the cells of each row of its reply. */
   public List<String[]> shards() {
     return call("SHARDS").stream()
         .map(row -> row.strip().split(" +"))
@@ -159,7 +159,7 @@ public final class Cluster implements AutoCloseable {
     Processes.awaitEnd(process.pid());
   }
 
-  /** Returns when the node has loaded its data and listens. */
+  /** Restarts a node, and returns when it has loaded its data and accepts connections. */
   public void restart(int node) throws Exception {
     command("restart", "node" + node);
   }

@@ -9,7 +9,7 @@ import java.util.concurrent.Callable;
 import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.NullMarked;
 
-/** Measures each of some cases on two sides in turn, and prints the medians of the rounds. */
+/** Measures each case alternately on two setups, and prints the medians over all rounds. */
 @NullMarked
 public final class Comparison {
   private static final class Side {

@@ -17,7 +17,10 @@ public final class Embeddings {
   private static final int CLUSTERS = 100;
   private static final int LATENT = 64;
 
-  /** Each element mixes this many latent coordinates. */
+  /**
+   * The number of coordinates of the low-dimensional subspace that contribute to each element of a
+   * vector.
+   */
   private static final int MIXED = 4;
 
   private static final double NOISE = 0.5;

@@ -84,8 +84,8 @@ public final class Load implements AutoCloseable {
     }
 
     /**
-     * Limits the rate over all connections. After a stall, they catch up on at most {@code
-     * backlogSeconds}.
+     * Limits the total rate of all connections. After a stall, they send the missed requests of at
+     * most the last {@code backlogSeconds}.
      */
     public Plan rate(double perSecond, double backlogSeconds) {
       rate = perSecond;
@@ -94,7 +94,8 @@ public final class Load implements AutoCloseable {
     }
 
     /**
-     * Counts latency from when a request was due, so that a stall delays all that waited for it.
+     * Counts latency from each request's scheduled time, so that a stall also counts for the
+     * requests that it delayed.
      */
     public Plan timedFromDue() {
       timedFromDue = true;
@@ -152,7 +153,7 @@ public final class Load implements AutoCloseable {
     }
   }
 
-  /** The connections take the ports in turn. */
+  /** Sets the ports, which are assigned to the connections round-robin. */
   public static Plan to(int... ports) {
     return new Plan(ports);
   }
@@ -176,7 +177,7 @@ public final class Load implements AutoCloseable {
       } catch (ServerException lost) {
         failed(lost.toString());
         if (plan.requests != Long.MAX_VALUE) {
-          return; // A fixed-size load is never stopped, so it must not wait for a dead server.
+          return; // a fixed-size load is never stopped, so it would retry forever
         }
         Run.pause(RECONNECT_MILLIS);
       }

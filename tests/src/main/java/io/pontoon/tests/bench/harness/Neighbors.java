@@ -12,7 +12,7 @@ public final class Neighbors {
   public static final int K = 10;
   public static final int QUERIES = 200;
 
-  /** The filters, each as the n for which a query may return every n-th document. */
+  /** The selectivities of the filters. A filter with the value n passes every n-th document. */
   public static final List<Integer> ONE_IN = List.of(1, 2, 100);
 
   private final float[][] queries = new float[QUERIES][];
@@ -27,7 +27,10 @@ public final class Neighbors {
     this(embeddings, documents, vectorOf, ONE_IN);
   }
 
-  /** Each of {@code filters} passes the documents whose numbers are multiples of it. */
+  /**
+   * Finds the true neighbors for each filter. A number n in {@code filters} passes the documents
+   * whose numbers are multiples of n.
+   */
   public Neighbors(
       Embeddings embeddings, int documents, IntFunction<float[]> vectorOf, List<Integer> filters) {
     this.filters = filters;
@@ -48,7 +51,7 @@ public final class Neighbors {
     }
   }
 
-  /** The dot product. It keeps two sums, because each addition must wait for the previous one. */
+  /** The dot product. Two independent sums let the processor overlap the additions. */
   private static float dot(float[] a, float[] b) {
     float even = 0;
     float odd = a.length % 2 == 0 ? 0 : a[a.length - 1] * b[a.length - 1];

@@ -13,8 +13,9 @@ import java.util.function.IntFunction;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * An HNSW index of pgvector. The vectors have length one, so it uses the inner product, which is
- * its fastest measure. The queries' vectors are in a table, which spares it their parsing.
+ * An HNSW index of pgvector. It uses the inner product, which is pgvector's fastest distance and is
+ * valid because all vectors have length one. The query vectors are stored in a table, so that
+ * PostgreSQL need not parse them.
  */
 @NullMarked
 public final class Pgvector implements VectorServer {

@@ -9,10 +9,13 @@ import org.jspecify.annotations.NullMarked;
 /** Runs {@code redis-benchmark} against one server, and counts that server's processor time. */
 @NullMarked
 public final class RedisBenchmark {
-  /** The options of the plain commands' figures. */
+  /** The redis-benchmark options with which plain commands such as SET and GET are measured. */
   public static final String STANDARD = "-c 50 -r 100000 -d 64";
 
-  /** {@code micros} is the processor time of one command. */
+  /**
+   * The result of a run. {@code micros} is the server's processor time for one command, in
+   * microseconds.
+   */
   public record Result(double rate, double p50, double p99, double micros) {}
 
   private final String connection;

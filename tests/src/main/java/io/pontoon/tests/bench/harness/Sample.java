@@ -49,7 +49,7 @@ public final class Sample {
     return count() / seconds();
   }
 
-  /** The latency that this share of the requests did not exceed; NaN without requests. */
+  /** The latency quantile for {@code share} (0 to 1), in milliseconds; NaN without requests. */
   public synchronized double millis(double share) {
     Arrays.sort(nanos, 0, count);
     return count == 0

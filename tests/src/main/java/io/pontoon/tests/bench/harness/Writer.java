@@ -111,7 +111,7 @@ public final class Writer {
     return load.longestWait();
   }
 
-  /** A summary; only after {@link #join}. */
+  /** A summary of the load. Valid only after {@link #join}. */
   @Override
   public String toString() {
     return "%.1f MB/s, %d errors%s, longest wait %.2f s"

@@ -1,2 +1,2 @@
-/** Checks reads below the strong level. */
+/** Checks reads at the consistency levels that are weaker than {@code STRONG}. */
 package io.pontoon.tests.check.level;

@@ -17,8 +17,8 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * Checks that every acknowledged element was delivered exactly once or is still in its key, and
- * that nil came only after the timeout. An element may be missing only if {@link OrphanedPops} has
- * a pop to account for it, and each such pop accounts for no more elements than it asked for.
+ * that no pop returned nil before its timeout. A missing element must be explained by one of the
+ * {@link OrphanedPops}, and each of those can explain only as many elements as it asked for.
  */
 @NullMarked
 public final class Deliveries {
@@ -60,7 +60,7 @@ public final class Deliveries {
   /**
    * Returns the first violation, if there is any.
    *
-   * @param contents the elements of every key once all workers have left
+   * @param contents the elements of every key after all workers have disconnected
    */
   public static Optional<Violation> check(
       QueueHistory history, Map<String, List<String>> contents, Timing timing) {
@@ -115,7 +115,8 @@ public final class Deliveries {
   }
 
   /**
-   * Checks that an element changed its key only by a move that returned it, or by one that failed.
+   * Checks that an element is found in another key only if a move returned it, or a move failed and
+   * so may have taken it.
    */
   private void places() {
     List<Push> strayed = new ArrayList<>();
@@ -182,7 +183,10 @@ public final class Deliveries {
             .anyMatch(key -> key != null && keys.contains(key));
   }
 
-  /** The elements that a maximum bipartite matching leaves without a command. */
+  /**
+   * Returns the elements that no command explains, after a maximum bipartite matching of elements
+   * to commands.
+   */
   private static List<Push> unexplained(
       List<Push> elements, List<Take> commands, BiPredicate<Push, Take> explains) {
     List<Take> slots = new ArrayList<>();

@@ -18,7 +18,7 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class OrphanedPops {
-  /** A group gives up on a router that has been silent for this long. */
+  /** The silence in nanoseconds after which a group drops a router's blocked commands. */
   private static final long SILENCE = 60_000_000_000L;
 
   private static final int SERIES = 5;
@@ -54,8 +54,8 @@ final class OrphanedPops {
   }
 
   /**
-   * Until when the pop may have taken elements from this key. Returns {@code Long.MIN_VALUE} if the
-   * router could cancel it there.
+   * The time until which the pop may have taken elements from this key, or {@code Long.MIN_VALUE}
+   * if its router was able to cancel it at the key's group.
    */
   private long orphanedUntil(Take pop, String key) {
     long cutOff = Math.min(SILENCE, timing.sessionExpiry());

@@ -14,13 +14,13 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public final class QueueHistory {
-  /** How a command ended for its client. */
+  /** The outcome of a command, as its client saw it. */
   enum Outcome {
     /** No reply yet. A push also stays in this state if its outcome is unknown. */
     OPEN,
     DONE,
     NIL,
-    /** A push was refused; a take got any error, or its connection ended. */
+    /** A push was refused, or a blocking command got an error or lost its connection. */
     FAILED
   }
 

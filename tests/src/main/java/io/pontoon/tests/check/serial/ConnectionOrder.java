@@ -6,11 +6,14 @@ import org.jspecify.annotations.NullMarked;
 /** Which commands of one connection must take effect in the order in which they were sent. */
 @NullMarked
 public enum ConnectionOrder {
-  /** None, beyond what real time demands. */
+  /**
+   * No order is required, except that a command takes effect after those that were answered before
+   * it was sent.
+   */
   NONE,
-  /** Commands with a successful reply that have a key in common. */
+  /** Commands that got a successful reply and share a key must keep their order. */
   PER_KEY,
-  /** All commands with a successful reply. */
+  /** All commands that got a successful reply must keep their order. */
   ACKNOWLEDGED,
   /**
    * All commands that took effect, including those with {@code INDETERMINATE} or without a reply.

@@ -6,11 +6,12 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * The exception to a connection's order: commands that were in flight during a failure may be
- * reordered between groups. Such commands keep their order only with those that use a key of the
- * same partition.
+ * reordered between groups. They must keep their order only relative to commands that use a key of
+ * the same partition.
  *
  * @param applies whether a transaction is exempt
- * @param partitionOf the same text for keys that are always in one group
+ * @param partitionOf maps a key to the name of its partition, a set of keys that are always in one
+ *     group
  */
 @NullMarked
 public record OrderExemption(Predicate<Transaction> applies, UnaryOperator<String> partitionOf) {

@@ -44,7 +44,7 @@ import org.jspecify.annotations.Nullable;
 /** Runs the archiver while a world has its faults, then restores points and checks each. */
 @NullMarked
 public final class ArchiveWork {
-  /** Keys whose slots and prefixes the faults should prefer. */
+  /** Keys whose slots and prefixes the injected faults should target. */
   public static final List<String> KEYS =
       MarkedWrites.TAGS.stream().map(tag -> MarkedWrites.PREFIX + tag + ":0").toList();
 
@@ -56,7 +56,10 @@ public final class ArchiveWork {
   private static final int RESTORED_FLUSHES = 4;
   private static final double HOSTILE_WORLDS = 0.4;
 
-  /** The archiver checks its store this often, and reads at least this many objects each time. */
+  /**
+   * The interval at which the archiver verifies its store. It reads at least {@code
+   * OBJECTS_OF_CHECK} objects each time.
+   */
   private static final long CHECK_MILLIS = 30_000;
 
   private static final int OBJECTS_OF_CHECK = 40;
@@ -165,7 +168,7 @@ public final class ArchiveWork {
           "a restore of no instant",
           "the archiver sees two histories: " + ending.cause().getMessage());
     } else if (ending != null) {
-      kill(); // An earlier start that seemed lost may have taken effect.
+      kill(); // An earlier start that seemed lost may have replaced this archiver.
     }
   }
 
@@ -289,7 +292,10 @@ public final class ArchiveWork {
     }
   }
 
-  /** Tolerates a failed read only if the verification has reported damage that explains it. */
+  /**
+   * Rethrows a failed read of the archive, unless the verification has reported damage that
+   * explains it.
+   */
   private void excuse(IOException failed) throws IOException {
     if (!isDamaged || !ArchiveException.isUnusable(failed)) {
       throw failed;
@@ -327,8 +333,9 @@ public final class ArchiveWork {
   }
 
   /**
-   * The range that a restore to this time must use. Routers with different clocks may stamp ranges
-   * that overlap. The newest one counts, unless its clock jumped over the time and another has it.
+   * The range that a restore to this time must use. Ranges can overlap, because routers with
+   * different clocks supply their times. The newest range wins, unless its clock jumped over this
+   * time and an older range covers it.
    */
   static Range rangeAt(List<Range> ranges, long time) {
     List<Range> spanning =
@@ -346,8 +353,8 @@ public final class ArchiveWork {
   }
 
   /**
-   * Checks that a restore to this time gives a point that is not later, and not older than any
-   * earlier cut of its range.
+   * Checks that a restore to this time gives the latest stored cut of its range that is not after
+   * the time.
    */
   private void checkTime(Catalog catalog, long time) throws IOException {
     Range range = rangeAt(catalog.ranges(), time);

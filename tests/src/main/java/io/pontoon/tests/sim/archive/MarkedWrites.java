@@ -98,7 +98,7 @@ final class MarkedWrites implements Work {
   public List<PendingCommand> batch(SimClient client, int count) {
     SimRandom chance = client.chance();
     List<String> keys = keys(chance, 2);
-    // A hold delays pipelines, so every second client sends none and keeps writing meanwhile.
+    // Each cut delays pipelines, so every second client sends none and keeps writing during cuts.
     int kind = chance.below(client.number() % 2 == 0 ? 100 : 50);
     if (kind < 1) {
       return flush();
@@ -145,7 +145,8 @@ final class MarkedWrites implements Work {
   void checkListed(int listed, long from, long to) {
     long due =
         flushes.stream().filter(flush -> flush.sent > from && flush.acknowledged < to).count();
-    // The last flush may be acknowledged, and at the cut only prepared in some groups.
+    // Allow one missing flush: the last one may be acknowledged, but only prepared in some groups
+    // at the cut.
     if (listed < due - 1) {
       throw failure("the list of flushes", "it has " + listed + " of " + due);
     }

@@ -16,14 +16,14 @@ enum PageFault {
   REPEAT,
   /** The page claims to be the last, so the rest is withheld. */
   WITHHOLD,
-  /** The page is from before its last entry was stored. */
+  /** The page is stale: it was listed before its last entry was stored. */
   MISDATE;
 
   /**
-   * The page that is served instead of the true one.
+   * Returns the faulty page that is served instead of the correct one.
    *
-   * @param all the entries with the prefix, of which the true page has {@code size} from {@code
-   *     first} on
+   * @param all all entries with the listed prefix; the correct page has {@code size} of them,
+   *     starting at {@code first}
    */
   Page serve(List<Entry> all, int first, int size) {
     return switch (this) {

@@ -50,7 +50,7 @@ final class SimClocks implements Clock {
     return trueMillis() + errors.applyAsLong(Source.ARCHIVER);
   }
 
-  /** A router's reading without an injected error. */
+  /** Adds the skipped time to a reading of the router's clock, but no injected error. */
   long ofRouter(long reading) {
     return reading + skippedMillis;
   }

@@ -22,7 +22,7 @@ final class SimPort implements ClusterPort, Work {
   private static final long STEP_NANOS = 500_000;
   private static final long PATIENCE_NANOS = 3_000_000_000L;
 
-  /** A consistent cut, and when it was asked for and returned. */
+  /** A consistent cut, with the times at which it was requested and returned. */
   record Taken(Cut cut, long asked, long returned) {}
 
   private final SimWorld world;
@@ -80,7 +80,10 @@ final class SimPort implements ClusterPort, Work {
     return withTime(words.length > 1 ? words[1] : "", call.reply.asClientReply(), asked);
   }
 
-  /** Passes the router's time in a reply through the simulated clocks. */
+  /**
+   * Replaces the router's time in a reply by the reading of the simulated clocks, including any
+   * injected error.
+   */
   private io.pontoon.ops.client.Reply withTime(
       String verb, io.pontoon.ops.client.Reply reply, long asked) {
     if (verb.equals("STORED")) {

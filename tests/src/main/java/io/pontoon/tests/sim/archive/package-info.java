@@ -1,5 +1,5 @@
 /**
- * The real archiver and restore in a simulated world, with a store that fails and clients whose
- * history each restored point must be a prefix of. Called by the world's clients.
+ * Runs the real archiver and restore in a simulated world, with an object store that fails. Each
+ * restored point must be a prefix of the clients' history. Called by the world's clients.
  */
 package io.pontoon.tests.sim.archive;

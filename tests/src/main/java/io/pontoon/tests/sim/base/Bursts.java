@@ -3,16 +3,18 @@ package io.pontoon.tests.sim.base;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Bounds the commands of a long world. Without outages its clients would send ten times as many as
- * in other worlds, and a few such worlds would take most of a run's time. All clients pause and
- * resume together, because slower clients would cause fewer races.
+ * Limits the number of commands in a long simulation. Without outages, its clients would send ten
+ * times as many commands as in other simulations, and a few such simulations would take most of the
+ * total time. All clients pause and resume together, because merely slowing them down would cause
+ * fewer races.
  */
 @NullMarked
 public final class Bursts {
   private static final long SECOND = 1_000_000_000;
 
   /**
-   * The duration up to which a world is never slowed, such as those that test mutation variants.
+   * A simulation of up to this duration is never throttled. That includes those that test mutation
+   * variants.
    */
   private static final long UNBOUNDED_NANOS = 10 * SECOND;
 

@@ -19,15 +19,18 @@ public final class Disruptions {
               + "groups,join,leave,rules,auto-shards,maxmemory,packed-leaders,archive,search,"
               + "volatile-eviction,allkeys-eviction,out-of-memory,users,messages,full-buffers");
 
-  /** Faults that disrupt only when they end a process, which is recorded then. */
+  /**
+   * Faults that count as a disruption only if they end a process. The disruption is recorded when
+   * the process ends.
+   */
   private static final Set<FaultKind> END_A_PROCESS =
       FaultKind.parse(
           "kill,power-cut,power-cut-at-disk,blackout,restart,router-kill,log-rot,snapshot-rot,"
               + "wipe,zone-loss,address,upgrade");
 
   /**
-   * How long a disruption lasts after its fault. A leader notices a lost majority within two of the
-   * longest election timeouts.
+   * The nanoseconds for which a disruption continues after its fault has ended. A leader notices a
+   * lost majority within twice the longest election timeout.
    */
   private static final long AFTERMATH = 1_200_000_000;
 

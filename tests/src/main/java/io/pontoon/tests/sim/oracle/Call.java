@@ -52,7 +52,7 @@ record Call(int database, CommandSpec row, List<String> words, Args args) {
     return keyPositions().stream().map(words::get).toList();
   }
 
-  /** The keys as nodes name them, which differs between databases. */
+  /** The keys in their stored form, which includes the database. */
   List<String> storedKeys() {
     return keyPositions().stream().map(position -> args.text(position - 1)).toList();
   }

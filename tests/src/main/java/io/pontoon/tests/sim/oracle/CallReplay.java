@@ -9,17 +9,17 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * Executes one command on the reference store, and decides whether the cluster's reply is one that
- * it could have given. Replies must be equal unless the command has a case here or in {@link
- * Replies#normal}, so a new row gets the strictest check.
+ * the store could have given. The replies must be equal unless the command is treated specially
+ * here or in {@link Replies#normal}, so a new command gets the strictest check.
  */
 @NullMarked
 final class CallReplay {
-  /** Where a command is sent. */
+  /** Whether a command is sent alone, in a transaction or in a script. */
   enum Context {
     ALONE,
     /**
-     * Sent alone, and it may have blocked while other clients changed its keys or blocked on them
-     * too.
+     * A blocking command that was sent alone, and may have waited while other clients changed its
+     * keys or blocked on them too.
      */
     CONTENDED_WAIT,
     TRANSACTION,
@@ -49,7 +49,8 @@ final class CallReplay {
 
   /** Whether the reply to this command follows from the data at one instant. */
   static boolean isComparable(Call call, Context context, Reply observed) {
-    // A listing, and a wait that times out, read each group at a different moment.
+    // A listing of keys, and a blocking command that times out, read each group at a different
+    // time.
     return switch (context) {
       case ALONE -> call.row().isWrite() || !call.row().isOfAllKeys();
       case CONTENDED_WAIT -> !Replies.isNil(observed) || call.keys().size() == 1;
@@ -81,8 +82,8 @@ final class CallReplay {
   }
 
   /**
-   * Whether this is a pop that may have blocked and was served. It then takes from the key that
-   * woke it, even if an earlier key has elements.
+   * Whether this is a blocking pop that may have waited and then got an element. Such a pop takes
+   * from the key that woke it, even if an earlier key in its list has elements.
    */
   private static boolean wokenBy(Call call, Context context, Reply observed) {
     return context == Context.CONTENDED_WAIT
@@ -122,15 +123,15 @@ final class CallReplay {
   }
 
   /**
-   * Normalizes a stream reply. Over several groups, a stream that is named twice may appear at its
-   * first position.
+   * Normalizes the reply to a read of streams. If a stream is named twice, the result is sorted,
+   * because over several groups that stream may appear at its first position.
    */
   private static Reply streams(Call call, Reply reply) {
     Reply normal = Replies.normal(call.row(), reply);
     return Set.copyOf(call.keys()).size() < call.keys().size() ? Replies.sorted(normal, 1) : normal;
   }
 
-  /** Removes the members that the cluster has picked. */
+  /** Replays an SPOP by removing the members that the cluster picked. */
   private boolean popped(Call call, Reply observed) {
     List<String> words = new ArrayList<>(call.words());
     words.set(0, "srandmember");
@@ -183,7 +184,10 @@ final class CallReplay {
     return key(observed).equals("0") ? expected.equals(page) : expected.containsAll(page);
   }
 
-  /** Whether a {@code SORT} may leave members of a set in their order, which is undefined. */
+  /**
+   * Whether a {@code SORT} may return members of a set in the set's internal order, which is
+   * undefined.
+   */
   private boolean hasOrderOfSet(Call call) {
     List<String> words = call.words();
     int by = words.indexOf("BY");
@@ -193,7 +197,7 @@ final class CallReplay {
         && store.execute(call.database(), "type", words.get(1)).text().equals("set");
   }
 
-  /** What a dump holds, without the order of members and without times. */
+  /** The contents of a dump, ignoring the order of members and all timestamps. */
   private List<Reply> contents(Reply dump) {
     List<Reply> contents = new ArrayList<>();
     contents.add(store.execute(0, "restore", SCRATCH, "0", dump.text()));

@@ -18,9 +18,9 @@ final class CommandClient implements Work {
   /** How a list of operations is sent. */
   enum Pace {
     AT_ONCE,
-    /** One by one, whether or not replies have arrived. */
+    /** Operations are sent one at a time, without waiting for replies. */
     TRICKLE,
-    /** Each after the reply to the one before. */
+    /** Each operation is sent after the reply to the previous one. */
     SERIAL
   }
 
@@ -47,7 +47,7 @@ final class CommandClient implements Work {
     throw new IllegalStateException("it sends its commands itself");
   }
 
-  /** The time of a write without faults, roughly. */
+  /** The approximate duration of a write without faults, in nanoseconds. */
   static long roundTrip(SimWorld world) {
     return 4 * world.plan().latency() + world.plan().syncNanos();
   }

@@ -22,8 +22,8 @@ public final class CommandCounts {
   private static final int RAREST_SHOWN = 5;
 
   /**
-   * The maximum percentage of undecided rounds. It is low because a wrong history is the most
-   * likely to exhaust the search.
+   * The maximum percentage of rounds on which the search for a serial order may give up. It is low
+   * because incorrect histories are the most likely to exhaust the search.
    */
   private static final double UNDECIDED_PERCENT_MAX = 2;
 
@@ -31,7 +31,10 @@ public final class CommandCounts {
   private static final Set<String> WITHOUT_DATA =
       Set.of("cluster", "connection", "pubsub", "scripting", "server", "transactions");
 
-  /** The data commands that routers execute. The reference store lacks them; episodes send them. */
+  /**
+   * The data commands that routers execute. The reference store cannot check them, so separate
+   * scripted sequences (episodes) send them.
+   */
   public static final List<CommandSpec> ROUTER_ROWS =
       CommandTable.standard().rows().stream()
           .filter(row -> row.route() == CommandSpec.Route.ROUTER)
@@ -107,7 +110,10 @@ public final class CommandCounts {
     return 100.0 * rounds / Math.max(1, get(Count.ROUNDS_CHECKED) + skippedRounds());
   }
 
-  /** Whether the search has given up on too many rounds for a run to pass. */
+  /**
+   * Whether the search for a serial order has given up on so many rounds that the simulation must
+   * fail.
+   */
   public boolean hasTooManyUndecided() {
     return percentOfRounds(get(Count.ROUNDS_SKIPPED_FOR_TOO_MANY_ORDERS)) > UNDECIDED_PERCENT_MAX;
   }

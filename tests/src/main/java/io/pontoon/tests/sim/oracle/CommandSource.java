@@ -23,7 +23,10 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 final class CommandSource {
-  /** The data commands. Groups also execute two of {@code CLUSTER}, which describe slots. */
+  /**
+   * The data commands, without the two {@code CLUSTER} subcommands that groups execute, which only
+   * describe slots.
+   */
   static final List<CommandSpec> ROWS =
       CommandSampler.dataRows(CommandTable.standard()).stream()
           .filter(row -> !row.group().equals("cluster"))
@@ -38,14 +41,20 @@ final class CommandSource {
   /** The command groups that apply to keys of any type. */
   private static final Set<String> UNTYPED = Set.of("generic", "server");
 
-  /** The type of each typed row, so that a type with more rows is drawn more often. */
+  /**
+   * The data type of each type-specific command, with repetitions, so that a type with more
+   * commands is picked more often.
+   */
   private static final List<String> TYPES =
       ROWS.stream().map(CommandSpec::group).filter(group -> !UNTYPED.contains(group)).toList();
 
   /** The share of the rounds that copy large values among the keys of one or two slots. */
   private static final double LARGE_ROUNDS = 0.35;
 
-  /** The types that lose their first pages in ordinary use. */
+  /**
+   * The types whose first pages are freed in ordinary use, because elements are removed from the
+   * front.
+   */
   private static final List<String> QUEUES = List.of("list", "list", "stream");
 
   private static final int KEYS_MAX = 6;
@@ -63,9 +72,9 @@ final class CommandSource {
   /** What a round may do besides commands on its own keys. */
   enum Scope {
     KEYS,
-    /** It lists, flushes and swaps its two databases. */
+    /** The round may also list, flush and swap its two databases. */
     DATABASES,
-    /** It also uses {@code FLUSHALL}. */
+    /** The round may also use {@code FLUSHALL}. */
     EVERYTHING
   }
 
@@ -94,8 +103,8 @@ final class CommandSource {
   private int serial;
 
   /**
-   * {@code clocksJump} is true if Unix time may jump by more than the time for which a stream
-   * remembers producers.
+   * {@code clocksJump} is true if the wall clock may jump further than the time for which a stream
+   * remembers its idempotent producers.
    */
   CommandSource(SimRandom random, boolean clocksJump) {
     this.random = random;
@@ -125,7 +134,7 @@ final class CommandSource {
         * (row.has(CommandSpec.Flag.BLOCKING) ? 2 : 1);
   }
 
-  /** Makes all later rounds large. */
+  /** Makes all later rounds copy large, paged values. */
   void concentrateOnPages() {
     largeShare = 1;
   }
@@ -156,8 +165,8 @@ final class CommandSource {
   }
 
   /**
-   * Draws keys of one or two slots. Page IDs are unique within a slot, so only values of one slot
-   * can get each other's pages.
+   * Picks keys of one or two slots. Page IDs are unique only within a slot, so only values of the
+   * same slot can wrongly share pages.
    */
   private RoundKeys keysOfFewSlots(String prefix, List<Integer> databases) {
     String first = random.pick(RoundKeys.TAGS);
@@ -205,9 +214,12 @@ final class CommandSource {
     return !isLarge || clusterVersion >= ClusterVersion.UNIQUE_PAGE_IDS;
   }
 
-  /** The commands that give most keys a value. The others are missing, so that clients block. */
+  /**
+   * Returns the commands that give most keys a value. The other keys stay missing, so that blocking
+   * commands wait.
+   */
   List<Call> setup() {
-    // Two values get the same page ID most easily if they lack the same pages.
+    // Two values are most likely to get the same page ID if both have lost their first pages.
     double trimmedShare = random.pick(List.of(0.0, 0.7, 1.0, 1.0));
     List<Call> calls = new ArrayList<>();
     for (int i = 0; i < keys.tags().size(); i++) {
@@ -237,8 +249,8 @@ final class CommandSource {
   }
 
   /**
-   * Whether the command replies as in cluster version 8. The oracle has only today's replies, which
-   * differ for some commands.
+   * Whether the command has the same reply in cluster version 8 as in the current version. The
+   * reference store gives only current replies.
    */
   private static boolean isAsInVersion8(List<String> words) {
     boolean isUnbalanced =
@@ -262,7 +274,7 @@ final class CommandSource {
     while (true) {
       hasShortLifetime = false;
       List<String> words = sampler.next(row);
-      if (words.contains("BYPOLYGON")) { // The table demands a centre, which a polygon forbids.
+      if (words.contains("BYPOLYGON")) { // the table requires a centre, which BYPOLYGON forbids
         int centre = Math.max(words.indexOf("FROMMEMBER"), words.indexOf("FROMLONLAT"));
         words.subList(centre, words.indexOf("BYPOLYGON")).clear();
       }
@@ -323,8 +335,9 @@ final class CommandSource {
   }
 
   /**
-   * Whether the command's effect is deterministic. It is not if it compares two short lifetimes,
-   * stores equal texts in the order of a set, or uses the random default decay of a top-k sketch.
+   * Whether the command's effect is deterministic. It is not for GT or LT with a short TTL, for a
+   * SORT that stores ties in a set's undefined order, or for a top-k sketch with the default decay,
+   * which is random.
    */
   private boolean isPredictable(List<String> words) {
     return !(hasShortLifetime && (words.contains("GT") || words.contains("LT")))
@@ -356,7 +369,7 @@ final class CommandSource {
       case "db", "destination-db", "index1", "index2" -> random.pick(keys.databases()).toString();
       case "serialized-value" -> initial.dump(random, isLarge);
       case "data" -> initial.filterChunk(row.group());
-      case "decay" -> random.pick(List.of("1", "1e-12")); // These avoid random decay.
+      case "decay" -> random.pick(List.of("1", "1e-12")); // decay always or never
       case "pattern" -> sortRows.contains(row) ? sortPattern() : null;
       case "member", "member1", "member2" -> member();
       case "element" -> element();
@@ -383,7 +396,7 @@ final class CommandSource {
   }
 
   /**
-   * Draws a TTL. Only keys get short ones, because the search does not model the expiry of hash
+   * Picks a TTL. Only keys get short TTLs, because the oracle does not model the expiry of hash
    * fields.
    */
   private String millisToLive(CommandSpec row) {
@@ -397,8 +410,8 @@ final class CommandSource {
   }
 
   /**
-   * Draws a member. Members are short, because ranges by name are undefined in a large set with
-   * mixed scores.
+   * Picks a member. Members are short to keep sorted sets small, because lexical ranges are
+   * undefined in a large sorted set with mixed scores.
    */
   private String member() {
     if (random.chance(sorts ? 0.7 : 0.2)) {
@@ -410,7 +423,7 @@ final class CommandSource {
   private @Nullable String ofStream(CommandSpec row, Argument argument) {
     boolean reads = row.has(CommandSpec.Flag.BLOCKING);
     return switch (argument.name()) {
-      // XREADGROUP orders the entries that it claims by the time of their delivery.
+      // XREADGROUP must claim nothing: it orders claimed entries by their delivery time.
       case "min-idle-time" -> reads || random.chance(0.2) ? NEVER_IDLE : "0";
       case "idmp-duration" -> "86400";
       case "pid" -> clocksJump ? "p" + ++serial : "p";

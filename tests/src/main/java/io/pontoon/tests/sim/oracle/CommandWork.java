@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 /** Clients that send every data command in short rounds, each of which the oracle checks. */
 @NullMarked
 public final class CommandWork {
-  /** Keys whose slots and prefixes the faults should prefer. */
+  /** Keys whose slots and prefixes the injected faults should target. */
   public static final List<String> KEYS = RoundKeys.TAGS;
 
   private static final long MILLI = 1_000_000;
@@ -37,8 +37,8 @@ public final class CommandWork {
   private static final long ENDS_WITHIN = 60_000 * MILLI;
 
   /**
-   * The mean time between rounds in a world with other clients, which bounds its cost. Rounds
-   * delayed by an outage are made up later.
+   * The mean time between rounds when the simulation also has other clients. It limits the cost of
+   * the rounds. Rounds that an outage delays are made up later.
    */
   private static final long ROUND_NANOS = 800 * MILLI;
 
@@ -64,8 +64,8 @@ public final class CommandWork {
   private final SortedSet<Integer> versions = new TreeSet<>();
 
   /**
-   * The last known announced version. It is remembered because all nodes may be down when a round
-   * ends.
+   * The Redis version that the cluster last announced. It is remembered because all nodes may be
+   * down when a round ends.
    */
   private RedisVersion announced = RedisVersion.V8_8;
 
@@ -95,7 +95,7 @@ public final class CommandWork {
   /** Makes all rounds copy large values among the keys of a few slots. */
   public void concentrateOnPages() {
     commands.concentrateOnPages();
-    // The next copy often replaces a damaged value before any command reads it.
+    // Check after every entry, since the next copy often replaces a damaged value before any read.
     world.watch().checkEveryEntry();
   }
 
@@ -112,8 +112,8 @@ public final class CommandWork {
   }
 
   /**
-   * Waits for the last round, and throws the first failure. It is kept until now so that the other
-   * checkers, which know more about their cases, report a fault first.
+   * Waits for the last round, and throws the first failure. Failures are held back until now so
+   * that the more specific checkers can report the same bug first.
    */
   public void check() {
     isStopped = true;
@@ -175,7 +175,10 @@ public final class CommandWork {
     }
   }
 
-  /** Deletes old keys and loads the functions. A round on whole databases needs them empty. */
+  /**
+   * Deletes old keys and loads the Lua functions. A round that lists, flushes or swaps databases
+   * needs them empty.
+   */
   private void clear(Scope scope, RoundKeys keys, List<CommandClient> ready, Runnable then) {
     if (ready.isEmpty()) {
       abandon(then);
@@ -216,7 +219,9 @@ public final class CommandWork {
     return reply != null && !reply.isError();
   }
 
-  /** A transaction that runs a command in both databases of a round, from the first. */
+  /**
+   * Builds a transaction that runs a command in both databases of a round, starting in the first.
+   */
   private static Operation inBoth(RoundKeys keys, List<String> words) {
     List<Part> parts = new ArrayList<>();
     for (int database : keys.databases()) {
@@ -271,7 +276,7 @@ public final class CommandWork {
   private void judge(RoundKeys keys, Round ended) {
     noteVersions();
     if (ended.operations().isEmpty()) {
-      return; // All its connections were lost.
+      return; // all clients had lost their connections
     }
     boolean isMisled = !clients.stream().filter(CommandClient::takeMisled).toList().isEmpty();
     if (world.plan().hasMemoryPressure()
@@ -322,8 +327,8 @@ public final class CommandWork {
   }
 
   /**
-   * Whether a script's effect is unknown: at {@code maxmemory} it may have caught a refusal and
-   * continued with its next call.
+   * Whether the operation is a writing script with an unknown outcome. At {@code maxmemory} its
+   * effect cannot be replayed, because it may have caught an OOM error and continued.
    */
   private static boolean isUnknownScript(Operation operation) {
     return operation.outcome() == Outcome.UNKNOWN
@@ -344,8 +349,8 @@ public final class CommandWork {
   }
 
   /**
-   * Whether a fault exempts the operation from its connection's order. That never happens with a
-   * single group.
+   * Whether a fault allows the operation to be reordered with others of its connection. That never
+   * happens with a single group.
    */
   private boolean isDisrupted(Operation operation) {
     boolean hasOneGroup =

@@ -10,20 +10,20 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Assigns databases to rounds. A round that lists, flushes or swaps its databases gets separate
- * ones, in which no earlier write with an unknown outcome may still arrive.
+ * Assigns databases to rounds. A round that lists, flushes or swaps databases gets databases of its
+ * own, which no earlier write with an unknown outcome can still reach.
  */
 @NullMarked
 final class Databases {
   /**
-   * The databases of the world's other workloads, which keep their keys in 0 and flush or swap the
-   * others.
+   * The databases that the simulation's other workloads use. They keep their keys in database 0,
+   * and flush or swap the rest.
    */
   private static final Set<Integer> OF_OTHERS = Set.of(0, 5, 6, 13);
 
   /**
-   * How long a database stays unused after a write with an unknown outcome. This is far longer than
-   * a router resends a command or a fault delays one.
+   * How long a database stays unused after a write with an unknown outcome. This far exceeds the
+   * time for which a router resends a command or a fault delays one.
    */
   private static final long QUARANTINE_NANOS = 30_000_000_000L;
 

@@ -13,14 +13,15 @@ import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Tracks the documented causes of a nil {@code EXEC} and of {@code OOM} that the reference store
- * cannot know: slot moves, rule changes, a full buffer budget and the memory limit.
+ * Tracks the events that the reference store does not model, but that may make {@code EXEC} return
+ * nil or a write fail with {@code OOM}: slot moves, prefix rule changes, a full buffer budget and
+ * the memory limit.
  */
 @NullMarked
 final class Excuses {
   private static final long NEVER = Long.MIN_VALUE;
 
-  /** Without a disruption, every process learns of a change within this time. */
+  /** Without a disruption, every process learns of a change in the cluster within this time. */
   private static final long SPREADS_NANOS = 3_000_000_000L;
 
   private final SimWorld world;
@@ -29,7 +30,7 @@ final class Excuses {
   /** When a replica last appended a step of each slot's move. */
   private final Map<Integer, Long> movedAt = new HashMap<>();
 
-  /** When a replica last appended an entry that may drop a watch of any slot. */
+  /** When a replica last appended an entry that may cancel a WATCH in any slot. */
   private long droppedAt = NEVER;
 
   private boolean haveRulesChanged;
@@ -45,7 +46,7 @@ final class Excuses {
       if (reader.kind() == LogPayload.SLOT) {
         movedAt.put(SlotChange.decode(payload, reader.start(), reader.end()).slot(), world.now());
       } else if (reader.kind() == LogPayload.RULES) {
-        // Every group also logs the rules with which it begins.
+        // Only a freeze means a change: every group also logs its initial prefix rules.
         haveRulesChanged |= RuleStep.decode(reader.content()) instanceof RuleStep.Freeze;
         droppedAt = haveRulesChanged ? world.now() : droppedAt;
       } else if (reader.kind() == LogPayload.ALLOWANCE
@@ -55,7 +56,7 @@ final class Excuses {
     }
   }
 
-  /** Marks a finished operation with the causes that may have applied to it. */
+  /** Records in a finished operation whether it may have lost its WATCH or met the memory limit. */
   void mark(Operation operation) {
     operation.isUnderMemoryPressure =
         mayAffect(world.nemesis().memoryLimitedAt(), operation.sentAt, operation.endedAt);

@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The values with which a round begins, so that its few commands find data. Keys of a type that is
- * not listed here begin empty. It also has the arguments that only a server can make.
+ * not listed here begin empty. This class also supplies the arguments that only a server can
+ * produce, such as dumps.
  */
 @NullMarked
 final class InitialValues {

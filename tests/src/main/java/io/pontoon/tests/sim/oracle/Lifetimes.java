@@ -4,9 +4,10 @@ import io.pontoon.tests.sim.SimWorld;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The times to live that the clients use. The reference store's clock does not advance, so they are
- * of two kinds. A long one is a multiple of a step that no run or clock error comes near, and is
- * compared in such steps. A short one lets its key expire at any point of the serial order.
+ * The TTLs that the clients use. The reference store's clock does not advance, so there are two
+ * kinds. A long TTL is a multiple of a unit that is far longer than any simulation or clock error,
+ * and is compared after rounding to that unit. A short TTL lets its key expire at any point of the
+ * serial order.
  */
 @NullMarked
 final class Lifetimes {

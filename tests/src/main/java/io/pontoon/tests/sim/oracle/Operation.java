@@ -28,7 +28,7 @@ final class Operation {
   final List<Part> parts;
   final boolean isTransaction;
 
-  /** The calls of all parts. */
+  /** The commands of the operation, including those inside its scripts. */
   final List<Call> calls;
 
   /** The {@code WATCH} that guards this transaction, if any. */
@@ -36,16 +36,22 @@ final class Operation {
 
   boolean readsFinalState;
 
-  /** Whether the cluster may have dropped its watch, as it does when a watched slot moves. */
+  /**
+   * Whether the cluster may have cancelled the transaction's WATCH, as it does when a watched slot
+   * moves.
+   */
   boolean mayLoseWatch;
 
-  /** Whether {@code maxmemory} may have been below the data while it was in flight. */
+  /** Whether the data may have exceeded {@code maxmemory} while the operation was in flight. */
   boolean isUnderMemoryPressure;
 
   /** Whether one of its commands got {@code OOM} instead of {@code QUEUED}. */
   boolean wasNotQueuedForMemory;
 
-  /** See {@link Context#CONTENDED_WAIT}. */
+  /**
+   * Whether the operation is a blocking command that may have competed with other clients; see
+   * {@link Context#CONTENDED_WAIT}.
+   */
   boolean isContendedWait;
 
   /** Operations with the same number were sent on one connection. */
@@ -78,7 +84,7 @@ final class Operation {
     return new Operation(parts, true);
   }
 
-  /** The commands to send; the reply to the last is the operation's. */
+  /** The commands to send. The reply to the last one is the operation's reply. */
   List<List<String>> commands() {
     List<List<String>> commands = new ArrayList<>(parts.stream().map(Part::words).toList());
     if (isTransaction) {
@@ -88,7 +94,7 @@ final class Operation {
     return commands;
   }
 
-  /** Whether it is a command outside of transactions and scripts. */
+  /** Whether the operation is a single command, outside any transaction or script. */
   boolean isAlone() {
     return !isTransaction && parts.getFirst().kind() == Part.Kind.COMMAND;
   }
@@ -113,7 +119,7 @@ final class Operation {
     return calls.stream().anyMatch(call -> call.row().isWrite());
   }
 
-  /** The keys that its calls name, as nodes name them. */
+  /** The keys that the operation names, in their stored form, which includes the database. */
   Set<String> storedKeys() {
     return calls.stream().flatMap(call -> call.storedKeys().stream()).collect(Collectors.toSet());
   }
@@ -122,7 +128,7 @@ final class Operation {
     return reply.isError() && REFUSALS.contains(reply.text().split(" ", 2)[0]);
   }
 
-  /** Whether it is a watched transaction whose {@code EXEC} has returned nil. */
+  /** Whether the operation is a watched transaction whose {@code EXEC} has returned nil. */
   boolean isAborted() {
     return watch != null && reply != null && Replies.isNil(reply);
   }

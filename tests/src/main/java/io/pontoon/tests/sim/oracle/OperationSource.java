@@ -21,8 +21,8 @@ final class OperationSource {
   private final RoundKeys keys;
 
   /**
-   * The share of plain commands. More of them give longer runs, since scripts and transactions
-   * often end a run.
+   * The share of plain commands. A higher share lets a router send more of a pipeline together,
+   * since scripts and transactions often split it.
    */
   private final double plainShare;
 
@@ -127,8 +127,8 @@ final class OperationSource {
   }
 
   /**
-   * Draws a command that scripts may call. The reference store does not run Lua, so it would not
-   * refuse the others.
+   * Picks a command that scripts may call. The reference store does not run Lua, so it would not
+   * refuse a forbidden command as the cluster does.
    */
   private Call callOfScript(int database) {
     Call call = commands.next(database);

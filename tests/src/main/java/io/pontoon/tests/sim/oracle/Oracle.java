@@ -38,10 +38,10 @@ final class Oracle {
   private final RarePaths rarePaths;
 
   /**
-   * Takes a finished round.
+   * Creates the check of a finished round.
    *
    * @param operations in the order of sending
-   * @param isDisrupted whether an operation need only keep its order with those on the same keys
+   * @param isDisrupted whether a fault lets an operation be reordered with those on other keys
    * @param isEvicted whether the cluster may have evicted a key of this name
    */
   Oracle(
@@ -104,7 +104,10 @@ final class Oracle {
     }
   }
 
-  /** Why the operation's effect cannot be replayed; null if it can. */
+  /**
+   * Returns the counter for the reason why the operation's effect cannot be replayed, or null if it
+   * can be replayed.
+   */
   private static @Nullable Count obstacle(Operation operation, int clusterVersion) {
     Reply reply = operation.reply;
     if (clusterVersion < ClusterVersion.REDIS_8 && reply != null && refusesExpiringFields(reply)) {
@@ -132,8 +135,8 @@ final class Oracle {
   }
 
   /**
-   * Whether the operation may fail after a partial effect. In a transaction, an {@code XREADGROUP}
-   * that fails still reads other groups' streams.
+   * Whether the operation may have failed after a partial effect. In a transaction, an {@code
+   * XREADGROUP} that fails on one stream still reads the streams in other Raft groups.
    */
   private static boolean mayFailInPart(Operation operation) {
     if (!operation.isTransaction) {
@@ -148,8 +151,9 @@ final class Oracle {
   }
 
   /**
-   * Whether {@code other} may compete with a blocked command. A group may keep an element for an
-   * earlier wait even after that wait's client has its reply.
+   * Whether {@code other} may compete for elements with the blocking command {@code wait}. An
+   * earlier blocking command always may, because a group can keep an element for it even after its
+   * client has a reply.
    */
   private static boolean contends(Operation other, Operation wait) {
     if (other.equals(wait) || !other.writes() || other.sentAt > wait.endedAt) {
@@ -182,7 +186,10 @@ final class Oracle {
     return steps;
   }
 
-  /** Whether it is a nil {@code EXEC} that only a change of a watched key can explain. */
+  /**
+   * Whether the transaction's {@code EXEC} returned nil, and only a change of a watched key can
+   * explain that.
+   */
   private boolean needsChangedKey(Operation transaction, int clusterVersion) {
     Operation watch = transaction.watch;
     return watch != null
@@ -196,11 +203,10 @@ final class Oracle {
   }
 
   /**
-   * Whether {@code other} may rewrite a watched key without changing it. A transaction that copies
-   * values between groups writes whole values back. That fails the watches of a stream whose
-   * consumer groups have changed, and, if it has a command for all keys, of every key that it
-   * names. Before cluster version 10, it also writes back a large stream that {@code COPY} has only
-   * read.
+   * Whether {@code other} may abort a WATCH by rewriting a watched key without changing it. A
+   * transaction that copies values between groups writes whole values back in three cases: a stream
+   * whose consumer groups have changed; every key that it names, if it also has a command on all
+   * keys; and, before cluster version 10, a large stream that {@code COPY} has only read.
    */
   private static boolean mayRewrite(Operation other, List<String> watched, int clusterVersion) {
     if (!other.isTransaction || other.outcome() == Outcome.REFUSED) {

@@ -54,7 +54,9 @@ final class RarePaths {
     order = writes;
   }
 
-  /** Counts the events; {@code slots} and {@code groups} tell where a key is. */
+  /**
+   * Counts the rare events. {@code slots} and {@code groups} map a key to its slot and its group.
+   */
   void count(
       CommandCounts counts,
       Coverage coverage,

@@ -54,8 +54,9 @@ final class ReferenceStore implements AutoCloseable {
   private long seed;
 
   /**
-   * Selects the seeds of the next commands. Each gets its own, as in a cluster, and the same number
-   * gives the same seeds again, so that a repeated order stores the same bytes.
+   * Sets the random seeds of the next commands. Each command gets a different seed, as in a
+   * cluster. The same {@code number} gives the same seeds again, so that replaying the same
+   * commands stores the same bytes.
    */
   void seed(int number) {
     seed = (long) number << Integer.SIZE;
@@ -158,7 +159,7 @@ final class ReferenceStore implements AutoCloseable {
     execution.script.reachAllKeys();
   }
 
-  /** Begins a watch of these keys, given as nodes name them. */
+  /** Begins a WATCH of these keys, given in their stored form. */
   void watch(int id, Collection<String> storedKeys) {
     watches.begin(id);
     storedKeys.forEach(key -> watches.add(id, key.getBytes(ISO_8859_1), 0, key.length()));
@@ -189,8 +190,8 @@ final class ReferenceStore implements AutoCloseable {
   }
 
   /**
-   * Frees the pages of deleted values, as a node's housekeeping does. A repeated order has the same
-   * seeds, so each new value would otherwise probe the page IDs of all earlier ones.
+   * Frees the pages of deleted values, as a node's housekeeping does. Replays reuse the same seeds,
+   * so each new value would otherwise collide with the page IDs of all earlier replays.
    */
   void freePages() {
     keyspace.memory().freePages(Integer.MAX_VALUE, _ -> true);

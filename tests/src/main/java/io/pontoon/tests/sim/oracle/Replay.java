@@ -65,7 +65,10 @@ final class Replay {
     store.freePages();
   }
 
-  /** A bit for each name of the round that the operation uses or watches, in either database. */
+  /**
+   * Returns a bit set of the round's key names that the operation uses or watches, in either
+   * database.
+   */
   long keysOf(Operation operation) {
     long bits = operation.watch == null ? 0 : keysOf(operation.watch);
     for (Call call : operation.calls) {
@@ -185,7 +188,7 @@ final class Replay {
 
   private boolean matches(Part part, Context context, Reply observed) {
     if (observed.isOutOfMemory()) {
-      return true; // The oracle has checked that the memory limit was set.
+      return true; // the oracle has already checked that maxmemory was set
     } else if (part.kind() == Part.Kind.COMMAND) {
       return matches(part.calls().getFirst(), context, observed);
     } else if (part.kind() == Part.Kind.STOPPING_SCRIPT && observed.isError()) {

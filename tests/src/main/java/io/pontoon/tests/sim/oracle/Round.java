@@ -55,8 +55,8 @@ final class Round {
   }
 
   /**
-   * Sends the next wave. The first write with an unknown outcome ends the round, because each
-   * multiplies the orders to search.
+   * Sends the next wave of pipelines. The first write with an unknown outcome ends the round,
+   * because each such write multiplies the serial orders to search.
    */
   private void wave(int left) {
     int room = SerialSearch.STEPS_MAX - FINAL_READS_MAX - operations.size();

@@ -48,11 +48,12 @@ final class Scripts {
   /**
    * Returns a script or function call.
    *
-   * @param isQueued whether it is part of a transaction, which cannot refuse one script
-   * @param declaringShare how likely it is one that a pipeline can batch with its neighbours
+   * @param isQueued whether it is queued in a transaction, where a single script cannot be refused
+   * @param declaringShare the probability that it provably uses only its declared keys, so that a
+   *     router can batch it with its neighbours in the pipeline
    */
   Part wrap(List<Call> calls, boolean isQueued, double declaringShare) {
-    // A script that stops does not tell what SPOP has picked.
+    // A script that stops at an error would not return the members that SPOP has picked.
     boolean stops = random.chance(0.3) && calls.stream().noneMatch(call -> call.is("spop"));
     Part.Kind kind = stops ? Part.Kind.STOPPING_SCRIPT : Part.Kind.SCRIPT;
     String function = stops ? "call" : "pcall";

@@ -26,7 +26,7 @@ final class SerialSearch {
   enum Result {
     FOUND,
     NONE,
-    /** The search has reached its bound. */
+    /** The search has given up after visiting its maximum number of states. */
     UNDECIDED
   }
 
@@ -58,10 +58,10 @@ final class SerialSearch {
   /** For each step, the bits of the keys on which it depends. */
   private final long[] keys;
 
-  /** For each step, the bits of the steps that share a key with it and may come before it. */
+  /** For each step, a bit set of the steps that share a key with it and may come before it. */
   private final long[] rivals;
 
-  /** The sets of optional steps with which each point has been reached. */
+  /** For each visited state of the search, the sets of steps with which it has been reached. */
   private final Map<Visit, List<Long>> visited = new HashMap<>();
 
   private final List<Move> path = new ArrayList<>();
@@ -99,7 +99,7 @@ final class SerialSearch {
         steps.stream()
             .flatMap(step -> step.operation.calls.stream())
             .anyMatch(call -> call.is("ts.createrule"));
-    // A write to a linked series also changes keys that it does not name.
+    // A write to a series with compaction rules also changes keys that it does not name.
     this.keys =
         steps.stream().mapToLong(step -> hasLinks ? -1 : replay.keysOf(step.operation)).toArray();
     this.rivals = IntStream.range(0, steps.size()).mapToLong(this::findRivals).toArray();
@@ -159,8 +159,8 @@ final class SerialSearch {
   }
 
   /**
-   * Adds all reads that match now to the order. That is safe because no other step depends on a
-   * read's position.
+   * Appends to the serial order all reads whose replies match the store's current state. That is
+   * safe because no other step depends on a read's position.
    */
   private long takeReads(long earlier, List<String> reasons) {
     long taken = earlier;
@@ -209,8 +209,9 @@ final class SerialSearch {
   }
 
   /**
-   * Returns whether this point is new. It is not if the same data was reached with a subset of the
-   * optional steps, because that visit could still take the others.
+   * Records a state of the search, and returns whether it is new. It is not new if the same data
+   * was reached with a subset of the optional steps, because that earlier visit could still take
+   * the remaining ones.
    */
   private boolean visit(long taken, Replay.State state) {
     List<Long> earlier =
@@ -223,7 +224,10 @@ final class SerialSearch {
     return true;
   }
 
-  /** The fewest enabled steps such that, if any order exists, one of them can come next. */
+  /**
+   * Returns the smallest set of steps that must be tried next: if any valid order exists, one
+   * continues with a step of this set.
+   */
   private long candidates(long taken) {
     long best = -1;
     for (int i = 0; i < steps.size(); i++) {
@@ -237,8 +241,9 @@ final class SerialSearch {
   }
 
   /**
-   * The enabled members of the stubborn set of a step. It has all rivals of each enabled member,
-   * and one predecessor of each other member. So no step outside it affects an enabled member.
+   * Computes the stubborn set of a step, and returns its members that can be executed now. The set
+   * includes all {@code rivals} of each executable member, and one missing predecessor of each
+   * other member. So no step outside the set can affect an executable member.
    */
   private long stubbornSet(int first, long taken) {
     long members = 1L << first;

@@ -13,8 +13,8 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Worlds with only the clients of {@link CommandWork}. Their rounds follow without a pause, and use
- * {@code FLUSHALL} under faults too.
+ * Simulations with only the clients of {@link CommandWork}. Their rounds run without pauses, and
+ * use {@code FLUSHALL} even during faults.
  */
 @NullMarked
 public final class CommandSimulation {
@@ -28,7 +28,7 @@ public final class CommandSimulation {
     return failure(plan(seed, SHARDS, faults, seconds), _ -> {});
   }
 
-  /** The same worlds, in which every round copies large values. */
+  /** Like {@link CommandSimulation}, but every round copies large values. */
   public static final class OfPages {
     private OfPages() {}
 
@@ -48,8 +48,8 @@ public final class CommandSimulation {
   }
 
   /**
-   * Plans a world. As for pipelines, most have few of the faults that exempt commands from
-   * ordering.
+   * Plans a simulation. As in {@link PipelineSimulation}, most plans have few of the faults that
+   * allow a pipeline to be reordered.
    */
   public static Plan plan(long seed, int shards, String faults, int seconds) {
     return Plan.draw(seed, PipelineSimulation.settings(shards, faults, seconds));

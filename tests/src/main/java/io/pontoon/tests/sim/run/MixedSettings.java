@@ -65,7 +65,7 @@ public final class MixedSettings {
     if (!faults.contains(FaultKind.ALLKEYS_EVICTION)) {
       add(faults, FaultKind.SEARCH, 0.35, random);
       add(faults, FaultKind.MESSAGES, 0.25, random);
-      // The archive's clients isolate leaders, which is more than placement does.
+      // The archive's clients isolate leaders, which a placement-only world must not do.
       add(faults, FaultKind.ARCHIVE, isPlacementOnly ? 0 : 0.18, random);
     }
     return faults;

@@ -5,7 +5,10 @@ import io.pontoon.tests.together.Races;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** Worlds whose pipelines stay in one of the phases that mixed worlds pass through. */
+/**
+ * Simulations whose pipelining clients use a single {@link Races.Feature} throughout. Other
+ * simulations switch between the features.
+ */
 @NullMarked
 public final class RaceSimulation {
   private static final int SHARDS = 3;

@@ -20,11 +20,13 @@ final class Episode {
     WRONG,
     /** The command is sent again after a pause. */
     NOT_YET,
-    /** Nothing more can be checked. */
+    /** The episode is abandoned, because nothing more can be checked. */
     GIVE_UP
   }
 
-  /** {@code expected} describes the right reply, for messages. */
+  /**
+   * One command of the episode. {@code expected} describes the correct reply in failure messages.
+   */
   record Step(Supplier<List<String>> words, String expected, Function<Reply, Verdict> judge) {}
 
   static final String OK = "+OK";

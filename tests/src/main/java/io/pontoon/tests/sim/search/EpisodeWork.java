@@ -20,7 +20,10 @@ public final class EpisodeWork {
   private final SimWorld world;
   private final List<EpisodeClient> clients = new ArrayList<>();
 
-  /** The values of an option that were sent without a reply, and may take effect at any time. */
+  /**
+   * The values of {@code CURSOR_MAX_IDLE} that were sent without a successful reply, and so may
+   * take effect at any time.
+   */
   private final Set<String> doubtfulValues = new HashSet<>();
 
   private int episodes;
@@ -35,7 +38,7 @@ public final class EpisodeWork {
   public EpisodeWork(SimWorld world, CommandCounts counts, long pauseNanos) {
     this.world = world;
     clients.add(new EpisodeClient(world, FIRST_CLIENT, counts, pauseNanos, this::next));
-    // The expiry locks all keys, which may make the commands of others time out.
+    // The expiry of a temporary index locks all keys, which may make other commands time out.
     if (!world.plan().isPlacementOnly()) {
       clients.add(
           new EpisodeClient(

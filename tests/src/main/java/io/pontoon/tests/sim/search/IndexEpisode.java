@@ -45,10 +45,10 @@ final class IndexEpisode {
   private String explanation = "";
 
   /**
-   * Draws the steps.
+   * Generates the steps.
    *
-   * @param serial differs between the index episodes of a world
-   * @param doubtfulValues the values of the option that earlier episodes may still set
+   * @param serial a number that differs between the index episodes of a simulation
+   * @param doubtfulValues the values of {@code CURSOR_MAX_IDLE} that earlier episodes may still set
    */
   IndexEpisode(Episode episode, int serial, Set<String> doubtfulValues, SimRandom random) {
     this.episode = episode;
@@ -84,7 +84,10 @@ final class IndexEpisode {
     return documents.keySet().stream().filter(matches::test).map(documents::get).toList();
   }
 
-  /** The reply to a query with {@link #SORTED}. */
+  /**
+   * The expected reply to a query with {@link #SORTED} that finds the documents accepted by {@code
+   * matches}.
+   */
   private String rows(IntPredicate matches) {
     List<String> reply = new ArrayList<>(keys(matches).stream().map("$"::concat).toList());
     reply.addFirst(":" + reply.size());
@@ -259,8 +262,8 @@ final class IndexEpisode {
   }
 
   /**
-   * Adds steps that set the cursors' idle limit. No cursor is idle for as long as any of its
-   * values.
+   * Adds steps that set and read {@code CURSOR_MAX_IDLE}. All values used are longer than any
+   * cursor stays idle.
    */
   private void option(String value, Set<String> doubtfulValues) {
     doubtfulValues.add(value);

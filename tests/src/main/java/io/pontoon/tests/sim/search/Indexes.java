@@ -16,9 +16,9 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client that keeps replacing the indexes: it creates one, waits until it is complete, and drops
- * the oldest. It also adds fields. The first two are never dropped, so that they live through all
- * faults.
+ * A client that keeps replacing the search indexes: it creates one, waits until it is built, and
+ * drops the oldest. It also adds fields. The first two indexes are never dropped, so that they live
+ * through all faults.
  */
 @NullMarked
 final class Indexes implements Work {
@@ -47,7 +47,7 @@ final class Indexes implements Work {
   private int created;
   private int alterations;
 
-  /** The indexes that must answer in full. */
+  /** The indexes that are fully built, and so must return complete results. */
   List<Index> complete() {
     return complete;
   }

@@ -25,7 +25,7 @@ final class Query {
   private enum Kind {
     /** All matching documents. */
     ROWS,
-    /** The first few in the order of their numbers. */
+    /** The first few matching documents, in the order of their numbers. */
     SORTED,
     NEAREST,
     COUNT,
@@ -138,7 +138,7 @@ final class Query {
     }
   }
 
-  /** Returns the number of each row by its key. */
+  /** Checks the rows of a reply, and returns each row's version number by its key. */
   private Map<String, Integer> rows(List<Reply> reply, Map<String, List<Version>> visible) {
     Map<String, Integer> rows = new HashMap<>();
     for (int i = 1; i < reply.size(); i += 2) {

@@ -25,7 +25,7 @@ public final class SearchWork implements Work {
   private static final long ANSWERS_WITHIN = 30_000 * MILLI;
   private static final int FINAL_QUERIES = 20;
 
-  /** Keys whose slots and prefixes the faults should prefer. */
+  /** Keys whose slots and prefixes the injected faults should target. */
   public static final List<String> KEYS = IntStream.range(0, 30).mapToObj(SearchWork::key).toList();
 
   /** The first words of the errors that faults can cause. */
@@ -47,8 +47,8 @@ public final class SearchWork implements Work {
   private final List<SimClient> clients = new ArrayList<>();
 
   /**
-   * The client that searches right after a write is acknowledged, when a transaction may be only
-   * prepared.
+   * A client that searches right after each write is acknowledged, when the write's transaction may
+   * still be only prepared in some groups.
    */
   private final SimClient follower;
 

@@ -18,8 +18,8 @@ final class TemporaryEpisode {
   private static final long SECOND = 1_000_000_000;
 
   /**
-   * How long to wait for the expiry. After a node's wall clock has jumped, an index may live for an
-   * hour.
+   * How long to wait for the index to expire. The wait is bounded because, after a node's wall
+   * clock has jumped, an index may live for an hour.
    */
   private static final long PATIENCE = 5 * SECOND;
 

@@ -102,7 +102,7 @@ final class Writer implements Work {
     return List.of(new Write(List.of(), query.words()), exec);
   }
 
-  /** A command whose reply tells the outcome of these versions. */
+  /** A write command, whose reply tells whether its document versions were written. */
   private final class Write extends PendingCommand {
     private final List<Version> versions;
     private Consumer<Reply> then = reply -> work.acknowledged();

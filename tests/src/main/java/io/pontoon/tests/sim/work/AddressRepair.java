@@ -8,9 +8,10 @@ import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The operator of a healed world, who does what the manual asks if a process and all nodes that it
- * knows have new addresses: restart it with a current one. Processes that have the addresses to
- * find each other are left alone, so that a failure to do so shows.
+ * Simulates an operator after the faults have ended. If a process and all nodes that it knows have
+ * new addresses, the operator restarts it with a current address, as the manual says. Processes
+ * that know enough addresses to find each other are left alone, so that a failure to do so is
+ * detected.
  */
 @NullMarked
 public final class AddressRepair {
@@ -43,7 +44,10 @@ public final class AddressRepair {
     }
   }
 
-  /** The nodes that no known address links to the largest set; none while a node is starting. */
+  /**
+   * The nodes that cannot reach the largest connected set of nodes through any address that they
+   * know. Empty while a node is starting.
+   */
   public List<SimNode> strandedNodes() {
     List<SimNode> nodes =
         world.nodes().stream()
@@ -73,7 +77,7 @@ public final class AddressRepair {
   private static List<SimNode> largestLinkedSet(List<SimNode> nodes) {
     List<List<SimNode>> sets = new ArrayList<>();
     nodes.forEach(node -> sets.add(new ArrayList<>(List.of(node))));
-    // Seeds come second, because a node stops asking them once it reaches a majority.
+    // Try seed addresses last, because a node stops using them once it reaches a majority.
     boolean hasMerged = true;
     while (hasMerged) {
       hasMerged = mergeTwo(sets, 0) || mergeTwo(sets, nodes.size() / 2);
@@ -82,8 +86,8 @@ public final class AddressRepair {
   }
 
   /**
-   * Merges two sets of nodes that can find each other. The nodes of a set ask their seeds if its
-   * size is at most {@code minority}.
+   * Merges two sets of nodes that can find each other, and returns whether there were such sets.
+   * The nodes of a set also use their seed addresses if the set has at most {@code minority} nodes.
    */
   private static boolean mergeTwo(List<List<SimNode>> sets, int minority) {
     for (List<SimNode> from : sets) {

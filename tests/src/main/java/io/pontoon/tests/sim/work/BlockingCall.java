@@ -52,7 +52,10 @@ record BlockingCall(List<String> words, Wanted wanted) {
     return chosen;
   }
 
-  /** Each of {@code ends} is the command that pops at one end, and that end's name. */
+  /**
+   * Generates a blocking pop. Each of {@code ends} has a command that pops from one end, a space,
+   * and the name of that end.
+   */
   private static BlockingCall pop(
       SimRandom random, List<String> keys, long millis, String withCount, String... ends) {
     String end = random.pick(List.of(ends));

@@ -97,7 +97,7 @@ final class CacheWork implements Work {
 
     @Override
     public void sent() {
-      // Only its outcome changes what is known.
+      // Sending changes nothing; only the command's outcome does.
     }
 
     @Override

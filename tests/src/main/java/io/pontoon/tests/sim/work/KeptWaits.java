@@ -15,7 +15,10 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 
-/** The waits and late replies that groups keep. No command shows them, so it reads their fields. */
+/**
+ * Inspects the blocked commands and unclaimed replies that groups keep. No command shows them, so
+ * this class reads the groups' fields directly.
+ */
 @NullMarked
 public final class KeptWaits {
   /**
@@ -29,7 +32,10 @@ public final class KeptWaits {
 
   private KeptWaits() {}
 
-  /** What the leaders keep and should not, once all clients have left. */
+  /**
+   * The blocked commands and replies that leaders still keep, although all clients have
+   * disconnected.
+   */
   public static List<Kept> leftovers(SimWorld world) {
     CompoundCommand codec = new CompoundCommand(CommandTable.standard());
     List<Kept> kept = new ArrayList<>();

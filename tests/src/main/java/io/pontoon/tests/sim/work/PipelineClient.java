@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 final class PipelineClient implements Work, Asker {
   private static final long MILLI = 1_000_000;
 
-  /** What a client does for its whole life. */
+  /** The kind of work that a client does throughout the simulation. */
   enum Role {
     /** Sends pipelines of reads and writes. */
     WRITER,
@@ -40,7 +40,7 @@ final class PipelineClient implements Work, Asker {
 
   /** How a pipeline is sent. */
   private enum Pace {
-    /** In one piece. */
+    /** All commands are sent in one write. */
     AT_ONCE,
     /**
      * In pieces, whether or not replies have arrived, as on a connection that many callers share.
@@ -61,10 +61,13 @@ final class PipelineClient implements Work, Asker {
   private Pace pace = Pace.AT_ONCE;
   private int inFlight;
 
-  /** When its subscription was confirmed; -1 without one. */
+  /** When the client's subscription was confirmed; -1 if it has none. */
   private long subscribed = -1;
 
-  /** The newest queue item or message whose preceding writes it has yet to read. */
+  /**
+   * The newest received queue item or message, if the client has yet to read the writes that were
+   * sent before it.
+   */
   private @Nullable String received;
 
   /** Counts the scheduled wake-ups: only the newest one is valid. */
@@ -271,7 +274,7 @@ final class PipelineClient implements Work, Asker {
     }
   }
 
-  /** Sends these reads at once, after it has {@linkplain #stop stopped}, if it can connect. */
+  /** Sends these reads as one pipeline, if the client can connect. Used after {@link #stop}. */
   void read(Function<Connection, List<PendingCommand>> reads) {
     if (client.socket() != null || connect()) {
       unsent.addAll(reads.apply(connection));

@@ -71,13 +71,19 @@ final class PipelineWork {
   private final Channel channel;
   private int connections;
 
-  /** Clients pause until then, so that their next runs meet expired sessions. */
+  /**
+   * Clients pause until this time, so that their routers' sessions expire before the next
+   * pipelines.
+   */
   private long quietUntil;
 
-  /** What all clients concentrate on at present; null while they send the full mix. */
+  /**
+   * The generator of the current phase, in which all clients use one feature; null while they send
+   * the full mix of commands.
+   */
   private @Nullable Races races;
 
-  /** The feature of all phases; null in mixed worlds. */
+  /** The feature that every phase uses; null if each phase picks its own. */
   private @Nullable Feature only;
 
   PipelineWork(SimWorld world) {
@@ -124,8 +130,8 @@ final class PipelineWork {
   }
 
   /**
-   * Begins the next phase. Only worlds with lag concentrate on races, because races need its wide
-   * time windows.
+   * Begins the next phase of the workload. Phases exist only in simulations with the lag fault,
+   * because races need the long delays that it causes.
    */
   private void nextPhase() {
     if (!world.nemesis().isHealed()) {
@@ -135,7 +141,7 @@ final class PipelineWork {
               ? new Races(pipelines, history, feature, clients.getFirst())
               : null;
       world.say(() -> "pipelines use " + (races == null ? "the full mix" : feature));
-      // A node's own expiry is up to twice the world's.
+      // A node's session expiry is up to twice the configured one.
       long expiry = 2 * MILLI * world.plan().nodeConfig().get(NodeConfig.SESSION_EXPIRY);
       long quiet = expiry <= QUIET_MAX && random.chance(0.25) ? expiry : 0;
       quietUntil = world.now() + quiet;
@@ -143,7 +149,7 @@ final class PipelineWork {
     }
   }
 
-  /** While clients concentrate on messages, the channel moves between the groups of their keys. */
+  /** In a phase that tests messages, moves the channel between the groups of the clients' keys. */
   private void moveChannel() {
     if (world.nemesis().isHealed()) {
       return;
@@ -221,8 +227,8 @@ final class PipelineWork {
   }
 
   /**
-   * The operations that are exempt from ordering. With a single group every key is in one
-   * partition, so in effect there are none.
+   * Tells which operations a fault allows to be reordered. With a single group there are none,
+   * because all keys are then in one partition.
    */
   private OrderExemption exemption() {
     Predicate<Transaction> disrupted =
@@ -271,7 +277,7 @@ final class PipelineWork {
     return reads.stream().<PendingCommand>map(read -> new FinalRead(read, done)).toList();
   }
 
-  /** Notes its own text in {@code done} when it has succeeded. */
+  /** Wraps a final read, and adds the read's text to {@code done} when it has succeeded. */
   private static final class FinalRead extends PendingCommand {
     private final PendingCommand read;
     private final Set<String> done;

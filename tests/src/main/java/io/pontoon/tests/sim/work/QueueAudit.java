@@ -42,7 +42,7 @@ final class QueueAudit {
   private final SimClient auditor;
   private final long healed;
 
-  /** Must be created as soon as all groups answer again. */
+  /** The audit must be created as soon as all groups answer again after the faults. */
   QueueAudit(SimWorld world, QueueClients queues) {
     this.world = world;
     this.queues = queues;
@@ -76,7 +76,7 @@ final class QueueAudit {
     eventually(SERVED_WITHIN, this::deliveries);
     pushToEveryKey();
     eventually(SERVED_WITHIN, this::deliveries);
-    // Waiting for groups to give up on a dead router costs more than the rest of a short world.
+    // It takes groups long to drop a dead router's state, so only a fifth of such worlds wait.
     if (!queues.hasDeadRouter() || auditor.chance().chance(0.2)) {
       eventually(DROPPED_WITHIN, this::leftovers);
       pushToEveryKey();
@@ -98,7 +98,7 @@ final class QueueAudit {
         throw new SimFailure(wrong.get().kind(), wrong.get().seen());
       }
       if (pause > SECOND) {
-        world.nemesis().calm(); // Minutes of rebalancing would cost more than the rest of a world.
+        world.nemesis().calm(); // minutes of rebalancing would be too slow to simulate
       }
       world.until(world.time() + pause);
       pause = Math.min(2 * pause, 3 * SECOND);

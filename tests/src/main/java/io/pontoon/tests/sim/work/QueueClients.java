@@ -158,7 +158,10 @@ final class QueueClients implements Work {
     return QueueKeys.DESTINATIONS.contains(destination) && random.chance(0.3) ? destination : key;
   }
 
-  /** A command that adds new elements to a key; to a stream only one. */
+  /**
+   * Builds a command that adds {@code count} new elements to a key, or just one if the key is a
+   * stream.
+   */
   PendingCommand push(SimClient client, String key, int count) {
     boolean stream = QueueKeys.STREAMS.contains(key);
     boolean sorted = QueueKeys.SORTED_SETS.contains(key);

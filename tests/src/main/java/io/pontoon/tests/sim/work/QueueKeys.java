@@ -5,7 +5,10 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
-/** The keys of queue workers. Of each type some share a slot, and the others have their own. */
+/**
+ * The keys that queue workers use. For each data type, some keys share a slot and the others are in
+ * separate slots.
+ */
 @NullMarked
 final class QueueKeys {
   static final List<String> LISTS = List.of("{work}a", "{work}b", "work-c", "work-d");

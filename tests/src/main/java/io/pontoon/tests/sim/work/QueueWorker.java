@@ -40,7 +40,7 @@ final class QueueWorker implements Work {
     /** The reply to {@code CLIENT ID}; empty until it has arrived. */
     String id = "";
 
-    /** The number of {@code CLIENT UNBLOCK} commands that may still reach it. */
+    /** The number of {@code CLIENT UNBLOCK} commands that may still reach this connection. */
     int unblocks;
   }
 
@@ -170,10 +170,10 @@ final class QueueWorker implements Work {
     }
 
     /**
-     * Called when the router wrote a reply that the client did not read. That is a delivery, unless
-     * the router knew that the client had left while it was blocked. A client that has only shut
-     * down its output is owed what its keys hold already, and it may take a deadline to find that
-     * out.
+     * Called when the router wrote a reply that the client did not read. That counts as a delivery,
+     * unless the router must have known that the blocked client had disconnected. A router may need
+     * a whole deadline to know that, because a client that has only shut down its output must still
+     * get the elements that its keys already hold.
      */
     void unread(Reply reply, long waitedBeforeEnd) {
       if (reply.isError() || QueueKeys.elements(reply).isEmpty()) {

@@ -148,10 +148,11 @@ final class TightMemory {
   }
 
   /**
-   * Whether an eviction or refusal in this entry is acceptable. While the meta group has no
-   * majority, the limit cannot be raised, and the data may really exceed the one in force. The same
-   * holds at a leader that the new map cannot reach, but an old map at any other node excuses
-   * nothing. Followers may append such an entry much later.
+   * Whether an eviction or refusal in this log entry is acceptable, because the data really
+   * exceeded the {@code maxmemory} in force. That happens while the meta group has no majority and
+   * cannot raise the limit, or while the group's leader cannot get the new cluster map. An outdated
+   * map at a follower is no excuse. Accepted entries are remembered, because followers may append
+   * them much later.
    */
   private boolean isExcused(int group, byte[] payload) {
     long needed = world.plan().replicas() * (dataBytes + SLACK_BYTES);

@@ -146,7 +146,7 @@ final class UserWork {
 
     @Override
     public void sent() {
-      // The revision counts as sent since it was drawn.
+      // The revision was already recorded as sent when it was generated.
     }
 
     @Override
@@ -227,7 +227,7 @@ final class UserWork {
 
       @Override
       public void lost() {
-        // A lost reply shows no permission.
+        // Without a reply, nothing is known about the permission.
       }
     }
   }

@@ -82,7 +82,7 @@ public final class WorldClients {
     for (int i = 0; i < plan.clients(); i++) {
       add(workload, world.chance().chance(0.3) ? 0.3 : 0, plan.thinkNanos());
     }
-    int version = plan.nodeConfig().get(NodeConfig.CLUSTER_VERSION); // 0 is the newest
+    int version = plan.nodeConfig().get(NodeConfig.CLUSTER_VERSION); // 0 means the newest version
     boolean hasModuleTypes = version == 0 || version >= ClusterVersion.MODULE_TYPES;
     if (plan.expiring()) {
       Work expiring = new ExpiringWork(journal);
@@ -305,7 +305,7 @@ public final class WorldClients {
     if (messages == null) {
       return asked;
     }
-    // A world that is only about messages reports them alone.
+    // A world that tests only messages reports only their count.
     return messages.judged() + (plan.has(FaultKind.MESSAGES) ? asked : 0);
   }
 }

@@ -22,9 +22,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * No command holds a lane for long: every row of the command table has its most expensive input in
- * {@code expensive-inputs.txt}, and its counted work follows that input. The workload {@code
- * lane-work} compares the counts with processor time.
+ * Checks that no command occupies a lane for long. Every command has its most expensive input in
+ * {@code expensive-inputs.txt}, and the work that it counts must grow with the size of that input.
+ * The workload {@code lane-work} compares the counted work with processor time.
  */
 @Tag("integration")
 final class CountedWorkTest {
@@ -33,7 +33,10 @@ final class CountedWorkTest {
   private static final int SMALL = 1_000;
   private static final int LARGE = 6_000;
 
-  /** Why a row needs no case of its own, and how to check that. */
+  /**
+   * A reason why a command needs no case in {@code expensive-inputs.txt}, and the predicate for the
+   * commands to which it applies.
+   */
   private record Reason(String text, Predicate<CommandSpec> holds) {}
 
   private static final List<Reason> REASONS =
@@ -78,7 +81,8 @@ final class CountedWorkTest {
   private static Map<ExpensiveInput, Cost> large;
 
   /**
-   * The reason for commands that only routers can send, whose input a client cannot choose freely.
+   * Returns a reason that applies to the named internal commands. Only routers can send those, so a
+   * client cannot choose their input freely.
    */
   private static Reason internal(String text, String names) {
     Set<CommandSpec> rows =
@@ -86,7 +90,7 @@ final class CountedWorkTest {
     return new Reason(text, rows::contains);
   }
 
-  /** Throws if a case gets an error. */
+  /** Measures every case at this input size. Throws if a case gets an error. */
   private static Map<ExpensiveInput, Cost> measure(int size, long hashSeed) {
     Map<ExpensiveInput, Cost> costs = new LinkedHashMap<>();
     try (CountingStore store = new CountingStore(hashSeed, ClusterVersion.CURRENT)) {

@@ -30,7 +30,10 @@ import org.junit.jupiter.api.Test;
 final class ArchiveAndMergesTest extends ArchivedScenario {
   private boolean voidsCuts;
 
-  /** Returns the key of a second group that has only one slot, so that its merge is short. */
+  /**
+   * Starts a cluster whose second group has only one slot, so that its merge is quick. Returns a
+   * key of that slot.
+   */
   private String startWithSmallGroup() throws IOException {
     startArchived(1);
     String key = key(1);
@@ -43,7 +46,10 @@ final class ArchiveAndMergesTest extends ArchivedScenario {
     return key;
   }
 
-  /** Waits until the group has been empty for twice the linger time. */
+  /**
+   * Merges group 2 away while the archiver takes cuts but stores nothing. Returns when the group
+   * has been empty for twice the time that an empty group is kept.
+   */
   private void mergeWhileNothingIsStored(String key) {
     check("CONFIG SET min-shards 1", "+OK");
     check("SHARDS REMOVE 2", "+OK");
@@ -124,7 +130,10 @@ final class ArchiveAndMergesTest extends ArchivedScenario {
         Map.of("a", "1"), strings(restore().beforeFlush(flushes().getFirst().id()).orElseThrow()));
   }
 
-  /** Only a consistent cut tells a run the settings that a replay needs. */
+  /**
+   * An archiver learns the settings that a replay needs only from a consistent cut, and its first
+   * cuts here are not consistent.
+   */
   @Test
   void aRunWhoseFirstCutsAreVoidTakesNoBaseThatLosesWrites() throws IOException {
     startArchived(2);
@@ -180,7 +189,7 @@ final class ArchiveAndMergesTest extends ArchivedScenario {
     assertEquals(changed, catalog().bases().getLast().manifest().settings());
   }
 
-  /** The first leader's answers come too late for the holds, as on an overloaded machine. */
+  /** Group 1's leader answers too late for every cut, as on an overloaded machine. */
   @Test
   void slotMovesWaitWhileCutsKeepFailing() throws IOException {
     String key = startWithSmallGroup();
@@ -197,7 +206,10 @@ final class ArchiveAndMergesTest extends ArchivedScenario {
     await("the move, once cuts succeed", () -> cut() > 0 && groupOf(other) == groupOf(key));
   }
 
-  /** The fork's settings get the original's IDs, as in a copied data directory. */
+  /**
+   * A forked cluster's settings are given the archive IDs of the original cluster, as they would be
+   * in a copied data directory.
+   */
   @Test
   void aForkContinuesOnlyItsOwnTimeline() throws IOException {
     nodeSettings = config -> config.with(NodeConfig.CLUSTER_FORK, "staging");

@@ -45,9 +45,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Each object, listing page and clock reading goes wrong in turn. A restore is then exact or fails,
- * the verification agrees with it, and a running archiver notices. The cases are whatever the real
- * archiver and restore store, list and read, so a new kind of object is included by itself.
+ * Injects a fault into each stored object, listing page and clock reading in turn. A restore must
+ * then be exact or fail, the verification must agree with the restore, and a running archiver must
+ * notice the fault. The cases come from what the real archiver and restore store, list and read, so
+ * new kinds of object are covered automatically.
  */
 @Tag("integration")
 final class ArchiveNeverLiesTest extends ArchivedScenario {
@@ -83,7 +84,9 @@ final class ArchiveNeverLiesTest extends ArchivedScenario {
     keys = IntStream.rangeClosed(1, groups).mapToObj(this::key).toList();
   }
 
-  /** Changes every group, stores that, and notes the point by the true time. */
+  /**
+   * Writes to every group, archives the write, and records the restorable point with its true time.
+   */
   private long write() throws IOException {
     String value = "v" + ++writes;
     keys.forEach(key -> state.put(key, value));
@@ -101,7 +104,10 @@ final class ArchiveNeverLiesTest extends ArchivedScenario {
     return new Point("latest", restore -> restore.at(Restore.LATEST, false), Map.copyOf(state));
   }
 
-  /** Writes a history with two runs, three bases of which one is pruned, and a flush. */
+  /**
+   * Writes an archive with two starts of the archiver, three bases of which one is pruned, and a
+   * flush.
+   */
   private void writeHistory() throws IOException {
     startWithKeys(2);
     write();
@@ -284,7 +290,10 @@ final class ArchiveNeverLiesTest extends ArchivedScenario {
     forEachPage(prune);
   }
 
-  /** A new archive in the same world, with a base and a few points. Its run has checked it once. */
+  /**
+   * Starts a new archive in the same world, with a base and a few points. The archiver has verified
+   * it once.
+   */
   private void startAnew() throws IOException {
     objects.objects.clear();
     objects.unlisted.clear();
@@ -501,7 +510,7 @@ final class ArchiveNeverLiesTest extends ArchivedScenario {
     assertTrue(restore.notes().toString().contains(piece), restore.notes()::toString);
   }
 
-  /** The second history is made by changing the entries that its archiver reads. */
+  /** The second history is produced by altering the log entries that the second archiver reads. */
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void twoRunsFromOneObjectAreABranchIfTheirEntriesDiffer(boolean differs) throws IOException {

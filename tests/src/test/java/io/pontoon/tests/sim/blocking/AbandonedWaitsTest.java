@@ -61,7 +61,10 @@ final class AbandonedWaitsTest extends Scenario {
     checkNothingIsKept();
   }
 
-  /** The push is ahead of the cancellations, so the group pops for clients that have left. */
+  /**
+   * The push reaches the group before the cancellations do, so the group pops elements for clients
+   * that have disconnected.
+   */
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void elementsPoppedForClientsThatLeftDuringAStallArePutBack(boolean fin) {

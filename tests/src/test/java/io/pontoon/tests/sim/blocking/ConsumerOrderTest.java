@@ -124,7 +124,7 @@ final class ConsumerOrderTest extends Scenario {
   @Test
   void idleConsumersAddNoLogEntriesToAJob() {
     long alone = entriesOfAJob(1, 0);
-    // A timer may add an acknowledgement in each group.
+    // Allow two more entries: a timer may log an acknowledgement in each group.
     assertEquals((double) alone, (double) entriesOfAJob(2, 10), 2);
   }
 

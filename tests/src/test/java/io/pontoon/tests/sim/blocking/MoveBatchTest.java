@@ -115,14 +115,18 @@ final class MoveBatchTest extends Scenario {
     assertEquals(":50", last(replies));
   }
 
-  /** The router fetches a long reply after it has received the short ones after it. */
+  /**
+   * The router has to fetch a long reply separately, and so receives it after the short replies
+   * that follow it.
+   */
   @Test
   void aLongElementKeepsItsPlace() {
     start(1, config -> config.with(NodeConfig.MEMORY_MAX, 1L << 30));
     source = key(1);
     target = key(1);
     check("LPUSH " + source + " " + "x".repeat(20_000) + " e1 e2", ":3");
-    // An unconfirmed reply leaves the group so little room that the first element is a long reply.
+    // A large unconfirmed reply fills the group's reply buffer, so the first element must be
+    // fetched separately.
     String filler = key(1);
     long size = Sessions.REPLY_BYTES_MAX - 10_000;
     check("SETRANGE " + filler + " " + (size - 1) + " x", ":" + size);
@@ -162,7 +166,10 @@ final class MoveBatchTest extends Scenario {
     assertEquals(2, groupOf(target));
   }
 
-  /** The group answers after the router has stopped reading commands, and before it disconnects. */
+  /**
+   * The router shuts down. The group answers after the router has stopped reading commands, but
+   * before it disconnects.
+   */
   @Test
   void aBatchThatIsSlowerThanTheDrainIsAnsweredWhole() {
     startWith(10);

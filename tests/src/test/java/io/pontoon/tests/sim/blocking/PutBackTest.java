@@ -20,7 +20,7 @@ final class PutBackTest extends Scenario {
   private static final long PAST_DEADLINE = 6 * SECOND;
   private static final String ALL = "[$a, $b, $c, $d, $e, $f]";
 
-  /** The groups execute what the first router sends, but their replies take this long. */
+  /** Delays all replies to the first router by this long. The groups still execute its commands. */
   private void delayReplies(long nanos) {
     world.nodes().forEach(node -> delay(node, router(1), nanos));
   }
@@ -31,7 +31,10 @@ final class PutBackTest extends Scenario {
     return reply.get().split(" ", -1)[1];
   }
 
-  /** A new list with six elements; the first router has found its group's leader. */
+  /**
+   * Creates a list with six elements in this group, and makes sure that the first router knows the
+   * group's leader.
+   */
   private String list(int group) {
     String list = key(group);
     ask(router(1), "RPUSH " + list + " a b c d e f", ":6");
@@ -126,7 +129,10 @@ final class PutBackTest extends Scenario {
     check("LRANGE " + list + " 0 -1", ALL);
   }
 
-  /** The delay of replies begins later in each attempt, so that each round is hit in turn. */
+  /**
+   * Each attempt starts delaying the replies a little later, so that every round trip of the
+   * transaction is hit once.
+   */
   @Test
   void aPopByTransactionIsUndoneWhereverItStalls() {
     start(1);
@@ -165,7 +171,7 @@ final class PutBackTest extends Scenario {
     String list = list(1);
     String slow = list(2);
     delay(router(2), leader(1), 2 * SECOND);
-    ask(router(2), "MSET " + key(1) + " v " + slow + " v", "+OK"); // holds the slow key
+    ask(router(2), "MSET " + key(1) + " v " + slow + " v", "+OK"); // keeps the key "slow" locked
     pass(SECOND / 5);
     SimClient client = client();
     ask(client, router(1), "DEL " + slow + "; BLPOP " + list + " 0", null, false);

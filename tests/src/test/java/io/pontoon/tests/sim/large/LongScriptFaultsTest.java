@@ -32,7 +32,10 @@ final class LongScriptFaultsTest extends LongScriptScenario {
   /** The prefix of values that exist only while a script is running. */
   private static final String UNCOMMITTED = "77700";
 
-  /** Adds one to every key, to the list's elements, and to the key that the writer increments. */
+  /**
+   * A script that adds one to every numbered key, rebuilds the list from the new values, and
+   * increments the key that the other writer also increments.
+   */
   private static final String ADD =
       "local p = ARGV[1] if ARGV[2] then redis.call('scan', 0) end"
           + " redis.call('incr', p .. 'w') redis.call('del', p .. 'list')"
@@ -245,6 +248,6 @@ final class LongScriptFaultsTest extends LongScriptScenario {
     String written = call("INCRBY " + prefix + "w 0");
     assertTrue(written.startsWith(":"), where + written);
     increments.settle(Long.parseLong(written.substring(1)) - scripts.least, where + "INCR: ");
-    check("DBSIZE", ":" + (KEYS + 3)); // it waits for all locks
+    check("DBSIZE", ":" + (KEYS + 3)); // DBSIZE waits until all locks are released
   }
 }

@@ -6,7 +6,7 @@ import io.pontoon.common.config.NodeConfig;
 import io.pontoon.tests.sim.Scenario;
 import org.jspecify.annotations.NullMarked;
 
-/** A scenario whose log takes the entries of long scripts. */
+/** A scenario whose log limits are large enough for the entries of long scripts. */
 @NullMarked
 abstract class LongScriptScenario extends Scenario {
   final void begin(long seed, int groups) {

@@ -136,24 +136,27 @@ final class LongScriptsTest extends LongScriptScenario {
     check("EXISTS " + key, ":0");
   }
 
-  /** In one slot the group runs a script itself, without any guess. */
+  /**
+   * Runs each script on keys of several groups, and on keys of one slot. The second run is the
+   * reference, because there the group executes the script itself and no reply is guessed.
+   */
   @ParameterizedTest
   @ValueSource(
       strings = {
-        // Replies that the scout guesses wrongly decide which calls follow.
+        // The router guesses replies to run ahead, and here wrong guesses change the later calls.
         "local x, sum = 1, 0 for i = 1, 3000 do x = x * 16807 % 2147483647"
             + " local k = p .. x % 300 local v = redis.call('hincrby', k, 'f', x % 5)"
             + " if v % 7 == 0 then redis.call('del', k, p .. v) elseif v % 5 == 0 then"
             + " redis.call('hset', k, 'f', i) sum = sum + redis.call('hget', k, 'f') end"
             + " sum = (sum * 31 + v) % 1000003 end return sum",
-        // Commands with several keys, under the locks of all keys: no reply is validated.
+        // Multi-key commands while all keys are locked, so that no reply is validated.
         "if p == 'b' then redis.call('scan', 0) end local x, sum = 1, 0 for i = 1, 1000 do"
             + " x = x * 16807 % 2147483647 local a, b = p .. x % 13, p .. i % 11"
             + " local n = redis.call('rpush', a, i) + (redis.call('rpoplpush', a, b) or 0)"
             + " if n % 9 == 0 then n = n + redis.call('del', a, b, a) end"
             + " if n % 5 == 0 then redis.call('lmove', b, p .. 1, 'left', 'left') end"
             + " sum = (sum * 31 + n + redis.call('exists', b, p .. 2, a)) % 1000003 end return sum",
-        // A discarded call fails after earlier chunks were executed.
+        // A call whose result is unused fails after earlier calls were already executed.
         "for i = 1, 9000 do redis.call('set', p .. i % 100, i) end"
             + " local ok = pcall(function() redis.call('lpush', p .. 1, 1) end)"
             + " return {ok and 1 or 0, redis.call('get', p .. 7)}"
@@ -178,7 +181,7 @@ final class LongScriptsTest extends LongScriptScenario {
             + " if redis.call('get', key) == '1' then n = n + redis.call('del', key) end end"
             + " until cursor == '0' return n";
     check(eval(fill, "0"), ":1");
-    // Each reply is the next argument, so these take a round trip each.
+    // Each call's reply is the next call's argument, so every call takes a round trip.
     long chain =
         simulatedNanos(
             "local n = #redis.call('scan', 0) for i = 1, 100 do"
@@ -189,7 +192,9 @@ final class LongScriptsTest extends LongScriptScenario {
     check("DBSIZE", ":2500");
   }
 
-  /** The second script changes a key whose reads have been fetched already. */
+  /**
+   * In the second case, the script changes a key for which the router has already prefetched reads.
+   */
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',

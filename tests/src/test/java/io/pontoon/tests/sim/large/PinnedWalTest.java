@@ -55,7 +55,7 @@ final class PinnedWalTest extends LongScriptScenario {
     overwrite(key(other), List.of(survivor));
     assertTrue(isOpen(1));
 
-    // The survivor has only its snapshot, and must end the script as the others do.
+    // The surviving node restarts from its snapshot, and must finish the script like the others.
     survivor.restartWith(config -> config);
     pass(SECOND);
     assertTrue(isOpen(1));
@@ -116,7 +116,10 @@ final class PinnedWalTest extends LongScriptScenario {
     node.die(SimProcess.End.POWER_CUT);
   }
 
-  /** Writes four times the bound, and checks the WALs of these nodes. */
+  /**
+   * Writes four times {@code BOUND} bytes, and checks that the WALs of these nodes stay within
+   * twice {@code BOUND}.
+   */
   private void overwrite(String key, List<SimNode> nodes) {
     pause(400 * MILLI);
     for (int i = 0; i < 4 * BOUND / VALUE.length(); i++) {

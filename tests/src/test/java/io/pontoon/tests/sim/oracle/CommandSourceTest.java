@@ -17,7 +17,7 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The generator, on the reference store alone. */
+/** Tests the command generator against the reference store, without a cluster. */
 @Tag("integration")
 final class CommandSourceTest {
   private static final int ROUNDS_MAX = 40_000;
@@ -74,7 +74,10 @@ final class CommandSourceTest {
     assertTrue(trimmed.containsAll(Set.of(ValueType.LIST, ValueType.STREAM)), trimmed::toString);
   }
 
-  /** Other workloads name their keys like {@code r4:1}, and the reference store lacks those. */
+  /**
+   * Other workloads have keys with similar names, such as {@code r4:1}, which the reference store
+   * lacks. A SORT pattern must not match them.
+   */
   @Test
   void sortPatternsReachNoKeyOfAnotherWorkload() {
     CommandSource source = new CommandSource(new SimRandom(1), false);

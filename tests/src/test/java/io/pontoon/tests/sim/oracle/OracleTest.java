@@ -100,7 +100,9 @@ final class OracleTest {
     }
   }
 
-  /** Commands that one commit unlocks have one seed before cluster version 9. */
+  /**
+   * Before cluster version 9, the commands that one commit unblocks all get the same random seed.
+   */
   @ParameterizedTest
   @CsvSource({"copy {k}a {k}b, 2", "rpush {k}b LONG LONG, 2", "rpush {k}b LONG LONG LONG, 3"})
   void listsThatAreCreatedWithOneSeedShareNoPages(String line, int length) {
@@ -224,7 +226,7 @@ final class OracleTest {
     }
   }
 
-  /** Each of the 32,768 subsets of these writes begins some order that real time allows. */
+  /** The 15 writes are concurrent, so a naive search would try each of their 32,768 subsets. */
   @Test
   void aWrongHistoryWithManyOrdersIsRefuted() {
     for (int i = 0; i < 15; i++) {
@@ -236,7 +238,7 @@ final class OracleTest {
     assertEquals(INVALID, verdict());
   }
 
-  /** The reductions of the search must lose no valid order, and leave no wrong round undecided. */
+  /** The search's pruning must neither reject a valid history nor give up on an invalid one. */
   @Test
   void drawnRoundsAreAcceptedUntilTheirLastReplyIsWrong() {
     SimRandom random = new SimRandom(1);

@@ -65,7 +65,10 @@ final class ArchiveSimulationTest {
     }
   }
 
-  /** The other clients' scripts, transactions and blocked commands must replay to equal digests. */
+  /**
+   * The archive's replay of other clients' scripts, transactions and blocked commands must give the
+   * same state digests as the cluster had.
+   */
   @Tag("long")
   @Test
   void everyKindOfEntryIsReplayed() {
@@ -75,7 +78,7 @@ final class ArchiveSimulationTest {
     }
   }
 
-  /** Returns how many points were restored. */
+  /** Runs one simulation, and returns how many points were restored. */
   private static int simulate(long seed, Settings settings) {
     List<ArchiveWork> work = new ArrayList<>();
     Simulation.Outcome outcome =

@@ -48,7 +48,7 @@ final class AutoShardsSimulationTest {
     assertFalse(simulate("all,auto-shards", 4).isEmpty());
   }
 
-  /** Returns the first two words of the controller's decisions. */
+  /** Runs the simulations, and returns the first two words of each decision of the controller. */
   private static Set<String> simulate(String faults, int worlds) {
     Logger root = (Logger) LoggerFactory.getLogger("ROOT");
     Logger controller = (Logger) LoggerFactory.getLogger(Controller.class);

@@ -67,7 +67,10 @@ final class CommandSimulationTest {
     assertTrue(20 * counts.skippedRounds() < counts.get(Count.ROUNDS_CHECKED));
   }
 
-  /** If this fails for a new row, add it to an episode, or its group to those without data. */
+  /**
+   * If this fails for a new command, add the command to an episode, or add its command group to
+   * {@code CommandCounts.WITHOUT_DATA}.
+   */
   @Test
   void episodesSendEveryDataCommandThatRoutersExecute() {
     List<String> missing = sendRouterCommands().missing();
@@ -80,8 +83,8 @@ final class CommandSimulationTest {
   }
 
   /**
-   * Runs the episodes in a world with a fixed seed, because its latency decides how many episodes
-   * fit.
+   * Runs the episodes in a simulation with a fixed seed, because the seed sets the network latency
+   * and so the number of episodes that finish.
    */
   private static CommandCounts sendRouterCommands() {
     return EpisodeSimulation.run(CommandSimulation.plan(1, 3, "none", 4));

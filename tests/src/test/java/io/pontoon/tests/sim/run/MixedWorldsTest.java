@@ -15,7 +15,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The options that seeds draw, and the world of placement near {@code maxmemory}. */
+/**
+ * Tests the options that are derived from a seed, and the simulation that moves slots and replicas
+ * close to {@code maxmemory}.
+ */
 @Tag("integration")
 final class MixedWorldsTest {
   private static final long SECONDS = 1_000_000_000;
@@ -30,7 +33,10 @@ final class MixedWorldsTest {
     assertFalse(outcome.failed(), "-Dsim.seed=" + seed + ": " + outcome.failure());
   }
 
-  /** A read at ALL reaches a node that became a voter before it closed its joining connections. */
+  /**
+   * With this seed, a read at level ALL reaches a node that became a voter before it closed the
+   * connections that it used to join.
+   */
   @Test
   void aNodeThatHasJustJoinedStaysReachable() {
     simulate(4_261_077_284_000L);

@@ -43,7 +43,10 @@ final class PipelineSimulationTest {
     ROOT.setLevel(level);
   }
 
-  /** Each build takes one world under all faults and one in which the order never lapses. */
+  /**
+   * Each build runs two simulations: one with all faults, and one with only faults that never allow
+   * reordering.
+   */
   static Stream<Arguments> worldsOfThisBuild() {
     return Stream.of(
         Arguments.of(1 << Math.floorMod(TestSeed.VALUE, 3), "all"),

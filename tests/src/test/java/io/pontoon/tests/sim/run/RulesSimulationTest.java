@@ -45,7 +45,10 @@ final class RulesSimulationTest {
     simulate("slots,router-kill", Integer.getInteger("sim.worlds", 1));
   }
 
-  /** Neither locks nor reservations may keep a group from freezing until the change times out. */
+  /**
+   * Neither locks nor reservations may delay a group's freeze for a rule change until that change
+   * times out.
+   */
   @Test
   @Tag("long")
   void withoutFaultsNoChangeIsRefused() {
@@ -58,7 +61,7 @@ final class RulesSimulationTest {
     simulate("all", Integer.getInteger("sim.worlds", 30));
   }
 
-  /** Returns the reasons for which changes were refused. */
+  /** Runs the simulations, and returns the reasons for which rule changes were refused. */
   private static Set<String> simulate(String faults, int worlds) {
     int committed = 0;
     Set<String> refusals = new TreeSet<>();

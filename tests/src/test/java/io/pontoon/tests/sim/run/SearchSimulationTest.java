@@ -37,7 +37,7 @@ final class SearchSimulationTest {
     }
   }
 
-  /** Returns how many results were checked. */
+  /** Runs one simulation, and returns how many query results were checked. */
   private static int simulate(long seed, Settings settings) {
     List<SearchWork> work = new ArrayList<>();
     Simulation.Outcome outcome =

@@ -4,7 +4,10 @@ import io.pontoon.tests.harness.TestSeed;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Every build simulates one world, whose options and faults follow from the sources. */
+/**
+ * Every build runs one simulation. Its seed, and so its options and faults, is derived from the
+ * source files.
+ */
 @Tag("integration")
 @Tag("smoke")
 final class SimulationSmokeTest {

@@ -12,7 +12,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What the announced version changes in search. */
+/** Tests how the Redis version that the cluster announces affects the search commands. */
 @Tag("integration")
 final class AnnouncedVersionTest extends SearchScenario {
   /** Commands that release 0.5.0 accepts, each with a part of Redis's error. */
@@ -89,7 +89,7 @@ final class AnnouncedVersionTest extends SearchScenario {
         "JSON.SET a $ [{\"g\":[true]}]; JSON.SET b $ [{\"g\":[\"x\"]},{\"g\":\"y\"}]; JSON.SET c $"
             + " [{\"g\":true}]");
     check("FT.CREATE new" + schema + "; FT.SEARCH new * NOCONTENT", "[:1, $c]");
-    // A backup has the canonical words.
+    // A backup stores the index definition in its canonical form.
     List<String> stored =
         IndexDefinition.parse(List.of(("old NOFIELDS MAXTEXTFIELDS" + schema).split(" "))).words();
     check("FT.CREATE " + String.join(" ", stored) + "; FT.SEARCH old * LIMIT 0 0", "[:3]");

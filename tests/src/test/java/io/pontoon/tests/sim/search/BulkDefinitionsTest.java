@@ -14,7 +14,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A change of the catalog costs the same whatever the catalog's size. */
+/** A change to the catalog of search definitions costs the same, whatever the catalog's size. */
 @Tag("integration")
 final class BulkDefinitionsTest extends SearchScenario {
   private static final List<String> CHANGES =
@@ -32,7 +32,10 @@ final class BulkDefinitionsTest extends SearchScenario {
     return IntStream.range(0, count).mapToObj(part).collect(Collectors.joining(separator));
   }
 
-  /** What nodes and routers allocate for a command, which goes to both routers in turn. */
+  /**
+   * The bytes that nodes and routers allocate for a command, which is sent to the two routers
+   * alternately.
+   */
   private long allocatedBy(String command, int first) {
     ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
     long[] bytes = new long[5];
@@ -51,7 +54,7 @@ final class BulkDefinitionsTest extends SearchScenario {
     check(CREATE, "+OK");
     List<Long> small = CHANGES.stream().map(command -> allocatedBy(command, 0)).toList();
     check("FT.DICTADD words " + join(3_000, " ", i -> "x".repeat(245) + i), ":3000");
-    pass(5_000_000_000L); // So that the snapshots after this write are not counted.
+    pass(5_000_000_000L); // lets the snapshots after this write finish uncounted
     for (int i = 0; i < CHANGES.size(); i++) {
       long more = allocatedBy(CHANGES.get(i), 10) - small.get(i);
       assertTrue(more < 750_000, CHANGES.get(i) + " allocates " + more + " bytes more");

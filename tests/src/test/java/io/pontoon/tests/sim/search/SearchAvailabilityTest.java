@@ -47,7 +47,7 @@ final class SearchAvailabilityTest extends SearchScenario {
     check(CREATE, "+OK");
     call(writes("d:", "note", 0, 1000, 10));
     checkCount(1000);
-    // The limit holds the backfill half way.
+    // The memory limit stops the backfill halfway.
     limitMemory(100_000);
     check("FT.ALTER idx SCHEMA ADD note TEXT", "+OK");
     pass(SECOND);

@@ -120,7 +120,7 @@ final class SearchGuaranteesTest extends SearchScenario {
     write(0, 3000);
     checkCount(3000);
     int other = 3 - world.watch().map().slots().of(Slots.plain(SearchKey.name()));
-    // The group misses the change, so its backfill begins only with FT.INFO.
+    // The other group misses FT.ALTER, so it begins its backfill only when FT.INFO reaches it.
     separate(router(2), leader(other));
     check("FT.ALTER idx SCHEMA ADD color TAG", "+OK");
     String info = reply(ask(router(1), "FT.INFO idx", null));
@@ -206,7 +206,7 @@ final class SearchGuaranteesTest extends SearchScenario {
     SimClient client = client();
     send(client, router(1), LONG_QUERY);
     await("a query", this::hasQueries);
-    pass(110 * MILLI); // an earlier end of input counts as a half-close
+    pass(110 * MILLI); // an earlier hang-up would count as a half-close
     client.hangUp();
     pass(3 * SECOND);
     assertTrue(hasQueries(), "nobody drives the query to its end");

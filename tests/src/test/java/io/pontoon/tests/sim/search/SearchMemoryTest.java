@@ -22,7 +22,7 @@ final class SearchMemoryTest extends SearchScenario {
     check(CREATE, "+OK");
     writeRareWords(1000);
     pass(SECOND);
-    // The setting counts all three replicas.
+    // maxmemory covers all three replicas together.
     long limit = usedBytes() / 3;
     check("CONFIG SET maxmemory-policy allkeys-lru maxmemory " + 3 * limit, "+OK");
     pass(4 * SECOND);

@@ -108,7 +108,7 @@ final class VectorSetsTest extends SearchScenario {
     await("a restore", isRestoring);
     await("its end", () -> !isRestoring.getAsBoolean());
     assertTrue(indexBytes(2).getFirst() > 1_000_000);
-    assertEquals(0, pending(node)); // A new graph would have counted as built a little earlier.
+    assertEquals(0, pending(node)); // a rebuilt graph would still be pending
   }
 
   @Test

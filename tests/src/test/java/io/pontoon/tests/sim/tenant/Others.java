@@ -141,7 +141,10 @@ final class Others {
     }
   }
 
-  /** Whether a stored key is one of the tenant under test, or one of its retry sessions. */
+  /**
+   * Whether a stored key belongs to the tenant under test, either as data or as one of its client
+   * sessions.
+   */
   static boolean isAnns(byte[] name) {
     int prefix = Database.prefixLength(name, 0, name.length);
     String key = new String(name, prefix, name.length - prefix, ISO_8859_1);

@@ -39,7 +39,7 @@ class TenantIsolationTest extends TenantScenario {
   private static final String PREFIX = "keyspace:ann:";
   private static final String CALL = "return redis.call(unpack(ARGV))";
 
-  /** The commands that create each key. */
+  /** For each key name, the commands that create the key. */
   private static final Map<String, String> KEYS =
       new TreeMap<>(
           Map.ofEntries(
@@ -68,10 +68,13 @@ class TenantIsolationTest extends TenantScenario {
                   "XADD stream 1-1 f LONG; XADD stream 2-1 f LONG; XGROUP CREATE stream group 0;"
                       + " XREADGROUP GROUP group reader COUNT 1 STREAMS stream >")));
 
-  /** The bytes that a write may add to a full keyspace: an expiry, or a few digits. */
+  /**
+   * The bytes that a write may add to a keyspace that is at its quota: enough for an expiry or a
+   * few digits.
+   */
   private static final int UNLIMITED_GROWTH = 64;
 
-  /** The headers of a new value and of its first elements. */
+  /** The bytes allowed for the headers of a new value and of its first elements. */
   private static final int OVERHEAD = 1024;
 
   /**
@@ -152,8 +155,9 @@ class TenantIsolationTest extends TenantScenario {
   }
 
   /**
-   * Whether the case can be sent this way. That holds for commands on keys, search commands, and
-   * commands that are refused by name.
+   * Whether the case's last command can be wrapped in a transaction or script, as {@code way} says.
+   * That holds for commands that groups execute and for search commands, but a script can neither
+   * block nor SELECT.
    */
   private static boolean canWrap(Case each, Way way) {
     CommandSpec row = each.row();
@@ -236,8 +240,8 @@ class TenantIsolationTest extends TenantScenario {
   }
 
   /**
-   * Executes a command. A write is first sent by the user whose quota is full, and must be refused
-   * if it can add data.
+   * Executes a command. A write is first sent by the user who is over quota, and must be refused
+   * there if it can add data.
    */
   private Reply execute(Case each, List<String> words, Way way, Connection tenant) {
     CommandSpec row = each.row();
@@ -291,8 +295,8 @@ class TenantIsolationTest extends TenantScenario {
   }
 
   /**
-   * Checks that a command adds no more than its row declares, because the router relies on that to
-   * accept it.
+   * Checks that a command adds no more bytes than the router predicts from the command table,
+   * because the router's quota check relies on that prediction.
    */
   private static void checkGrowth(Case each, Args args, long growth) {
     CommandSpec row = each.row();
@@ -345,7 +349,7 @@ class TenantIsolationTest extends TenantScenario {
     return sizes;
   }
 
-  /** What the groups report to routers for the quota. */
+  /** The tenant's memory use as the groups report it to routers for the quota check. */
   private long counted() {
     String sessions = world.watch().map().users().find("ann").created() + ":ann";
     long sum = 0;

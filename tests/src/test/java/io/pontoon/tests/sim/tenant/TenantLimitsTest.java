@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 class TenantLimitsTest extends TenantScenario {
   private static final String LARGE = "x".repeat(50_000);
 
-  /** A write that begins below the quota may end this far above it. */
+  /** The bytes by which a write that begins below the quota may exceed it. */
   private static final long OVERSHOOT = 4 << 20;
 
   private static String repeat(int times, String separator, IntFunction<String> each) {
@@ -30,7 +30,10 @@ class TenantLimitsTest extends TenantScenario {
     assertTrue(text.startsWith(start), text.substring(0, Math.min(300, text.length())));
   }
 
-  /** Sends the commands as one pipeline, which must be stopped before nodes grow by {@code max}. */
+  /**
+   * Sends the commands as one pipeline, which must be refused before the nodes' memory grows by
+   * {@code max} bytes.
+   */
   private void assertBounded(Connection tenant, long max, String pipeline) {
     long before = usedBytes();
     List<Reply> replies = tenant.pipeline(pipeline);
@@ -63,7 +66,7 @@ class TenantLimitsTest extends TenantScenario {
     indexes.forEach(index -> ann.run("FT.DROPINDEX " + index.text() + " DD"));
     await("room", () -> ann.call("SET k v").equals("+OK"));
 
-    // Indexes that exist already multiply each document.
+    // With the indexes created first, each document is indexed 20 times.
     ann.run(repeat(20, "; ", create::formatted));
     assertBounded(ann, 2 * QUOTA + 20 * (256 << 10), documents);
   }
@@ -114,7 +117,7 @@ class TenantLimitsTest extends TenantScenario {
     }
     assertBounded(ann, 2 * QUOTA, repeat(40, "; ", i -> "SETRANGE k" + i + " 400000 x"));
     empty(ann);
-    // The size of a bitmap is not charged again for each bit.
+    // Setting further bits of an existing bitmap must not charge its whole size again.
     ann.run(repeat(100, "; ", i -> "SETBIT k " + (3_200_000 + i) + " 1"));
     String copies = repeat(100, "; ", i -> "COPY k {k}" + i);
     assertBounded(ann, 2 * QUOTA, copies);
@@ -145,7 +148,7 @@ class TenantLimitsTest extends TenantScenario {
     ann.run("FT.DROPINDEX i");
     await("room", () -> ann.call("SET k v").equals("+OK"));
 
-    // A session keeps the replies of writes, although these store nothing.
+    // These writes store no data, but each client session keeps their large replies.
     ann.run("SET k " + LARGE);
     ann.pipeline(repeat(30, "; ", i -> "CLIENT SESSION s" + i + "; GETEX k PERSIST"));
     pass(SECOND / 2);

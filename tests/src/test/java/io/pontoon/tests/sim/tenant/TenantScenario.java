@@ -12,8 +12,8 @@ import java.util.function.UnaryOperator;
 
 /**
  * A cluster with two private keyspaces. The user {@code ann} has a quota of 1 MiB. The user {@code
- * full} shares her keyspace with a quota of 1 KiB. The name of the user {@code anna} has hers as a
- * prefix.
+ * full} shares the keyspace of {@code ann}, with a quota of only 1 KiB. The user {@code anna} has
+ * the second keyspace, and a name that begins with "ann".
  */
 abstract class TenantScenario extends Scenario {
   static final long QUOTA = 1 << 20;
@@ -63,7 +63,7 @@ abstract class TenantScenario extends Scenario {
     return connection;
   }
 
-  /** One copy of each group's state. */
+  /** The state machine of each group's leader. */
   final List<KeyspaceStateMachine> leaders() {
     return world.watch().map().groups().stream()
         .map(GroupInfo::id)

@@ -34,7 +34,10 @@ final class FilterItemsTest {
     return new String(x.reply.toBytes(), ISO_8859_1).replace("\r\n", "");
   }
 
-  /** Each item is tested against every other as the one item of the first sub-filter. */
+  /**
+   * Each item is tested against a first sub-filter that holds just one other item, for every such
+   * item.
+   */
   @Test
   void noItemLooksPresentBeforeItIsAdded() {
     try (Keyspace keyspace = new Keyspace()) {

@@ -11,7 +11,10 @@ import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-/** The automaton agrees with RE2/J, with which earlier releases applied their logs. */
+/**
+ * The regular expression automaton matches the same texts as RE2/J, which earlier releases used
+ * when they applied their logs.
+ */
 final class AutomatonTest {
   private static final int PATTERNS = Integer.getInteger("regex.patterns", 3_000);
   private static final List<String> PIECES =

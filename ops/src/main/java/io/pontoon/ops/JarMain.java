@@ -13,7 +13,10 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public final class JarMain {
-  /** Where the JVM options are, from the jar's directory: in the archive, image and checkout. */
+  /**
+   * The directories that may hold the JVM options, relative to the jar's directory: in the release
+   * archive, the container image and a checkout.
+   */
   private static final List<String> OPTIONS = List.of("libexec/jvm", "jvm", "../jvm");
 
   private JarMain() {}

@@ -5,7 +5,9 @@ import org.jspecify.annotations.NullMarked;
 /** A {@link Packed} component that {@link RecordEdits} changes in part instead of replacing it. */
 @NullMarked
 public interface Patchable extends Packed {
-  /** Encodes what differs from {@code before}, which has the same class. */
+  /**
+   * Encodes the differences between this value and {@code before}, which must have the same class.
+   */
   byte[] changesSince(Patchable before);
 
   /**

@@ -97,7 +97,8 @@ public final class RecordEdits {
    * Applies edits to the record that they were computed from. Like {@link MessageCodec}, it skips
    * components that a later build has added.
    *
-   * @throws IllegalArgumentException when they do not fit it, or its constructor refuses the result
+   * @throws IllegalArgumentException when the edits do not fit the record, or its constructor
+   *     refuses the result
    */
   public static <T extends Record> T apply(Class<T> type, T before, List<Edit> edits) {
     return type.cast(applyAt(0, before, edits));

@@ -3,30 +3,33 @@ package io.pontoon.common.command;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * How a router executes a command that concerns several groups: the field {@code across} of its
- * row. Clients do not see it. A row that can have several keys must have a strategy.
+ * How a router executes a command that concerns several groups. It is the field {@code across} of
+ * the command's row in the command table, and clients do not see it. A command that can have
+ * several keys must have a strategy.
  */
 @NullMarked
 public enum Across {
   /** The command has at most one key, goes to every group, or is executed by the router. */
   NONE,
-  /** Each group gets its own keys. Implied by the route {@code SPLIT_KEYS}. */
+  /** Each group gets the keys that it owns. Implied by the route {@code SPLIT_KEYS}. */
   SPLIT,
   /**
    * The values are fetched and one group computes the reply. Implied by the row's {@code combine}.
    */
   GATHER,
-  /** Each group gets its own streams, with their ids. */
+  /** Each group gets the streams that it owns, with their IDs. */
   STREAMS,
-  /** The values of its source keys are transferred to the group of its destination. */
+  /** The values of the command's source keys are transferred to the group of its destination. */
   VALUES,
-  /** Like {@link #VALUES}, and its patterns (BY, GET) can name keys of any group. */
+  /** Like {@link #VALUES}, but the command's patterns (BY, GET) can also name keys of any group. */
   PATTERNS,
   /** Like {@link #VALUES}, and the source is deleted. */
   RENAME,
   /** Like {@link #RENAME}, unless the destination exists. */
   RENAME_IF_NEW,
-  /** Each group sets its own keys, unless any group has one of them. */
+  /**
+   * Each group sets the keys that it owns, unless one of the command's keys exists in any group.
+   */
   IF_ALL_NEW,
   /** Each group sets its own keys, unless any group fails. In MULTI, as {@link #VALUES}. */
   ALL_OR_NONE,
@@ -40,17 +43,24 @@ public enum Across {
   MOVE_MEMBER,
   /** The command contains other commands, each of which has its own strategy. */
   TRANSACTION,
-  /** A script for one group; the router executes it instead. */
+  /** A script that was meant for one group. If its keys are in several, the router executes it. */
   SCRIPT,
   /**
-   * The command waits for keys of one group, or probes them; the router asks each group instead.
+   * The command waits for keys of one group, or probes them. If its keys are in several groups, the
+   * router asks each group separately.
    */
   WAIT,
-  /** The watched keys of one group; the transaction checks them at EXEC instead. */
+  /**
+   * The command watches keys of one group. If they are in several, the transaction checks them at
+   * EXEC instead.
+   */
   WATCH,
   /** One group's part of a larger command; its sender makes new parts when slots move. */
   PART,
-  /** Sent with the keys of one group. If a slot move splits them, it is a transaction or fails. */
+  /**
+   * The command is sent with the keys of one group. If a slot move splits them between groups, it
+   * runs as a transaction or fails.
+   */
   WHOLE,
   /** The command goes to the group of the slot that its argument names. */
   SLOT,

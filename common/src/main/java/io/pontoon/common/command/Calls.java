@@ -4,7 +4,10 @@ import io.pontoon.common.resp.Args;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 
-/** Executes the calls into which a command with linked keys is divided, in one transaction. */
+/**
+ * Executes, in one transaction, the calls into which a command is divided if it needs linked keys,
+ * such as the destination of a compaction rule.
+ */
 @NullMarked
 public interface Calls {
   /**
@@ -15,7 +18,7 @@ public interface Calls {
    */
   void call(CommandSpec spec, Args args, boolean isReplyUsed, Consumer<byte[]> then);
 
-  /** Whether the user may read and write a key, which is named without its database. */
+  /** Whether the user may read and write a key. {@code key} has no database prefix. */
   default boolean mayUpdate(String key) {
     return true;
   }

@@ -7,12 +7,15 @@ import org.jspecify.annotations.NullMarked;
 public final class CommandCost {
   private CommandCost() {}
 
-  /** Whether the command may wait for as long as its client asks, which does not count as slow. */
+  /**
+   * Whether the command may block for a time that its client chooses. Such waiting does not make it
+   * a slow command.
+   */
   public static boolean asksToWait(CommandSpec spec) {
     return spec.has(CommandSpec.Flag.BLOCKING) || spec.has(Trait.WAITS);
   }
 
-  /** Whether the command's time depends on stored data or on a script. */
+  /** Whether the command's execution time depends on stored data or on a script. */
   public static boolean isVariable(CommandSpec spec) {
     return !spec.has(CommandSpec.Flag.FAST)
         && switch (spec.name()) {

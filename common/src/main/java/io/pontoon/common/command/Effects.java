@@ -3,8 +3,9 @@ package io.pontoon.common.command;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * How a write is reported: the fields {@code event} and {@code counts} of its row. In the row,
- * {@code event} is the event's name in lower case, or one of the other rules in upper case.
+ * How a write is reported in keyspace events and statistics: the fields {@code event} and {@code
+ * counts} of its row. In the row, {@code event} is the event's name in lower case, or one of the
+ * other rules in upper case.
  *
  * @param event the name for {@link Rule#NAMED}; else empty
  */
@@ -15,7 +16,7 @@ public record Effects(Rule rule, String event, Counts counts) {
 
   /** Which keyspace events the changed keys get, in addition to {@code new} and {@code del}. */
   public enum Rule {
-    /** The event that the row names. */
+    /** The event that the command's row names. */
     NAMED,
     /** The events that the handler names, if any. */
     BY_HANDLER,
@@ -23,7 +24,7 @@ public record Effects(Rule rule, String event, Counts counts) {
     SET,
     /** Like {@link #SET}; the options follow the value and may include KEEPTTL. */
     SET_WITH_OPTIONS,
-    /** {@code expire} before {@code set}; the options follow the counted pairs. */
+    /** {@code expire}, then {@code set}. The options follow the command's key-value pairs. */
     SET_PAIRS_WITH_OPTIONS,
     /** {@code del}, {@code expire} or {@code persist}, depending on the key's state afterwards. */
     LIFETIME,
@@ -31,7 +32,10 @@ public record Effects(Rule rule, String event, Counts counts) {
     MOVE,
     COPY,
     RESTORE,
-    /** A push and a pop, at the ends that the arguments name or else from right to left. */
+    /**
+     * A push event and a pop event, for the list ends that the arguments name; by default a pop
+     * from the right and a push to the left.
+     */
     MOVE_ELEMENT,
     MOVE_MEMBER,
     /** {@code lpop} or {@code rpop}, depending on the argument after the keys. */

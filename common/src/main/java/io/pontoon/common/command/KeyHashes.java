@@ -22,7 +22,10 @@ public final class KeyHashes {
     table = new int[Integer.highestOneBit(Math.max(expected, 4)) * 4];
   }
 
-  /** Returns the access to a key; {@code crc} is scratch space. */
+  /**
+   * Encodes a read or write of a key as an access: its hash and the write bit. {@code crc} is
+   * scratch space.
+   */
   public static int access(CRC32C crc, byte[] key, int offset, int length, boolean write) {
     crc.reset();
     crc.update(key, offset, length);
@@ -31,8 +34,8 @@ public final class KeyHashes {
   }
 
   /**
-   * Like {@link #access}, for the key's name without its database. Locks hold a name in all
-   * databases, so reservations must too.
+   * Like {@link #access}, but hashes the key's name without its database. A lock covers a name in
+   * all databases, so a reservation must too.
    */
   public static int accessByName(CRC32C crc, byte[] key, int offset, int length, boolean write) {
     int prefix = Database.prefixLength(key, offset, length);

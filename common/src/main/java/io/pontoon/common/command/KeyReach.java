@@ -7,9 +7,9 @@ import org.jspecify.annotations.NullMarked;
  * The one definition of the keys that a command touches: those that {@link KeyCursor} finds, and
  * those of its {@link Kind}s. Reservations, locks, validated reads and the near cache all use it.
  *
- * <p>A command is <i>exact</i> if it touches no other keys than it names. A row must claim that
- * with {@link Trait#NAMED_KEYS}, and nodes assert the claim at every access. A new row without it
- * therefore takes the safe path everywhere. Immutable.
+ * <p>A command is <i>exact</i> if it touches only the keys that it names. Its row must claim that
+ * with {@link Trait#NAMED_KEYS}, and nodes assert the claim at every access. A new command without
+ * that trait is therefore assumed to touch any key, which is safe. Immutable.
  */
 @NullMarked
 public final class KeyReach {
@@ -19,11 +19,11 @@ public final class KeyReach {
     OTHER_DATABASES(1),
     /** The keys that SORT's patterns lead to. */
     PATTERNS(2),
-    /** Any key, but each is checked against the locks when a script uses it. */
+    /** Any key, but each key is checked against the locks when the script uses it. */
     SCRIPT(4),
-    /** All keys of its group, as DBSIZE and FLUSHALL do. */
+    /** All keys of the executing group, as with DBSIZE and FLUSHALL. */
     GROUP(8),
-    /** Any key, because its row has keys but does not declare that it touches no others. */
+    /** Any key, because the command has keys but lacks {@link Trait#NAMED_KEYS}. */
     UNDECLARED(16);
 
     private final int bit;
@@ -48,12 +48,15 @@ public final class KeyReach {
     return spec.has(Trait.NAMED_KEYS) || kinds(spec, args) == 0;
   }
 
-  /** Whether the command is exact if keys of the same name in all databases count as one. */
+  /** Whether the command touches only the key names in its arguments, in whichever database. */
   public boolean isExactByName(CommandSpec spec, Args args) {
     return (kinds(spec, args) & ~Kind.OTHER_DATABASES.bit) == 0;
   }
 
-  /** Whether the command, or one that it contains, reaches keys in this way. */
+  /**
+   * Whether the command, or one that it contains, reaches unnamed keys in the way that {@code kind}
+   * describes.
+   */
   public boolean has(Kind kind, CommandSpec spec, Args args) {
     return (kinds(spec, args) & kind.bit) != 0;
   }

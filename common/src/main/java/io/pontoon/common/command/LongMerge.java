@@ -21,35 +21,45 @@ public record LongMerge(int sources, boolean hasWeights, long compression, boole
   public static final int FIRST_SOURCE = 2;
 
   /**
-   * The fewest sources for slicing. Fewer sketches of a usual size take a few milliseconds, and fit
-   * in one fetch.
+   * The fewest sources for which a merge is split into slices. Fewer sketches of a usual size merge
+   * in a few milliseconds, and fit in one fetch.
    */
   private static final int SOURCES_MIN = 32;
 
   private static final Pattern COUNT = Pattern.compile("[1-9]\\d{0,8}");
 
-  /** What {@code merge_read} does. A source's word is its weight, or the wanted compression. */
+  /**
+   * The operations of {@code merge_read}. The word after each source key is its weight, or the
+   * requested compression.
+   */
   public enum Step {
     /**
-     * Checks the sources. Replies with the most steps of work that one takes, the most bytes that a
-     * state takes, and the highest compression.
+     * Checks the sources. Replies with the highest cost of merging one source, the largest size of
+     * an encoded sketch in bytes, and the highest compression.
      */
     INSPECT,
     /**
-     * Replies with the first state. The keys are three times the destination, and the words are the
-     * wanted compression, the highest one, and 1 for OVERRIDE.
+     * Replies with the initial state of the merge. The destination is given as the key three times,
+     * and the three words are the requested compression, the highest one among the sources, and 1
+     * for OVERRIDE.
      */
     BEGIN,
-    /** Replies with a state for each source. It is empty if another state includes that source. */
+    /**
+     * Replies with an encoded sketch for each source. That sketch is empty if another one in the
+     * reply includes the source.
+     */
     EXPORT,
     /**
-     * Replies with the next state. The first word is the last state. A word that begins with {@link
-     * #STATE} is an exported source, and its key means nothing.
+     * Merges sources into the state in the first word, and replies with the new state. A word that
+     * begins with {@link #STATE} is an exported source, whose key is ignored.
      */
     FOLD
   }
 
-  /** The first byte of a state, which no number begins with. */
+  /**
+   * The first byte of an encoded sketch. No number begins with it, so a sketch cannot be mistaken
+   * for a weight.
+   */
   public static final byte STATE = 0;
 
   /**

@@ -9,7 +9,10 @@ import org.jspecify.annotations.Nullable;
 final class OmittedSearch {
   private OmittedSearch() {}
 
-  /** What the command is for, and what to use instead; null for any other name. */
+  /**
+   * Describes what an omitted command is for, and what to use instead; null if the name is not that
+   * of an omitted command.
+   */
   static @Nullable String feature(String name) {
     return switch (name.toUpperCase(Locale.ROOT)) {
       case "FT.SYNADD" -> "numbered synonym groups of RediSearch 1; use FT.SYNUPDATE";

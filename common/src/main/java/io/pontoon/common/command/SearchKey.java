@@ -15,17 +15,22 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public final class SearchKey {
-  /** Bytes before the settings. */
+  /** The length of the header that precedes the settings in the key's value. */
   public static final int HEADER = Long.BYTES + Integer.BYTES;
 
-  /** The offset of a record's resulting revision. The previous revision precedes it. */
+  /**
+   * The offset, in a change record, of the revision after the change. The revision before the
+   * change precedes it.
+   */
   public static final int RECORD_REVISION = 2 * Long.BYTES + 1;
 
   private static final byte[] NAME = name();
 
   private SearchKey() {}
 
-  /** The key's name. It contains no space, so it cannot collide with that of a session. */
+  /**
+   * The key's name. It contains no space, so it cannot collide with the key of a client session.
+   */
   public static byte[] name() {
     return Database.named(Database.SESSIONS, "search".getBytes(StandardCharsets.US_ASCII));
   }
@@ -34,25 +39,30 @@ public final class SearchKey {
     return Arrays.equals(NAME, 0, NAME.length, key, offset, offset + length);
   }
 
-  /** The revision of a value. The value's first bytes are enough. */
+  /** The revision of the key's value. {@code value} may be only the value's first bytes. */
   public static long revision(byte[] value) {
     return value.length < Long.BYTES ? 0 : ByteBuffer.wrap(value).getLong();
   }
 
-  /** Where the indexes of a value begin; its length if it has none or is damaged. */
+  /**
+   * The offset of the index definitions in the key's value; the value's length if it has none or is
+   * damaged.
+   */
   public static int indexesAt(byte[] value) {
     int settings = value.length < HEADER ? -1 : ByteBuffer.wrap(value).getInt(Long.BYTES);
     return settings < 0 || settings > value.length - HEADER ? value.length : HEADER + settings;
   }
 
-  /** Whether a record describes the next change of a value. */
+  /**
+   * Whether a change record starts from the value's current revision, so that it can be appended.
+   */
   public static boolean continues(byte[] record, byte[] value) {
     return value.length >= HEADER
         && record.length >= RECORD_REVISION + Long.BYTES
         && ByteBuffer.wrap(record).getLong(RECORD_REVISION - Long.BYTES) == revision(value);
   }
 
-  /** The value with a record that {@link #continues} it. */
+  /** Returns the value with a change record appended, for which {@link #continues} must be true. */
   public static byte[] appended(byte[] value, byte[] record) {
     byte[] next = Arrays.copyOf(value, value.length + record.length);
     System.arraycopy(record, 0, next, value.length, record.length);

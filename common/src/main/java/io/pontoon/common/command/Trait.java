@@ -8,54 +8,68 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public enum Trait {
-  /** Executed at once inside MULTI. */
+  /** Executed immediately inside MULTI, instead of being queued. */
   NOT_QUEUED,
   /** Rejected inside MULTI, with an error that names it. */
   NOT_IN_MULTI,
   /** Executes the commands that MULTI has queued. */
   EXECUTES_QUEUE,
   /**
-   * The router's handler does not wait for the client's queued commands: it does not affect them,
-   * or queues a step itself.
+   * The router's handler runs without waiting for the client's earlier pipelined commands, because
+   * it does not affect them or queues its own work after them.
    */
   PIPELINED,
   /** Allowed for a subscriber in RESP2. */
   WHILE_SUBSCRIBED,
-  /** Identifies or ends the connection, so it does not charge the connection to its user. */
+  /**
+   * The command authenticates or ends the connection, so it does not count the connection against
+   * its user's quota.
+   */
   HANDSHAKE,
   /**
-   * Delayed, but never rejected, by a rate limit. Most such commands change the meaning of the next
-   * ones. After a rejected MULTI those would run one by one, and after a rejected SELECT in the
-   * wrong database.
+   * Delayed, but never rejected, by a rate limit. Most such commands change the meaning of later
+   * commands, which would run one by one after a rejected MULTI, and in the wrong database after a
+   * rejected SELECT.
    */
   NEVER_RATE_LIMITED,
   /** Held by {@code CLIENT PAUSE WRITE}, as in Redis, although it lacks the flag {@code write}. */
   PAUSED_AS_WRITE,
-  /** Does not use up a preceding {@code CLIENT CACHING}. */
+  /**
+   * Does not consume a preceding {@code CLIENT CACHING}, which still applies to the next command.
+   */
   KEEPS_CACHING,
   /** Updates the access time of its keys in spite of {@code CLIENT NO-TOUCH}. */
   TOUCHES,
-  /** Reads the clock that scripts read. */
+  /** Reads the time, from the same clock as scripts do. */
   READS_CLOCK,
   /** Selects the database of the commands that follow. */
   SELECTS_DATABASE,
-  /** Waits for as long as its client asks, so it is never a slow command. */
+  /** Blocks for a time that its client chooses, so it never counts as a slow command. */
   WAITS,
   /** A script may call some of its forms while the router's test switch is on. */
   DEBUGS,
-  /** A script may call it although the router executes it, unless it has the flag {@code admin}. */
+  /**
+   * A script may call the command although the router, not a group, executes it. Commands with the
+   * flag {@code admin} are excepted.
+   */
   LOCAL_IN_SCRIPTS,
   /** The command's first argument is the name of a function. */
   CALLS_FUNCTION,
   /** The command's first argument is the SHA-1 of a script. */
   BY_SHA1,
-  /** Touches no other keys than those that it names; see {@link KeyReach}. */
+  /** Touches only the keys that it names; see {@link KeyReach}. */
   NAMED_KEYS,
-  /** A group may refuse it because its value links to other keys; see {@code common.link}. */
+  /**
+   * The command's value may link to other keys. A group refuses the command if it needs them; see
+   * {@code common.link}.
+   */
   FOLLOWS_LINKS,
   /** The command merges sketches, in slices if there are many; see {@link LongMerge}. */
   MERGES,
-  /** An internal row that a router may plan. It checks its own arguments, and waits for locks. */
+  /**
+   * An internal command that a router may include in a planned transaction. It checks its own
+   * arguments, and waits for locks.
+   */
   PLANNED,
   /** Also writes its key in another database. */
   TO_OTHER_DATABASE,
@@ -75,28 +89,39 @@ public enum Trait {
   SECRET_AUTH_OPTION,
   /** MONITOR and SLOWLOG redact the values of security settings. */
   SECRET_SETTINGS,
-  /** The audit log records it, although it is neither in {@code @admin} nor a keyless write. */
+  /**
+   * The audit log records the command, although it is neither in {@code @admin} nor a keyless
+   * write.
+   */
   AUDITED,
   /**
    * The command only reports, or tools send it constantly, so the audit log does not count it as a
    * change.
    */
   AUDIT_ROUTINE,
-  /** The audit log shows its first argument, which names what it acts on. */
+  /** The audit log shows the command's first argument, which names the object that it acts on. */
   AUDIT_TARGET,
   /** The command's first argument acts as a subcommand, and only SET and RESET count as changes. */
   AUDIT_VERB,
-  /** The audit log shows all its arguments, none of which can be a secret or a stored value. */
+  /**
+   * The audit log shows all of the command's arguments, none of which can be a secret or a stored
+   * value.
+   */
   AUDIT_ARGUMENTS,
   /** Can add memory although it lacks the flag {@code denyoom}, so a memory quota limits it. */
   GROWS,
-  /** Stores data that it derives from existing values, so its arguments do not show its size. */
+  /**
+   * Stores data that it derives from existing values, so its arguments do not show how much memory
+   * it adds.
+   */
   COPIES,
-  /** A read that runs in slices if it is long, except in MULTI and scripts. */
+  /**
+   * A read that is split into slices of bounded work if it is long, except in MULTI and scripts.
+   */
   SLICED,
   /**
-   * Uses search indexes or the index of labels. In MULTI or a script, the router plans it at its
-   * position.
+   * Uses search indexes or the index of time series labels. In MULTI or a script, the router runs
+   * the query as a step of a planned transaction, so it sees the earlier commands.
    */
   SEARCH;
 

@@ -10,29 +10,34 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class WriteSize {
   /**
-   * The number of extra copies of a name. Sorted sets and streams store a name up to three times,
-   * to find it in different orders.
+   * The number of extra copies of an element's name. Sorted sets and streams store a name up to
+   * three times, to find it in different orders.
    */
   private static final int MORE_COPIES = 2;
 
-  /** The overhead of a key or an element: its header and its table entry. */
+  /** The overhead in bytes of a key or an element: its header and its hash table entry. */
   private static final int ELEMENT_BYTES = 64;
 
-  /** The bytes of new pages that one argument may need in a sparse value, by command group. */
+  /**
+   * The bytes that one added item may allocate in a filter or sketch, whose pages are created on
+   * demand. The keys are the {@code group} names of the command table.
+   */
   private static final Map<String, Integer> SPARSE_BYTES =
       Map.of("bf", 8 << 10, "cf", 1 << 10, "cms", 8 << 10, "topk", 8 << 10);
 
   /** The size of an empty sketch: its fields and one page. */
   private static final int SKETCH_BYTES = 1_280;
 
-  /** A RESTORE payload can be compressed by this factor and more. */
+  /**
+   * The assumed factor by which a RESTORE payload grows when it is decompressed. Some grow more.
+   */
   private static final int COMPRESSION = 16;
 
   private static final double DEFAULT_ERROR_RATE = 0.01;
 
   /**
-   * The cap on an extent. No value can be larger, and the command itself rejects a size beyond its
-   * limit.
+   * The cap in bytes on the result of {@link #extent}. No value can be larger, and the command
+   * itself rejects a size beyond its limit.
    */
   private static final double EXTENT_MAX = 1L << 40;
 
@@ -47,8 +52,8 @@ public final class WriteSize {
   }
 
   /**
-   * The size that an offset or a capacity gives the value of the first key, which may have that
-   * size already; 0 for other commands.
+   * The size in bytes that the first key's value must have for the command's offset or capacity, as
+   * with SETRANGE or BF.RESERVE. The value may be that large already. Returns 0 for other commands.
    */
   public static long extent(CommandSpec spec, Args args) {
     double bytes =
@@ -76,7 +81,8 @@ public final class WriteSize {
   }
 
   /**
-   * What the write may add beyond its arguments and its {@link #extent}, unless it copies values.
+   * The bytes that the write may add beyond its arguments and its {@link #extent}, unless it copies
+   * values.
    *
    * @param indexes the number of search indexes that may cover its keys
    */

@@ -33,16 +33,16 @@ public record Alias(
   }
 
   /**
-   * This alias without its environment variable, for a name that the other kind of process uses
-   * differently. That is needed because nodes and routers often share an environment.
+   * A copy of this alias without its environment variable. Nodes and routers often share an
+   * environment, so a variable is not read if the two give its name different meanings.
    */
   Alias withoutVariable() {
     return new Alias(name, target, conversion, "");
   }
 
   /**
-   * This alias in the form in which flags and files are parsed. Valid only for an alias with a
-   * conversion.
+   * This alias as a {@link Setting}, so that flags and files can be parsed for it. Valid only for
+   * an alias with a conversion.
    */
   Setting<Converted> asSetting(Function<String, Map<String, String>> convert) {
     Function<String, Converted> reader =

@@ -19,15 +19,16 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class Aliases {
   /**
-   * Environment variables that are not derived from a setting's name. Every other source overrides
-   * them.
+   * Environment variables whose names are not derived from a setting's name. Any other way of
+   * giving the setting overrides them.
    */
   static final Map<String, String> BARE_VARIABLES =
       Map.of("RAFT_DIR", "data-dir", "PONTOON_SEED_COMPAT", ConfigOption.SEED_COMPAT);
 
   /**
-   * These replace {@link #BARE_VARIABLES} only with the start value {@code seed-compat}, because
-   * other programs use the same names.
+   * The variables that are read instead of {@link #BARE_VARIABLES} if the configuration has the
+   * option {@code seed-compat}. They are ignored otherwise, because other programs use the same
+   * names.
    */
   static final Map<String, String> SEED_VARIABLES =
       withBareVariables(
@@ -147,7 +148,7 @@ final class Aliases {
         return HostPort.parse(parsed.getHost() + ":" + parsed.getPort());
       }
     } catch (URISyntaxException e) {
-      // The common error follows.
+      // Reported by the throw below.
     }
     throw new IllegalArgumentException(
         "'" + url + "' is not one URL of the form http://host:port; TLS is set with tls.*");

@@ -132,8 +132,8 @@ public final class ArchiveConfig {
               RETENTION));
 
   /**
-   * The smallest retention without a unit that gets no warning: an hour in ms. A smaller number was
-   * more likely meant as seconds, hours or days.
+   * The smallest retention, in ms, that is accepted without a unit and without a warning: one hour.
+   * A smaller number was more likely meant as seconds, hours or days.
    */
   private static final long BARE_RETENTION_MIN = 3_600_000;
 
@@ -165,7 +165,7 @@ public final class ArchiveConfig {
     return values.get(setting);
   }
 
-  /** For how many ms pruning keeps the archive restorable. */
+  /** How far back, in ms, the archive stays restorable when it is pruned. */
   public long retentionMillis() {
     ValueKind.Period period = get(RETENTION);
     return period.hasUnit() || period.millis() >= BARE_RETENTION_MIN ? period.millis() : FOREVER;

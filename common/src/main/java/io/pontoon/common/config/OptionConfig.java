@@ -12,8 +12,8 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The start values of the options of CONFIG: one setting {@code options.NAME} for each option that
- * {@code CONFIG SET} can change. Nodes and routers share them.
+ * The values that the options of CONFIG get at startup: one setting {@code options.NAME} for each
+ * option that {@code CONFIG SET} can change. Nodes and routers share them.
  */
 @NullMarked
 public final class OptionConfig {
@@ -41,7 +41,10 @@ public final class OptionConfig {
   /** An option's current name and its normalized value. */
   record Value(String option, String text) {}
 
-  /** The setting of one option, and all names by which it may be given, its own first. */
+  /**
+   * The setting of one option, and all names by which it may be given, beginning with its canonical
+   * name.
+   */
   public record Row(Setting<?> setting, List<String> names) {}
 
   public static final List<Row> ALL = rows();
@@ -88,7 +91,7 @@ public final class OptionConfig {
   private static String normalize(ConfigOption option, String text) {
     boolean isSize =
         option.syntax() == ConfigSyntax.MEMORY || option.syntax() == ConfigSyntax.SHARE;
-    if (isSize && !text.matches("(?s)[0-9].*")) { // CONFIG SET reads it as 0, which lifts a limit.
+    if (isSize && !text.matches("(?s)[0-9].*")) { // CONFIG SET would read this as 0: no limit.
       throw new IllegalArgumentException("a size begins with a number, as in 100mb");
     }
     // Tools that write YAML turn yes and no into true and false.

@@ -12,7 +12,10 @@ public final class Spelling {
 
   private Spelling() {}
 
-  /** The nearest candidate, if it is within one edit for every three characters. */
+  /**
+   * The candidate that is most similar to {@code name}, if it differs by at most one edit for every
+   * three characters.
+   */
   public static Optional<String> nearest(String name, Collection<String> candidates) {
     if (name.length() > LENGTH_MAX) {
       return Optional.empty();

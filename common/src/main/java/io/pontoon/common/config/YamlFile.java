@@ -33,13 +33,19 @@ import org.snakeyaml.engine.v2.nodes.Node;
  */
 @NullMarked
 record YamlFile(Optional<MappingNode> root, YamlScalars scalars) {
-  /** The size limit of a configuration file. Anything larger must be the wrong file. */
+  /**
+   * The size limit of a configuration file in bytes. A larger file is assumed to be something else,
+   * named by mistake.
+   */
   private static final int FILE_BYTES_MAX = 1 << 20;
 
   /** The deepest nesting of sections and lists. No setting needs more than three levels. */
   private static final int DEPTH_MAX = 16;
 
-  /** Each tab between tokens costs one more parse; this bounds the characters parsed in all. */
+  /**
+   * The limit on the total number of characters parsed. Each tab between tokens causes the file to
+   * be parsed once more.
+   */
   private static final int REPARSED_MAX = 16 << 20;
 
   private static final Pattern REDIS_DIRECTIVE =
@@ -111,7 +117,10 @@ record YamlFile(Optional<MappingNode> root, YamlScalars scalars) {
     return text.substring(0, tab) + " " + text.substring(end);
   }
 
-  /** The depth is checked first: the library builds the tree by recursion, without a bound. */
+  /**
+   * Parses the text. Its nesting depth is checked first, because the YAML library builds the tree
+   * by unbounded recursion.
+   */
   private static YamlFile parse(Path file, String text) throws StartupException {
     LoadSettings settings = LoadSettings.builder().setLabel(file.toString()).build();
     YamlScalars scalars = new YamlScalars(file, text);
@@ -142,8 +151,8 @@ record YamlFile(Optional<MappingNode> root, YamlScalars scalars) {
   }
 
   /**
-   * The error for a file that is not YAML. It names the format if the first line with content shows
-   * it, and is otherwise {@code usual}.
+   * The error for a file that is not YAML. If the first line with content looks like another
+   * format, such as redis.conf, the error says so; otherwise its text is {@code usual}.
    */
   private static StartupException otherFormat(Path file, String text, String usual) {
     List<String> lines = text.lines().map(String::strip).toList();

@@ -29,7 +29,8 @@ final class YamlScalars {
   private static final String QUOTE = "; put the value in single quotes";
 
   /**
-   * Matches a comment with no space after its mark, which is more likely the rest of the password.
+   * Matches a YAML comment with no space after its {@code #}, which is more likely the rest of an
+   * unquoted password.
    */
   private static final Pattern REST_OF_PASSWORD = Pattern.compile("[ \\t]+#\\S");
 
@@ -41,7 +42,10 @@ final class YamlScalars {
   private final String source;
   private final Set<String> anchors = new HashSet<>();
 
-  /** Where null scalars start. Nodes do not record whether their tag was explicit; events do. */
+  /**
+   * The positions of the null scalars. They are collected from parser events, because the parsed
+   * tree does not record whether a tag was explicit.
+   */
   private final Set<Integer> nulls = new HashSet<>();
 
   YamlScalars(Path file, String source) {
@@ -84,7 +88,7 @@ final class YamlScalars {
         && nulls.contains(node.getStartMark().orElseThrow().getIndex());
   }
 
-  /** The text of a value or list element; null is the empty text. */
+  /** The text of a value or list element. YAML's null gives an empty string. */
   String text(Setting<?> setting, ScalarNode scalar) throws StartupException {
     Mark start = scalar.getStartMark().orElseThrow();
     String text = nulls.contains(start.getIndex()) ? "" : scalar.getValue();

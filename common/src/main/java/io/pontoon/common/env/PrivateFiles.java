@@ -23,8 +23,9 @@ public final class PrivateFiles {
   private PrivateFiles() {}
 
   /**
-   * Creates the directory, or restricts it if it is empty. One with content, or one that everyone
-   * can write, may serve other purposes and keeps its mode.
+   * Creates the directory with access for its owner only, or restricts an existing empty one
+   * likewise. A directory that has content, or that everyone can write, may serve other purposes
+   * and keeps its mode.
    */
   public static void createDirectory(Path directory) throws IOException {
     Files.createDirectories(directory);

@@ -4,7 +4,7 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * Decides when a process is warm: its JIT compilers have been nearly idle for a while, or the time
- * limit has passed. The time starts with the first query. Not thread-safe.
+ * limit has passed. The time limit counts from the first call of {@link #isWarm}. Not thread-safe.
  */
 @NullMarked
 public final class WarmUp {
@@ -14,7 +14,10 @@ public final class WarmUp {
    */
   private static final long SPAN_NANOS = 2_000_000_000;
 
-  /** The compilers count as idle if they work for less than 1/n of a span. */
+  /**
+   * The compilers count as idle if their working time is less than the measured span divided by
+   * this number.
+   */
   private static final int RESTING_PART = 10;
 
   private static final long MILLI = 1_000_000;

@@ -41,7 +41,8 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
   private static final int PIPELINED_BYTES_MAX = 128 << 10;
 
   /**
-   * A request that keeps arriving may take this many timeouts, so its memory is freed eventually.
+   * A request that arrives slowly but steadily may take this many idle timeouts in total, so that
+   * its memory is freed eventually.
    */
   private static final int TIMEOUTS_OF_REQUEST = 4;
 
@@ -187,8 +188,8 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     if (request.rejection != null) {
       request.isLast = true;
     } else if (requests.isEmpty()) {
-      // The codec would count this as the request's response, and lose track of which responses are
-      // to HEAD.
+      // Bypass the HTTP codec: it would count 100 Continue as the request's response, and lose
+      // track of which responses are to HEAD.
       var _ =
           channel
               .pipeline()
@@ -197,7 +198,10 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     }
   }
 
-  /** The rest of a rejected body is read and dropped, so that the client gets the response. */
+  /**
+   * Adds a part of the request's body. The rest of a rejected body is read and dropped, so that the
+   * client still gets the response.
+   */
   private void append(Received request, ByteBuf part) {
     int bytes = part.readableBytes();
     if (bytes == 0 || request.rejection != null) {
@@ -331,7 +335,10 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     }
   }
 
-  /** One timer follows the deadline, so that a request schedules nothing. */
+  /**
+   * Closes the connection if its deadline has passed, and otherwise schedules itself again.
+   * Requests thus only move the deadline, and need no timer of their own.
+   */
   private void checkDeadline() {
     long left = inHandler ? timeoutNanos : deadline - now();
     if (left <= 0) {

@@ -17,7 +17,7 @@ final class HttpConnections {
       DateTimeFormatter.ofPattern("EEE, dd MMM yyyy HH:mm:ss 'GMT'", Locale.US)
           .withZone(ZoneOffset.UTC);
 
-  /** The connections that count against the limit, least recently answered first. */
+  /** The connections that count against the connection limit, least recently answered first. */
   private final SequencedSet<HttpConnection> counted = new LinkedHashSet<>();
 
   private long bodyBytes;
@@ -43,8 +43,8 @@ final class HttpConnections {
   }
 
   /**
-   * At the limit an old connection is closed, preferably one without a complete request. Rejecting
-   * the new one instead would let stalled clients lock out the probes.
+   * At the connection limit, closes an old connection, preferably one without a complete request.
+   * Rejecting the new connection instead would let stalled clients lock out health checks.
    */
   void makeRoom() {
     if (counted.size() >= HttpEndpoint.CONNECTIONS_MAX) {
@@ -56,7 +56,7 @@ final class HttpConnections {
     }
   }
 
-  /** Reserves memory for a part of a body; false when there is none left. */
+  /** Reserves memory for a part of a request body; returns false if not enough is left. */
   boolean reserve(int bytes) {
     if (bodyBytes + bytes > BODIES_BYTES_MAX) {
       return false;

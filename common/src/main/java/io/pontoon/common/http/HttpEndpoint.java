@@ -28,8 +28,8 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class HttpEndpoint implements AutoCloseable {
   /**
-   * The connection limit. It fits in the file descriptors that a process reserves for everything
-   * but its clients.
+   * The connection limit. It fits within the file descriptors that a process reserves for uses
+   * other than Redis clients.
    */
   static final int CONNECTIONS_MAX = 128;
 
@@ -39,18 +39,24 @@ public final class HttpEndpoint implements AutoCloseable {
   private static final int BACKLOG = 511;
 
   /**
-   * The limit on decoded requests without a response. It exceeds what one read can hold; {@link
-   * HttpConnection} stops reading far earlier.
+   * The limit on requests that are decoded but not yet answered. It exceeds the number that one
+   * socket read can deliver; {@link HttpConnection} stops reading far earlier.
    */
   private static final int DECODED_MAX = 16 << 10;
 
-  /** Longer than the 60 s of common load balancers, so that they close an idle connection first. */
+  /**
+   * The default idle timeout. It is longer than the 60 s of common load balancers, so that they
+   * close an idle connection first.
+   */
   private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(75);
 
   /** Answers requests. Called on the event loop, so slow work belongs on another thread. */
   @FunctionalInterface
   public interface Handler {
-    /** The body is on the heap and need not be released. {@code HEAD} arrives as {@code GET}. */
+    /**
+     * Answers a request. Its body is on the heap and need not be released. {@code HEAD} arrives as
+     * {@code GET}.
+     */
     CompletionStage<FullHttpResponse> handle(Channel client, FullHttpRequest request);
 
     /** How long a client may be silent, and may take to read a response. */
@@ -58,7 +64,7 @@ public final class HttpEndpoint implements AutoCloseable {
       return IDLE_TIMEOUT;
     }
 
-    /** Larger bodies are rejected. */
+    /** The size limit of a request body; a larger one is rejected. */
     default int bodyBytesMax() {
       return BODY_BYTES_MAX;
     }
@@ -137,9 +143,9 @@ public final class HttpEndpoint implements AutoCloseable {
   }
 
   /**
-   * Treats a connection as a client of the data path: it gets pooled buffers and no longer counts
-   * against this endpoint's limit, because the caller counts it against its own. May be called on
-   * any thread.
+   * Marks a connection as one that reads and writes data. It gets pooled buffers, and no longer
+   * counts against this endpoint's connection limit, because the caller applies its own limit. May
+   * be called on any thread.
    */
   public static void promote(Channel client) {
     client

@@ -66,7 +66,7 @@ final class RequestHeads {
     return null;
   }
 
-  /** Whether the end of the body can be found, and with it the next request. */
+  /** Whether the headers show where the body ends, and thus where the next request begins. */
   static boolean hasKnownLength(HttpRequest head) {
     List<String> codings = codings(head, HttpHeaderNames.TRANSFER_ENCODING);
     return codings.isEmpty() || codings.getLast().equals("chunked");

@@ -7,7 +7,10 @@ import io.netty.channel.ChannelPipeline;
 import io.pontoon.common.socket.HalfClosure;
 import org.jspecify.annotations.NullMarked;
 
-/** Distinguishes HTTPS from HTTP by a connection's first byte, then leaves the pipeline. */
+/**
+ * Distinguishes HTTPS from HTTP by a connection's first byte, then removes itself from the Netty
+ * pipeline.
+ */
 @NullMarked
 final class TlsDetector extends ChannelInboundHandlerAdapter {
   private static final int HANDSHAKE_RECORD = 22;

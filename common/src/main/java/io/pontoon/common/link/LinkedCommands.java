@@ -12,7 +12,8 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The interface of routers and leaders to linked keys. Only this class knows which types have them.
+ * What routers and leaders need to know about commands on linked keys. Only this class knows which
+ * data types have links.
  */
 @NullMarked
 public final class LinkedCommands {
@@ -30,18 +31,21 @@ public final class LinkedCommands {
   }
 
   /**
-   * One command that replaces several. Its reply is an array of theirs, or an error if they must be
-   * executed one by one; its transaction must then be aborted.
+   * One command that replaces several. Its reply is an array of their replies. It is an error
+   * instead if they must be executed one by one, and the transaction must then be aborted.
    */
   public record Combined(CommandSpec spec, Args args) {}
 
-  /** Combines consecutive commands; null unless they cost much less as one. */
+  /** Combines consecutive commands into one; returns null unless that makes them much cheaper. */
   public static @Nullable Combined combine(List<CommandSpec> specs, List<Args> commands) {
     Args samples = SampleRun.combine(specs, commands);
     return samples == null ? null : new Combined(SampleRun.ROW, samples);
   }
 
-  /** Executes a command as calls; {@code done} takes its reply. Most commands are one call. */
+  /**
+   * Executes a command through {@code calls}, and passes its reply to {@code done}. Most commands
+   * need only one call.
+   */
   public static void run(
       Calls calls, CommandSpec spec, Args args, boolean isReplyUsed, Consumer<byte[]> done) {
     if (mayReach(spec, args)) {

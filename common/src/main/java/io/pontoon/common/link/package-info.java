@@ -10,7 +10,7 @@
  * <p>A read is first tried without a plan and without locks: its calls are plain reads, which count
  * if none of their keys has changed meanwhile.
  *
- * <p>A type takes part with the trait {@code follows_links} on its rows, a procedure in {@link
- * io.pontoon.common.link.LinkedCommands}, and the methods for links of its {@code DataType}.
+ * <p>A data type supports links with the trait {@code follows_links} on its rows, a procedure in
+ * {@link io.pontoon.common.link.LinkedCommands}, and the methods for links of its {@code DataType}.
  */
 package io.pontoon.common.link;

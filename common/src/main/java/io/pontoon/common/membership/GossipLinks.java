@@ -21,20 +21,21 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 final class GossipLinks {
   /**
-   * How long an unused link stays open. Probes go to each member in turn, so a link is rarely
-   * needed twice.
+   * How long an unused link stays open. It is short because failure detection probes the members in
+   * turn, so a link is rarely needed again soon.
    */
   private static final long IDLE_NANOS = 1_000_000_000;
 
   /**
-   * A broadcast would open a link to every member. Beyond this number it reaches only those that
-   * are connected, among them the meta group's nodes, and the others learn of it by gossip.
+   * The most links that are opened to broadcast a membership change. Beyond it, a broadcast reaches
+   * only the members that are already connected, among them the meta group's nodes; the others
+   * learn of the change by gossip.
    */
   private static final int RUMOR_LINKS_MAX = 24;
 
   /**
-   * The limit including probes. It exceeds {@link #RUMOR_LINKS_MAX}, since a lost probe raises a
-   * suspicion.
+   * The limit on all links, including those for probes. It exceeds {@link #RUMOR_LINKS_MAX},
+   * because a probe that is not sent makes its target suspected of having failed.
    */
   private static final int LINKS_MAX = 64;
 

@@ -13,7 +13,7 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public final class Questions {
-  /** Further requests are dropped while this many wait for their replies. */
+  /** The most incoming requests that may wait for their replies. Further ones are dropped. */
   private static final int ANSWERING_MAX = 32;
 
   private final GossipNetwork network;

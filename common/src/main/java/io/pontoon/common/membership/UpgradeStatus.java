@@ -10,10 +10,11 @@ import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Whether all members of a cluster know a newer {@link ClusterVersion} than it has. Pure.
+ * Whether all members of a cluster support a newer {@link ClusterVersion} than the one in use.
+ * Pure.
  *
  * @param known the highest version that any member knows, which may be higher than this build's
- * @param builds those of the members that are alive
+ * @param builds the builds that the live members run
  */
 @NullMarked
 public record UpgradeStatus(int version, int known, List<String> behind, List<String> builds) {
@@ -61,7 +62,8 @@ public record UpgradeStatus(int version, int known, List<String> behind, List<St
   }
 
   /**
-   * This status, noting that the meta group's leader, which finishes upgrades, runs an old build.
+   * A copy of this status with one more obstacle: the meta group's leader, which finishes upgrades,
+   * runs an old build.
    */
   public UpgradeStatus withOldLeader() {
     List<String> all =

@@ -14,8 +14,8 @@ public final class EventFields {
   public static final char SEPARATOR = '|';
 
   /**
-   * The size limit of an event. A router may publish a message with the key for each field, so the
-   * key counts once for each.
+   * The size limit of an event in bytes. The key's length counts once per field, because a router
+   * may publish one message with the key for each field.
    */
   private static final int BYTES_MAX = 16 << 20;
 
@@ -37,7 +37,9 @@ public final class EventFields {
     }
   }
 
-  /** The event with its fields, or alone if they exceed the bound. */
+  /**
+   * The event's name followed by the fields, or only the name if they exceed {@link #BYTES_MAX}.
+   */
   public String behind(String event) {
     return bytes <= BYTES_MAX ? event + list : event;
   }

@@ -5,8 +5,8 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * A clock for timing the work of one thread. It leaves out long intervals in which the thread had
- * no processor, so that a command is not blamed for a pause of its process. The thread's processor
- * time costs a system call, and is therefore read at most once a millisecond.
+ * no processor, so that a command is not blamed for a pause of its process. Reading the thread's
+ * processor time costs a system call, so it is read at most once a millisecond.
  */
 @NullMarked
 public final class RunningClock {

@@ -5,8 +5,8 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * Keeps a process from linking with another cluster of the same name. The first cluster ID that the
- * process learns is kept until the process ends. An ID of 0 is unknown: that of a process without a
- * map, or of an earlier release. Thread-safe.
+ * process learns is kept until the process ends. An ID of 0 means unknown; processes without a
+ * cluster map, and earlier releases, have that ID. Thread-safe.
  */
 @NullMarked
 public final class ClusterIdCheck {
@@ -17,13 +17,14 @@ public final class ClusterIdCheck {
     this.learnsFromPeers = learnsFromPeers;
   }
 
-  /** A node belongs to the cluster of its map. */
+  /** The check for a node, which takes its cluster ID from its cluster map. */
   public static ClusterIdCheck ofNode() {
     return new ClusterIdCheck(false);
   }
 
   /**
-   * A router belongs to the first cluster that it connects to, so that all its loops get one map.
+   * The check for a router, which adopts the ID of the first cluster that it connects to, so that
+   * all its loops get the same cluster map.
    */
   public static ClusterIdCheck ofRouter() {
     return new ClusterIdCheck(true);
@@ -38,7 +39,10 @@ public final class ClusterIdCheck {
     return id.get();
   }
 
-  /** Handles the ID in the greeting of an authenticated peer. */
+  /**
+   * Called with the cluster ID that an authenticated peer has sent. A router adopts it if it has
+   * none yet.
+   */
   void onGreeting(long theirs) {
     if (learnsFromPeers) {
       learn(theirs);

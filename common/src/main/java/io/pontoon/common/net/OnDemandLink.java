@@ -66,7 +66,7 @@ public final class OnDemandLink implements PeerLink {
     this.idleNanos = idleNanos;
   }
 
-  /** Sets whether this is a standing link, which stays connected however idle it is. */
+  /** Sets whether the link stays connected even while it is idle. */
   public void keep(boolean standing) {
     kept = standing;
     if (standing && link == null && !closed) {
@@ -119,12 +119,12 @@ public final class OnDemandLink implements PeerLink {
     watch();
   }
 
-  /** Whether it is connected or trying to connect. */
+  /** Whether the link is connected or trying to connect. */
   public boolean isOpen() {
     return link != null;
   }
 
-  /** Whether it has just been opened by {@link #use}, and is not connected yet. */
+  /** Whether the link has just been opened by {@link #use}, and is not connected yet. */
   public boolean isOpening() {
     return opening;
   }
@@ -151,7 +151,7 @@ public final class OnDemandLink implements PeerLink {
     return (link == null || opening) ? PeerLink.super.send(frame, taken) : link.send(frame, taken);
   }
 
-  /** Sends a frame if the link is connected, without counting that as a use. */
+  /** Sends a frame if the link is connected, without postponing its idle timeout. */
   public void sendIfUp(ByteBuf frame) {
     if (link != null && link.isUp()) {
       link.send(frame);
@@ -190,7 +190,7 @@ public final class OnDemandLink implements PeerLink {
     public void onUp(PeerChannel peer) {
       List<byte[]> waiting = List.copyOf(queued);
       endOpening();
-      handler.onUp(peer); // first, because the handler's greeting must precede all other frames
+      handler.onUp(peer); // must be first, so that its greeting precedes all other frames
       waiting.forEach(frame -> peer.send(Unpooled.wrappedBuffer(frame)));
     }
 

@@ -7,15 +7,18 @@ import org.jspecify.annotations.NullMarked;
 /**
  * The lanes of other nodes that have announced a pause: they are about to execute a large command
  * and will send nothing meanwhile. Until the pause is over their silence starts no election, and
- * routers' deadlines are suspended. Both are only delayed, so this cannot affect safety.
- * Thread-safe.
+ * routers' deadlines are suspended. Elections and timeouts are only delayed, so this cannot affect
+ * safety. Thread-safe.
  */
 @NullMarked
 public final class PeerPauses {
   /** The longest pause that is honored, whatever was announced. */
   private static final int MILLIS_MAX = 10_000;
 
-  /** A command of many small elements is executed at about this rate on a busy machine. */
+  /**
+   * The approximate rate, in bytes per ms, at which a busy machine executes a command with many
+   * small elements.
+   */
   private static final int BYTES_A_MILLI = 2_000;
 
   /**

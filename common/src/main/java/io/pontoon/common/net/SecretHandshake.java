@@ -14,9 +14,10 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One end's part in the challenge and response on a link. The end that accepts sends a challenge,
- * the other replies with its own and its proofs, and the first sends its proofs last. A proof
- * covers both challenges, both identities and its direction, so it cannot be replayed or reflected.
+ * One end of the challenge-response handshake on a link. The accepting end sends a challenge, the
+ * connecting end replies with its own challenge and its proofs, and the accepting end then sends
+ * its proofs. A proof covers both challenges, both identities and its direction, so it cannot be
+ * replayed or reflected.
  */
 @NullMarked
 final class SecretHandshake {
@@ -39,7 +40,10 @@ final class SecretHandshake {
     }
   }
 
-  /** This end's greeting; {@code theirs} is null if that has not arrived or must get no proof. */
+  /**
+   * This end's greeting. It includes proofs only if the other end's greeting, {@code theirs}, is
+   * given.
+   */
   Greeting greeting(@Nullable Greeting theirs, long clusterId) {
     byte[] proofs = theirs != null && takesPlace(theirs) ? proofs(theirs) : EMPTY;
     return new Greeting(
@@ -84,7 +88,10 @@ final class SecretHandshake {
     return found;
   }
 
-  /** Counts the handshake, and returns whether the other end has tried a wrong secret. */
+  /**
+   * Counts the handshake's outcome in the metrics, and returns whether the other end has tried a
+   * wrong secret.
+   */
   boolean countsAsWrong(Greeting theirs, byte @Nullable [] proofs) {
     if (!secret.isSet()) {
       return false;

@@ -7,27 +7,30 @@ import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * What a replica has measured of one batch, in nanoseconds; a cursor over its commands. The bytes
- * follow the last reply of a {@link ReplyBatch}, where routers of earlier releases do not read.
- * Nodes of those releases send none, nor does one that repeats stored replies.
+ * The times that a replica has measured for one batch, in nanoseconds, read one command at a time.
+ * The bytes follow the last reply of a {@link ReplyBatch}, where routers of earlier releases do not
+ * read. Nodes of those releases send none, nor does a node that answers a resent batch with its
+ * stored replies.
  *
- * <p>They hold the time of the replication, and then records that each begin with their kind. A
+ * <p>The bytes hold the replication time, and then records that each begin with their kind. A
  * reader stops at a kind that it does not know.
  */
 @NullMarked
 public final class BatchTimes {
   public static final long UNKNOWN = -1;
 
-  /** The cap on a time, a few years, so that no sum overflows. */
+  /** The cap on a measured time. It is a few years, so that sums of times do not overflow. */
   private static final long NANOS_MAX = 1L << 56;
 
-  /** A record with the number of commands that follow, and the execution time of each. */
+  /**
+   * The kind of record that holds a number of consecutive commands, and the execution time of each.
+   */
   private static final int COMMANDS = 0;
 
-  /** A record of {@link Calls} within the next command. */
+  /** The kind of record that holds {@link Calls} made by the next command. */
   private static final int CALLS = 1;
 
-  /** A {@link SlowCall} within the next command. */
+  /** The kind of record that holds a {@link SlowCall} made by the next command. */
   private static final int SLOW_CALL = 2;
 
   /**
@@ -83,7 +86,10 @@ public final class BatchTimes {
     call.write(to);
   }
 
-  /** The hint of a {@link ReplyBatch#LATE} reply whose command was executed in this time. */
+  /**
+   * Encodes a command's execution time as the {@code hint} field of its {@link ReplyBatch#LATE}
+   * reply.
+   */
   public static int lateHint(long nanos) {
     return nanos < 0 ? 0 : Math.clamp(nanos / 1000 + 1, 1, Integer.MAX_VALUE);
   }
@@ -151,7 +157,7 @@ public final class BatchTimes {
     return execution;
   }
 
-  /** The calls within the current command; valid until {@link #next}. */
+  /** The commands that the current transaction or script has called; valid until {@link #next}. */
   public List<Calls> calls() {
     return calls;
   }

@@ -4,10 +4,11 @@ import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * A node's faults after a {@link FaultRequest}. Body of {@link Frame#FAULT_REPLY}. The counts are
- * since the node's start.
+ * A node's injected faults, as its answer to a {@link FaultRequest}. Body of {@link
+ * Frame#FAULT_REPLY}. The counts are since the node's start.
  *
- * @param allowed whether its setting {@code fault.command} is on; if not, it has done nothing
+ * @param allowed whether the node's setting {@code fault.command} is on; if not, it has ignored the
+ *     request
  * @param active the active faults, each with its remaining time
  * @param injected the number of faults, {@code partitions} included
  * @param delayed the number of delayed frames

@@ -4,9 +4,9 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A {@link Hello} with the cluster's ID and the fields of the peer secret's handshake. They follow
- * Hello's fields, so a peer of an earlier release reads it as a Hello, and its Hello reads as a
- * greeting without them.
+ * A {@link Hello} with the cluster's ID and the fields of the peer secret's handshake. The added
+ * fields come last, so a peer of an earlier release reads a greeting as a Hello, and that peer's
+ * Hello reads as a greeting without them.
  *
  * @param challenge random bytes; absent if the sender has no secret
  * @param proofs of the end that connects: one for each of its secrets

@@ -39,7 +39,7 @@ public record LinkFault(
     return value >= 0 && value <= max;
   }
 
-  /** A new fault replaces the one with the same id. */
+  /** The fault's ID. Injecting a fault replaces an active one with the same ID. */
   public String id() {
     return switch (type) {
       case DELAY -> "delay";

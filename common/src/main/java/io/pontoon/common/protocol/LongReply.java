@@ -9,7 +9,7 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public final class LongReply {
-  /** Longer replies are fetched in pieces. */
+  /** The length in bytes above which a reply is fetched in pieces. */
   public static final int FROM = 16 << 20;
 
   public static final int PIECE_BYTES = 1 << 20;

@@ -4,9 +4,9 @@ import io.netty.buffer.ByteBuf;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Body of {@link Frame#MAP_REQUEST}: the map that the sender has. The answer is a patch if
- * possible, and nothing if there is no newer map. Builds before cluster version 7 send an empty
- * body, and answer every request with the whole map.
+ * Body of {@link Frame#MAP_REQUEST}: asks for a newer cluster map than the one that the sender has.
+ * The answer is a patch if possible; there is no answer if no newer map exists. Builds before
+ * cluster version 7 send an empty body, and answer every request with the whole map.
  *
  * @param epoch 0 when the sender has no map
  */

@@ -10,8 +10,8 @@ import org.jspecify.annotations.NullMarked;
  * @param processBytes the kernel's figure for that process; 0 where the system does not report it
  * @param slackBytes resident memory of the store that holds no data
  * @param compacting whether a lane is compacting its memory
- * @param movedCells by all compactions since the node's start
- * @param compactionMillis the time that lanes have spent on them
+ * @param movedCells the cells that compactions have moved since the node's start
+ * @param compactionMillis the time that lanes have spent on compactions
  */
 @NullMarked
 public record NodeMemory(
@@ -24,7 +24,9 @@ public record NodeMemory(
   /** The value for a build that does not report its memory. */
   @WhenAbsent public static final NodeMemory NONE = new NodeMemory(0, 0, 0, false, 0, 0);
 
-  /** The sum of this and another node's figures, with the process of this one. */
+  /**
+   * Adds another node's figures to these. The result keeps this node's process ID and process size.
+   */
   public NodeMemory and(NodeMemory other) {
     return new NodeMemory(
         process,

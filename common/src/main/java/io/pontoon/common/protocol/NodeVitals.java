@@ -5,7 +5,7 @@ import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * What a node measures for the verdict on the cluster's health. It holds no judgement.
+ * A node's raw measurements, from which routers judge the cluster's health.
  *
  * @param version of the node's program
  * @param archiveGaps that have appeared in the last hour
@@ -44,8 +44,8 @@ public record NodeVitals(
   /**
    * The state of the limit in {@link NodeData#maxBytes}.
    *
-   * @param full whether the node rejects the writes that it leads
-   * @param evictsAnyKey whether it accepts writes at its limit
+   * @param full whether the node rejects writes to the groups that it leads
+   * @param evictsAnyKey whether it evicts keys at its limit, and so still accepts writes
    * @param shared whether the limit is its share of {@code maxmemory} instead of {@code memory.max}
    */
   public record Memory(boolean full, boolean evictsAnyKey, boolean shared) {
@@ -57,7 +57,7 @@ public record NodeVitals(
    *
    * @param sizeBytes 0 if it has no known size
    * @param shrinkPerHour the loss of free bytes, measured over the last half hour; 0 during the
-   *     first
+   *     node's first half hour
    * @param full whether the node accepts no commands into its log
    */
   public record Disk(
@@ -79,8 +79,9 @@ public record NodeVitals(
    *
    * @param peers the nodes with which it shares groups
    * @param leaderless replicas that know no leader
-   * @param critical led groups that have lost a voter, and would stop if they lost another
-   * @param elections started recently, apart from those that may follow a restart
+   * @param critical the groups led by the node that have lost a voter, and would stop if they lost
+   *     another
+   * @param elections the elections started recently, except those that a restart may have caused
    * @param lagMillis the largest lag of a reachable voter in the groups that it leads
    * @param slowClock whether its clock is too slow for leases
    * @param checksumMismatches found in the last hour
@@ -97,10 +98,11 @@ public record NodeVitals(
       long checksumMismatches) {}
 
   /**
-   * Only the leader of the meta group knows {@code blocked} and {@code hotSlots}.
+   * The node's measurements about the placement of replicas and slots. Only the leader of the meta
+   * group knows {@code blocked} and {@code hotSlots}.
    *
    * @param blocked replicas and slots that have to move and fit on no node
-   * @param hotSlots those that take more than half of a lane's time
+   * @param hotSlots the slots that take more than half of a lane's time
    * @param largestGroup among the data groups that have a replica on this node
    */
   public record Placement(

@@ -16,11 +16,13 @@ import org.jspecify.annotations.NullMarked;
  * Without keys it cancels the session's reservation and gets no reply.
  *
  * <p>From cluster version 10 on, the run's commands that may reach linked keys can follow the keys,
- * with their length (4) and number (4) at the end. The second bit of the header's last byte says
- * so. The highest bit of a slot says that all such commands on that key are among them.
+ * with their length (4) and number (4) at the end. The second bit of the header's last byte marks
+ * their presence. The highest bit of a key's slot says that the request includes all such commands
+ * on that key.
  *
  * <p>The reply with status OK lists the accesses that were not reserved, four bytes each. For keys
- * with that bit, a 0 before the access says that a command would reach a linked key.
+ * whose slot has the highest bit set, a 0 before the access says that a command would reach a
+ * linked key.
  */
 @NullMarked
 public final class ReserveRequest {
@@ -36,7 +38,7 @@ public final class ReserveRequest {
   private ByteBuffer bytes;
   private int keys;
 
-  /** The commands of a request that is being built. */
+  /** The encoded commands that have been added while the request is being built. */
   private final ByteWriter added = new ByteWriter(0);
 
   private int commands;
@@ -53,7 +55,7 @@ public final class ReserveRequest {
   /**
    * Reads a request of {@code length} bytes.
    *
-   * @throws IllegalArgumentException when they are not one
+   * @throws IllegalArgumentException when the bytes are not a valid request
    */
   public static ReserveRequest read(ByteBuf from, int length, int slots) {
     byte[] encoded = new byte[length];
@@ -76,7 +78,7 @@ public final class ReserveRequest {
     return request;
   }
 
-  /** Names the batch that will use the keys. */
+  /** Sets the session and sequence number of the batch that will use the reserved keys. */
   public void batch(long session, long seq, boolean sessionIsOpen) {
     bytes.putLong(0, session).putLong(Long.BYTES, seq);
     bytes.put(FLAGS, (byte) (sessionIsOpen ? SESSION_IS_OPEN : 0));
@@ -119,7 +121,10 @@ public final class ReserveRequest {
     return bytes.getLong(Long.BYTES);
   }
 
-  /** Whether the group has applied a batch of the session, so that it should know it. */
+  /**
+   * Whether the group has already applied a batch of this session, and so is expected to know the
+   * session.
+   */
   public boolean sessionIsOpen() {
     return (bytes.get(FLAGS) & SESSION_IS_OPEN) != 0;
   }
@@ -132,7 +137,10 @@ public final class ReserveRequest {
     return bytes.getChar(HEADER + key * KEY) & ~NAMES_COMMANDS;
   }
 
-  /** Whether the request has all of the run's commands that may follow this key's links. */
+  /**
+   * Whether the request includes all pipelined commands that may reach other keys through this
+   * key's links.
+   */
   public boolean hasCommands(int key) {
     return (bytes.getChar(HEADER + key * KEY) & NAMES_COMMANDS) != 0;
   }
@@ -141,7 +149,7 @@ public final class ReserveRequest {
     return commands;
   }
 
-  /** Where the commands of a request that was read begin in its {@link #array}. */
+  /** For a request that was read, the offset of its commands in {@link #array}. */
   public int commandsFrom() {
     return HEADER + keys * KEY;
   }

@@ -5,8 +5,8 @@ import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * What a router or a node's client port measures for the verdict on the cluster's health. Nodes
- * relay these reports, so that every router judges the same facts.
+ * The measurements of a router, or of a node's client port, from which the cluster's health is
+ * judged. Nodes relay these reports, so that every router judges the same facts.
  *
  * @param id identifies the router
  * @param sequence grows with each report of this router
@@ -15,7 +15,8 @@ import org.jspecify.annotations.NullMarked;
  * @param certificateExpiry Unix seconds at which the first certificate expires; 0 without TLS
  * @param lastBackup Unix seconds of the newest backup that it knows of; 0 for none
  * @param backupFailures since its start
- * @param stalledMoveMillis for how long the number of pending moves has been the same, and not 0
+ * @param stalledMoveMillis for how long the number of pending moves has stayed at the same nonzero
+ *     value
  * @param restarting the processes that it has seen restart repeatedly
  */
 @NullMarked
@@ -34,8 +35,8 @@ public record RouterVitals(
       new RouterVitals(0, 0, Traffic.NONE, 0, 0, 0, 0, 0, List.of());
 
   /**
-   * The window of the traffic counts. It is short, so that an operator soon sees whether a remedy
-   * has worked.
+   * The period that the traffic counts cover. It is short, so that an operator soon sees whether a
+   * remedy has worked.
    */
   public static final int WINDOW_SECONDS = 30;
 
@@ -44,8 +45,8 @@ public record RouterVitals(
   /**
    * Counts of commands and connections.
    *
-   * @param failed with an error that is the cluster's fault
-   * @param slow not blocking, and slower than {@link #SLOW_MILLIS}
+   * @param failed the commands that got an error that is the cluster's fault
+   * @param slow the non-blocking commands that were slower than {@link #SLOW_MILLIS}
    */
   public record Traffic(
       long commands,
@@ -83,7 +84,8 @@ public record RouterVitals(
   }
 
   /**
-   * Whether the report holds nothing that could lead to a finding, so that nodes need not relay it.
+   * Whether the report shows nothing that could indicate a health problem, so that nodes need not
+   * relay it.
    */
   public boolean isQuiet() {
     Traffic plain = new Traffic(traffic.commands, 0, 0, 0, 0, 0, 0);

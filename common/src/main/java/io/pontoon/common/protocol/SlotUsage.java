@@ -31,7 +31,7 @@ public record SlotUsage(List<Integer> slots, int count) {
     }
   }
 
-  /** The words of as many reports as these sets need. */
+  /** Encodes these slot sets as one or more reports, each a list of words. */
   public static List<List<String>> toReports(List<SlotUsage> usages) {
     List<List<String>> reports = new ArrayList<>();
     for (SlotUsage usage : usages) {

@@ -15,11 +15,14 @@ import org.jspecify.annotations.NullMarked;
  *
  * @param command the ID of its row
  * @param count the number of its arguments
- * @param shown the first of them
+ * @param shown the leading arguments, which the slow log shows
  */
 @NullMarked
 public record SlowCall(int command, long nanos, int count, List<Argument> shown) {
-  /** Redis shows 32 words, the name among them, and 128 bytes of each. */
+  /**
+   * The most arguments that are kept. Redis's slow log shows 32 words, including the command's
+   * name, and 128 bytes of each.
+   */
   public static final int ARGUMENTS_MAX = 31;
 
   public static final int BYTES_MAX = 128;
@@ -45,7 +48,10 @@ public record SlowCall(int command, long nanos, int count, List<Argument> shown)
         Arrays.copyOfRange(args.array(), from, from + Math.min(length, BYTES_MAX)), length);
   }
 
-  /** Whether its first argument is among these. */
+  /**
+   * Whether this call's first argument equals one of {@code args}, as far as the slow log shows
+   * them.
+   */
   public boolean beginsWithOneOf(Args args) {
     for (int i = 0; i < args.count() && !shown.isEmpty(); i++) {
       if (Arrays.equals(shown.getFirst().start, argument(args, i).start)) {

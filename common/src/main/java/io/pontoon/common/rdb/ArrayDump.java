@@ -11,7 +11,7 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public final class ArrayDump {
-  /** The most bytes that precede an element's value. */
+  /** An upper bound on the bytes that precede an element's value in a dump. */
   public static final int ELEMENT_OVERHEAD = 15;
 
   private static final int STRING = 0;
@@ -21,7 +21,7 @@ public final class ArrayDump {
 
   private ArrayDump() {}
 
-  /** {@code cursor} is the index of the next insertion. */
+  /** Writes the array's header. {@code cursor} is the index of the next insertion. */
   public static void begin(ValueWriter to, long count, long cursor) {
     to.note(TargetSpecific.ARRAY);
     to.begin(ValueForm.ARRAY);

@@ -17,15 +17,24 @@ public final class BloomLayout {
   /** The version of the dumped form. */
   public static final int ENCODING = 4;
 
-  /** Bounds the bits that one item tests. At the default error rate, it allows 350 layers. */
+  /**
+   * The most hash functions, and thus the most bits that a lookup of one item reads. At the default
+   * error rate, it allows 350 layers.
+   */
   public static final int HASHES_MAX = 1 << 16;
 
-  /** The largest size of the bit arrays. Commands apply the lower limit of a string. */
+  /**
+   * The size limit of all bit arrays together, in bytes. Commands also apply the size limit of a
+   * string, which is lower.
+   */
   private static final long BYTES_MAX = 1 << 30;
 
   private static final int LAYERS_MAX = 2048;
 
-  /** The limit on counts. It leaves room to add up the capacities and counts of all layers. */
+  /**
+   * The limit on a layer's capacity and item count. It is low enough that sums over all layers do
+   * not overflow.
+   */
   private static final long COUNT_MAX = 1L << 50;
 
   // Fields of the header.
@@ -52,7 +61,7 @@ public final class BloomLayout {
   private static final int NON_SCALING = 8;
   private static final int ALL_OPTIONS = 15;
 
-  // Redis rounds these two to 15 digits, which affects the sizes.
+  // Redis rounds these two constants to 15 digits, which affects the sizes of layers.
   private static final double LN_2 = 0.693147180559945;
   private static final double LN_2_SQUARED = 0.480453013918201;
 
@@ -65,7 +74,10 @@ public final class BloomLayout {
     this.fields = ByteBuffer.wrap(header).order(ByteOrder.LITTLE_ENDIAN);
   }
 
-  /** A new filter. One that scales starts at half the error rate, so that all layers sum to it. */
+  /**
+   * The layout of a new filter. A scalable filter's first layer gets half of the error rate, so
+   * that the rates of all layers add up to at most {@code errorRate}.
+   */
   public static BloomLayout of(long capacity, double errorRate, int expansion, boolean scales) {
     BloomLayout empty = new BloomLayout(new byte[FIRST_LAYER]);
     empty.fields.putInt(OPTIONS, NOT_ROUNDED | HASH_64 | (scales ? 0 : NON_SCALING));
@@ -210,7 +222,7 @@ public final class BloomLayout {
     return sum;
   }
 
-  /** How many more items the last layer takes. */
+  /** How many more items fit into the last layer. */
   public long room() {
     return Math.max(0, capacity(layers() - 1) - items(layers() - 1));
   }
@@ -221,7 +233,10 @@ public final class BloomLayout {
     fields.putLong(at(layers() - 1, LAYER_ITEMS), items(layers() - 1) + 1);
   }
 
-  /** The bits in use. Old filters have a power of two, and state its logarithm. */
+  /**
+   * The number of bits that a layer uses. In old filters it is a power of two, and the header
+   * stores its logarithm.
+   */
   public long bits(int layer) {
     int log2 = header[at(layer, LOG2_BITS)];
     return log2 > 0 ? 1L << log2 : fields.getLong(at(layer, BITS));
@@ -244,7 +259,7 @@ public final class BloomLayout {
     return fields.getInt(at(layer, HASHES));
   }
 
-  /** The hashes of all layers: the most bits that the test of an item reads. */
+  /** The number of hash functions over all layers, which is the most bits that a lookup reads. */
   public int hashes() {
     int sum = 0;
     for (int layer = 0; layer < layers(); layer++) {
@@ -254,9 +269,9 @@ public final class BloomLayout {
   }
 
   /**
-   * {@link #hashes()} after growing for {@code newItems} more items. As in {@link #grown}, the
-   * hashes of a new layer follow from the error rate, which in a loaded header need not match the
-   * old hashes.
+   * The value of {@link #hashes()} after the filter has grown to hold {@code newItems} more items.
+   * As in {@link #grown}, a new layer's hash count is computed from the error rate, because a
+   * loaded header's existing counts need not match that rate.
    */
   public int hashesAfter(long newItems) {
     int sum = hashes();

@@ -76,7 +76,9 @@ public record CuckooHeader(
     return number >= 1 && number <= most;
   }
 
-  /** The bytes of the layers before this one; {@link Long#MAX_VALUE} if that overflows. */
+  /**
+   * The total bytes of the layers before {@code layer}; {@link Long#MAX_VALUE} if that overflows.
+   */
   public long start(long layer) {
     if (expansion <= 1) {
       return buckets * bucketSize * layer;

@@ -22,7 +22,7 @@ final class HashTemplates {
   private static final int NAMES_IN_LISTPACK = 0;
   private static final int NAMES_AS_STRINGS = 1;
 
-  /** The heap that the names of one dump or payload may take. */
+  /** The heap limit for the templates' field names in one dump or payload. */
   private static final long BYTES_MAX = 128 << 20;
 
   private static final int OVERHEAD_PER_NAME = 24;
@@ -67,7 +67,7 @@ final class HashTemplates {
       }
       return;
     }
-    // The listpack begins with the ID, also where the names are inline.
+    // The listpack begins with the template's ID, even if the field names are inline.
     PackedElements values = PackedElements.listpack(in);
     String id = new String(values.more(), ISO_8859_1);
     if (!id.matches("[0-9]{1,18}")) {

@@ -20,7 +20,7 @@ public final class ImportedPayload {
   private final boolean hasNoEvictMark;
 
   /**
-   * Reads up to the value's type.
+   * Reads the payload up to and including the value's type.
    *
    * @throws RdbException if the payload is damaged
    */
@@ -66,14 +66,15 @@ public final class ImportedPayload {
   }
 
   /**
-   * The name of the value's type if it is one of a newer server that Pontoon lacks; otherwise null.
+   * The name of the value's type if that type comes from a newer server and Pontoon lacks it;
+   * otherwise null.
    */
   public @Nullable String unsupported() {
     return UnsupportedValues.newerType(type, version);
   }
 
   /**
-   * Reads the value. Call this or {@link #converted}, once.
+   * Reads the value. Only one call of this method or of {@link #converted} is allowed.
    *
    * @return null, or what kind of value was skipped because Pontoon has no such type
    */

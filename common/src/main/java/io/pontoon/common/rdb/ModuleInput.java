@@ -69,7 +69,7 @@ public final class ModuleInput {
     return Double.longBitsToDouble(readBits());
   }
 
-  /** Reads a number of any kind as its bits. */
+  /** Reads a numeric field of any kind, and returns its raw bits. */
   public long readBits() {
     long bits =
         switch (next) {
@@ -82,7 +82,10 @@ public final class ModuleInput {
     return bits;
   }
 
-  /** A string that is too long for the input is read as empty; see {@link RdbInput#tooLong}. */
+  /**
+   * Reads a string field. A string above the input's length limit is returned as empty; see {@link
+   * RdbInput#tooLong}.
+   */
   public byte[] readString() {
     expect(Field.STRING);
     byte[] string = in.readString();

@@ -14,7 +14,10 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public record RdbTarget(boolean isValkey, int release) {
-  /** Keeps everything, in the encodings of the oldest Redis that has each feature. */
+  /**
+   * The target that keeps all data, each feature in the encoding of the oldest Redis that supports
+   * it.
+   */
   public static final RdbTarget DEFAULT = new RdbTarget(false, 0);
 
   private static final Pattern NAME =
@@ -39,12 +42,18 @@ public record RdbTarget(boolean isValkey, int release) {
     return equals(DEFAULT) || release >= (isValkey ? 900 : 704);
   }
 
-  /** Whether the server loads released pending entries and the state of idempotent producers. */
+  /**
+   * Whether the server can load the stream state that Redis 8 added: released pending entries and
+   * idempotent producers.
+   */
   public boolean hasStreamExtensions() {
     return equals(DEFAULT) || (!isValkey && release >= 808);
   }
 
-  /** Whether the server expects the shortest back length for every listpack entry. */
+  /**
+   * Whether the server expects the shortest possible encoding of the length that ends each listpack
+   * entry.
+   */
   boolean hasShortestBackLengths() {
     return release >= (isValkey ? 901 : 808);
   }

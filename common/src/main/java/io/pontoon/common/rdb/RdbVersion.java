@@ -4,7 +4,8 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * The format versions in the header of a dump and the footer of a payload. Redis and Valkey share
- * the versions up to 11. After that, they give different meanings to the same type numbers.
+ * the versions up to 11. In later versions, the two give different meanings to the same type
+ * numbers.
  */
 @NullMarked
 final class RdbVersion {
@@ -26,7 +27,10 @@ final class RdbVersion {
     return version >= first && !isValkey(version);
   }
 
-  /** Whether RESTORE accepts the version. Replicas must agree on this, so it does not change. */
+  /**
+   * Whether RESTORE accepts the version. Replicas must agree on this, so the set of versions must
+   * not change.
+   */
   static boolean isKnown(int version) {
     return version <= REDIS_8_8 || version == VALKEY_9;
   }

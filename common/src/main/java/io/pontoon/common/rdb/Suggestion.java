@@ -18,7 +18,7 @@ public record Suggestion(String text, float score, String payload) {
 
   private static final int WITH_DOCUMENT_COUNTS = 2;
 
-  /** Reads an entry. Encoding 0 has no payloads, and also serves for spelling dictionaries. */
+  /** Reads an entry. Encoding 0 has no payloads, and is also used for spelling dictionaries. */
   public static Suggestion read(ModuleInput in, int encoding) {
     String text = readText(in);
     float score = (float) in.readDouble();

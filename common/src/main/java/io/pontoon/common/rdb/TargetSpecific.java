@@ -12,7 +12,10 @@ public enum TargetSpecific {
   ARRAY,
   MODULE_VALUE;
 
-  /** The warning, if any, for a dump with this content that was written for a target. */
+  /**
+   * The warning, if any, to print when a dump with this content has been written for {@code
+   * target}.
+   */
   Optional<String> warning(RdbTarget target) {
     if (this == MODULE_VALUE) {
       return !target.isValkey() && target.release() >= 800

@@ -21,8 +21,8 @@ final class UnsupportedValues {
 
   /**
    * Names a type that was added after Redis 8.8 or Valkey 9.1, and that Pontoon does not read;
-   * returns null for any other. These are not skipped in a dump, because no real sample has
-   * confirmed their layouts.
+   * returns null for any other type. Values of such types are not skipped in a dump, because no
+   * real sample has confirmed their layouts.
    */
   static @Nullable String newerType(int type, int version) {
     boolean isValkey = RdbVersion.isValkey(version);
@@ -49,7 +49,7 @@ final class UnsupportedValues {
   /** Skips the metadata that modules attach to a key since Redis 8.6. */
   static void skipKeyMetadata(RdbInput in) {
     for (long classes = in.readLength(); classes > 0; classes--) {
-      in.skip(4); // the name, version and flags of the class
+      in.skip(4); // the metadata class's name, version and flags
       skipModuleFields(in);
     }
   }
@@ -58,7 +58,10 @@ final class UnsupportedValues {
     new ModuleInput(in, 0).skipRest();
   }
 
-  /** Skips an array of Redis 8.8: its insert cursor, then an index, a tag and a value for each. */
+  /**
+   * Skips an array of Redis 8.8: its insert cursor, then an index, a tag and a value for each
+   * element.
+   */
   static String skipArray(RdbInput in) {
     long count = in.readLength();
     if (in.readLength() != 0) {

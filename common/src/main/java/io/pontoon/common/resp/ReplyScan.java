@@ -86,7 +86,10 @@ public final class ReplyScan {
     return new String(content(from, at), StandardCharsets.ISO_8859_1);
   }
 
-  /** The offsets of the elements of the array at {@code at}; of a map, its names and values. */
+  /**
+   * The offsets of the elements of the array at {@code at}. For a map, those of its names and
+   * values.
+   */
   public static int[] elements(byte[] from, int at) {
     int[] offsets = new int[(int) Math.max(0, number(from, at)) * (from[at] == '%' ? 2 : 1)];
     for (int i = 0; i < offsets.length; i++) {

@@ -2,7 +2,10 @@ package io.pontoon.common.ring;
 
 import org.jspecify.annotations.NullMarked;
 
-/** The slots whose keys a group may use although no router has routed them there. */
+/**
+ * The slots in which a group may access keys that a command does not name, so that no router has
+ * checked their owner.
+ */
 @NullMarked
 public interface OwnedSlots {
   OwnedSlots NONE =
@@ -18,15 +21,16 @@ public interface OwnedSlots {
         }
       };
 
-  /** Whether a slot is known to be this group's and is not frozen. */
+  /** Whether a slot is known to belong to this group, and is not frozen for a move. */
   boolean owns(int slot);
 
   boolean ownsAll();
 
   /**
-   * The first slot from {@code from} on that the group does not serve for a sender with the map of
-   * this epoch; {@code end} if it serves all before that. A command within a transaction has {@link
-   * #NONE} and gets {@code end}: the transaction has locked all slots where its map shows them.
+   * Returns the first slot from {@code from} to {@code end}, exclusive, that the group does not
+   * serve for a router whose cluster map has this epoch; {@code end} if it serves them all. A
+   * command within a transaction uses {@link #NONE} and always gets {@code end}, because the
+   * transaction has locked every slot at the group that its map shows as the owner.
    */
   default int firstRedirected(int from, int end, long epoch) {
     return end;

@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>{@code *} matches everything up to the first occurrence of the pattern's next character, so
  * matching never backtracks. If several rules match, the longest prefix wins. Rules apply to a
- * key's own hash tag if it has one, so keys that share a tag always share a slot. They match after
- * a {@link Database} prefix and after the prefix of a private keyspace.
+ * key's own hash tag if it has one, so keys that share a tag always share a slot. Matching skips a
+ * key's {@link Database} prefix and the prefix of a private keyspace.
  *
  * <p>Immutable. A key whose first byte begins no rule costs one array read.
  */
@@ -40,7 +40,7 @@ public final class PrefixRules implements Packed {
   private final List<String> patterns;
   private final byte[][] compiled;
 
-  /** For each first byte, whether a key that begins with it may match. */
+  /** Indexed by byte value: whether a key that begins with that byte may match a rule. */
   private final boolean[] mayMatch = new boolean[256];
 
   /**
@@ -103,7 +103,7 @@ public final class PrefixRules implements Packed {
     return patterns;
   }
 
-  /** These rules and one more; throws as the constructor does. */
+  /** A copy with one more pattern. Throws the same exceptions as the constructor. */
   public PrefixRules with(String pattern) {
     List<String> more = new ArrayList<>(patterns);
     more.add(pattern);
@@ -158,8 +158,9 @@ public final class PrefixRules implements Packed {
   }
 
   /**
-   * Where matching starts. All database prefixes are skipped, not only the first: a key may itself
-   * begin like one, and it must have the same slot with and without the prefix of its database.
+   * The offset in a key at which matching starts. All database prefixes are skipped, not only the
+   * first: a key's own name may begin like such a prefix, and the key must have the same slot with
+   * and without the prefix of its database.
    */
   private static int start(byte[] bytes, int from, int end) {
     int at = from;

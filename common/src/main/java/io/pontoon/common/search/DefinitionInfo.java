@@ -18,7 +18,7 @@ public final class DefinitionInfo {
 
   private DefinitionInfo() {}
 
-  /** The number of names and values that {@link #write} adds to a map. */
+  /** The number of entries that {@link #write} adds to the reply's map. */
   public static int pairs(IndexDefinition definition) {
     return definition.customStopWords() == null ? 4 : 5;
   }
@@ -29,7 +29,7 @@ public final class DefinitionInfo {
   }
 
   /**
-   * Writes the four entries that precede the figures.
+   * Writes the four entries of FT.INFO that precede the index's statistics.
    *
    * @param followsRedis8 whether implied options and INDEXALL are shown, unlike in release 0.5.0
    */
@@ -53,7 +53,9 @@ public final class DefinitionInfo {
     definition.fields().forEach(field -> attribute(field, out));
   }
 
-  /** Writes the entry that follows the figures, if the index has its own stop words. */
+  /**
+   * Writes the entry of FT.INFO that follows the statistics, if the index has custom stop words.
+   */
   public static void writeStopWords(IndexDefinition definition, RespWriter out) {
     Set<String> stopWords = definition.customStopWords();
     if (stopWords != null) {

@@ -55,8 +55,8 @@ public final class ExpandedJson {
   }
 
   /**
-   * Writes an array or object. Its header has the number of items, so it is written last and moved
-   * before them.
+   * Writes an array or object. Its RESP header needs the number of items, so the header is written
+   * last and then moved before the items.
    */
   private static void container(JsonReader in, RespWriter out) throws IOException {
     boolean isObject = in.peek() == JsonToken.BEGIN_OBJECT;

@@ -39,9 +39,15 @@ public final class IndexDefinition {
     NOHL,
     MAXTEXTFIELDS,
     SKIPINITIALSCAN,
-    /** Each FT.ALTER had SKIPINITIALSCAN too, so the skipped keys stay out of the index. */
+    /**
+     * FT.CREATE and every FT.ALTER had SKIPINITIALSCAN, so keys that existed earlier stay out of
+     * the index.
+     */
     _ALTERED_WITHOUT_SCAN,
-    /** As in Redis, a JSON field with several values may have no boolean or array among them. */
+    /**
+     * As in Redis, a JSON field with several values is rejected if one of them is a boolean or an
+     * array.
+     */
     _STRICT_ARRAYS
   }
 
@@ -88,11 +94,12 @@ public final class IndexDefinition {
   }
 
   /**
-   * Parses the definition of a new index. It keeps the settings that decide what is stored, so that
-   * replicas which build it at different times agree.
+   * Parses the definition of a new index. The definition keeps the current settings that decide
+   * what is indexed, so that replicas which build the index at different times agree.
    *
-   * @param isStrict whether it refuses what Redis does, although release 0.5.0 has tolerated it.
-   *     Canonical {@link #words} are exempt, so that every backup can be restored as it was
+   * @param isStrict whether to refuse the definitions that Redis refuses but release 0.5.0
+   *     accepted. Canonical {@link #words} are exempt, so that every backup can be restored as it
+   *     was
    * @param filterCheck throws for a malformed FILTER
    */
   public static IndexDefinition parse(
@@ -136,12 +143,12 @@ public final class IndexDefinition {
         "Schema is limited to " + STRICT_TEXT_FIELDS_MAX + " TEXT fields");
   }
 
-  /** Whether the index has MAXTEXTFIELDS, which many text fields imply. */
+  /** Whether the index has the option MAXTEXTFIELDS, or so many text fields that it is implied. */
   boolean isWide() {
     return has(Option.MAXTEXTFIELDS) || textFields() > NARROW_TEXT_FIELDS_MAX;
   }
 
-  /** Whether members of cluster version 8 can read it. */
+  /** Whether nodes and routers of cluster version 8 can read this definition. */
   public boolean fitsVersion8() {
     return idleSeconds == 0
         && !has(Option._STRICT_ARRAYS)
@@ -186,7 +193,7 @@ public final class IndexDefinition {
     return altered;
   }
 
-  /** Whether this is an earlier definition with more fields. */
+  /** Whether this definition equals {@code earlier} except for added fields. */
   public boolean extendsSchemaOf(IndexDefinition earlier) {
     int count = earlier.fields.size();
     if (fields.size() <= count) {
@@ -198,7 +205,7 @@ public final class IndexDefinition {
     return cut.equals(earlier);
   }
 
-  /** The same index under another name and over other prefixes. */
+  /** A copy of this definition with another name and other key prefixes. */
   public IndexDefinition renamed(String newName, List<String> newPrefixes) {
     return parse(words(newName, newPrefixes, fields));
   }
@@ -239,12 +246,12 @@ public final class IndexDefinition {
     return name;
   }
 
-  /** Whether it indexes JSON documents; otherwise it indexes hashes. */
+  /** Whether the index covers JSON documents; otherwise it covers hashes. */
   public boolean json() {
     return json;
   }
 
-  /** The prefixes of its keys. An index over all keys has the empty prefix. */
+  /** The prefixes of the indexed keys. An index over all keys has the empty prefix. */
   public List<String> prefixes() {
     return prefixes;
   }
@@ -297,7 +304,10 @@ public final class IndexDefinition {
     return soundedMin;
   }
 
-  /** Every index lists all its documents, so only FT.INFO reads this hint. */
+  /**
+   * Whether the definition has INDEXALL. Only FT.INFO reads it, because every index here lists all
+   * its documents anyway.
+   */
   boolean indexesAll() {
     return indexesAll;
   }
@@ -396,7 +406,7 @@ public final class IndexDefinition {
   private boolean readIndexOption(Words words) {
     if (words.accept("STOPWORDS")) {
       Set<String> sorted = new TreeSet<>();
-      // Redis ignores the words beyond its limit.
+      // Redis ignores the stop words beyond its limit.
       words.counted("STOPWORDS").stream()
           .limit(LIST_MAX)
           .forEach(

@@ -4,11 +4,14 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 
-/** The options of FT.CONFIG, with Redis's names. CONFIG has them under other names. */
+/**
+ * The options of FT.CONFIG, with Redis's names. The command CONFIG has the same options under other
+ * names.
+ */
 @NullMarked
 public enum SearchSetting {
   DEFAULT_DIALECT("default-dialect", 1, 1, 4, "The dialect of a query that names none"),
-  /** A value of 0 means {@code router.deadline}. */
+  /** The query timeout. A value of 0 means that {@code router.deadline} applies. */
   TIMEOUT("timeout", 0, 0, Integer.MAX_VALUE, "Query (search) timeout"),
   ON_TIMEOUT(
       "on-timeout",
@@ -126,7 +129,7 @@ public enum SearchSetting {
     return configName;
   }
 
-  /** Its names in FT.CONFIG. */
+  /** The option's names in FT.CONFIG. */
   public List<String> names() {
     return this == MAXPREFIXEXPANSIONS ? List.of("MAXEXPANSIONS", name()) : List.of(name());
   }
@@ -136,8 +139,8 @@ public enum SearchSetting {
   }
 
   /**
-   * The default value. Under Redis 7.4 a query fails at its timeout by default, as in release
-   * 0.5.0.
+   * The default value. In a cluster that announces Redis 7.4, a query fails at its timeout by
+   * default, as in release 0.5.0.
    */
   public String initial(boolean announcesRedis8) {
     return this == ON_TIMEOUT && announcesRedis8 ? "return" : initial();
@@ -164,7 +167,10 @@ public enum SearchSetting {
         : (int) Math.min(Long.parseLong(value), Integer.MAX_VALUE);
   }
 
-  /** A value as it is stored; throws a {@link SearchException} if the option cannot have it. */
+  /**
+   * Converts a value to its stored form; throws a {@link SearchException} if it is invalid for this
+   * option.
+   */
   public String normalize(String value) {
     if (choices.isEmpty()) {
       return min < 0 && value.equalsIgnoreCase(UNLIMITED) ? UNLIMITED : text(parse(value));

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The parameters of a vector field.
  *
- * @param hnsw whether it has a graph; otherwise its algorithm is FLAT
+ * @param hnsw whether the field has an HNSW graph; otherwise its algorithm is FLAT
  * @param type the element type, such as FLOAT32
  * @param metric L2, IP or COSINE
  * @param vamana null unless it was declared as SVS-VAMANA, which is implemented with an HNSW graph

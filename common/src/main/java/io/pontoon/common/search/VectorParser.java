@@ -70,7 +70,7 @@ final class VectorParser {
           "Missing mandatory parameter: cannot create %s index without specifying %s argument"
               .formatted(algorithm, missing));
     }
-    // A node of an HNSW graph has twice M links on the lowest level.
+    // A node of an HNSW graph has 2 * M links on the lowest level.
     return new VectorOptions(
         !algorithm.equals("FLAT"),
         type,
@@ -163,14 +163,20 @@ final class VectorParser {
     return links;
   }
 
-  /** {@code min} and {@code max} are the bounds that the error of release 0.5.0 names. */
+  /**
+   * The error for an option whose value is too large. {@code min} and {@code max} appear only in
+   * the error text of release 0.5.0.
+   */
   private static SearchException tooLarge(String option, String limit, int min, int max) {
     return new SearchException(
         Words.bad(option, "Vector index element size is limited to " + limit).reply(),
         Words.outOfRange(option, min, max).reply());
   }
 
-  /** Reads a positive value. The bounds are as in {@link #tooLarge}. */
+  /**
+   * Reads a positive integer. {@code min} and {@code max} appear only in the error text of release
+   * 0.5.0.
+   */
   private int positive(String option, int min, int max) {
     return withWordsOfRedis7(() -> positive(option), "1 to " + Long.MAX_VALUE, min + " to " + max);
   }
@@ -179,7 +185,10 @@ final class VectorParser {
     return (int) Math.min(words.nextLong(option, 1, Long.MAX_VALUE), Integer.MAX_VALUE);
   }
 
-  /** Reads a value whose error had {@code former} in place of {@code part} in release 0.5.0. */
+  /**
+   * Reads a value. If that fails, the error's text for clusters that announce Redis 7.4 gets {@code
+   * former} in place of {@code part}.
+   */
   private static <T> T withWordsOfRedis7(Supplier<T> value, String part, String former) {
     try {
       return value.get();

@@ -68,7 +68,10 @@ public final class Words {
     return words.get(at++);
   }
 
-  /** The next word, which {@code option} requires. */
+  /**
+   * Reads the next word as the value of {@code option}, which the error names if the word is
+   * missing.
+   */
   public String next(String option) {
     if (!hasNext()) {
       throw missing(option);
@@ -76,7 +79,7 @@ public final class Words {
     return next();
   }
 
-  /** Skips the next word if it is this keyword, in any case. */
+  /** Skips the next word if it is this keyword, ignoring case. */
   public boolean accept(String keyword) {
     if (hasNext() && peek().equalsIgnoreCase(keyword)) {
       at++;

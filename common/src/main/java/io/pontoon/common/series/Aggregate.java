@@ -23,7 +23,10 @@ public final class Aggregate {
   /** For AVG, whether the sum has overflowed, so {@link #primary} is the mean. */
   private boolean isMean;
 
-  /** For TWA: where the area begins, and the time of the previous value or -1. */
+  /**
+   * For TWA: the time at which the area begins, and the time of the previous value (-1 if there is
+   * none).
+   */
   private long firstTime;
 
   private long previousTime = -1;
@@ -68,7 +71,10 @@ public final class Aggregate {
     }
   }
 
-  /** Begins the bucket of the sample that follows this bucket's last one. */
+  /**
+   * Begins the next bucket that has samples. For TWA, this bucket's last sample becomes the one
+   * before the edge.
+   */
   public void beginNext(long edge) {
     begin(edge, type == Aggregation.TWA && count > 0 ? previous() : null);
   }
@@ -100,7 +106,10 @@ public final class Aggregate {
     }
   }
 
-  /** Sets the result of an aggregation that has no other state. */
+  /**
+   * Sets the state from a known result. Valid only for aggregations whose result is their entire
+   * state.
+   */
   void assume(double result) {
     count = 1;
     primary = result;
@@ -135,7 +144,10 @@ public final class Aggregate {
     return (one + other) * (double) Math.abs(width) / 2;
   }
 
-  /** Like {@link #result()}; TWA extends the area up to the edge, towards the sample after it. */
+  /**
+   * Like {@link #result()}, but TWA first extends its area to the bucket's edge, by interpolating
+   * towards {@code after}.
+   */
   public double result(long edge, @Nullable Sample after) {
     if (type != Aggregation.TWA || count == 0 || after == null || Double.isNaN(after.value())) {
       return result();
@@ -264,12 +276,12 @@ public final class Aggregate {
     previousTime = in.readUnsigned();
     secondary = in.readDouble();
     long start = in.readUnsigned();
-    in.readUnsigned(); // The bucket's end follows from the rule.
+    in.readUnsigned(); // Skips the bucket's end, which the rule implies.
     firstTime = in.readUnsigned();
-    in.readUnsigned(); // The last time is the previous one.
+    in.readUnsigned(); // Skips the last time, which equals the previous time.
     boolean isFirstBucket = in.readUnsigned() != 0;
     count = in.readUnsigned();
-    in.readUnsigned(); // A rule never scans in reverse.
+    in.readUnsigned(); // Skips the reverse flag, which a rule never sets.
     if (count == 0) {
       begin(start, isFirstBucket ? null : previous());
     }

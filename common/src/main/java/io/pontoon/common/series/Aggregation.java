@@ -49,7 +49,7 @@ public enum Aggregation {
     return ALL.stream().filter(each -> each.title().equalsIgnoreCase(name)).findFirst();
   }
 
-  /** Whether a sample with this value takes part. */
+  /** Whether the aggregation includes a sample with this value. */
   boolean takes(double value) {
     return this == COUNTALL || Double.isNaN(value) == (this == COUNTNAN);
   }

@@ -20,7 +20,7 @@ public record Buckets(long duration, long alignment) {
     return plus(time, duration - 1 - offset(time));
   }
 
-  /** The start of the bucket that follows. */
+  /** The start of the bucket after the one that contains this time. */
   public long end(long time) {
     return plus(last(time), 1);
   }
@@ -29,7 +29,7 @@ public record Buckets(long duration, long alignment) {
     return Math.floorMod(time - alignment, duration);
   }
 
-  /** Adds two numbers that are not negative, up to the largest timestamp. */
+  /** Adds two non-negative numbers, and caps the sum at the largest timestamp. */
   static long plus(long time, long more) {
     return time > Long.MAX_VALUE - more ? Long.MAX_VALUE : time + more;
   }

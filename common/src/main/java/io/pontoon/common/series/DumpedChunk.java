@@ -17,10 +17,13 @@ public final class DumpedChunk {
   /** The size of an uncompressed sample. */
   public static final int PLAIN_BYTES = 16;
 
-  /** The most that a compressed sample takes. */
+  /** The most bytes that a compressed sample takes. */
   public static final int SAMPLE_BYTES_MAX = 19;
 
-  /** The bits of a change of the interval, by the number of ones that precede it. */
+  /**
+   * The width in bits of a timestamp's delta-of-delta, indexed by the number of one bits that
+   * precede it.
+   */
   private static final int[] TIME_WIDTHS = {0, 5, 8, 11, 15, 32, 64};
 
   private static final int LEADING_BITS = 5;
@@ -29,7 +32,7 @@ public final class DumpedChunk {
   private final ByteBuffer words;
   private long position;
 
-  // The previous sample, and the window of the bits in which the last values differed.
+  // The previous sample, and the range of bits in which the last two values differed.
   private long time;
   private long interval;
   private long valueBits;
@@ -61,7 +64,7 @@ public final class DumpedChunk {
   }
 
   private static void readPlain(ModuleInput in, SampleSink sink) {
-    in.readUnsigned(); // The first timestamp is also in the data.
+    in.readUnsigned(); // The first timestamp, repeated in the data.
     long count = SeriesDump.natural(in);
     long size = in.readUnsigned();
     ByteBuffer data = new DumpedChunk(in.readString()).words;
@@ -72,13 +75,13 @@ public final class DumpedChunk {
   }
 
   private static void readCompressed(ModuleInput in, SampleSink sink) {
-    in.readUnsigned(); // The size is that of the data.
+    in.readUnsigned(); // The size, equal to the data's length.
     long count = SeriesDump.natural(in);
     long bits = SeriesDump.natural(in);
     long firstBits = in.readUnsigned();
     long firstTime = in.readUnsigned();
     for (int field = 0; field < 5; field++) {
-      in.readUnsigned(); // The encoder's last state follows from the data.
+      in.readUnsigned(); // The encoder's state, implied by the data.
     }
     byte[] data = in.readString();
     SeriesDump.require(data.length > 0 && bits <= (long) Byte.SIZE * data.length);
@@ -114,7 +117,8 @@ public final class DumpedChunk {
   }
 
   /**
-   * Writes samples as one chunk. It has room for one more, because Redis needs that if it is empty.
+   * Writes samples as one chunk. The chunk has room for one more sample, which Redis requires of an
+   * empty chunk.
    */
   public static void write(Samples samples, boolean isCompressed, ModuleOutput out) {
     int count = samples.size();

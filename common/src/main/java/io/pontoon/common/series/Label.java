@@ -10,8 +10,8 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public record Label(String name, String value) {
   /**
-   * The size limit of a series' labels. They are stored in their key's cell, which a transaction
-   * copies entirely.
+   * The size limit in bytes of a series' labels. They are stored with the key itself, so a
+   * transaction copies all of them.
    */
   public static final int BYTES_MAX = 64 << 10;
 

@@ -19,7 +19,10 @@ import org.jspecify.annotations.Nullable;
 public record LabelFilter(String name, @Nullable Set<String> values, boolean isWanted) {
   private static final List<String> OPERATORS = List.of("!=(", "!=", "=(", "=");
 
-  /** Bounds the heap of parsed filters, which is many times their text. */
+  /**
+   * The limit on the heap of a command's parsed filters, which take many times the size of their
+   * text.
+   */
   private static final int BYTES_MAX = 1 << 20;
 
   /** Parses the words from {@code from} to {@code to}, exclusive. */
@@ -35,7 +38,10 @@ public record LabelFilter(String name, @Nullable Set<String> values, boolean isW
     return all;
   }
 
-  /** As in Redis, each character of the operator ends a name or a value. */
+  /**
+   * Parses one filter. As in Redis, any single character of the filter's operator ends the name or
+   * the value.
+   */
   private static LabelFilter parse(String text) {
     String operator =
         OPERATORS.stream().filter(text::contains).findFirst().orElseThrow(LabelFilter::malformed);
@@ -68,12 +74,15 @@ public record LabelFilter(String name, @Nullable Set<String> values, boolean isW
     return SeriesException.of("failed parsing labels");
   }
 
-  /** Whether an index of labels can list its matches. */
+  /**
+   * Whether the filter requires specific label values, so that the label index can list its
+   * matches.
+   */
   public boolean selects() {
     return isWanted && values != null;
   }
 
-  /** The labels that it names. */
+  /** The labels that the filter names, one for each of its values. */
   public List<Label> labels() {
     return values == null
         ? List.of()

@@ -27,9 +27,9 @@ import org.jspecify.annotations.NullMarked;
  * Executes a command that follows {@link Links}, as calls that each touch only the keys they name.
  * A router makes these calls within one planned transaction, wherever the series are.
  *
- * <p>A planned write returns, in place of each reply that concerns other series, an array of that
- * reply and of pairs of a destination and its changes. Any other command is refused with {@link
- * Signal.NeedsOtherKeys} if it needs another series.
+ * <p>Within that transaction, a write that affects other series replies with an array: its ordinary
+ * reply, then pairs of a destination series and the changes to apply to it. Any other command is
+ * refused with {@link Signal.NeedsOtherKeys} if it needs another series.
  */
 @NullMarked
 public final class LinkedCall {
@@ -40,7 +40,10 @@ public final class LinkedCall {
   private final Args args;
   private final Consumer<byte[]> done;
 
-  /** The command is a RENAME, or one that {@link #needsLinks}; {@code done} takes its reply. */
+  /**
+   * The command must be a RENAME, or one for which {@link #needsLinks} is true. {@code done}
+   * receives its reply.
+   */
   public LinkedCall(Calls calls, CommandSpec spec, Args args, Consumer<byte[]> done) {
     this.calls = calls;
     this.spec = spec;
@@ -48,17 +51,26 @@ public final class LinkedCall {
     this.done = done;
   }
 
-  /** Whether a command of a row that follows links may need another series with these options. */
+  /**
+   * Whether a command with the trait {@code follows_links} may need another series, given its
+   * options.
+   */
   public static boolean needsLinks(CommandSpec spec, Args args) {
     return spec.isWrite() || isInfo(spec) || new SeriesArguments(spec, args, 1).find("LATEST") >= 0;
   }
 
-  /** Whether the command creates or deletes a rule, which no group does by itself. */
+  /**
+   * Whether the command creates or deletes a compaction rule, which always needs a router's
+   * transaction.
+   */
   public static boolean changesRules(CommandSpec spec) {
     return spec.has(Trait.FOLLOWS_LINKS) && spec.across() == Across.VALUES;
   }
 
-  /** Whether the command shows the links, which only the other series can confirm. */
+  /**
+   * Whether the command is TS.INFO, which shows a series' links and so must check them against the
+   * linked series.
+   */
   public static boolean isInfo(CommandSpec spec) {
     return spec.name().equals("ts.info");
   }
@@ -86,8 +98,8 @@ public final class LinkedCall {
   }
 
   /**
-   * Continues a read with the links of its series. If the series does not exist, the command
-   * reports that itself.
+   * Continues a read command once the links of its series have arrived. If the series does not
+   * exist, the command is executed anyway and reports that itself.
    */
   private void read(byte[] ownLinks) {
     Links own = ReplyScan.isError(ownLinks, 0) ? new Links() : decode(ownLinks);
@@ -110,7 +122,10 @@ public final class LinkedCall {
   /** A link, with the source's full name and the destination's relative one. */
   private record Link(String source, String destination) {}
 
-  /** Takes the changes out of a write's reply, and applies them to their destinations. */
+  /**
+   * Extracts the changes for compaction destinations from a write's reply, and applies them to
+   * those series.
+   */
   private void compact(byte[] reply) {
     RespWriter out = new RespWriter(reply.length);
     Map<Link, List<byte[]>> changes = new LinkedHashMap<>();
@@ -214,7 +229,10 @@ public final class LinkedCall {
         });
   }
 
-  /** Checks that the linked series have room for the new name before anything changes. */
+  /**
+   * Renames a series. Before anything changes, checks that the new name keeps each linked series'
+   * links within their size limit.
+   */
   private void rename(byte[] from, Links links, byte[] to) {
     Map<String, Links> partners = new LinkedHashMap<>();
     BiConsumer<String, Runnable> collect =
@@ -231,7 +249,7 @@ public final class LinkedCall {
                     next.run();
                   }
                 });
-    // A group renames only a series without links.
+    // A group refuses to rename a series with links, so they are cleared first and restored after.
     Runnable move = () -> calls.call(spec, args, true, reply -> relink(reply, links, partners));
     inTurn(links.names().iterator(), collect, () -> store(from, new Links(), "", move));
   }
@@ -267,7 +285,10 @@ public final class LinkedCall {
         key);
   }
 
-  /** Reads the links of the series that a link names; there are none if it is gone. */
+  /**
+   * Reads the links of the series that {@code key} links to by this name; they are empty if that
+   * series is gone.
+   */
   private void linksOfPartner(byte[] key, String name, Consumer<Links> then) {
     byte[] partner = SeriesNames.resolve(key, name);
     boolean mayLink = SeriesNames.mayLink(key, partner);
@@ -277,7 +298,7 @@ public final class LinkedCall {
         partner);
   }
 
-  /** Like {@link #links}, without those that the other series does not confirm. */
+  /** Like {@link #links}, but omits each link whose other series does not link back. */
   private void validLinks(byte[] key, Consumer<Links> then) {
     links(key, links -> confirmAll(key, links, then));
   }
@@ -319,7 +340,10 @@ public final class LinkedCall {
     done.accept(bytes("-" + error + "\r\n"));
   }
 
-  /** Runs a step for each item. Steps that finish at once do not deepen the stack. */
+  /**
+   * Runs an asynchronous step for each item in turn. Steps that finish immediately do not deepen
+   * the stack.
+   */
   private static <T> void inTurn(Iterator<T> items, BiConsumer<T, Runnable> step, Runnable then) {
     while (items.hasNext()) {
       // The step's return and its callback both count down, and whichever is later continues the

@@ -10,8 +10,9 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A series' side of its compaction rules. A link counts only while both series name each other, so
- * deleting or replacing either key ends it without touching the other.
+ * The compaction rules that connect a series to its source and destinations. A link is valid only
+ * while both series name each other, so deleting or replacing either key ends it without touching
+ * the other.
  */
 @NullMarked
 public final class Links {
@@ -21,7 +22,7 @@ public final class Links {
   public static final String TOO_LARGE =
       "ERR TSDB: the rules of a series may take 32 KiB; use fewer rules or shorter keys";
 
-  /** The series whose rule fills this one; see {@link SeriesNames}. */
+  /** The source series, whose compaction rule writes to this series; see {@link SeriesNames}. */
   public @Nullable String source;
 
   public final List<Rule> rules = new ArrayList<>(0);
@@ -40,7 +41,7 @@ public final class Links {
     return links;
   }
 
-  /** Returns no bytes if there are no links. */
+  /** Encodes the links; the result is empty if there are none. */
   public byte[] encode() {
     ByteWriter out = new ByteWriter(80 * rules.size());
     if (source != null) {
@@ -74,7 +75,10 @@ public final class Links {
     rules.removeIf(rule -> rule.destination.equals(name));
   }
 
-  /** Renames a linked series. A link to the overwritten key is removed. */
+  /**
+   * Updates the links after a linked series was renamed. A link to the key that the rename
+   * overwrote is removed.
+   */
   void rename(String from, String to) {
     remove(to);
     source = from.equals(source) ? to : source;

@@ -3,21 +3,29 @@ package io.pontoon.common.series;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The rounds in which a router asks all groups for a {@link LabelQuery}. Each gets the payloads of
- * the round before. Only LATEST needs the first two.
+ * The rounds in which a router asks all groups for a {@link LabelQuery}. Each round receives the
+ * results of the previous one. Only the option LATEST needs {@link #SOURCES} and {@link
+ * #OPEN_BUCKETS}.
  */
 @NullMarked
 public enum QueryPhase {
-  /** For each match that is a rule's destination: the key of its source. */
+  /** Returns, for each matching series that is a rule's destination, the key of its source. */
   SOURCES,
-  /** For each such destination: the {@link Sample} of the open bucket, from the source's group. */
+  /**
+   * Returns, for each matching destination series, the {@link Sample} of its rule's open bucket.
+   * The source's group computes it.
+   */
   OPEN_BUCKETS,
-  /** For each match: its part of the reply, or with GROUPBY its label's value and its samples. */
+  /**
+   * Returns, for each matching series, its part of the reply; with GROUPBY, its value of the
+   * grouping label and its samples.
+   */
   RESULTS;
 
   /**
-   * Follows the phase's name in a slice, and precedes the lowest key to return. A group that stops
-   * early ends its reply with one more string: the last key that it has examined.
+   * The separator between the phase's name and the lowest key to return, in a request for one slice
+   * of the results. A group that stops early ends its reply with one more string: the last key that
+   * it has examined.
    */
   public static final char SLICE = '>';
 }

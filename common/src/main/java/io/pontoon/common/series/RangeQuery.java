@@ -76,7 +76,10 @@ public final class RangeQuery {
     return Buckets.plus(start, dateOffset);
   }
 
-  /** Parses the option COUNT, whose keyword also names an aggregation. */
+  /**
+   * Parses the option COUNT. The same word after AGGREGATION or REDUCE names an aggregation, and is
+   * skipped.
+   */
   private static long count(SeriesArguments words) {
     int at = words.find("COUNT");
     while (words.is(at - 1, "AGGREGATION") || words.is(at - 1, "REDUCE")) {
@@ -113,7 +116,10 @@ public final class RangeQuery {
     return all;
   }
 
-  /** Finds an option that must be three or {@code other} words after AGGREGATION. */
+  /**
+   * Returns the position of an option, which must be either three or {@code other} words after
+   * AGGREGATION; -1 if it is absent.
+   */
   private static int placed(SeriesArguments words, String keyword, int aggregation, int other) {
     int at = words.find(keyword);
     if (at >= 0 && at != aggregation + 3 && at != aggregation + other) {

@@ -4,13 +4,16 @@ import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** A compaction rule, with the state of its open bucket: that of the source's newest sample. */
+/**
+ * A compaction rule, with the state of its open bucket, which is the bucket that holds the source's
+ * newest sample.
+ */
 @NullMarked
 public final class Rule {
   /** The value of {@link #open} before the rule's first sample. */
   public static final long NONE = -1;
 
-  /** A name relative to the source's; see {@link SeriesNames}. */
+  /** The destination series, named relative to the source; see {@link SeriesNames}. */
   public String destination;
 
   public final Buckets buckets;
@@ -41,7 +44,10 @@ public final class Rule {
     return new Rule(destination, buckets, NONE, new Aggregate(types.getFirst()));
   }
 
-  /** What the destination would get if the open bucket ended now; null without such a bucket. */
+  /**
+   * The sample that the destination would get if the open bucket ended now; null if no bucket is
+   * open.
+   */
   public @Nullable Sample latest() {
     return open == NONE ? null : new Sample(open, aggregate.result());
   }

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 public final class RuleRecovery implements SampleSink {
-  /** Bounds the memory of the search for a rule's first sample. */
+  /** The most samples that are kept in memory to find the first sample that a rule has counted. */
   private static final int RECENT_MAX = 1 << 22;
 
   private final List<ShownRule> shown;
@@ -34,8 +34,8 @@ public final class RuleRecovery implements SampleSink {
   }
 
   /**
-   * Gives a dump its links, and reads its chunks for that. Returns whether all open buckets have
-   * the results that are shown.
+   * Rebuilds the shown rules from the dump's samples, and adds them and the source to the dump's
+   * links. Returns whether every rebuilt open bucket has the result that the server has shown.
    */
   public static boolean addLinks(
       SeriesDump dump, ModuleInput chunks, @Nullable String source, List<ShownRule> shown) {
@@ -52,7 +52,7 @@ public final class RuleRecovery implements SampleSink {
     return new Rule(rule.destination(), rule.buckets(), Rule.NONE, new Aggregate(rule.type()));
   }
 
-  /** Takes all samples, in ascending order. */
+  /** Receives each sample of the series, in ascending order of time. */
   @Override
   public boolean accept(long time, double value) {
     for (Rule rule : replayed) {
@@ -70,8 +70,8 @@ public final class RuleRecovery implements SampleSink {
   }
 
   /**
-   * The rules, in their order. One that cannot be rebuilt has a result that differs from the shown
-   * one.
+   * The rebuilt rules, in their original order. If a rule's state cannot be rebuilt, its result
+   * differs from the one that the server has shown.
    */
   List<Rule> rules() {
     List<Rule> rules = new ArrayList<>();
@@ -101,7 +101,10 @@ public final class RuleRecovery implements SampleSink {
     return wanted.shows(rule.latest()) && recent.size() < RECENT_MAX ? rule : ofAllSamples;
   }
 
-  /** The earliest sample from which the bucket's result is closest to the given one. */
+  /**
+   * The index of the earliest recent sample such that aggregating from it to the end comes closest
+   * to {@code latest}.
+   */
   private int firstCounted(Aggregation type, Sample latest) {
     Aggregate backwards = new Aggregate(type);
     int first = recent.size() - 1;

@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Combines consecutive TS.ADD commands into the internal command {@code series_add (key time value
- * policy)…}. Each late sample on its own would make the rules read its bucket again.
+ * policy)…}. Sent separately, each out-of-order sample would make the compaction rules read its
+ * bucket again.
  *
  * <p>The reply is an array of the commands' replies. It is an error if a series does not exist or
  * is a rule's destination, because then the commands depend on being executed one by one.
@@ -21,12 +22,15 @@ import org.jspecify.annotations.Nullable;
 public final class SampleRun {
   public static final CommandSpec ROW = CommandTable.standard().internal("series_add");
 
-  /** The arguments of one sample. Its policy is NONE if it has no option ON_DUPLICATE. */
+  /**
+   * The number of arguments for one sample. The policy argument is NONE if the command had no
+   * ON_DUPLICATE.
+   */
   public static final int STEP = 4;
 
   private static final CommandSpec ADD = CommandTable.standard().find("ts.add");
 
-  /** The fewest samples for each series that are worth combining. */
+  /** The fewest samples per series for which combining the commands pays off. */
   private static final int SAMPLES_OF_SERIES_MIN = 4;
 
   private SampleRun() {}

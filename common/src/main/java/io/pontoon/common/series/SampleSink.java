@@ -6,6 +6,6 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 @FunctionalInterface
 public interface SampleSink {
-  /** Returns whether it wants the next sample. */
+  /** Receives a sample, and returns whether the scan should continue. */
   boolean accept(long time, double value);
 }

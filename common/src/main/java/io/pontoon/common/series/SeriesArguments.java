@@ -132,7 +132,7 @@ public record SeriesArguments(CommandSpec spec, Args args, int keys) {
     return value;
   }
 
-  /** Parses the usual values, which have few digits and no exponent; returns NaN for others. */
+  /** A fast path for values with few digits and no exponent; returns NaN for any other. */
   private static double shortValue(byte[] bytes, int from, int end) {
     int first = from < end && bytes[from] == '-' ? from + 1 : from;
     if (first == end

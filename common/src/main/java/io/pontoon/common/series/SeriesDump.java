@@ -15,7 +15,7 @@ import org.jspecify.annotations.NullMarked;
 /** The header before the {@link DumpedChunk}s of a series in Redis's dump format. */
 @NullMarked
 public final class SeriesDump {
-  // The encodings that changed the layout.
+  // The encoding versions in which the dump's layout changed.
   static final int WITH_OPTIONS = 1;
   static final int WITH_CHUNKS = 2;
   static final int WITH_POLICY = 3;
@@ -95,7 +95,7 @@ public final class SeriesDump {
     }
   }
 
-  /** The names of the series that its rules fill, and of the one that fills it. */
+  /** The names of the destinations of this series' rules, and of its source. */
   public List<String> linkedNames() {
     return links.names();
   }
@@ -110,7 +110,7 @@ public final class SeriesDump {
     return new String(in.readString(), ISO_8859_1);
   }
 
-  /** Begins the value. The caller writes the chunks, and ends it. */
+  /** Writes the header. The caller then writes the chunks and ends the value. */
   public ModuleOutput write(ValueWriter writer) {
     ModuleOutput out = new ModuleOutput(writer, ModuleType.TIME_SERIES, WITH_NAN);
     write(name, out);

@@ -8,14 +8,15 @@ import java.util.Arrays;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Links name a series without the prefixes of its database and its private keyspace. So they
- * survive SWAPDB and imports, and no restored link can lead out of a tenant's keyspace.
+ * Converts between keys and the names in compaction rules. Those name a series without the prefixes
+ * of its database and its private keyspace. So they survive SWAPDB and imports, and no restored
+ * link can lead out of a tenant's keyspace.
  */
 @NullMarked
 public final class SeriesNames {
   private SeriesNames() {}
 
-  /** The name by which links know a key. */
+  /** A key's name in links, without the prefixes of its database and private keyspace. */
   public static String relative(byte[] key) {
     String name = withoutDatabase(key);
     return name.substring(keyspaceLength(name));
@@ -28,7 +29,7 @@ public final class SeriesNames {
     return Database.named(Database.of(key, 0, key.length), linked.getBytes(ISO_8859_1));
   }
 
-  /** Whether each of two keys can name the other. */
+  /** Whether two keys can be linked, which requires the same database and private keyspace. */
   public static boolean mayLink(byte[] one, byte[] other) {
     return Arrays.equals(resolve(one, relative(other)), other);
   }

@@ -55,7 +55,10 @@ public record SeriesOptions(
         .putLong(Double.doubleToLongBits(ignoredValue));
   }
 
-  /** These options with those of a command. Only a new series can choose its encoding. */
+  /**
+   * A copy of these options, overridden by those in a command. Only a new series can choose its
+   * encoding.
+   */
   public SeriesOptions with(SeriesArguments words, boolean isNew) {
     long newRetention = words.option("RETENTION", retention);
     if (newRetention < 0) {
@@ -88,7 +91,7 @@ public record SeriesOptions(
     return words.is(at + 1, "COMPRESSED");
   }
 
-  /** The encoded labels of a command. They are all pairs of words after LABELS. */
+  /** Encodes the labels of a command, which are all the pairs of words after LABELS. */
   public static byte[] labels(SeriesArguments words) {
     ByteWriter out = new ByteWriter(0);
     for (int at = words.find("LABELS") + 1; at > 0 && at + 1 < words.count(); at += 2) {

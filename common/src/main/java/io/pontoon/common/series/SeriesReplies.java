@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 public final class SeriesReplies {
   /**
-   * From this value on, Redis writes an integer with an exponent in RESP2, unless it needs all
-   * digits.
+   * The magnitude from which Redis writes an integer with an exponent in RESP2, unless all its
+   * digits are significant.
    */
   private static final double PLAIN_END = 0x1p53;
 
@@ -59,7 +59,10 @@ public final class SeriesReplies {
     }
   }
 
-  /** Writes a map with one list, as RESP3 has them before a series' samples. */
+  /**
+   * Writes a map with one entry whose value is a list. RESP3 replies have such maps before a
+   * series' samples.
+   */
   public static void metadata(String name, List<String> words, RespWriter out) {
     out.map(1);
     out.bulk(name);
@@ -67,7 +70,10 @@ public final class SeriesReplies {
     words.forEach(out::bulk);
   }
 
-  /** {@code isVersion10} is false for log entries that were written before that version. */
+  /**
+   * Writes a timestamp and its values. {@code isVersion10} is false for log entries from before
+   * cluster version 10.
+   */
   public static void row(RespWriter out, boolean isVersion10, long time, double... values) {
     out.array(1 + values.length);
     out.integer(time);
@@ -87,7 +93,7 @@ public final class SeriesReplies {
     out.bringForward(end, start);
   }
 
-  /** A value in RESP2, where Redis writes 0.5 as 5E-1. */
+  /** Formats a sample's value for RESP2, in which Redis writes 0.5 as 5E-1. */
   static String text(double value, boolean isVersion10) {
     double size = Math.abs(value);
     if (size < PLAIN_END && value == Math.rint(value)) {

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 public record ShownRule(
     String destination, Aggregation type, Buckets buckets, @Nullable Sample latest) {
   /**
-   * The tolerance of comparisons. Results of several operations may round differently on other
+   * The tolerance for comparing results, because sums and averages may round differently on other
    * processors.
    */
   private static final double TOLERANCE = 1e-12;
@@ -34,7 +34,7 @@ public record ShownRule(
         && shows(other.latest);
   }
 
-  /** Whether the open bucket has this result. */
+  /** Whether {@code result} matches the open bucket's result that the server has shown. */
   public boolean shows(@Nullable Sample result) {
     if (latest == null || result == null) {
       return latest == null && result == null;
@@ -44,7 +44,7 @@ public record ShownRule(
         && !(Math.abs(latest.value() - result.value()) > tolerance);
   }
 
-  /** Whether the result is the entire state of the open bucket. */
+  /** Whether the open bucket's state can be restored from its shown result alone. */
   boolean isStateShown() {
     return switch (type) {
       case MIN, MAX, SUM, COUNT, COUNTNAN, COUNTALL, FIRST, LAST -> true;

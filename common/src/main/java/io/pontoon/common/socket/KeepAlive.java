@@ -15,15 +15,15 @@ import org.slf4j.LoggerFactory;
 
 /**
  * TCP keepalive with the timing of Redis's {@code tcp-keepalive}: the first probe after that many
- * idle seconds, then three probes a third of it apart. A peer that has vanished is noticed after
- * twice the configured time.
+ * idle seconds, then three probes at a third of that interval. A peer that has vanished is noticed
+ * after twice the configured time.
  */
 @NullMarked
 public final class KeepAlive {
   private static final Logger log = LoggerFactory.getLogger(KeepAlive.class);
   private static final int PROBES = 3;
 
-  /** Linux rejects longer times. */
+  /** The longest idle time that Linux accepts. */
   private static final int SECONDS_MAX = 32_767;
 
   private KeepAlive() {}

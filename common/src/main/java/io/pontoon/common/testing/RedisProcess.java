@@ -22,14 +22,17 @@ import org.jspecify.annotations.NullMarked;
 /** A real redis-server on the loopback address. Closing it deletes its directory. */
 @NullMarked
 public class RedisProcess implements AutoCloseable {
-  /** The program on the PATH. */
+  /** The {@code redis-server} on the PATH. */
   public static final Path INSTALLED = Path.of("redis-server");
 
   private static final Pattern VERSION = Pattern.compile(" v=(\\d+\\.\\d+)");
   private static final Pattern READY = Pattern.compile("Ready to accept conn|Sentinel ID is");
   private static final long POLL_NANOS = 10_000_000;
 
-  /** Polls for up to ten minutes, because benchmarks restart servers with gigabytes of data. */
+  /**
+   * The most polls while waiting for the server, ten minutes in total, because benchmarks restart
+   * servers with gigabytes of data.
+   */
   private static final int POLLS_MAX = 60_000;
 
   private final Path directory;
@@ -37,7 +40,9 @@ public class RedisProcess implements AutoCloseable {
   private final ProcessBuilder builder;
   private Process process;
 
-  /** Starts the program on the PATH, in a temporary directory and with DEBUG enabled. */
+  /**
+   * Starts the {@code redis-server} on the PATH, in a temporary directory and with DEBUG enabled.
+   */
   public RedisProcess() throws IOException {
     this(INSTALLED, Files.createTempDirectory("redis"), "--enable-debug-command", "yes");
   }
@@ -67,7 +72,9 @@ public class RedisProcess implements AutoCloseable {
     process = launch();
   }
 
-  /** Why a test that compares with Redis 7.0 must be skipped; empty if that is on the PATH. */
+  /**
+   * Why a test that compares with Redis 7.0 must be skipped; empty if that version is on the PATH.
+   */
   public static Optional<String> reasonToSkip() {
     return reasonToSkip(INSTALLED, "7.0");
   }

@@ -25,8 +25,9 @@ final class ChainExpiry {
   /**
    * Returns the file's chain without its expired certificates.
    *
-   * @throws StartupException if the first certificate has expired, or the intermediate that issued
-   *     it has and neither the file nor {@code authorities} holds a valid replacement
+   * @throws StartupException if the first certificate has expired, or if the intermediate that
+   *     issued it has expired and neither the file nor {@code authorities} holds a valid
+   *     replacement
    */
   static List<X509Certificate> withoutExpired(
       PemFile file, List<X509Certificate> authorities, Instant now) throws StartupException {
@@ -54,7 +55,10 @@ final class ChainExpiry {
     return List.copyOf(valid);
   }
 
-  /** When a chain becomes valid. Of several issuers or authorities, the earliest is enough. */
+  /**
+   * The time from which a certificate chain is valid. If it has several possible issuers or
+   * authorities, the earliest of each counts.
+   */
   static Instant start(List<X509Certificate> chain, List<X509Certificate> authorities) {
     X509Certificate own = chain.getFirst();
     return Collections.max(

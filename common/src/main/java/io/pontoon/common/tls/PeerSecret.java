@@ -25,9 +25,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The secrets that nodes and routers prove to each other, one on each line of a file. Two peers
- * need one secret in common, so a file with two lines rotates it on a running cluster. May be
- * called on any thread.
+ * The shared secrets with which nodes and routers authenticate each other, one on each line of a
+ * file. Two peers need only one secret in common, so listing an old and a new secret allows a
+ * rotation on a running cluster. May be called on any thread.
  */
 @NullMarked
 public final class PeerSecret {
@@ -40,7 +40,8 @@ public final class PeerSecret {
   private static final String ALGORITHM = "HmacSHA256";
 
   /**
-   * The shortest secret. An eavesdropper can test guesses against a proof offline, at any speed.
+   * The minimum length of a secret. An eavesdropper can test guesses against a proof offline, at
+   * any speed.
    */
   private static final int LENGTH_MIN = 16;
 
@@ -134,8 +135,8 @@ public final class PeerSecret {
   }
 
   /**
-   * Warns if other users can access the file. A refusal would stop running deployments at their
-   * next restart.
+   * Warns if other users can access the file. It is not an error, because that would stop existing
+   * deployments at their next restart.
    */
   private void checkMode() {
     boolean exposed = isOpenToOthers(file);

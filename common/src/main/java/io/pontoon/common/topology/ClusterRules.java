@@ -7,7 +7,8 @@ import org.jspecify.annotations.NullMarked;
 /**
  * The prefix rules of a cluster, as its map holds them.
  *
- * @param revision the number of the change that made them; 0 if the cluster never had any
+ * @param revision the number of the change that introduced the current rules; 0 if the cluster
+ *     never had any
  * @param current the rules by which keys are routed
  * @param change the latest change, which may be in progress
  */
@@ -26,7 +27,7 @@ public record ClusterRules(long revision, PrefixRules current, RuleChange change
     return Math.max(revision, change.number());
   }
 
-  /** All changes up to this number are committed or aborted. */
+  /** The number up to which all rule changes are committed or aborted. */
   public long decided() {
     return change.isDecided() ? latest() : latest() - 1;
   }

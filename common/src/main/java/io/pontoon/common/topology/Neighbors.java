@@ -6,15 +6,18 @@ import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Which nodes keep a standing link to each other. In a small cluster all do. In a larger one a node
- * keeps links to the nodes that share a group with it, because failover must not wait for a
+ * Which nodes keep a permanent link to each other. In a small cluster all do. In a larger one a
+ * node keeps links to the nodes that share a group with it, because failover must not wait for a
  * connection, and to the nodes of the meta group. All other links open on demand.
  *
  * <p>Sets of nodes are indexed by node ID.
  */
 @NullMarked
 public final class Neighbors {
-  /** Up to this size most nodes share a group anyway, so links on demand would save little. */
+  /**
+   * The largest cluster in which all nodes stay linked to each other. Up to this size most nodes
+   * share a group anyway, so links on demand would save little.
+   */
   public static final int MESH_NODES_MAX = 16;
 
   private Neighbors() {}
@@ -37,10 +40,11 @@ public final class Neighbors {
   }
 
   /**
-   * The neighbors of an entire node, which may include the node itself.
+   * The nodes to which this node keeps permanent links, which may include the node itself.
    *
-   * @param isMember false for a new data directory, which a majority of all nodes must register
-   *     unless the map names a directory already
+   * @param isMember false if the node has a new data directory. It then needs links to all nodes, a
+   *     majority of which must register the directory, unless the map already names a directory for
+   *     the node
    */
   public static BitSet ofNode(ClusterMap map, int node, boolean isMember) {
     NodeInfo info = isMember ? null : map.node(node);
@@ -56,7 +60,7 @@ public final class Neighbors {
     return ofGroups(map, shared);
   }
 
-  /** The neighbors of a lane that has replicas of these groups. */
+  /** The nodes to which a lane with replicas of these groups keeps permanent links. */
   public static BitSet ofGroups(ClusterMap map, List<GroupInfo> groups) {
     if (isMesh(map)) {
       return all(map);
@@ -68,7 +72,7 @@ public final class Neighbors {
   }
 
   /**
-   * The neighbors of a router loop, which are its sources of the map.
+   * The nodes to which a router loop keeps permanent links, and from which it gets the cluster map.
    *
    * @param ownNode the node in whose process the loop runs; 0 for a separate router
    */

@@ -116,7 +116,7 @@ public record Pins(List<Entry> entries) {
     return new Pins(left);
   }
 
-  /** Whether the limits on the number of slots hold. */
+  /** Whether the pins respect {@link #SLOTS_MAX} and {@link #PIN_SLOTS_MAX}. */
   public boolean isWithinLimits() {
     return entries.size() <= SLOTS_MAX
         && byAnchor().values().stream().allMatch(slots -> slots.size() <= PIN_SLOTS_MAX);

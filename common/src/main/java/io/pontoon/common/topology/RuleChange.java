@@ -26,16 +26,24 @@ public record RuleChange(
     long keys,
     long bytes,
     String refusal) {
-  /** The most keys that one change moves: a group stores those that it gets in one log entry. */
+  /**
+   * The most keys that one rule change may move, because a group stores all the keys that it
+   * receives in one log entry.
+   */
   public static final int KEYS_MAX = 100_000;
 
-  /** The most bytes that one change moves: commands wait while they are copied. */
+  /**
+   * The most bytes that one rule change may move, because commands wait while the keys are copied.
+   */
   public static final int BYTES_MAX = 32 << 20;
 
-  /** How long the groups may take to find the keys. */
+  /** How long the groups may take to find the keys whose slot changes. */
   public static final long SURVEY_MILLIS = 60_000;
 
-  /** How long the groups may be frozen before it is aborted: half the routers' default deadline. */
+  /**
+   * How long the groups may be frozen before the change is aborted: half of the routers' default
+   * deadline.
+   */
   public static final long COPY_MILLIS = 2_500;
 
   @WhenAbsent public static final RuleChange NONE = begin(0, Phase.OVER, PrefixRules.NONE);
@@ -46,9 +54,15 @@ public record RuleChange(
     OVER,
     /** The groups find the keys that change their slot, and keep serving commands. */
     SURVEY,
-    /** The groups are frozen, and copy those keys into the logs of their next groups. */
+    /**
+     * The groups stop serving commands, and copy the keys whose slot changes into the logs of their
+     * new groups.
+     */
     COPY,
-    /** Committed: routers use the new rules, and each group does as soon as it has switched. */
+    /**
+     * The change is committed. Routers use the new rules, and each group uses them as soon as it
+     * has switched.
+     */
     SWITCH
   }
 
@@ -65,7 +79,7 @@ public record RuleChange(
     return phase != Phase.OVER;
   }
 
-  /** Whether it is committed or aborted. */
+  /** Whether the change is committed or aborted. */
   public boolean isDecided() {
     return phase == Phase.OVER || phase == Phase.SWITCH;
   }

@@ -19,7 +19,7 @@ class RecordEditsTest {
 
   record Outer(long id, Inner inner, List<Integer> numbers, String name) {}
 
-  /** {@link Leaf} as a later build has it. */
+  /** {@link Leaf} with a component that a later build has added. */
   record LaterLeaf(int number, String text, long added) {}
 
   private static Outer random(SplittableRandom random) {

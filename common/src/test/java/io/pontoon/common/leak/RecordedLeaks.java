@@ -13,7 +13,10 @@ import java.util.regex.Pattern;
 
 /** A leak detector that keeps its reports for {@link LeakCheck}, where Netty's only logs them. */
 public final class RecordedLeaks<T> extends ResourceLeakDetector<T> {
-  /** The client libraries under test share this JVM's Netty, and their leaks are not Pontoon's. */
+  /**
+   * Matches leak reports from the client libraries under test, which share this JVM's Netty. Their
+   * leaks are not Pontoon's.
+   */
   private static final Pattern FOREIGN = Pattern.compile("lettuce|redisson|vert\\.?x|reactor");
 
   private static final Queue<String> REPORTS = new ConcurrentLinkedQueue<>();
@@ -28,7 +31,7 @@ public final class RecordedLeaks<T> extends ResourceLeakDetector<T> {
     DETECTORS.add(this);
   }
 
-  /** Netty logs an error unless this older form exists too. */
+  /** Netty logs an error unless this older constructor exists too. */
   public RecordedLeaks(Class<?> type, int samplingInterval, long maxActive) {
     this(type, samplingInterval);
   }
@@ -38,7 +41,7 @@ public final class RecordedLeaks<T> extends ResourceLeakDetector<T> {
    */
   static List<String> take(Predicate<String> isWanted) {
     collect();
-    collect(); // References are queued in batches, so the first batch is complete only now.
+    collect(); // Only now are all references from the first collection queued.
     DETECTORS.forEach(RecordedLeaks::poll);
     List<String> reports = REPORTS.stream().filter(isWanted).toList();
     REPORTS.removeAll(reports);

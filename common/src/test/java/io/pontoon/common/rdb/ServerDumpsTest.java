@@ -62,7 +62,7 @@ class ServerDumpsTest {
     }
   }
 
-  /** A dump with this content and no checksum. */
+  /** Reads a dump that consists of this header and these hex bytes, without a checksum. */
   private static Map<String, String> made(String header, String hex) {
     String all = HexFormat.of().formatHex(header.getBytes(ISO_8859_1)) + hex.replace(" ", "");
     return read(HexFormat.of().parseHex(all + "ff" + "00".repeat(8)));

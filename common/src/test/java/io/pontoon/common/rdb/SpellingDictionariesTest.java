@@ -15,7 +15,8 @@ class SpellingDictionariesTest {
 
   @Test
   void readsTheDictionariesBehindRedisKeys() {
-    // After the keys; one dictionary "d" with the words "b" and "a", each with the score 1.
+    // Auxiliary data that follows the keys: one dictionary "d" with the words "b" and "a", each
+    // with the score 1.
     RdbInput in = auxiliary("0202 0201 05026400 0202 05026200" + ONE + "05026100" + ONE + "00");
     List<String> read = new ArrayList<>();
     SpellingDictionaries.read(in, read::add);

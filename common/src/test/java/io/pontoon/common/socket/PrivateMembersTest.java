@@ -21,7 +21,10 @@ final class PrivateMembersTest {
         Optional.empty(), PrivateMembers.field(ENGINE, "receivedShutdown", int.class, "test"));
   }
 
-  /** The fallbacks are worse, so a Netty update that needs them should be noticed. */
+  /**
+   * Without Netty's private members the code uses worse fallbacks, so an update that renames them
+   * should be noticed.
+   */
   @Test
   void theShippedNettyHasBothMembers() {
     assertNotNull(HalfClosure.using("setFlag"));

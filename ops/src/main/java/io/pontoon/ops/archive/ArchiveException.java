@@ -18,7 +18,7 @@ public final class ArchiveException extends IOException {
     this.isDamage = isDamage;
   }
 
-  /** The archive is intact, but does not have what was asked for. */
+  /** The error for an intact archive that does not have what was asked for. */
   public static ArchiveException refused(String message) {
     return new ArchiveException(message, false, null);
   }

@@ -17,8 +17,9 @@ public record Base(BaseName name, Manifest manifest) {
   }
 
   /**
-   * Whether the cut can be replayed from this base. Group IDs only grow, so a group that the base
-   * lacks was already removed if the base has a group with a higher ID.
+   * Whether the cut can be replayed from this base, because no group's position in it is before the
+   * base's. A group that the base lacks is allowed only if it is newer: IDs only grow, so it was
+   * already removed if the base has a higher ID.
    */
   public boolean precedes(Cut later) {
     SortedMap<Integer, Long> indexes = cut().indexes();

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param sequence the sequence number of its anchor, the last log object that was stored before the
  *     base was taken
- * @param time no write that was sent later is in the base
+ * @param time the base's time; it contains no write that was sent later
  */
 @NullMarked
 public record BaseName(long sequence, long time, String run) {
@@ -43,7 +43,7 @@ public record BaseName(long sequence, long time, String run) {
     return this + "manifest";
   }
 
-  /** The bases that have a manifest among their objects, in the order of the map. */
+  /** The bases whose objects include a manifest, in the iteration order of {@code objects}. */
   static List<BaseName> finished(Map<BaseName, List<String>> objects) {
     return objects.entrySet().stream()
         .filter(base -> base.getValue().contains(base.getKey().manifest()))

@@ -16,9 +16,9 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The place where two clusters continued one timeline, as clones of the same volumes can. A
- * replaced archiver's late upload also shares its number with another object, but belongs to the
- * same history.
+ * The place where two clusters continued one timeline, as clones of the same volumes can. Two log
+ * objects with the same sequence number do not prove a branch: a replaced archiver's late upload
+ * causes that too, within one history.
  *
  * @param first the first object of one branch
  * @param second the first object of the other branch
@@ -92,8 +92,8 @@ public record Branch(LogName first, LogName second) {
     }
 
     /**
-     * Whether the two sides have different histories. Long branches in different ranges count as
-     * different, since they have no entries to compare.
+     * Whether the two sides have different histories. Two long sides with different range numbers
+     * count as different, because they have no entries in common to compare.
      */
     boolean contradicts(Side other) {
       return (Math.min(objects, other.objects) == OBJECTS_COMPARED && !ranges.equals(other.ranges))
@@ -110,7 +110,10 @@ public record Branch(LogName first, LogName second) {
                   .anyMatch(cut -> other.cuts.stream().anyMatch(theirs -> lacks(cut, theirs))));
     }
 
-    /** Whether a cut lacks entries that an earlier one has, as that of an idle cluster would. */
+    /**
+     * Whether a later cut has a lower log index than an earlier cut in some group, as happens if it
+     * comes from an idle clone of the cluster.
+     */
     private static boolean lacks(Cut cut, Cut earlier) {
       Map<Integer, Long> indexes = cut.indexes();
       return cut.time() - earlier.time() > CLOCKS_DIFFER_MILLIS

@@ -29,7 +29,8 @@ public final class Catalog {
   private static final int TRIES = 5;
 
   /**
-   * Object sizes are remembered only above this threshold, because a week has 600,000 log objects.
+   * The size up to which a log object's size is not remembered. That saves memory, because a week
+   * has 600,000 log objects.
    */
   private static final long SMALL_BYTES = 256 << 10;
 
@@ -66,7 +67,10 @@ public final class Catalog {
     }
   }
 
-  /** The timeline from its newest base on. Its size does not depend on the retention. */
+  /**
+   * Reads the timeline from its newest base on, so the cost does not depend on the retention
+   * period.
+   */
   public static Catalog readNewest(Timeline timeline) throws IOException {
     Catalog catalog = new Catalog(timeline);
     catalog.readMarker();
@@ -128,7 +132,10 @@ public final class Catalog {
     separateUnreachedBases();
   }
 
-  /** Gives a base its own range if a gap began before the log had reached the base's position. */
+  /**
+   * Moves a base into a range of its own if a gap in the log began before the log had reached the
+   * base's time.
+   */
   private void separateUnreachedBases() {
     for (int i = ranges.size() - 2; i >= 0; i--) {
       Range range = ranges.get(i);
@@ -153,8 +160,9 @@ public final class Catalog {
   }
 
   /**
-   * Whether a log object has the number and run of the marker's object, but another name. A run
-   * stores only one object under each number.
+   * Whether a log object has the same sequence number and run as the one that the marker names, but
+   * a different name. It must have been renamed, because a run stores only one object under each
+   * number.
    */
   private boolean isRenamed(LogName log) {
     return marked != null
@@ -236,7 +244,10 @@ public final class Catalog {
     return timeline;
   }
 
-  /** The ranges, oldest first. A range without a base cannot be restored. */
+  /**
+   * The ranges, which are the stretches of log without a gap, oldest first. A range without a base
+   * cannot be restored.
+   */
   public List<Range> ranges() {
     return ranges;
   }
@@ -246,7 +257,7 @@ public final class Catalog {
     return ranges.stream().flatMap(range -> range.bases().stream()).toList();
   }
 
-  /** Why the other bases with a manifest cannot be used. */
+  /** The errors of the bases that have a manifest but cannot be used. */
   public List<IOException> unusableBases() {
     return List.copyOf(unusableBases.values());
   }
@@ -284,7 +295,10 @@ public final class Catalog {
             .formatted(timeline.url(marked), Times.shown(ranges.getLast().end())));
   }
 
-  /** The problems that names, markers and manifests reveal. */
+  /**
+   * The problems that can be seen from object names, markers and manifests alone, without reading
+   * the log.
+   */
   public List<IOException> problems() {
     List<IOException> problems = new ArrayList<>(unusableBases.values());
     Stream.of(branch == null ? null : branch.failure(timeline), missingEnd(), markerDamage)
@@ -293,14 +307,17 @@ public final class Catalog {
     return problems;
   }
 
-  /** Begins to download log objects, which {@link Timeline#log(LogName, Reads)} takes in order. */
+  /**
+   * Begins to download log objects, which {@link Timeline#log(LogName, Reads)} then reads in order.
+   */
   public Reads download(List<LogName> names) {
     return timeline.logs(names, name -> largeSizes.getOrDefault(name, SMALL_BYTES));
   }
 
   /**
-   * The pauses of a range that has a base, the oldest first. The marker has the newest ones. Older
-   * ones are searched for where the log's names show a restart or a long interval.
+   * The pauses (periods without restorable points) of a range that has a base, the oldest first.
+   * The marker lists the newest ones. For older ones, the log objects are read whose names show an
+   * archiver restart or a long interval.
    */
   public List<Pause> pauses(Range range) throws IOException {
     Set<Pause> pauses = new HashSet<>(marker.pausesOf(range));
@@ -326,12 +343,15 @@ public final class Catalog {
         .toList();
   }
 
-  /** The objects whose names are not of this format. */
+  /** The objects in the timeline's directory whose names do not fit the archive's format. */
   public List<String> foreign() {
     return foreign;
   }
 
-  /** The newest base that needs a log object; the oldest, if the object precedes them all. */
+  /**
+   * The newest base whose replay needs this log object; the oldest base if the object precedes all
+   * bases.
+   */
   public Base baseOf(LogName log) {
     List<Base> bases = bases();
     return bases.reversed().stream()
@@ -352,7 +372,10 @@ public final class Catalog {
     }
   }
 
-  /** Passes the flushes that can be undone to {@code then}, the oldest first. */
+  /**
+   * Passes to {@code then} each flush of the range whose preceding state can be restored, the
+   * oldest first.
+   */
   public void flushes(Range range, Consumer<Flush> then, Consumer<IOException> onDamage)
       throws IOException {
     flushesWithBases(range, (flush, _) -> then.accept(flush), onDamage);

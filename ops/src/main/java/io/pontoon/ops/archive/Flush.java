@@ -9,14 +9,16 @@ import org.jspecify.annotations.NullMarked;
  * The point just before a FLUSHALL, FLUSHDB or SWAPDB.
  *
  * @param id the argument of {@code --before-flush}
- * @param cut the last entries before the one that executes it
- * @param loop with {@code number}, the transaction that must not be committed; both 0 if none
+ * @param cut each group's last log entry before the one that executes the flush
+ * @param loop with {@code number}, identifies the flush's transaction, which a restore must not
+ *     commit; both are 0 without a transaction
  * @param offset without a transaction: where the command begins in the only group's next entry
  */
 @NullMarked
 public record Flush(String id, String command, Cut cut, long loop, long number, int offset) {
   /**
-   * A transaction with a flush, until the logs have been read to a cut after its commit.
+   * A transaction that contains a flush. It is tracked until the logs have been read up to a cut
+   * after its commit.
    *
    * @param groups all participating groups
    * @param prepared the groups whose part was seen

@@ -65,8 +65,8 @@ final class LogChain {
   }
 
   /**
-   * Adds the valid one of several objects with the same number, which a replaced archiver's late
-   * upload can cause. The successor names the valid one.
+   * Chooses among several log objects with the same sequence number, which a replaced archiver's
+   * late upload can cause. It adds the one that the next object names as its predecessor.
    */
   private void addOneOf(List<LogName> rivals) throws IOException {
     LogObject successor =
@@ -76,8 +76,8 @@ final class LogChain {
   }
 
   /**
-   * Returns null if the object cannot be used. The error is reported later, if the object is
-   * needed.
+   * Reads a log object. Returns null if the object cannot be used. The error is reported later, if
+   * the object is needed.
    */
   private @Nullable LogObject read(@Nullable LogName name) throws IOException {
     try {

@@ -10,7 +10,10 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 @SuppressWarnings("ArrayRecordComponent") // These records are never compared.
 public record LogEntry(int group, long index, long term, byte[] payload) {
-  /** The term and a CRC of the payload, which tell this entry from that of another history. */
+  /**
+   * A checksum of the term and the payload, which distinguishes this entry from one at the same
+   * index in another history.
+   */
   public long checksum() {
     CRC32C crc = new CRC32C();
     crc.update(payload);

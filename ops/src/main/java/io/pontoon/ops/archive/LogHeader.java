@@ -13,7 +13,8 @@ import org.jspecify.annotations.NullMarked;
  * @param loggedBytes the size of all entries of the timeline so far
  * @param positions the last complete entry of each group, up to the end of this object
  * @param cuts the cuts whose entries are all in this object or before it, the oldest first
- * @param pending lets another archiver continue the index of flushes
+ * @param pending the unfinished transactions with flushes, so that another archiver can continue to
+ *     index them
  * @param recordsPauses false in the objects of release 0.5.0
  * @param pauses the pauses that end at one of the cuts
  * @param options the options in force at the object's beginning, and each change; none before
@@ -32,7 +33,10 @@ public record LogHeader(
     boolean recordsPauses,
     List<Pause> pauses,
     List<Options> options) {
-  /** The CONFIG options that the router knew from the cut with this time on. */
+  /**
+   * The CONFIG options that were in force, according to the router, from the cut at {@code time}
+   * on.
+   */
   public record Options(long time, ClusterSettings settings) {}
 
   /** The last consistent cut. If this object has none, returns an empty cut at the given time. */

@@ -21,7 +21,7 @@ public record LogName(long sequence, long time, String run, int range, boolean h
       Pattern.compile(
           "log/(\\d{12})-(" + Times.IN_NAME + ")-([0-9a-f]{16})-([1-9]\\d{0,8})(-flush)?");
 
-  /** Null if the text is not such a name. */
+  /** Parses a log object's name; returns null if the text is not one. */
   public static @Nullable LogName parse(String text) {
     Matcher parts = FORM.matcher(text);
     try {
@@ -29,7 +29,7 @@ public record LogName(long sequence, long time, String run, int range, boolean h
           ? new LogName(
               Long.parseLong(parts.group(1)),
               Times.ofName(parts.group(2)),
-              parts.group(3).intern(), // A week has 600,000 names, and few runs.
+              parts.group(3).intern(), // 600,000 names a week share a few run IDs.
               Integer.parseInt(parts.group(4)),
               parts.group(5) != null)
           : null;

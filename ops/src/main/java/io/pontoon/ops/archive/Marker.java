@@ -18,8 +18,8 @@ public record Marker(String log, List<String> manifests, List<Pause> pauses) {
   public static final Marker NONE = new Marker("", List.of(), List.of());
 
   /**
-   * The pauses of a range. One that began before the range belongs to another range, even if a
-   * wrong clock made it overlap this one.
+   * The marker's pauses that belong to a range. A pause that began before the range is excluded,
+   * even if a wrong clock made it overlap the range.
    */
   public List<Pause> pausesOf(Range range) {
     return pauses.stream().filter(pause -> pause.from() >= range.logs().getFirst().time()).toList();

@@ -6,14 +6,15 @@ import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * A time without points in which the cluster may have taken writes: no archiver ran, its cuts
- * failed, or its clock was in doubt. Both ends can be restored. It is durable: components may only
- * be added, at the end.
+ * A period without restorable points in which the cluster may have accepted writes, because no
+ * archiver ran, its cuts failed, or its clock was unreliable. The points at both ends can be
+ * restored. It is durable: components may only be added, at the end.
  */
 @NullMarked
 public record Pause(long from, long to) {
   /**
-   * The longest normal interval between points, even when idle. A longer one may be a clock jump.
+   * The longest normal interval between restorable points, even in an idle cluster. A longer one
+   * may be a clock jump.
    */
   public static final long LONGEST_IDLE_MILLIS = 150_000;
 
@@ -21,7 +22,10 @@ public record Pause(long from, long to) {
     return from < time && time < to;
   }
 
-  /** The pauses that end in an object. Release 0.5.0 did not record them, so they are inferred. */
+  /**
+   * The pauses that end in a log object. Release 0.5.0 did not record pauses, so for its objects
+   * they are inferred.
+   */
   public static List<Pause> in(LogObject object, LogObject previous) {
     if (object.header().recordsPauses()) {
       return object.header().pauses();

@@ -15,7 +15,10 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 public final class Pruning {
-  /** The manifest of a replaced archiver's base may still arrive this long after the next base. */
+  /**
+   * How long after a later base was taken the manifest of a replaced archiver's base may still
+   * arrive.
+   */
   private static final long LATE_UPLOAD_MILLIS = 3_600_000;
 
   /** The greatest sequence number that a name can hold. */
@@ -45,7 +48,7 @@ public final class Pruning {
     this.progress = progress;
   }
 
-  /** Returns how many objects it deleted. */
+  /** Prunes the timeline, and returns how many objects were deleted. */
   public static int run(Timeline timeline, Retention retention, Consumer<String> progress)
       throws IOException {
     return run(timeline, retention, true, progress).objects();
@@ -103,11 +106,12 @@ public final class Pruning {
         timeline.markPruned(oldest);
       }
     } catch (StoreException failed) {
-      // A full store must still be pruned. Readers then report a loss until pruning has ended.
+      // A full store rejects the marker, but must still be pruned. Readers then report lost objects
+      // until pruning has ended.
     }
   }
 
-  /** Null if the manifest cannot be used. */
+  /** Reads a base's manifest; returns null if it cannot be used. */
   private @Nullable Base read(BaseName name) throws IOException {
     try {
       return timeline.base(name);
@@ -121,7 +125,8 @@ public final class Pruning {
 
   /**
    * Deletes the unfinished bases before this one. An archiver takes one base at a time, so they
-   * will never finish. Each manifest is requested first, because a listing may omit it.
+   * will never finish. Before a base is deleted, its manifest is requested by name, because a
+   * listing may omit an existing one.
    */
   private void deleteUnfinishedBefore(BaseName later) throws IOException {
     for (Map.Entry<BaseName, List<String>> base : objects.entrySet()) {
@@ -150,12 +155,13 @@ public final class Pruning {
   }
 
   /**
-   * Checks a base before it becomes the oldest, because the older bases may be the last intact
-   * ones.
+   * Whether a base can be restored. Pruning checks this before it deletes the older bases, which
+   * may be the last intact ones.
    */
   private boolean isIntact(Base base) throws IOException {
     progress.accept("checking the base of " + Times.shown(base.name().time()));
-    // A replaced archiver's late upload shares its number, and the log may continue from either.
+    // If two log objects have the anchor's number, one is a replaced archiver's late upload, and
+    // the log may continue from either.
     if (timeline.firstNames(LogName.prefix(base.name().sequence()), "").size() != 1) {
       return false;
     }

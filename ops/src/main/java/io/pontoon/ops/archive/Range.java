@@ -15,7 +15,7 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public record Range(List<LogName> logs, List<Base> bases) {
-  /** The time of the last point. */
+  /** The time of the range's last restorable point. */
   public long end() {
     long logged = logs.getLast().time();
     return bases.isEmpty() ? logged : Math.max(logged, bases.getLast().name().time());
@@ -32,15 +32,19 @@ public record Range(List<LogName> logs, List<Base> bases) {
     return false;
   }
 
-  /** The anchor of a base, and the log objects after it. */
+  /**
+   * The log objects from a base's anchor on. The anchor is the last log object stored before the
+   * base was taken.
+   */
   public List<LogName> logsFrom(Base base) {
     return logs.subList((int) (base.name().sequence() - logs.getFirst().sequence()), logs.size());
   }
 
   /**
    * The bases from which the point before a flush can be replayed, the newest first. A base that
-   * has none of the flush's groups may be from after their removal, which only its time shows. The
-   * flush's own time is not compared, because it comes from a leader's clock.
+   * has none of the flush's groups may have been taken after they were removed, so it is accepted
+   * only if it is not newer than {@code listedIn}. The flush's own time is not compared, because it
+   * comes from a leader's clock.
    *
    * @param listedIn the log object that lists the flush
    */

@@ -7,8 +7,9 @@ import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * How much history pruning keeps. A base must be old enough by the clock, and also by the log that
- * follows it. A long time without log objects may be a clock jump, so it does not count.
+ * How much history pruning keeps. A base expires only if it is old enough by the clock, and the log
+ * after it also covers the retention period. A long interval without log objects may be a clock
+ * jump, so it does not count towards that period.
  *
  * @param millis the period that stays restorable
  * @param now the time by the caller's clock
@@ -23,7 +24,7 @@ public record Retention(long millis, long now, long measuredMillis) {
     return now - millis;
   }
 
-  /** The bases that are older than the period. {@code bases} must be in log order. */
+  /** The bases that are older than the retention period. {@code bases} must be in log order. */
   List<BaseName> expired(Timeline timeline, List<BaseName> bases) throws StoreException {
     List<BaseName> old = bases.stream().filter(base -> base.time() <= keptFrom()).toList();
     if (old.isEmpty() || millis == 0) {

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The objects of one history of one cluster, under {@code v1/ID/}. The content of a log object or a
- * manifest is, before it is sealed:
+ * manifest is, before it is compressed and encrypted:
  *
  * <pre>format 4 | cluster version 4 | length 4 | LogHeader or Manifest | entry fragments</pre>
  */
@@ -36,8 +36,8 @@ public record Timeline(ObjectStore store, Sealer sealer, String id) {
   private static final String ROOT = "v" + FORMAT + "/";
 
   /**
-   * The prefix of markers. They are stored outside their timelines, because release 0.5.0 would
-   * report them as foreign objects there.
+   * The prefix of the markers' names. Markers are stored outside their timeline's directory,
+   * because release 0.5.0 would report them as foreign objects there.
    */
   private static final String MARKERS = "markers/";
 
@@ -51,8 +51,8 @@ public record Timeline(ObjectStore store, Sealer sealer, String id) {
   /** All timelines in the store, in the order of their IDs. */
   public static List<Timeline> all(ObjectStore store, Sealer sealer) throws IOException {
     Set<String> ids = new TreeSet<>(store.directories(ROOT));
-    // Include the markers: if the listing omitted a timeline, another cluster's could appear to be
-    // the only one.
+    // Also find timelines by their markers. If the listing omitted one, another cluster's timeline
+    // could appear to be the only one.
     for (ObjectStore.Entry marker : store.listAll(MARKERS)) {
       String id = marker.name().substring(MARKERS.length());
       if (!id.endsWith(PRUNED)
@@ -67,7 +67,7 @@ public record Timeline(ObjectStore store, Sealer sealer, String id) {
         .toList();
   }
 
-  /** The timeline with this ID, or all if it is null; at least one. */
+  /** The timeline with this ID, or all timelines if the ID is null. Throws if there is none. */
   public static List<Timeline> named(ObjectStore store, Sealer sealer, @Nullable String id)
       throws IOException {
     List<Timeline> all = all(store, sealer);
@@ -98,14 +98,17 @@ public record Timeline(ObjectStore store, Sealer sealer, String id) {
     return found.getFirst();
   }
 
-  /** Fails unless objects can be stored. Only pruning needs the right to delete them. */
+  /**
+   * Fails unless objects can be stored. A failure to delete the test object is ignored, because
+   * only pruning needs that permission.
+   */
   public static void checkWritable(ObjectStore store, Sealer sealer) throws StoreException {
     String name = ROOT + "write-test";
     store.put(name, sealer.seal(name, new byte[0]));
     try {
       store.delete(name);
     } catch (StoreException stays) {
-      // The object is outside every timeline, and the next start replaces it.
+      // The test object is outside every timeline, and the next start replaces it.
     }
   }
 
@@ -127,7 +130,9 @@ public record Timeline(ObjectStore store, Sealer sealer, String id) {
     return relative(store.listAll(path(prefix), after.isEmpty() ? "" : path(after)));
   }
 
-  /** All objects above {@code after}, with their names relative to the timeline. */
+  /**
+   * All objects whose names sort after {@code after}, with their names relative to the timeline.
+   */
   Stream<ObjectStore.Entry> entries(String after) throws StoreException {
     int prefix = path("").length();
     return store.listAll(path(""), after.isEmpty() ? "" : path(after)).stream()
@@ -158,7 +163,8 @@ public record Timeline(ObjectStore store, Sealer sealer, String id) {
   }
 
   /**
-   * Whether a base that was listed is gone. Pruning deletes a manifest before all that it needs.
+   * Whether a base that was listed has since been pruned. Pruning deletes a base's manifest before
+   * any object that the base needs.
    */
   public boolean isPruned(BaseName base) throws StoreException {
     try {
@@ -230,7 +236,7 @@ public record Timeline(ObjectStore store, Sealer sealer, String id) {
     return sealer.open(path(name), store.get(path(name)));
   }
 
-  /** The content of a log object or a manifest. */
+  /** Encodes a log object or a manifest, before compression and encryption. */
   public static byte[] content(int clusterVersion, Record header, ByteWriter fragments) {
     byte[] encoded = MessageCodec.encode(header);
     return ByteBuffer.allocate(PREFIX_BYTES + encoded.length + fragments.length())

@@ -8,7 +8,10 @@ import java.util.Base64;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
-/** Dumps before release 0.7.0 name neither their release nor their options. */
+/**
+ * Infers the announced Redis version of dumps from before release 0.7.0, which record neither their
+ * release nor their options.
+ */
 @NullMarked
 final class OldDumps {
   private static final Instant RELEASE_0_6_0 = Instant.parse("2027-01-02T00:00:00Z");
@@ -16,8 +19,9 @@ final class OldDumps {
   private OldDumps() {}
 
   /**
-   * Whether such a dump shows that its cluster announced Redis 7.4.0: it is older than release
-   * 0.6.0, or it has indexes on JSON and all of them were created under that version.
+   * Whether a dump without options comes from a cluster that announced Redis 7.4.0. That is so if
+   * it is older than release 0.6.0, or it has indexes on JSON and all of them were created under
+   * that version.
    *
    * @param catalog the value of its search catalog's field; empty if it has none
    */
@@ -36,7 +40,7 @@ final class OldDumps {
       return !onJson.isEmpty()
           && onJson.stream().noneMatch(each -> each.has(IndexDefinition.Option._STRICT_ARRAYS));
     } catch (IllegalArgumentException | SearchException damaged) {
-      return false; // The restore reports this error when it creates the indexes.
+      return false; // Reported later, when the indexes are created.
     }
   }
 }

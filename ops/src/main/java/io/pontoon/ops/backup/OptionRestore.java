@@ -18,8 +18,8 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives a cluster the CONFIG options of a backup, except those that it has set itself. Each option
- * gets one line of output, which says whether it was set or why it was left.
+ * Sets a backup's CONFIG options in a cluster, except options that already have an explicit value
+ * there. Each option gets one line of output, which says whether it was set or why not.
  */
 @NullMarked
 public final class OptionRestore {
@@ -57,8 +57,8 @@ public final class OptionRestore {
   }
 
   /**
-   * Sets the remaining options, unless the restore was incomplete: they could then harm the next
-   * attempt.
+   * Sets the options that were postponed until after the keys. It skips them if the restore was
+   * incomplete, because they could harm the next attempt.
    */
   public void afterKeys(boolean isComplete) {
     if (isComplete) {
@@ -115,7 +115,10 @@ public final class OptionRestore {
         : List.of(chosen.split(",", -1)).contains(name);
   }
 
-  /** Why a limit or a policy would cost restored keys or later writes; empty if they fit. */
+  /**
+   * Why setting this memory limit or eviction policy would evict restored keys or refuse later
+   * writes; empty if the keys fit.
+   */
   private Optional<String> memoryRisk(String name, Map<String, String> memory) {
     long used = Long.parseLong(memory.getOrDefault("used_memory", "0"));
     String value = options.getOrDefault(name, "");

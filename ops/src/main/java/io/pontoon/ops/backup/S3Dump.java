@@ -27,7 +27,7 @@ public final class S3Dump implements AutoCloseable {
   private volatile @Nullable Path staging;
   private volatile String progress = "waiting for the store";
 
-  /** Sends no request yet. */
+  /** Creates the client without sending a request. */
   public S3Dump(String url, ArchiveConfig config, Map<String, String> environment)
       throws StartupException {
     S3Location location = S3Location.parse(url);
@@ -66,7 +66,7 @@ public final class S3Dump implements AutoCloseable {
     return staged;
   }
 
-  /** Deletes the older backups beside this one, as {@link BackupDirectory#prune} does. */
+  /** Deletes the older backups in the same S3 directory, as {@link BackupDirectory#prune} does. */
   public void prune(int keep) throws StoreException {
     ObjectStore store = files.store();
     List<String> names =

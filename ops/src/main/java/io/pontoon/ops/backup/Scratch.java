@@ -20,7 +20,7 @@ public final class Scratch implements AutoCloseable {
     return directory.resolve(name);
   }
 
-  /** Frees the space of one entry early. */
+  /** Deletes one file of the directory early, to free its space. */
   public void delete(String name) throws IOException {
     BackupDirectory.delete(resolve(name));
   }

@@ -85,8 +85,8 @@ public final class TargetFit implements Snapshots.Keys {
   }
 
   /**
-   * Whether the cluster is below this version. Only writes depend on the version, so it probes by
-   * deleting a key that does not exist.
+   * Whether the cluster version is below {@code version}. Only writes are refused at a lower
+   * version, so this probes by deleting from a key that does not exist.
    */
   private static boolean lacksVersion(Endpoint target, int version) {
     try (SourceServer server = new SourceServer(target)) {
@@ -131,7 +131,7 @@ public final class TargetFit implements Snapshots.Keys {
     return size;
   }
 
-  /** Search indexes need the same cluster version as module types. */
+  /** Checks the dump's search indexes, which need the same cluster version as module types. */
   @Override
   public void about(String name, String value) {
     if (!name.equals(RdbWriter.SEARCH_CATALOG)) {
@@ -150,7 +150,10 @@ public final class TargetFit implements Snapshots.Keys {
     }
   }
 
-  /** {@code FLUSHALL} keeps the libraries, so a cluster without keys may still have some. */
+  /**
+   * Checks a function library of the dump for conflicts. {@code FLUSHALL} keeps libraries, so even
+   * a cluster without keys may have some.
+   */
   @Override
   public void function(byte[] code) {
     if (libraries.contains(code)) {
@@ -169,7 +172,7 @@ public final class TargetFit implements Snapshots.Keys {
             });
   }
 
-  /** The names that a library occupies. Function names ignore case. */
+  /** The names that a library defines: its own and those of its functions, which ignore case. */
   private static Set<String> names(byte[] code) {
     try {
       Script library = Script.library(code);
@@ -177,7 +180,7 @@ public final class TargetFit implements Snapshots.Keys {
       library.functions().forEach(each -> names.add(each.name().toLowerCase(Locale.ROOT)));
       return names;
     } catch (ScriptException invalid) {
-      return Set.of(); // The cluster decides about a library that does not compile here.
+      return Set.of(); // It does not compile here; the cluster decides.
     }
   }
 

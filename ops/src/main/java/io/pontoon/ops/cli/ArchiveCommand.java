@@ -425,8 +425,8 @@ final class ArchiveCommand implements Runnable {
     }
 
     /**
-     * Whether another timeline has a later point. The others are read first, so that a timeline
-     * that is still being written has the latest point.
+     * Whether another timeline has a later restorable point than {@code doomed}. The others are
+     * read first, so that {@code doomed} appears newest if it is still being written.
      */
     private static boolean isSuperseded(Timeline doomed) throws IOException {
       long latest = 0;
@@ -468,7 +468,7 @@ final class ArchiveCommand implements Runnable {
 
     @Mixin private AccessOptions access;
 
-    /** Accepted so that one set of flags serves all verbs. */
+    /** Unused, but accepted so that all {@code archive} verbs take the same flags. */
     @Mixin ArchiveOptions unusedSettings;
 
     @Override
@@ -493,7 +493,8 @@ final class ArchiveCommand implements Runnable {
     }
 
     /**
-     * Gives a live archiver time to store the writes so far. Returns the lag; empty if it is off.
+     * Waits for a running archiver to store the writes so far. Returns its lag, or an empty text if
+     * archiving is off.
      */
     private static String awaitLastWrites(ClusterPort cluster) {
       long began = Clock.system().monotonicNanos();

@@ -34,7 +34,9 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 
-/** {@code pontoon cli}, and its one-shot verbs as verbs of {@code pontoon}. */
+/**
+ * {@code pontoon cli}. Its one-shot verbs are also available directly as verbs of {@code pontoon}.
+ */
 @NullMarked
 @Command(
     name = "cli",
@@ -236,7 +238,10 @@ final class CliCommand implements Callable<Integer> {
         database == null ? url.database() : database);
   }
 
-  /** The same host, login and TLS in the form that {@link ServerUrl} reads. */
+  /**
+   * Converts an HTTP URL to a Redis URL with the same host, login and use of TLS, which {@link
+   * ServerUrl} can parse.
+   */
   private static String asRedisUrl(String http) {
     String url = http.strip().replaceFirst("/$", "");
     boolean isSecure = url.regionMatches(true, 0, "https", 0, 5);
@@ -254,13 +259,16 @@ final class CliCommand implements Callable<Integer> {
     }
   }
 
-  @SuppressWarnings("SystemConsoleNull") // Java 25 returns null again without a terminal.
+  @SuppressWarnings("SystemConsoleNull") // From Java 25 on, it is null without a terminal.
   private static boolean isTerminal() {
     Console console = System.console();
     return console != null && console.isTerminal();
   }
 
-  /** Also takes {@code pontoon cli HOST PORT}, unless HOST is the name of a command. */
+  /**
+   * The server's address as the user gave it. {@code pontoon cli HOST PORT} is accepted too, unless
+   * HOST is the name of a command.
+   */
   private String serverText() throws StartupException {
     boolean unnamed = server == null && host == null && port == null;
     if (unnamed

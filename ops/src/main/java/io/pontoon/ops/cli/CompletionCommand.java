@@ -8,7 +8,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 
-/** {@code pontoon completion}. One script serves both shells. */
+/** {@code pontoon completion}. It prints one script that works in both bash and zsh. */
 @NullMarked
 @Command(
     name = "completion",

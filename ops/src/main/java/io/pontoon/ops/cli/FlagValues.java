@@ -10,7 +10,7 @@ import org.jspecify.annotations.NullMarked;
 final class FlagValues {
   private FlagValues() {}
 
-  /** A bare number is seconds, as in curl and redis-cli. */
+  /** Parses a duration into ms. A number without a unit means seconds, as in curl and redis-cli. */
   static int millis(String flag, String text) throws StartupException {
     return parse(
         flag, ValueKind.duration("1ms", "24d"), text.matches("[0-9.]+") ? text + "s" : text);

@@ -103,7 +103,7 @@ final class MigrateCommand implements Callable<Integer> {
       Path config = home.resolve(LocalProcess.CONFIG);
       Path data = Files.exists(config) ? home.resolve("data") : home;
       if (DataMigration.isDataDirectory(data)) {
-        Disk.readOnly(data).close(); // change no node while another one runs
+        Disk.readOnly(data).close(); // fails early if any of the nodes is running
         settingsOf.put(data, Files.exists(config) ? config : settings);
       }
     }

@@ -24,7 +24,10 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The options of {@code pontoon restore} that choose a point of an archive, and its dump. */
+/**
+ * The options of {@code pontoon restore} that choose a point in an archive, and the replay of that
+ * point into a dump.
+ */
 @NullMarked
 final class RestorePoint {
   private static final String LOGS = "logs";
@@ -108,7 +111,8 @@ final class RestorePoint {
       try {
         return writeDump(catalog, scratch, file, progress, out);
       } catch (IOException failed) {
-        // If the archiver has pruned the base during its download, a newer one may have the point.
+        // If the archiver has pruned the base during the download, try again: a newer base may
+        // reach the requested point.
         if (tries == TRIES
             || !ArchiveException.isDamage(failed)
             || catalog.bases().isEmpty()

@@ -17,7 +17,10 @@ import picocli.CommandLine.Model.CommandSpec;
  */
 @NullMarked
 final class SettingFlags {
-  /** The settings that differ between processes, which the verbs set themselves. */
+  /**
+   * The settings that differ between a cluster's processes, which {@code dev} and {@code cluster
+   * start} set themselves.
+   */
   private static final Set<String> OWN =
       Set.of("node.id", "node.port", "data-dir", "router.port", "cluster.nodes");
 

@@ -25,7 +25,9 @@ import org.jspecify.annotations.Nullable;
 /** Runs a workload. Each client has one connection and one request in flight. */
 @NullMarked
 public final class Benchmark {
-  /** Loading and deleting send this many commands at once, or about this many bytes. */
+  /**
+   * The most commands, and the approximate bytes, in one pipeline while keys are loaded or deleted.
+   */
   private static final int BATCH_COMMANDS = 500;
 
   private static final int BATCH_BYTES = 1 << 20;
@@ -64,7 +66,7 @@ public final class Benchmark {
     forAllKeys("DEL");
   }
 
-  /** Returns the sum of the integer replies. */
+  /** Sends the command {@code name} for every key, and returns the sum of the integer replies. */
   private long forAllKeys(String name) {
     long sum = 0;
     CommandBytes batch = new CommandBytes();
@@ -140,7 +142,7 @@ public final class Benchmark {
     final Operation operation;
     final long end;
 
-    /** In nanoseconds, to two significant digits. */
+    /** The request latencies in nanoseconds, to two significant digits. */
     final Histogram latencies = new AtomicHistogram(Long.MAX_VALUE, 2);
 
     final LongAdder errors = new LongAdder();

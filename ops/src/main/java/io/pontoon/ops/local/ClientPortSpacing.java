@@ -14,8 +14,9 @@ import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Moves the client ports of a migrated local cluster apart. The first format gave each node one
- * port, next to the previous node's. Today a node listens on one port for each of its lanes.
+ * Moves the client ports of a migrated local cluster apart. Clusters in the first data format gave
+ * their nodes consecutive ports, one each, whereas a node now listens on one port for each of its
+ * lanes.
  */
 @NullMarked
 public final class ClientPortSpacing {

@@ -21,7 +21,8 @@ public final class SecretFile {
   private SecretFile() {}
 
   /**
-   * Returns the file in {@code dir}. If there is none, creates one that only its owner may read.
+   * Returns the secret file in {@code dir}. If there is none, creates one that only its owner may
+   * read.
    */
   public static Path in(Path dir) throws StartupException {
     Path file = dir.toAbsolutePath().resolve(NAME);

@@ -18,7 +18,7 @@ import picocli.CommandLine.Spec;
 /** A picocli mixin with a flag for each {@code archive.} setting, and a file that has them. */
 @NullMarked
 public final class ArchiveOptions {
-  /** Puts these options after the command's own in its help. */
+  /** The sort position that puts these options after a command's own options in its help. */
   private static final int HELP_ORDER = 1000;
 
   private final Map<String, String> flags = new LinkedHashMap<>();

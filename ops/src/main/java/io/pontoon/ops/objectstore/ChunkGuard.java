@@ -32,7 +32,7 @@ final class ChunkGuard {
   private final @Nullable SecretKey key;
   private int chunks;
 
-  /** The key must be used for this object only, because the nonces are counted from 0. */
+  /** The key must not be used for any other object, because the nonces always start at 0. */
   ChunkGuard(byte[] header, @Nullable SecretKey key) {
     this.header = header;
     this.key = key;
@@ -88,7 +88,7 @@ final class ChunkGuard {
     int at = input.arrayOffset() + input.position();
     int end = at + input.remaining();
     if (mode == Cipher.DECRYPT_MODE) {
-      return cipher.doFinal(input.array(), at, end - at); // The cipher buffers until the tag.
+      return cipher.doFinal(input.array(), at, end - at); // Decryption buffers everything.
     }
     byte[] output = new byte[cipher.getOutputSize(end - at)];
     int written = 0;

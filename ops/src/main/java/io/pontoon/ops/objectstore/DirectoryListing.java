@@ -21,7 +21,7 @@ final class DirectoryListing {
   private final int limit;
   private final NavigableMap<String, Entry> found = new TreeMap<>();
 
-  /** Whether names above the greatest one found are left out. */
+  /** Whether the scan ignores names that sort after the greatest one already found. */
   private boolean isClosed;
 
   DirectoryListing(Path root, String prefix, String after, int limit) {
@@ -33,7 +33,8 @@ final class DirectoryListing {
 
   /**
    * Reads the listing. A scan of a directory can miss a new file and see a newer one, which would
-   * look like a lost log object. A second scan therefore fills in the names below the greatest.
+   * look like a lost log object. A second scan therefore adds any missed names that sort before the
+   * greatest name of the first scan.
    */
   List<Entry> read() throws IOException {
     String directory = prefix.substring(0, prefix.lastIndexOf('/') + 1);
@@ -58,7 +59,10 @@ final class DirectoryListing {
     }
   }
 
-  /** Whether a file of this name, or one in a directory of this name, can belong to the result. */
+  /**
+   * Whether a file with this name, or any file in a directory with this name, can belong to the
+   * listing.
+   */
   private boolean mayBeWanted(String name) {
     return name.startsWith(prefix)
         && (name.compareTo(after) > 0 || (name + '/' + Character.MAX_VALUE).compareTo(after) > 0)
@@ -80,7 +84,7 @@ final class DirectoryListing {
         }
       }
     } catch (NoSuchFileException deleted) {
-      // Pruning may run at the same time.
+      // Pruning may have deleted the file meanwhile.
     }
   }
 }

@@ -122,7 +122,10 @@ public final class DirectoryStore implements ObjectStore {
     return find(prefix, after, Integer.MAX_VALUE);
   }
 
-  /** Looks for one object in each directory, instead of listing them all. */
+  /**
+   * Lists the directories that hold objects. It stops at the first object in each directory,
+   * instead of listing them all.
+   */
   @Override
   public List<String> directories(String prefix) throws StoreException {
     List<String> names = new ArrayList<>();

@@ -24,8 +24,8 @@ import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The keys of a key file, which encrypt the random key of each object. The first encrypts and all
- * decrypt, so a rotation adds a line at the top. No message repeats a line of the file.
+ * The keys of a key file, which encrypt the random key of each object. The first key encrypts and
+ * any of them decrypts, so a rotation adds a line at the top. Error messages never quote the file.
  */
 @NullMarked
 public final class MasterKeys {

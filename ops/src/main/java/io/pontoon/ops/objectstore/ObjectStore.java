@@ -12,7 +12,10 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public interface ObjectStore extends AutoCloseable {
-  /** The largest object that {@link #get} returns: the largest sealed one, rounded up. */
+  /**
+   * The size limit of an object that {@link #get} returns: the largest output of {@link Sealer},
+   * rounded up.
+   */
   int OBJECT_BYTES_MAX = Sealer.CONTENT_BYTES_MAX + (1 << 20);
 
   /** The maximum number of entries in a page, as in S3. */
@@ -21,7 +24,7 @@ public interface ObjectStore extends AutoCloseable {
   /** An object's name, and its size in bytes. */
   record Entry(String name, long size) {}
 
-  /** Entries in the order of their names. A page that has more after it is not empty. */
+  /** One page of a listing, sorted by name. If {@code hasMore} is true, the page is not empty. */
   record Page(List<Entry> entries, boolean hasMore) {}
 
   /** Stores or replaces an object, atomically and durably. A failed call may have stored it. */
@@ -87,8 +90,8 @@ public interface ObjectStore extends AutoCloseable {
   }
 
   /**
-   * From here on, calls wait for minutes while a remote store is unavailable. This suits commands
-   * that would have to begin again; the archiver repeats its own calls.
+   * Makes later calls retry for minutes while a remote store is unavailable. This suits commands
+   * that would otherwise have to start over; the archiver does its own retries instead.
    */
   default void retryOutages(Consumer<String> progress) {}
 

@@ -44,7 +44,8 @@ public final class ObjectStores {
   }
 
   /**
-   * Sends no request: a wrong bucket or missing rights show at the first call.
+   * Opens a store without sending a request, so a wrong bucket or a missing permission is only
+   * detected by the first call.
    *
    * @param url {@code s3://bucket/prefix}, {@code file:///path} or a path
    * @param environment has the credentials, in the variables that AWS's tools read
@@ -64,7 +65,7 @@ public final class ObjectStores {
         isBare && (url.matches("(?s)[^/]*:.*") || ALMOST_URL.matcher(url).matches());
     if ((resemblesUrl || (isBare && expectsS3)) && !Files.isDirectory(directory)) {
       throw mistyped(url);
-    } else if (resemblesUrl) { // Release 0.5.0 may have begun an archive there.
+    } else if (resemblesUrl) { // Release 0.5.0 may have created an archive here.
       log.warn(
           "{} is used as a local directory, because it exists; for S3 write s3://bucket/prefix",
           directory);

@@ -17,7 +17,10 @@ final class ReadAhead implements ObjectStore.Reads {
    */
   static final int REQUESTS_MAX = 48;
 
-  /** The bound on the objects that are in flight or waiting. A larger one is fetched alone. */
+  /**
+   * The limit on the total size of the objects that are being fetched or are waiting to be read. A
+   * larger object is fetched alone.
+   */
   static final long BYTES_MAX = 48 << 20;
 
   private record Fetch(long size, FutureTask<byte[]> content) {}

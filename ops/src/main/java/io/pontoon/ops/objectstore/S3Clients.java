@@ -49,13 +49,17 @@ final class S3Clients {
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
   private static final Duration READ_TIMEOUT = Duration.ofSeconds(15);
 
-  /** Ends an upload that the store has stopped reading, because a socket has no write timeout. */
+  /**
+   * The timeout of one request attempt. It ends an upload that the store has stopped reading,
+   * because a socket has no write timeout.
+   */
   private static final Duration ATTEMPT_TIMEOUT = Duration.ofMinutes(2);
 
   private static final int ATTEMPTS = 3;
 
   static {
-    // The SDK's debug output has session tokens, and its failures reach the user as exceptions.
+    // Silence the SDK: its debug output contains session tokens, and its failures reach the user as
+    // exceptions anyway.
     if (LoggerFactory.getLogger("software.amazon") instanceof Logger sdk) {
       sdk.setLevel(Level.OFF);
     }
@@ -96,7 +100,7 @@ final class S3Clients {
             .credentialsProvider(
                 new S3Credentials(environment).choose(config, () -> sts(stsEndpoint, stsHttp)))
             .forcePathStyle(style == PathStyle.ON || (style == PathStyle.AUTO && endpoint != null))
-            // The sessions of directory buckets are Amazon's own.
+            // Only Amazon's S3 supports the session authentication of directory buckets.
             .disableS3ExpressSessionAuth(endpoint != null)
             // Many compatible stores reject the SDK's trailing checksums and chunked signatures.
             .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)

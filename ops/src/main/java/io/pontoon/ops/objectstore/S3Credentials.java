@@ -43,7 +43,10 @@ final class S3Credentials {
     this.environment = environment;
   }
 
-  /** The first source that is configured. The STS client is needed for web identity tokens only. */
+  /**
+   * Returns the first source of credentials that is configured. The STS client is needed for web
+   * identity tokens only.
+   */
   AwsCredentialsProvider choose(ArchiveConfig config, Supplier<StsClient> sts)
       throws StartupException {
     if (config.has(ArchiveConfig.CREDENTIALS_FILE)) {
@@ -98,7 +101,10 @@ final class S3Credentials {
     };
   }
 
-  /** Takes only static keys: a profile could also name a program or the metadata service. */
+  /**
+   * Reads a credentials file. Only static keys are accepted, because a profile could also name a
+   * program to run or the metadata service.
+   */
   private AwsCredentials read(Path file) {
     String name = has("AWS_PROFILE") ? variable("AWS_PROFILE") : "default";
     Map<String, String> profile;

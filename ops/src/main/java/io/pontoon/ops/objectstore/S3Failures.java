@@ -108,8 +108,8 @@ record S3Failures(String bucket, String address) {
   }
 
   /**
-   * The remedy for a denied request. A permission that the store names is preferred, because a
-   * request can need additional ones.
+   * The remedy for a denied request. If the store's message names a permission, that one is
+   * reported, because a request can need more than its usual permission.
    */
   private static String remedyOfDenial(Action action, String message) {
     Matcher named = RIGHT.matcher(message);

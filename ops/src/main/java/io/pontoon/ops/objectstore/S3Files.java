@@ -45,7 +45,7 @@ public final class S3Files implements AutoCloseable {
     location = directory;
   }
 
-  /** The same objects, for listing and deleting. */
+  /** The same S3 location as an {@link ObjectStore}, for listing and deleting. */
   public ObjectStore store() {
     return store;
   }

@@ -95,7 +95,10 @@ final class S3Store implements ObjectStore {
     return encryption;
   }
 
-  /** Unlike {@link RequestBody#fromBytes}, this does not copy the array. */
+  /**
+   * Wraps the content as a request body. Unlike {@link RequestBody#fromBytes}, this does not copy
+   * the array.
+   */
   static RequestBody body(byte[] content) {
     return RequestBody.fromContentProvider(
         () -> new ByteArrayInputStream(content), content.length, "application/octet-stream");
@@ -239,7 +242,9 @@ final class S3Store implements ObjectStore {
         .maxKeys(PAGE_ENTRIES_MAX);
   }
 
-  /** Skips the empty objects with which consoles mark directories. */
+  /**
+   * The objects of a page, without the empty objects that web consoles create to mark directories.
+   */
   private List<Entry> entries(ListObjectsV2Response page) {
     int start = location.key("").length();
     return page.contents().stream()
@@ -258,7 +263,7 @@ final class S3Store implements ObjectStore {
             client.deleteObject(delete -> delete.bucket(location.bucket()).key(location.key(name)));
             return true;
           } catch (NoSuchKeyException absent) {
-            return false; // Google's store reports this; Amazon's does not.
+            return false; // Only Google's store reports a missing key.
           }
         });
   }

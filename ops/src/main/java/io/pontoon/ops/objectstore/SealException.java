@@ -10,13 +10,16 @@ public final class SealException extends IOException {
 
   /** Why the object cannot be opened. */
   public enum Kind {
-    /** None of the given keys encrypted it, or a key was given and it is not encrypted. */
+    /**
+     * None of the given keys encrypted the object, or a key was given and the object is not
+     * encrypted.
+     */
     WRONG_KEY,
-    /** Its bytes have changed since it was written. */
+    /** The object's bytes have changed since it was written. */
     DAMAGED,
-    /** Another program wrote it, or it was written under another name. */
+    /** Another program wrote the object, or it was written under another name. */
     FOREIGN,
-    /** A later release wrote it in a format that this one does not know. */
+    /** A later release wrote the object in a format that this release does not know. */
     NEWER
   }
 

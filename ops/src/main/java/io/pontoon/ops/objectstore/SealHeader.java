@@ -16,9 +16,9 @@ import org.jspecify.annotations.NullMarked;
  * magic (8), header length (2), format version (2), fields, CRC-32C of all that (4)
  * fields of version 1: content length (4), key fingerprint (8), name, key name, wrapped key
  * </pre>
- *
- * The last three each follow their length (2). The checksum tells damage from a wrong key or a
- * newer version, so it stays in this place in every version.
+ * The name, key name and wrapped key are each preceded by their length (2). The checksum
+ * distinguishes damage from a wrong key or a newer version, so it must stay at the header's end in
+ * every version.
  *
  * @param name the name under which the object was stored
  * @param wrappedKey the object's key, wrapped by the master key; empty if it is not encrypted
@@ -95,8 +95,8 @@ record SealHeader(
   }
 
   /**
-   * The header's checksum. It uses the expected magic number, so that an object with a damaged one
-   * is still recognized.
+   * The header's checksum. It is computed with the expected magic number instead of the stored one,
+   * so that an object whose magic number is damaged is not mistaken for another program's.
    */
   private static int checksum(ByteBuffer header, int end) {
     CRC32C crc = new CRC32C();

@@ -38,7 +38,10 @@ public final class Sealer {
 
   private final @Nullable MasterKeys keys;
 
-  /** Draws the keys of objects; null if objects are written, and may be read, unencrypted. */
+  /**
+   * The source of the objects' random keys; null if objects are written unencrypted, and
+   * unencrypted ones are accepted.
+   */
   private final @Nullable Randomness randomness;
 
   private Sealer(@Nullable MasterKeys keys, @Nullable Randomness randomness) {
@@ -112,7 +115,8 @@ public final class Sealer {
         int length = Math.min(CHUNK_BYTES, content.length - at);
         ByteBuffer chunk = ByteBuffer.wrap(content, at, length).slice();
         at += length;
-        // Deflate is slowest on data that it cannot shrink, so a sample decides for a large chunk.
+        // Deflate is slowest on incompressible data, so a large chunk is compressed only if a
+        // sample of it shrinks.
         boolean isWorthTrying =
             length < 4 * SAMPLE_BYTES
                 || deflate(deflater, chunk.slice(length / 2, SAMPLE_BYTES), scratch) >= 0;

@@ -31,10 +31,13 @@ final class AuditFiles implements AuditLog.Output {
     append(false, "");
   }
 
-  /** The file is opened for each line, so other tools may move or remove it or its directory. */
+  /**
+   * Appends a line. The file is reopened for each line, so other tools may move or remove the file
+   * or its directory.
+   */
   @Override
   public void append(boolean isChange, String line) throws IOException {
-    if (!Files.isDirectory(dir)) { // An existing one may be shared with a log collector.
+    if (!Files.isDirectory(dir)) { // An existing directory may be shared with a log collector.
       PrivateFiles.createDirectory(dir);
     }
     Path file = dir.resolve(isChange ? "changes.log" : "access.log");
@@ -52,7 +55,7 @@ final class AuditFiles implements AuditLog.Output {
           channel.write(bytes);
         }
       } catch (IOException full) {
-        if (bytes.position() > 0) { // The next line must not continue a partial one.
+        if (bytes.position() > 0) { // Remove the partly written line.
           channel.truncate(channel.size() - bytes.position());
         }
         throw full;

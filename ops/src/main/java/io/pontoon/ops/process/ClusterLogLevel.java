@@ -7,7 +7,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 import org.slf4j.LoggerFactory;
 
-/** Applies {@code CONFIG SET loglevel}, which reaches every process in the cluster map. */
+/**
+ * Applies {@code CONFIG SET loglevel}, whose value reaches every process through the cluster map.
+ */
 @NullMarked
 public final class ClusterLogLevel {
   private static final long POLL_NANOS = 1_000_000_000;

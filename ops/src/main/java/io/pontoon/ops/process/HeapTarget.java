@@ -9,9 +9,10 @@ import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Keeps ZGC's soft maximum near the live heap. Without one ZGC lets garbage fill the whole heap,
- * which is sized for the largest commands. A fixed one would make it collect without pause when
- * much is live. The heap still grows to its maximum when it has to.
+ * Keeps ZGC's soft maximum heap size near the size of the live objects. Without a soft maximum, ZGC
+ * lets garbage fill the whole heap, which is sized for the largest commands. A fixed soft maximum
+ * would make ZGC collect continuously when many objects are live. The heap still grows to its
+ * maximum when it has to.
  */
 @NullMarked
 final class HeapTarget {
@@ -34,7 +35,7 @@ final class HeapTarget {
           && vm.getVMOption(OPTION).getOrigin() != VMOption.Origin.ERGONOMIC;
   private long current;
 
-  /** The soft maximum when {@code live} bytes have survived the last major collection. */
+  /** The soft maximum heap size when {@code live} bytes have survived the last major collection. */
   static long of(long live, long heapMax) {
     return Math.min(YOUNG_BYTES + live + live / 2, heapMax / 10 * 9);
   }

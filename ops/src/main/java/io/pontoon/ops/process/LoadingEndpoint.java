@@ -24,7 +24,10 @@ final class LoadingEndpoint implements AutoCloseable {
       new ScheduledThreadPoolExecutor(1, Thread.ofPlatform().name("loading").daemon().factory());
   private volatile @Nullable MetricsServer server;
 
-  /** Listens after a second, so that a short start opens the port only once. */
+  /**
+   * Starts listening only after one second, so that a node that starts quickly opens the port only
+   * once.
+   */
   LoadingEndpoint(NodeConfig config, StartProgress progress, MetricsServer.Readers readers) {
     timer.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
     if (config.get(NodeConfig.METRICS_PORT) > 0) {

@@ -8,16 +8,17 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Lets a rolling update repair a StatefulSet in which no pod works, as after an install with a
- * wrong image. Kubernetes replaces one pod and waits until it is ready, which it cannot be without
- * a majority. So that pod reports itself as ready for as long as no old pod is: the update then has
- * no serving node to protect.
+ * wrong image. Kubernetes replaces one pod and waits until it is ready, but a node cannot be ready
+ * without a majority. The new pod therefore reports itself as ready while none of the old pods is
+ * ready, because the update then cannot take down a serving node.
  */
 @NullMarked
 final class RolloutRepair {
   private static final Logger log = LoggerFactory.getLogger(RolloutRepair.class);
 
   /**
-   * The delay before the first check. It exceeds a normal start, which then needs no HTTPS client.
+   * The delay before the first check. It is longer than a normal start, so that a normal start
+   * never creates the HTTPS client.
    */
   private static final int FIRST_CHECK_MILLIS = 10_000;
 
@@ -27,7 +28,10 @@ final class RolloutRepair {
 
   private RolloutRepair() {}
 
-  /** Watches until the node is ready. The result tells, on any thread, whether to report ready. */
+  /**
+   * Watches the StatefulSet until the node is ready. The returned supplier, which any thread may
+   * call, says whether the pod should report itself as ready.
+   */
   static BooleanSupplier watch(Pod pod, BooleanSupplier ready, Shutdown shutdown) {
     RolloutRepair repair = new RolloutRepair();
     Thread.ofVirtual().name("rollout").start(() -> repair.run(pod, ready, shutdown));

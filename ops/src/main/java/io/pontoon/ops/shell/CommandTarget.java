@@ -8,6 +8,8 @@ import org.jspecify.annotations.NullMarked;
 /** A server as the one-shot verbs use it, over RESP or over HTTP. */
 @NullMarked
 interface CommandTarget {
-  /** Returns the reply, also if it is an error. Throws if there is none. */
+  /**
+   * Executes a command and returns its reply, even if that is an error. Throws if no reply arrives.
+   */
   Reply call(List<String> command) throws StartupException;
 }

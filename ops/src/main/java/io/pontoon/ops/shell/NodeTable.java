@@ -10,8 +10,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The nodes as {@code pontoon status} shows them. {@code NODES} mixes the meta group into its role
- * and counts; here it has its own column, so that the counts agree with {@code SHARDS}.
+ * The nodes as {@code pontoon status} shows them. {@code NODES} includes the meta group in a node's
+ * role and counts; here the meta group has its own column, so that the counts agree with {@code
+ * SHARDS}.
  */
 @NullMarked
 final class NodeTable {
@@ -20,7 +21,7 @@ final class NodeTable {
 
   private NodeTable() {}
 
-  /** From the RESP2 replies to {@code NODES} and {@code SHARDS}. */
+  /** Formats the table from the RESP2 replies to {@code NODES} and {@code SHARDS}. */
   static String of(List<String> nodeLines, List<String> shardLines) {
     List<Row> shards = Row.all(shardLines.subList(0, shardLines.size() - 1));
     List<Row> nodes = Row.all(nodeLines.subList(1, nodeLines.size()));

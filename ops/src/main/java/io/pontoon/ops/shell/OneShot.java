@@ -18,7 +18,10 @@ import java.util.TreeSet;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** One verb or one command, for scripts. The session speaks RESP3 if the output is JSON. */
+/**
+ * Executes one verb or command and exits, for use in scripts. The session uses RESP3 if the output
+ * is JSON.
+ */
 @NullMarked
 public final class OneShot {
   /** A verb, with the bounds on its number of arguments. */
@@ -150,7 +153,8 @@ public final class OneShot {
   }
 
   /**
-   * Lists the first keys with a prefix in byte order. Keys are hashed, so this needs a full scan.
+   * Lists the first {@code limit} keys with a prefix, in byte order. Keys are distributed by hash,
+   * so this needs a full scan.
    */
   private void scan(String prefix, int limit, PrintStream errors) throws StartupException {
     String pattern = prefix.replaceAll("[*?\\[\\]\\\\]", "\\\\$0") + "*";

@@ -44,7 +44,7 @@ final class ReplyText {
             : lines(reply, PAIRS.contains(name)));
   }
 
-  /** The text of a reply without parts; a verbatim string loses its format prefix. */
+  /** The text of a reply that is not an array or map; a verbatim string loses its format prefix. */
   static String plain(Reply reply) {
     return reply.type() == '=' ? reply.utf8().substring(4) : reply.utf8();
   }
@@ -75,7 +75,7 @@ final class ReplyText {
     return lines;
   }
 
-  /** A name or key, quoted only if it must be. */
+  /** Formats a name or key, with quotes only if it needs them. */
   static String label(Reply reply) {
     String text = reply.type() == '$' ? scalar(reply) : String.join(" ", lines(reply, false));
     return text.matches("\"[^\\s\\\\]+\"") ? text.substring(1, text.length() - 1) : text;
@@ -98,12 +98,15 @@ final class ReplyText {
     };
   }
 
-  /** An error reply with its remedy. It may quote a user's text, so controls are escaped. */
+  /**
+   * Formats an error reply with its remedy. The error may quote a user's text, so control
+   * characters are escaped.
+   */
   static String error(Reply reply) {
     return ServerException.withRemedy(escape(reply.utf8(), false));
   }
 
-  /** Empty if the bytes are not UTF-8. */
+  /** Decodes a reply as UTF-8; empty if its bytes are not valid UTF-8. */
   static Optional<String> utf8(Reply reply) {
     try {
       UTF_8.newDecoder().decode(ByteBuffer.wrap(reply.bytes()));
@@ -126,7 +129,10 @@ final class ReplyText {
     return shown.toString();
   }
 
-  /** Bytes, one character each, in the form that {@link Words} reads. */
+  /**
+   * Quotes and escapes a byte string, which has one character for each byte, so that {@link Words}
+   * can parse it.
+   */
   private static String binary(String bytes) {
     StringBuilder shown = new StringBuilder();
     for (int i = 0; i < bytes.length(); i++) {

@@ -165,7 +165,7 @@ public final class RestSession implements CommandTarget, AutoCloseable {
     return request;
   }
 
-  /** Throws unless the status is a success, or {@code expected}. */
+  /** Sends a request, and throws unless its HTTP status is a success or {@code expected}. */
   private HttpResponse<byte[]> send(HttpRequest.Builder builder, int expected)
       throws StartupException {
     HttpRequest request = builder.build();

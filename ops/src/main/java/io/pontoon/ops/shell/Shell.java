@@ -20,7 +20,10 @@ public final class Shell {
   private static final Set<String> STREAMS =
       Set.of("subscribe", "psubscribe", "ssubscribe", "monitor");
 
-  /** With {@code seed-compat}, these reports are printed as JSON. */
+  /**
+   * The commands whose replies are printed as JSON if the cluster has the option {@code
+   * seed-compat}.
+   */
   private static final Set<String> JSON_REPORTS =
       Set.of(
           "cluster",
@@ -58,7 +61,7 @@ public final class Shell {
 
   /**
    * Executes a script. An error reply makes the exit code 1. A line that cannot be parsed or sent
-   * ends the script, so that a transaction never commits without it.
+   * ends the script, so that a transaction never commits with that line missing.
    */
   public int run(BufferedReader script) throws IOException, StartupException {
     chooseStyle();
@@ -86,8 +89,8 @@ public final class Shell {
   }
 
   /**
-   * Chooses the prompt. A cluster with {@code seed-compat} gets a different one, which is also
-   * printed for scripts.
+   * Chooses the prompt. A cluster with {@code seed-compat} gets a different prompt, which is
+   * printed even when the input is a script.
    */
   void chooseStyle() {
     seedStyle = !json && session.asksForSeedStyle();

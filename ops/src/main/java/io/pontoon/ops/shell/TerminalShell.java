@@ -28,7 +28,7 @@ public final class TerminalShell {
 
   private TerminalShell() {}
 
-  /** Returns when the user leaves. */
+  /** Runs the interactive loop until the user quits. */
   public static void run(Shell shell, ShellSession session, Path history, PrintStream out)
       throws IOException, StartupException {
     session.connect();
@@ -84,7 +84,7 @@ public final class TerminalShell {
         .forEach(word -> candidates.add(new Candidate(word)));
   }
 
-  /** Creates the file for its owner only; returns whether it can be written. */
+  /** Creates the history file with access for its owner only; returns whether it can be written. */
   private static boolean prepare(Path history) {
     try {
       if (!Files.exists(history)) {

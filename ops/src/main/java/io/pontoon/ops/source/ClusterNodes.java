@@ -13,7 +13,7 @@ import org.jspecify.annotations.NullMarked;
 /**
  * A Redis Cluster as one of its nodes describes it in {@code CLUSTER NODES}.
  *
- * @param isMigrating whether that node is moving a slot
+ * @param isMigrating whether the answering node is moving a slot
  */
 @NullMarked
 public record ClusterNodes(List<Node> nodes, boolean isMigrating) {

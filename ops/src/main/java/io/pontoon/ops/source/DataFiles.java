@@ -27,7 +27,7 @@ public final class DataFiles implements AutoCloseable {
 
   private final List<Path> files;
 
-  /** The content of a pipe, which cannot be read twice. */
+  /** A temporary copy of the input if that is a pipe, which cannot be read twice. */
   private final @Nullable SpoolFile piped;
 
   private DataFiles(List<Path> files, @Nullable SpoolFile piped) {
@@ -113,7 +113,10 @@ public final class DataFiles implements AutoCloseable {
     }
   }
 
-  /** The base file, then the incremental ones; history files are obsolete. */
+  /**
+   * The files that an AOF manifest lists: the base file, then the incremental ones. History files
+   * are obsolete and are omitted.
+   */
   private static List<Path> parts(Path manifest) throws IOException {
     List<Path> parts = new ArrayList<>();
     for (String line : Files.readAllLines(manifest, StandardCharsets.ISO_8859_1)) {

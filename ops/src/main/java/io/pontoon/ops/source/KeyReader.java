@@ -37,7 +37,10 @@ public final class KeyReader implements AutoCloseable {
   /** The number of keys requested at a time. The server buffers their values. */
   private static final int BATCH = 250;
 
-  /** Fewer keys are asked for if the last batch's replies suggest more bytes than this. */
+  /**
+   * The target size of a batch's replies. The next batch has fewer keys if the last one suggests
+   * that it would be larger.
+   */
   private static final long BATCH_BYTES = 16 << 20;
 
   private static final Pattern TEMPORARY =
@@ -101,9 +104,10 @@ public final class KeyReader implements AutoCloseable {
   }
 
   /**
-   * Tries each command that reads keys in each database, on a name that only {@code ~*} matches.
+   * Checks the user's permissions by trying each read command in each database, on a key name that
+   * only the ACL pattern {@code ~*} matches.
    *
-   * @throws SourceException naming the missing right
+   * @throws SourceException naming the missing permission
    */
   public void requireReadable() {
     List<byte[]> probe = List.of("\u0001import probe".getBytes(StandardCharsets.US_ASCII));
@@ -144,7 +148,7 @@ public final class KeyReader implements AutoCloseable {
   private boolean exists(HostPort place, int database) {
     try (RespConnection connection = source.at(place).connect(TIMEOUT_MILLIS)) {
       Reply reply = connection.call("SELECT", Integer.toString(database));
-      // Any other error hides whether the database exists.
+      // After any other error, it is unknown whether the database exists.
       if (reply.isError() && !NO_SUCH_DATABASE.matcher(reply.utf8()).find()) {
         throw refused(place, "INFO, and SELECT " + database + ",", reply);
       }
@@ -211,7 +215,7 @@ public final class KeyReader implements AutoCloseable {
     try {
       source.refresh();
     } catch (ServerException e) {
-      // The caller has its own failure to report.
+      // Ignored: the caller reports the failure that caused this refresh.
     }
   }
 
@@ -247,7 +251,7 @@ public final class KeyReader implements AutoCloseable {
             again.add(i);
           } else {
             long base = isAbsolute ? 0 : Clock.system().wallMillis();
-            // A key that appeared between the two commands counts as absent, as it was at first.
+            // A key that was created between the TTL command and DUMP is treated as absent.
             Reply dump = time.number() == -2 ? Reply.of('$', null) : replies.getLast();
             to.accept(i, dump, time.number() < 0 ? -1 : base + time.number());
           }
@@ -312,7 +316,7 @@ public final class KeyReader implements AutoCloseable {
       this.to = to;
     }
 
-    /** Returns whether all keys are answered. */
+    /** Sends the outstanding reads, and returns whether all keys have been answered. */
     boolean send() {
       List<ClusterNodes.Node> masters = source.nodes().masters();
       Map<HostPort, List<Integer>> byNode = new HashMap<>();
@@ -352,7 +356,7 @@ public final class KeyReader implements AutoCloseable {
         trouble = ErrorText.of(e);
         drop(place);
       } catch (RuntimeException e) {
-        drop(place); // it has unread replies
+        drop(place); // the connection has unread replies
         throw e;
       }
     }

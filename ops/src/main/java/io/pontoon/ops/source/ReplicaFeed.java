@@ -11,16 +11,17 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Receives the replication stream of one server on a thread of its own. A broken link is resumed at
- * its offset; if the source cannot continue there, a new {@link Sync} replaces the old one.
+ * Receives the replication stream of one server on a thread of its own. After a broken connection
+ * it resumes at the last received offset; if the source cannot continue from there, a new {@link
+ * Sync} replaces the old one.
  */
 @NullMarked
 public final class ReplicaFeed implements AutoCloseable {
   private static final int RETRY_MILLIS = 200;
 
   /**
-   * The interval between acknowledgements. After a diskless snapshot the source waits for one, and
-   * may miss the first.
+   * The interval between acknowledgements to the source. They are repeated because, after a
+   * diskless snapshot, the source sends no writes until it gets one, and it may miss the first.
    */
   private static final int ACKNOWLEDGE_MILLIS = 200;
 
@@ -121,8 +122,8 @@ public final class ReplicaFeed implements AutoCloseable {
   }
 
   /**
-   * Fails if the source's replication history has changed. A new snapshot replaces the imported
-   * keys, which may be the only copy that is left.
+   * Fails if the source's replication history has changed. A new snapshot would replace the
+   * imported keys, which may be the only copy that is left.
    */
   private void requireSameHistory(String newId) {
     try (SourceServer server = new SourceServer(from)) {
@@ -170,8 +171,8 @@ public final class ReplicaFeed implements AutoCloseable {
   private void acknowledge(ReplicaLink source) {
     try {
       while (!isClosed) {
-        // Acknowledge one byte less, because FAILOVER promotes the first replica that has
-        // acknowledged everything.
+        // Acknowledge one byte less than was applied, so that FAILOVER never chooses the importer:
+        // it promotes the first replica that has acknowledged everything.
         source.acknowledge(Math.max(0, applied.getAsLong() - 1));
         Timer.pause(ACKNOWLEDGE_MILLIS);
       }
@@ -180,12 +181,15 @@ public final class ReplicaFeed implements AutoCloseable {
     }
   }
 
-  /** Hands over the newest sync, which the caller closes. Returns null if there is no new one. */
+  /**
+   * Returns the newest {@link Sync}, which the caller must close; null if none has begun since the
+   * last call.
+   */
   public @Nullable Sync take() {
     return untaken.getAndSet(null);
   }
 
-  /** Drops the link, which is then resumed. */
+  /** Closes the connection to the source. The feed then reconnects and resumes. */
   public void reconnect() {
     isStreaming = false;
     ReplicaLink open = link;
@@ -209,7 +213,7 @@ public final class ReplicaFeed implements AutoCloseable {
     return id;
   }
 
-  /** For how long writes have been able to arrive on this link; -1 if they cannot. */
+  /** How long, in ms, the connection has been streaming writes; -1 if it is not streaming. */
   public long streamingMillis() {
     return isStreaming ? uptime.millis() : -1;
   }

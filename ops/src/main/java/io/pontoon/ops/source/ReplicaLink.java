@@ -64,7 +64,7 @@ final class ReplicaLink implements AutoCloseable {
   Start start(String id, long received) throws IOException {
     require("REPLCONF", "listening-port", "0");
     require("REPLCONF", "capa", "eof", "capa", "psync2");
-    connection.call("REPLCONF", "version", VALKEY_VERSION); // Redis rejects it
+    connection.call("REPLCONF", "version", VALKEY_VERSION); // Redis's error is ignored
     String answer = require("PSYNC", id, id.equals("?") ? "-1" : Long.toString(received + 1));
     String[] words = answer.split(" ", -1);
     if (words[0].equals("CONTINUE") && !id.equals("?")) {
@@ -88,7 +88,7 @@ final class ReplicaLink implements AutoCloseable {
     throw new RefusedException(message);
   }
 
-  /** Receives the snapshot, which either begins with its length or ends with a mark. */
+  /** Receives the snapshot, which is either preceded by its length or followed by an end marker. */
   void download(SpoolFile to) throws IOException {
     String head = replies.line();
     if (head.startsWith("$EOF:") && head.length() == "$EOF:".length() + MARK) {

@@ -139,7 +139,7 @@ public final class SentinelLookup {
     try {
       return call(password == null ? source : own, command);
     } catch (ServerException refused) {
-      // A Sentinel without a password rejects the master's login.
+      // A Sentinel without a password rejects the master's login, so try again without a login.
       Reply anonymous = password == null && !refused.error().isEmpty() ? call(own, command) : null;
       if (anonymous == null || anonymous.isError()) {
         throw refused;

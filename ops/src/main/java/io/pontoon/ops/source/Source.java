@@ -41,12 +41,12 @@ public final class Source implements AutoCloseable {
     return new ClusterNodes(List.of(new ClusterNodes.Node("", master, "", false, all)), false);
   }
 
-  /** A server that is known to serve all slots. */
+  /** A source that is a single server, which is known to serve all slots. */
   public static Source single(Endpoint server) {
     return new Source(SentinelLookup.none(server), new SourceServer(server), false);
   }
 
-  /** Finds out what kind of server it is. */
+  /** Connects to the source, and finds out whether it is a single server or a Redis Cluster. */
   public static Source discover(SentinelLookup lookup) {
     SourceServer server = new SourceServer(lookup.firstMaster());
     try {
@@ -91,15 +91,15 @@ public final class Source implements AutoCloseable {
     }
   }
 
-  /** A node's address with the source's login. */
+  /** The endpoint for a node's address, with the source's login. */
   public Endpoint at(HostPort place) {
     return new Endpoint(place, seed.access());
   }
 
   /**
-   * Asks for the nodes again.
+   * Reads the list of the cluster's nodes again.
    *
-   * @throws ServerException if none answers
+   * @throws ServerException if no node answers
    */
   public ClusterNodes refresh() {
     if (!isCluster) {
@@ -132,7 +132,7 @@ public final class Source implements AutoCloseable {
 
   /**
    * The cluster as each of its reachable masters sees it; empty if the source is not a cluster. A
-   * node shows only its own migrations, and one that is cut off does not know that it has been
+   * node shows only its own migrations, and a partitioned node does not know that it has been
    * replaced.
    */
   List<ClusterNodes> viewsOfMasters() {

@@ -11,8 +11,9 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which servers hold a source's keys at one moment. A comparison proves nothing if that changes
- * while it runs: it may have read a former master, or missed a key that moved.
+ * Which servers hold a source's keys at one moment. A comparison of the source with Pontoon proves
+ * nothing if the layout changes meanwhile: it may have read a former master, or missed a key that
+ * moved.
  *
  * @param trouble why the layout is unknown; null if it is known
  */
@@ -22,7 +23,10 @@ public record SourceLayout(
   private static final int SETTLE_MILLIS = 10_000;
   private static final int RETRY_MILLIS = 200;
 
-  /** Asks the Sentinel, or every master of a cluster, and waits a little for them to agree. */
+  /**
+   * Reads the current layout from the Sentinel, or from every master of a cluster. Waits briefly
+   * for the masters to agree.
+   */
   public static SourceLayout of(Source source) {
     Timer timer = new Timer();
     SourceLayout layout = ask(source);

@@ -54,7 +54,7 @@ public final class SourceServer implements AutoCloseable {
   }
 
   /**
-   * Whether it is a node of a Redis Cluster.
+   * Whether the server is a node of a Redis Cluster.
    *
    * @throws SourceException if it needs a login
    */
@@ -75,7 +75,8 @@ public final class SourceServer implements AutoCloseable {
   }
 
   /**
-   * Refuses a replica that accepts writes, because it does not pass them on to its own replicas.
+   * Refuses a source that is a writable replica, because such a server does not replicate its own
+   * writes to the importer.
    */
   public void requireNoWritableReplica() {
     if (!"replica".equals(hello("role"))) {
@@ -93,8 +94,8 @@ public final class SourceServer implements AutoCloseable {
   }
 
   /**
-   * Whether it may be Valkey 9 or later, whose clusters can have several databases. With {@code
-   * extended-redis-compatibility} every Valkey calls itself Redis 7.2.4.
+   * Whether the server may be Valkey 9 or later, whose clusters can have several databases. With
+   * {@code extended-redis-compatibility} every Valkey calls itself Redis 7.2.4.
    */
   boolean mayHaveClusterDatabases() {
     String version = Objects.requireNonNullElse(hello("version"), "");
@@ -113,8 +114,9 @@ public final class SourceServer implements AutoCloseable {
   }
 
   /**
-   * The server's mode, from HELLO or else INFO. Every user may send HELLO, and servers without it
-   * have no ACLs that could forbid INFO.
+   * The server's mode, such as cluster or sentinel, from HELLO or else from INFO. One of the two
+   * always works: every user may send HELLO, and a server without HELLO has no ACLs that could
+   * forbid INFO.
    */
   private String mode() {
     String mode = hello("mode");
@@ -141,7 +143,7 @@ public final class SourceServer implements AutoCloseable {
   public @Nullable Position position() {
     Reply reply = call("INFO", "replication");
     if (reply.isError() && reply.utf8().matches("(?s)(BUSY|LOADING) .*")) {
-      return new Position("", 0, false); // matches no history
+      return new Position("", 0, false); // an empty ID matches no replication history
     }
     Map<String, String> info = fields(reply);
     String id = info.get("master_replid");

@@ -15,7 +15,10 @@ import org.jspecify.annotations.NullMarked;
 public final class Sync implements AutoCloseable {
   private static final long SEGMENT_BYTES = 64 << 20;
 
-  /** The maximum number of unread segments (8 GiB). Beyond it, the source has to wait. */
+  /**
+   * The maximum number of unread segment files, 8 GiB in total. Beyond it, the importer stops
+   * receiving until the reader catches up.
+   */
   private static final int SEGMENTS_MAX = 128;
 
   private final Path directory;
@@ -88,7 +91,10 @@ public final class Sync implements AutoCloseable {
     }
   }
 
-  /** Reads the next bytes of the writes; 0 if none arrive within {@code millis}. */
+  /**
+   * Reads the next bytes of the replication stream, and returns their number; 0 if none arrive
+   * within {@code millis}.
+   */
   public int read(byte[] to, int at, int most, long millis) {
     arrived.drainPermits();
     int count = readBuffered(to, at, most);

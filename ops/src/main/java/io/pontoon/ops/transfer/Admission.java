@@ -8,15 +8,18 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Holds back the first key of a replication until every shard's snapshot has been surveyed, and
- * decides then whether the import begins. Thread-safe.
+ * Delays a live import's first write until every shard's snapshot has been checked, and then
+ * decides whether the import may begin. Thread-safe.
  */
 @NullMarked
 final class Admission {
   private final ImportRun run;
   private final long keysBefore;
 
-  /** By shard, the keys that Pontoon has already; each set is filled by that shard's thread. */
+  /**
+   * For each shard, the keys of its snapshot that Pontoon already has. Each set is filled by that
+   * shard's thread.
+   */
   private final Map<Integer, KeySet> existingByShard = new ConcurrentHashMap<>();
 
   private volatile String example = "";
@@ -42,7 +45,10 @@ final class Admission {
         });
   }
 
-  /** Lets the load begin and returns true, or reports why not. */
+  /**
+   * Decides whether the import may begin. If so, it lets the shards load their snapshots and
+   * returns true; otherwise it reports the reason.
+   */
   boolean decide() {
     KeySet existing = new KeySet();
     existingByShard.values().forEach(existing::addAll);
@@ -68,7 +74,7 @@ final class Admission {
     return isOpen;
   }
 
-  /** Whether all of Pontoon's keys are the source's, so that they may be deleted. */
+  /** Whether every key in Pontoon belongs to the import, so that all of them may be deleted. */
   boolean isExclusive() {
     return isExclusive;
   }

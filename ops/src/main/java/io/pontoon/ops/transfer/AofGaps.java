@@ -21,7 +21,10 @@ import org.jspecify.annotations.NullMarked;
 final class AofGaps implements Consumer<SourceCommand> {
   private static final String REMEDY = "run BGREWRITEAOF first, or import from the server";
 
-  /** The maximum size of {@code headers}. This many are enough to refuse the file. */
+  /**
+   * The maximum size of {@code headers}. The file is refused anyway if it has that many filters
+   * without data.
+   */
   private static final int HEADERS_MAX = 1_000;
 
   private final TransferReport report;
@@ -56,7 +59,7 @@ final class AofGaps implements Consumer<SourceCommand> {
     }
   }
 
-  /** Reports what only the end of the file shows. */
+  /** Called at the end of the file, to report the cuckoo filters whose data never followed. */
   void finish() {
     for (Key key : headers) {
       report.unsupported(
@@ -66,7 +69,7 @@ final class AofGaps implements Consumer<SourceCommand> {
     }
   }
 
-  /** Says what may differ from the server that has written the file. */
+  /** Prints how the imported data may differ from that of the server which wrote the file. */
   void describe(Defaults.Values inPontoon, Consumer<String> out) {
     List<String> defaults = replayed.stream().flatMap(each -> each.defaults().stream()).toList();
     if (!defaults.isEmpty()) {

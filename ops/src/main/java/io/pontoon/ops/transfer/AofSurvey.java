@@ -5,7 +5,9 @@ import io.pontoon.ops.transfer.key.TransferReport;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 
-/** What the commands of an AOF would do; part of the first pass over it. */
+/**
+ * Inspects the commands of an AOF without executing them, as part of the first pass over the file.
+ */
 @NullMarked
 final class AofSurvey implements Consumer<SourceCommand> {
   private final TransferReport report;
@@ -35,7 +37,7 @@ final class AofSurvey implements Consumer<SourceCommand> {
     hasCommands = true;
     String unsupported = command.unsupported(database);
     if (unsupported != null) {
-      if (!skips || !command.isSkippable(database)) { // else it is counted when it is skipped
+      if (!skips || !command.isSkippable(database)) { // skipped ones are counted later
         report.notTaken(unsupported, "");
       }
     } else if (command.spec() == null) {
@@ -52,7 +54,10 @@ final class AofSurvey implements Consumer<SourceCommand> {
     return hasCommands;
   }
 
-  /** Whether a command may delete keys that it does not name. */
+  /**
+   * Whether the AOF has a command, such as FT.DROPINDEX, that may delete keys that it does not
+   * name.
+   */
   boolean deletesDocuments() {
     return deletesDocuments;
   }
@@ -61,7 +66,10 @@ final class AofSurvey implements Consumer<SourceCommand> {
     return hasDeadlines;
   }
 
-  /** The name of a command that changes whole databases; empty if there is none. */
+  /**
+   * The name of a command in the AOF that changes whole databases, such as FLUSHDB; empty if there
+   * is none.
+   */
   String ofAllKeys() {
     return ofAllKeys;
   }

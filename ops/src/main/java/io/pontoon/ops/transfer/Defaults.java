@@ -17,8 +17,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The options that change the effect of replicated writes, on both sides. An import never changes
- * Pontoon's, because the cluster may have other users.
+ * The CONFIG options that change the effect of replicated writes, at the source and in Pontoon. An
+ * import never changes Pontoon's options, because the cluster may have other users.
  *
  * @param atSource the options of each master
  */
@@ -56,7 +56,7 @@ record Defaults(List<Values> atSource, Values inPontoon) {
       return new Values(byName, false);
     }
 
-    /** The name, and the value if it is known. */
+    /** Formats an option's name, and its value if that is known. */
     String shown(String name) {
       return byName.containsKey(name) ? "%s '%s'".formatted(name, byName.get(name)) : name;
     }
@@ -68,7 +68,10 @@ record Defaults(List<Values> atSource, Values inPontoon) {
         Values.of(pontoon));
   }
 
-  /** Says which options differ, because they also apply to the keys created after the switch. */
+  /**
+   * Prints the options that differ between the source and Pontoon, because they also affect keys
+   * that are created after clients have switched to Pontoon.
+   */
   void describe(Consumer<String> out) {
     if (inPontoon.isRefused || atSource.stream().anyMatch(Values::isRefused)) {
       out.accept(
@@ -91,7 +94,10 @@ record Defaults(List<Values> atSource, Values inPontoon) {
                 : "Pontoon cannot apply it to keys created after the switch");
   }
 
-  /** Why these commands may have a different effect in Pontoon. */
+  /**
+   * Why the commands of this kind may have a different effect in Pontoon; empty if the relevant
+   * options agree.
+   */
   Optional<String> gap(Replay replay) {
     for (String name : replay.defaults()) {
       if (!inPontoon.byName.containsKey(name)

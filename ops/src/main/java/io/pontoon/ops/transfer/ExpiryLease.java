@@ -30,18 +30,24 @@ final class ExpiryLease implements AutoCloseable {
   private final Timer sinceRenewal = new Timer();
   private final AtomicInteger lapses = new AtomicInteger();
 
-  /** The values that this lease may have set since its last confirmed one. */
+  /**
+   * The values that this lease may have written to Pontoon's expiry pause option since the last
+   * confirmed write.
+   */
   private final Set<String> written = new HashSet<>();
 
   private volatile boolean isHeld;
   private @Nullable String refusal;
 
-  /** Whether another import has a lease too, which must not be ended. */
+  /**
+   * Whether another import has paused expiry too, so that closing this lease must not end the
+   * pause.
+   */
   private boolean isShared;
 
   /**
-   * The option's value before this lease. It is restored on close if it may belong to another
-   * import that has not had time to renew it.
+   * The value of Pontoon's expiry pause option before this lease. It is restored on close if it may
+   * belong to another import that has not had time to renew it.
    */
   private long earlier;
 
@@ -98,7 +104,7 @@ final class ExpiryLease implements AutoCloseable {
       }
       release();
     } catch (ServerException e) {
-      // The lease runs out instead.
+      // The pause then ends when the lease expires.
     } finally {
       released.countDown();
     }
@@ -120,12 +126,13 @@ final class ExpiryLease implements AutoCloseable {
           time.isError() ? Clock.system().wallMillis() : time.parts().getFirst().number() * 1000;
       String current = current();
       if (current.matches("[0-9]{1,18}") && !written.contains(current)) {
-        // A value from before this lease may be that of a killed import; a live one renews it.
+        // A value from before this lease may come from a killed import. A running import is
+        // recognized when it renews the value.
         isShared |= isHeld && Long.parseLong(current) > now;
         earlier = isHeld ? earlier : Long.parseLong(current);
         lapses.addAndGet(isHeld && current.equals("0") ? 1 : 0);
       }
-      // TIME was cut to whole seconds.
+      // Add a second, because the reply to TIME was truncated to whole seconds.
       String until = Long.toString(now + 1000 + LEASE_MILLIS);
       written.add(until);
       Reply reply = target.call("CONFIG", "SET", OPTION, until);

@@ -32,12 +32,14 @@ import org.jspecify.annotations.Nullable;
 final class FileComparison implements Snapshots.Keys {
   private static final int BATCH = 500;
 
-  /** Fields that expire within this time of a batch's beginning are not compared. */
+  /**
+   * Hash fields that expire within this time after a batch of comparisons begins are not compared.
+   */
   private static final int MARGIN_MILLIS = 30_000;
 
   private static final String CHANGED = "keys that the AOF's commands have changed";
 
-  /** Collects the keys of one snapshot that are copied again. */
+  /** Collects the keys of one snapshot that must be copied again. */
   private record Repairs(StaleKeys stale, KeySet keys) {
     /**
      * Whether to copy the key again. Every key with links is copied, because links cannot be
@@ -68,7 +70,10 @@ final class FileComparison implements Snapshots.Keys {
   private boolean isAlone;
   private Predicate<Key> isWanted = _ -> true;
 
-  /** Collects the keys to copy again. Null if every difference is reported as a failure. */
+  /**
+   * Collects the keys to copy again. Null if differences are not repaired, but reported as
+   * failures.
+   */
   private @Nullable Repairs repairs;
 
   /** Whether the file has commands, which may have changed the function libraries of its dump. */
@@ -113,8 +118,9 @@ final class FileComparison implements Snapshots.Keys {
   }
 
   /**
-   * Compares a new snapshot of each of the source's masters. Keys that the replay has not
-   * reproduced are copied from it if {@code isQuiet}.
+   * Compares Pontoon with a new snapshot of each of the source's masters. Keys that the replay has
+   * not reproduced are copied from the snapshot, provided that {@code isQuiet} reports no new
+   * writes.
    */
   void compare(ImportRun run, BooleanSupplier isQuiet) {
     messages.say("comparing all keys with a second snapshot");

@@ -49,7 +49,8 @@ record ImportRun(
   }
 
   /**
-   * Creates a key writer. Existing keys have already been refused unless they may be overwritten.
+   * Creates a writer that overwrites keys. That is safe: the import has already stopped if Pontoon
+   * has keys that must not be overwritten.
    */
   KeyWriter writer(TransferReport counting) {
     return new KeyWriter(target, true, options.tempDirectory(), counting)
@@ -90,7 +91,9 @@ record ImportRun(
     }
   }
 
-  /** Waits until Pontoon accepts connections again, or passes the failure on. */
+  /**
+   * Waits until Pontoon accepts connections again, and rethrows the failure if that takes too long.
+   */
   void awaitTarget(TargetFailure failure) {
     for (Timer down = new Timer(); down.millis() <= options.retryMillis(); ) {
       Timer.pause(RETRY_MILLIS);

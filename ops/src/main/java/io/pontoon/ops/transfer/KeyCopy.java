@@ -19,9 +19,10 @@ final class KeyCopy {
   /** Receives the keys that were written without all their state. */
   interface Partial {
     /**
-     * {@code what} is the text that follows a count in the report.
+     * {@code what} describes the missing state; the report prints it after a number of keys.
      *
-     * @param isRefused whether the source has refused to show it, so that no comparison sees it
+     * @param isRefused whether the source has refused to show that state, so that no comparison can
+     *     detect it
      */
     void accept(Key key, String what, boolean isRefused);
   }
@@ -37,7 +38,10 @@ final class KeyCopy {
     this.partial = partial;
   }
 
-  /** The links of those keys whose {@code types} have any, by the keys' indexes. */
+  /**
+   * Reads the links of the keys whose type can have links. The result is indexed by the key's
+   * position in {@code names}.
+   */
   static Map<Integer, KeyLinks> links(
       KeyReader server, int database, List<byte[]> names, List<String> types) {
     return ModuleTransfer.readLinks(

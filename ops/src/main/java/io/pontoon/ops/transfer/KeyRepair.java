@@ -15,8 +15,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Copies the {@link StaleKeys} again, and compares them. No write may be replayed any more, or it
- * could apply twice.
+ * Copies the {@link StaleKeys} from the source again, and compares them. The replay of writes must
+ * have ended, because a write that the copy already contains would be applied twice.
  */
 @NullMarked
 final class KeyRepair {
@@ -86,8 +86,8 @@ final class KeyRepair {
   }
 
   /**
-   * Compares the keys. Copying a differing key once more shows whether it changed at the source or
-   * cannot be copied.
+   * Compares the keys with the source. A key that differs is copied once more, which shows whether
+   * it changed at the source or cannot be copied.
    */
   private void verify(KeyWriter writer, int database, List<byte[]> names) {
     long cutoff = Comparison.cutoff();

@@ -53,7 +53,10 @@ final class LateTtls implements AutoCloseable {
     return isEmpty;
   }
 
-  /** Passes on the deadlines of some keys. Later commands override them. */
+  /**
+   * Reads the correct expiry times of a batch of remembered keys from the source, and passes them
+   * to {@code deadline}. Commands that are replayed later override them.
+   */
   void correct(BiConsumer<Key, Long> deadline, Runnable await) {
     List<Key> batch = keys.stream().limit(BATCH).toList();
     batch.forEach(keys::remove);

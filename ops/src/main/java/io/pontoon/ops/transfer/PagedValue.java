@@ -26,7 +26,7 @@ final class PagedValue {
   private static final int PAGE = 500;
   private static final int STRING_PAGE = 4 << 20;
 
-  /** The unsigned number after the highest index of an array. */
+  /** The index after the highest valid index of an array, as an unsigned number. */
   private static final long NO_INDEX = -1;
 
   private final KeyReader reader;
@@ -161,14 +161,14 @@ final class PagedValue {
           from -> ask("XPENDING", name, from, "+", PAGE),
           (id, entry) -> {
             to.pending(id[0], id[1], 0, entry.get(3).number());
-            if (entry.get(2).number() < 0) { // its idle time
+            if (entry.get(2).number() < 0) { // a negative idle time: released
               to.released(id[0], id[1]);
             }
           });
     }
   }
 
-  /** Pages through a range of elements that each begin with their id. */
+  /** Reads a range page by page. Each element must begin with its stream ID. */
   private static void pages(Function<String, Reply> range, BiConsumer<long[], List<Reply>> to) {
     for (String from = "-"; ; ) {
       List<Reply> page = range.apply(from).parts();

@@ -14,8 +14,8 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * How each write of the command table is imported from a replication stream or an AOF. All are
- * executed in Pontoon. The constants that have a {@link #type} leave the result to Pontoon's own
- * code, settings or clock, so a live import copies keys of that type again if they differ.
+ * executed in Pontoon. For the constants that have a {@link #type}, the result depends on Pontoon's
+ * own code, settings or clock, so a live import copies keys of that type again if they differ.
  */
 @NullMarked
 enum Replay {
@@ -89,8 +89,8 @@ enum Replay {
       "Redis does not replicate a VADD that changes an existing element";
 
   /**
-   * The errors after which Redis still replicates a write, whether they concern the command or one
-   * of its items.
+   * Matches the errors of writes that Redis replicates although they have failed, entirely or for
+   * one of their items.
    */
   private static final Pattern REPLICATED_ERRORS =
       Pattern.compile(

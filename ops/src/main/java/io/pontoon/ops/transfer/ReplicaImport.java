@@ -10,16 +10,25 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** An import that follows the source as a replica does, until the switch. */
+/**
+ * A live import that replicates from the source, as a Redis replica does, until clients switch to
+ * Pontoon.
+ */
 @NullMarked
 final class ReplicaImport {
   private static final int POLL_MILLIS = 200;
   private static final int MEASURE_MILLIS = 1_000;
 
-  /** How long the final drain waits for the lag to decrease further. */
+  /**
+   * At the end of the import, how long to wait for the replication lag to decrease further before
+   * giving up.
+   */
   private static final int DRAIN_MILLIS = 10_000;
 
-  /** After the signal, a write within this time shows that writers are still running. */
+  /**
+   * How long the import watches for writes after it was told to stop. A write in this time shows
+   * that clients are still writing to the source.
+   */
   static final int WATCH_MILLIS = 300;
 
   static final String STILL_WRITTEN =
@@ -47,7 +56,10 @@ final class ReplicaImport {
     this.lease = new ExpiryLease(run.target().place());
   }
 
-  /** Returns null, or why the source does not allow replication; nothing is written then. */
+  /**
+   * Runs the import. Returns null, or the reason if the source does not allow replication, in which
+   * case nothing was written.
+   */
   @Nullable String run() {
     try (lease) {
       unpaused = lease.acquire();
@@ -123,7 +135,7 @@ final class ReplicaImport {
         report.incomplete(STILL_WRITTEN);
       }
       shards.close();
-      run.copyIndexes(source, failedIndexes); // a new snapshot has flushed them
+      run.copyIndexes(source, failedIndexes); // a new snapshot may have dropped them
       if (report.isWhole()) {
         new KeyRepair(run, source, target).run();
       }
@@ -133,8 +145,8 @@ final class ReplicaImport {
   }
 
   /**
-   * Compares both sides at the switch. Even with {@code --skip-compare}, it compares the types in
-   * which differences are expected.
+   * Compares the source with Pontoon at the end of the import. Even with {@code --skip-compare}, it
+   * compares the types in which differences are expected.
    */
   private void compareAtSwitch(
       Shards shards,
@@ -164,7 +176,7 @@ final class ReplicaImport {
       return;
     }
     long writes = shards.dataWrites();
-    // A key may be copied again only while no write of it can be replayed.
+    // A key may be copied again only while no write to it is waiting to be replayed.
     new FileComparison(report, run.options(), run.messages())
         .compare(run, () -> drain(shards) && shards.dataWrites() == writes);
     if (!report.isWhole() && shards.dataWrites() != writes) {
@@ -201,7 +213,10 @@ final class ReplicaImport {
     }
   }
 
-  /** Returns whether everything that the source has executed is in Pontoon. */
+  /**
+   * Ends the replication, and returns whether everything that the source has executed is in
+   * Pontoon.
+   */
   private boolean finish(Shards shards) {
     if (!shards.areReplaying()) {
       report.incomplete("stopped before all keys were copied; import again with --flush");
@@ -231,7 +246,7 @@ final class ReplicaImport {
             .formatted(lagText()));
   }
 
-  /** Waits for as long as the lag falls; returns whether it has reached zero. */
+  /** Waits while the replication lag keeps decreasing; returns whether it has reached zero. */
   private boolean drain(Shards shards) {
     long least = Long.MAX_VALUE;
     Timer sinceLeast = new Timer();

@@ -21,7 +21,7 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * An import from a source that does not allow replication. It copies every key with SCAN and DUMP.
- * Further passes compare both sides and copy what differs, until one finds nothing.
+ * Further passes compare both sides and copy what differs, until a pass finds no difference.
  */
 @NullMarked
 final class ScanImport {
@@ -33,7 +33,10 @@ final class ScanImport {
   private static final Set<String> TYPES =
       Set.of("none", "string", "list", "set", "zset", "hash", "stream", "array");
 
-  /** The maximum number of final passes that try to find no difference. */
+  /**
+   * The maximum number of passes at the end of the import. It succeeds as soon as one of them finds
+   * no difference.
+   */
   private static final int LAST_PASSES = 3;
 
   private static final int BETWEEN_PASSES_MILLIS = 1_000;
@@ -53,7 +56,7 @@ final class ScanImport {
   /** The function libraries that the last pass copied. */
   private Set<String> libraries = Set.of();
 
-  /** What the last pass could not copy, each with one of the keys. */
+  /** The kinds of state that the last pass could not copy, each with an example key. */
   private final Map<String, Key> missing = new TreeMap<>();
 
   private final Set<String> warned = new HashSet<>();
@@ -86,7 +89,10 @@ final class ScanImport {
     }
   }
 
-  /** Surveys both sides; returns whether the import may begin. */
+  /**
+   * Inspects the source and Pontoon before anything is written; returns whether the import may
+   * begin.
+   */
   private boolean admit() {
     reportUnlisted(Functions.of(source));
     if (!report.isWhole()) {
@@ -230,7 +236,7 @@ final class ScanImport {
             .formatted(TransferReport.shown(differences)));
   }
 
-  /** Copies what differs; returns whether nothing did. */
+  /** Copies the keys that differ between the source and Pontoon; returns true if none did. */
   private boolean pass() {
     passes++;
     seen = 0;

@@ -14,8 +14,8 @@ final class ShardFlush {
   private ShardFlush() {}
 
   /**
-   * Deletes the shard's keys. All of the shard's writes must have been answered. Keys of moved
-   * slots are read again instead.
+   * Deletes the shard's keys from Pontoon, which must have answered all of the shard's writes. Keys
+   * in slots that have moved between shards are read from the source again instead.
    */
   static void run(ImportRun run, MovedSlots moved, int shard, IntPredicate databases) {
     try (KeyReader target = run.targetReader();

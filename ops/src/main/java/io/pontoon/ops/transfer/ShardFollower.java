@@ -20,9 +20,9 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Brings one server, or one shard of a cluster, into Pontoon: a snapshot, then the writes. It
- * starts over when the source cannot resume its stream, or the order of the writes was lost in
- * Pontoon.
+ * Replicates one server, or one shard of a cluster, into Pontoon: first a snapshot, then the stream
+ * of writes. It starts over if the source cannot resume its stream, or if a failure may have
+ * reordered the writes in Pontoon.
  */
 @NullMarked
 final class ShardFollower {
@@ -60,7 +60,7 @@ final class ShardFollower {
             from, run.options().tempDirectory(), run.options().retryMillis(), this::applied);
   }
 
-  /** Returns after {@link #end}. */
+  /** Replicates until {@link #end} is called. */
   void run() {
     feed.start();
     try (feed) {
@@ -115,7 +115,7 @@ final class ShardFollower {
     run.messages().say(place() + ": starting over with a new snapshot: " + why);
   }
 
-  /** Returns how many keys the snapshot has. */
+  /** Checks the snapshot without writing anything, and returns its number of keys. */
   private long survey(Sync sync) {
     isSurveyed = false;
     run.report().discard(report);
@@ -152,7 +152,10 @@ final class ShardFollower {
     }
   }
 
-  /** Returns the database in which the writes begin. */
+  /**
+   * Writes the snapshot's keys to Pontoon, and returns the database that is selected when the
+   * stream of writes begins.
+   */
   private long load(Sync sync, long keys) {
     boolean isAgain = hasWritten;
     if (isAgain) {
@@ -244,7 +247,7 @@ final class ShardFollower {
     restarts.set(0);
   }
 
-  /** Lets {@link #run} return, at the end of the transaction that is being replayed. */
+  /** Makes {@link #run} return once the transaction that is being replayed has ended. */
   void end() {
     isEnding = true;
     StreamReplay current = replay;

@@ -11,10 +11,16 @@ import org.jspecify.annotations.Nullable;
 /** Measures how far one {@link ShardFollower} is behind its source. Not thread-safe. */
 @NullMarked
 final class ShardLag implements AutoCloseable {
-  /** A link is replaced if nothing arrives for this long although the source has more writes. */
+  /**
+   * The replication connection is reopened if nothing arrives for this long although the source has
+   * more writes.
+   */
   private static final int STALLED_MILLIS = 5_000;
 
-  /** Without INFO, the stream counts as complete after this long without a write of data. */
+  /**
+   * If the source does not allow INFO, the import counts as caught up after this long without a
+   * write of data.
+   */
   private static final int QUIET_MILLIS = 2_000;
 
   private static final int QUIET_BYTES = 32 << 10;
@@ -95,7 +101,10 @@ final class ShardLag implements AutoCloseable {
             .formatted(TransferReport.shown(Math.max(0, mark - current.applied())));
   }
 
-  /** Bytes before the last {@link #mark} that are not applied; at least 1 if work is left. */
+  /**
+   * The bytes of the replication stream up to the last {@link #mark} that are not applied yet; at
+   * least 1 if any work is left.
+   */
   long behind() {
     StreamReplay marked = replay;
     if (marked == null || marked.sync().isSuperseded()) {
@@ -111,8 +120,8 @@ final class ShardLag implements AutoCloseable {
   }
 
   /**
-   * Reconnects a silent link. Without offsets, only a new link shows that the old one has not
-   * stalled.
+   * Reconnects if the source does not report its replication offset, because only a new connection
+   * then distinguishes an idle source from a stalled connection.
    */
   void distrustSilence() {
     if (!hasOffsets) {

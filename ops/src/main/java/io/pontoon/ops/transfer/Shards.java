@@ -14,8 +14,8 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The followers of a source's masters and their threads. It keeps one follower for each shard
- * through failovers and resharding. Used by one thread.
+ * Runs a {@link ShardFollower} and a thread for each master of a source. It keeps one follower for
+ * each shard through failovers and resharding. Used by one thread.
  */
 @NullMarked
 final class Shards implements AutoCloseable {
@@ -133,8 +133,8 @@ final class Shards implements AutoCloseable {
   }
 
   /**
-   * Measures how much of what the source has executed by now is still missing in Pontoon {@code
-   * millis} later.
+   * Takes the source's current offsets, waits up to {@code millis}, and returns how much of the
+   * stream up to those offsets is still missing in Pontoon.
    */
   Lag measure(long millis) {
     check();
@@ -166,7 +166,10 @@ final class Shards implements AutoCloseable {
     return shards.stream().mapToLong(shard -> shard.lag.behind()).sum();
   }
 
-  /** Returns null, or why the shards do not cover the cluster at the moment. */
+  /**
+   * Updates the followers to match the source's current masters. Returns null, or why they do not
+   * cover the whole cluster at the moment.
+   */
   private @Nullable String followTopology() {
     ClusterNodes nodes;
     try {
@@ -176,7 +179,8 @@ final class Shards implements AutoCloseable {
     }
 
     assign(nodes);
-    // Writes of a shard that has gone may be missing, and its last ones may be in flight.
+    // A removed shard's writes may be missing, so its slots are read again once its thread has
+    // ended and has no writes in flight.
     for (Shard shard : List.copyOf(retired)) {
       if (!shard.thread.isAlive()) {
         moved.moveAllOf(shard.follower.shard());
@@ -187,8 +191,8 @@ final class Shards implements AutoCloseable {
   }
 
   /**
-   * Matches the cluster's masters to the followers. A wrong match is safe: that master answers with
-   * a new snapshot.
+   * Assigns the cluster's masters to the followers. A wrong assignment is safe, because that master
+   * then sends a new snapshot.
    */
   private void assign(ClusterNodes nodes) {
     List<ClusterNodes.Node> free = new ArrayList<>(nodes.masters());

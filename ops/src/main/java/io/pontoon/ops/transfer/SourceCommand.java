@@ -26,7 +26,10 @@ import org.jspecify.annotations.Nullable;
 final class SourceCommand {
   private static final CommandTable TABLE = CommandTable.standard();
 
-  /** Longer arguments are values, which are not copied to find the keys. */
+  /**
+   * The longest argument that is copied when a command's keys are extracted. A longer one must be a
+   * value.
+   */
   private static final int KEY_SEARCH_MAX = 1 << 20;
 
   /**
@@ -62,13 +65,16 @@ final class SourceCommand {
   private final List<byte[]> words;
   private final @Nullable CommandSpec spec;
 
-  /** An idempotent XADD that added nothing: Redis replicates it too, with the id left open. */
+  /**
+   * Whether this is an idempotent XADD that added nothing. Redis replicates such a command too,
+   * without a generated ID.
+   */
   private boolean isDuplicate;
 
   private boolean isIdempotentAdd;
   private boolean setsNoEvictMark;
 
-  /** What a RESTORE's payload holds, if Pontoon has no such type. */
+  /** The type of the value in a RESTORE's payload, if Pontoon does not have that type. */
   private @Nullable String unsupportedValue;
 
   /** Takes ownership of the list. */
@@ -83,7 +89,7 @@ final class SourceCommand {
     switch (name) {
       case "RESTORE-ASKING", "RESTORE" -> {
         words.set(0, CommandBytes.utf8("RESTORE"));
-        words.add(CommandBytes.utf8("REPLACE")); // the source may have replaced an expired key
+        words.add(CommandBytes.utf8("REPLACE")); // an expired key may still exist here
         convertPayload(3);
       }
       case "FT._CREATEIFNX",
@@ -105,7 +111,7 @@ final class SourceCommand {
         }
       }
       case "FUNCTION" -> {
-        if (is(1, "LOAD") && words.size() == 3) { // each shard of a cluster sends it
+        if (is(1, "LOAD") && words.size() == 3) { // every shard of a cluster sends this load
           words.add(2, CommandBytes.utf8("REPLACE"));
         } else if (is(1, "RESTORE")) {
           convertPayload(2);
@@ -164,7 +170,9 @@ final class SourceCommand {
     }
   }
 
-  /** Caps a field's deadline, because Valkey accepts later ones than Redis and Pontoon. */
+  /**
+   * Caps a hash field's expiry time, because Valkey accepts later times than Redis and Pontoon do.
+   */
   private void limitFieldDeadline(int i) {
     if (i < words.size()
         && words.get(i).length > 13
@@ -179,7 +187,10 @@ final class SourceCommand {
         && Words.keyword(words.get(i)).equals(keyword);
   }
 
-  /** The first place of a keyword from word {@code from} on; -1 if there is none. */
+  /**
+   * The position of the first occurrence of a keyword from word {@code from} on; -1 if there is
+   * none.
+   */
   int find(String keyword, int from) {
     return IntStream.range(from, words.size()).filter(i -> is(i, keyword)).findFirst().orElse(-1);
   }
@@ -268,7 +279,7 @@ final class SourceCommand {
     return from < Database.COUNT || into < 0 || into >= Database.COUNT;
   }
 
-  /** Whether the command gives its last key the value of its first key. */
+  /** Whether the command copies or moves the value of its first key to its last key. */
   boolean copiesKey() {
     return words.size() > 2 && (name.startsWith("RENAME") || name.equals("COPY"));
   }

@@ -10,11 +10,11 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Decides which keys a live import copies again at the switch, because replaying the source's
- * writes has not reproduced them. While writes are replayed it tracks types, not keys: a write can
- * reach keys that it does not name, a key can be renamed or merged into another, and some writes
- * are not replicated at all. A comparison then finds the keys. Any thread may report writes; only
- * the import's own thread adds and reads keys.
+ * Decides which keys a live import copies again at its end, because replaying the source's writes
+ * has not reproduced them. While writes are replayed it tracks types, not keys: a write can reach
+ * keys that it does not name, a key can be renamed or merged into another, and some writes are not
+ * replicated at all. A comparison then finds the keys. Any thread may report writes; only the
+ * import's own thread adds and reads keys.
  */
 @NullMarked
 final class StaleKeys {
@@ -24,10 +24,13 @@ final class StaleKeys {
   private final Defaults defaults;
   private final Messages messages;
 
-  /** The kinds of writes that have been replayed, apart from exact ones. */
+  /** The kinds of writes that have been replayed, except {@link Replay#EXACT}. */
   private final Set<Replay> replayed = ConcurrentHashMap.newKeySet();
 
-  /** The types in which a difference is repaired. */
+  /**
+   * The data types for which a differing key is copied again, instead of being reported as a
+   * failure.
+   */
   private final Set<String> repairable = ConcurrentHashMap.newKeySet();
 
   /**
@@ -45,7 +48,10 @@ final class StaleKeys {
     this.messages = messages;
   }
 
-  /** Notes a value of the source's snapshot, which may change without a replicated write. */
+  /**
+   * Records that the source's snapshot has a value of this type. Some types can change at the
+   * source without a replicated write.
+   */
   void loaded(ModuleType type) {
     if (type == ModuleType.VECTOR_SET) {
       suspect(type.typeName(), Replay.VECTOR_UPDATES);
@@ -67,22 +73,31 @@ final class StaleKeys {
     replay.gap(command).ifPresent(why -> suspect(replay.type(), why));
   }
 
-  /** Notes a write of which only the named keys are read from the source, not the linked ones. */
+  /**
+   * Records a write that is not replayed because its slot has moved. Its named keys are read from
+   * the source instead, but the keys linked to them are not.
+   */
   void notReplayed(SourceCommand command) {
     if (Replay.of(command) == Replay.SERIES) {
       linksMayDiffer();
     }
   }
 
-  /** Notes that a key of a moved slot was read from the source without all that it links to. */
+  /**
+   * Records that a time series in a moved slot was read from the source without the series that it
+   * links to, which may therefore differ.
+   */
   void linksMayDiffer() {
     suspect(Replay.SERIES.type(), "a slot has moved");
   }
 
-  /** Notes an error of Pontoon. Returns whether copying keys again makes up for the write. */
+  /**
+   * Records that Pontoon has refused a replayed write. Returns whether copying keys again at the
+   * end will repair that.
+   */
   boolean refused(String name, Replay replay, String error) {
     if (replay.isExact()) {
-      // The source's ts-compaction-policy creates keys that Pontoon lacks until the switch.
+      // The source's ts-compaction-policy creates keys that Pontoon lacks until the import's end.
       return name.startsWith("RENAME")
           && error.equals("ERR no such key")
           && suspected.contains(Replay.SERIES.type());
@@ -93,7 +108,10 @@ final class StaleKeys {
     return true;
   }
 
-  /** Whether the error comes from the cluster or the user, and not from the key's value. */
+  /**
+   * Whether the error is caused by the cluster's state or the user's permissions, and not by the
+   * key's value.
+   */
   static boolean isLasting(String error) {
     return LASTING_ERRORS.matcher(error).matches();
   }
@@ -107,13 +125,19 @@ final class StaleKeys {
     }
   }
 
-  /** The types that must be compared. CONFIG SET is not replicated, so defaults are read again. */
+  /**
+   * The types that must be compared. {@code now} has the current options, which were read again
+   * because CONFIG SET is not replicated.
+   */
   Set<String> suspectedTypes(Defaults now) {
     replayed.forEach(replay -> now.gap(replay).ifPresent(why -> suspect(replay.type(), why)));
     return Set.copyOf(suspected);
   }
 
-  /** Whether the replay explains how Pontoon's key differs from the source's. */
+  /**
+   * Whether a difference between the source's key and Pontoon's is a known effect of replaying
+   * writes, so that copying the key repairs it.
+   */
   boolean explains(Comparison.Seen theirs, Comparison.Seen ours) {
     return theirs.differsOnlyInBookkeeping(ours) || repairable.contains(theirs.value().kind());
   }

@@ -20,7 +20,10 @@ import org.jspecify.annotations.NullMarked;
 final class StreamReplay implements AutoCloseable {
   private static final int POLL_MILLIS = 50;
 
-  /** A relative TTL that is replayed later than this is corrected. */
+  /**
+   * A key's expiry time is read from the source again if its relative TTL was replayed with a
+   * longer delay than this.
+   */
   private static final int LATE_MILLIS = 700;
 
   private final ImportRun run;
@@ -38,7 +41,7 @@ final class StreamReplay implements AutoCloseable {
   private volatile boolean hasDeadlines;
   private volatile boolean isEnding;
 
-  /** The offsets up to which commands have been sent, and answered. */
+  /** The replication offsets up to which commands have been sent to Pontoon, and answered by it. */
   private volatile long sentTo;
 
   private volatile long answeredTo;
@@ -58,7 +61,7 @@ final class StreamReplay implements AutoCloseable {
     receivedTo = sync.start();
   }
 
-  /** Returns when the sync is superseded or {@link #end} was called. */
+  /** Replays writes until a new snapshot supersedes this one, or {@link #end} is called. */
   void run(long database) {
     writes.select(database);
     RdbInput in = new RdbInput(this::receive, 0);
@@ -165,7 +168,10 @@ final class StreamReplay implements AutoCloseable {
     return slots;
   }
 
-  /** The replication offset up to which all writes are in Pontoon, or handed over. */
+  /**
+   * The replication offset up to which all writes are in Pontoon, or have had their keys queued to
+   * be read from the source.
+   */
   long applied() {
     long sent = sentTo;
     return writes.pipeline().isIdle() ? sent : answeredTo;

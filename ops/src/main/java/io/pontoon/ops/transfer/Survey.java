@@ -124,7 +124,7 @@ final class Survey implements Snapshots.Keys, AutoCloseable {
     report.unsupported(what, key, skips);
   }
 
-  /** Looks up the remaining keys. */
+  /** Checks whether Pontoon already has the keys of the last, incomplete batch. */
   void finish() {
     for (Map.Entry<Integer, List<byte[]>> names : Key.byDatabase(unchecked).entrySet()) {
       List<String> types = Objects.requireNonNull(target).types(names.getKey(), names.getValue());

@@ -62,7 +62,7 @@ final class TargetState {
     try (Pipeline to = new Pipeline(place)) {
       for (int database = 0; database < Database.COUNT; database++) {
         if (database > 0 && to.ask(Words.of("SELECT", database)).isError()) {
-          continue; // the import cannot write there either
+          continue; // the import cannot use this database either
         }
         Reply size = to.insist(Words.of("DBSIZE"), true);
         keys += size.isError() ? firstKeys(to) : size.number();
@@ -114,7 +114,10 @@ final class TargetState {
     }
   }
 
-  /** Refuses a cluster that would execute the source's commands differently. */
+  /**
+   * Refuses a cluster whose options would make it execute the source's commands differently from
+   * Redis.
+   */
   void requireRedisSemantics() {
     try (RespConnection connection = place.connect(TIMEOUT_MILLIS)) {
       List<String> value = connection.call("CONFIG", "GET", "default-expiry").lines();
@@ -145,7 +148,10 @@ final class TargetState {
     return replies.get(1).number() >= 0;
   }
 
-  /** Refuses a source that is this cluster, whose keys --flush would delete. */
+  /**
+   * Refuses a source that is the target cluster itself, because {@code --flush} would delete its
+   * keys.
+   */
   void requireOtherThan(Endpoint source) {
     String id = clusterId(place);
     if (source.place().equals(place.place()) || (!id.isEmpty() && id.equals(clusterId(source)))) {

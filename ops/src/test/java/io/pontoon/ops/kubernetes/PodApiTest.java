@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class PodApiTest {
   private record Answer(int status, String body) {}
 
-  /** The last answer is repeated. */
+  /** The mock's scripted answers. The last one is repeated. */
   private final Queue<Answer> answers = new ConcurrentLinkedQueue<>();
 
   private HttpServer api;

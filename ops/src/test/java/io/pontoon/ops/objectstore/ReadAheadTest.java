@@ -35,7 +35,7 @@ final class ReadAheadTest {
         } else {
           assertEquals(i, reads.next()[0]);
         }
-        // One more name may have been taken, and wait for room.
+        // The reader may have taken one more name, whose fetch waits for buffer space.
         assertEquals(Math.min(count, i + ahead), objects.nextIndex(), 1);
       }
     }

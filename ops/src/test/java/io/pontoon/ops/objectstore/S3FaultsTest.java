@@ -63,7 +63,7 @@ class S3FaultsTest {
     server.stop(0);
   }
 
-  /** The last answer repeats. */
+  /** Sends the next scripted answer; the last one is repeated. */
   private void answer(HttpExchange exchange) throws IOException {
     requests.add(
         new Request(

@@ -36,7 +36,10 @@ final class S3ListingTest {
     NO_TOKEN_AND_NO_FLAG,
     STALE_TOKEN,
     EMPTY_PAGE,
-    /** The store supports neither tokens nor start-after, so no listing can be complete. */
+    /**
+     * The store supports neither continuation tokens nor start-after, so no listing can be
+     * complete.
+     */
     STUCK,
     /** The store accepts only prefixes with a slash, has no start-after, and lists in no order. */
     DIRECTORY_BUCKET

@@ -12,7 +12,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Where {@code ops/docker/runtime} runs jlink, with stand-ins for jlink and an x86-64 engine. */
+/**
+ * Tests whether {@code ops/docker/runtime} runs jlink on the host or in a container, with stand-ins
+ * for jlink and an x86-64 container engine.
+ */
 class ImageRuntimeTest {
   @TempDir Path root;
 

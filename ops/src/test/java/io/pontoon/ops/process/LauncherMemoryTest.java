@@ -11,7 +11,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code ops/jvm/memory} on the files of a machine with 32 GB. */
+/** Runs {@code ops/jvm/memory} against fake system files that describe a machine with 32 GB. */
 class LauncherMemoryTest {
   private static final String GIGABYTE = Long.toString(1L << 30);
   private static final String LIMITED = "-Xmx256m -Dpontoon.memory.mb=1024";

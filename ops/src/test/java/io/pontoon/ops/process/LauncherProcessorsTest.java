@@ -9,7 +9,10 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code ops/jvm/processors} on the files of a machine with 64 processors. */
+/**
+ * Runs {@code ops/jvm/processors} against fake system files that describe a machine with 64
+ * processors.
+ */
 class LauncherProcessorsTest {
   @TempDir Path root;
 

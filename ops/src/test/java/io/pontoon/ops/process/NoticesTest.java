@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code ops/notices}, which the build runs on the real jars. */
+/** Tests the script {@code ops/notices}, which the build runs on the real jars. */
 class NoticesTest {
   @TempDir Path target;
 

@@ -47,8 +47,9 @@ public final class BackupOptions {
   }
 
   /**
-   * The part of a map's settings that a router gives to a backup or an archiver. Whether a cluster
-   * is founded with automatic groups is a setting of its nodes, which each cluster has for itself.
+   * The subset of the cluster's settings that a router gives to a backup or an archiver. It omits
+   * whether groups are added automatically, because each cluster takes that from its own nodes'
+   * settings when it is founded.
    */
   public static ClusterSettings carried(ClusterSettings settings) {
     List<ClusterSettings.Value> values =
@@ -61,12 +62,12 @@ public final class BackupOptions {
   }
 
   /**
-   * The options at one point, by name. They always include the announced version, because its
-   * default differs between old and new clusters.
+   * The options in force at one restorable point, by name. They always include the announced
+   * version, because its default differs between old and new clusters.
    *
    * @param ofRouter from {@link #carried}; the defaults if the router or archiver was older
-   * @param ofGroups the newest settings in the groups' states. They change at an exact place among
-   *     the writes, so they take precedence
+   * @param ofGroups the newest settings in the groups' states. They take precedence, because each
+   *     change of them has an exact position in the log
    */
   public static SortedMap<String, String> at(ClusterSettings ofRouter, ClusterSettings ofGroups) {
     SortedMap<String, String> options = new TreeMap<>();

@@ -39,7 +39,7 @@ public final class CommandSampler {
     this.values = new SampleValues(random, keyPrefix, unixMillis);
   }
 
-  /** The rows that clients send and groups execute. */
+  /** The commands that clients send and that groups, not routers, execute. */
   public static List<CommandSpec> dataRows(CommandTable table) {
     return table.rows().stream()
         .filter(row -> row.route() != CommandSpec.Route.ROUTER)
@@ -52,17 +52,25 @@ public final class CommandSampler {
     values.offer(argument, value);
   }
 
-  /** Consults these choices first for every argument, except for counts such as {@code numkeys}. */
+  /**
+   * Makes the sampler ask {@code preferred} first for every argument, except for counts such as
+   * {@code numkeys}.
+   */
   public void prefer(Choices preferred) {
     choices = preferred;
   }
 
-  /** A key that commands of this group of the table use, such as {@code list}. */
+  /**
+   * A random key for the commands of one {@code group} of the command table, such as {@code list}.
+   */
   public String key(String group) {
     return values.key(group);
   }
 
-  /** A command of this row, beginning with its name and that of its subcommand. */
+  /**
+   * A random command for this row of the command table, beginning with its name and that of its
+   * subcommand.
+   */
   public List<String> next(CommandSpec row) {
     List<String> words = new ArrayList<>(List.of(row.name().split("\\|", -1)));
     int[] repeats = {0};
@@ -100,7 +108,10 @@ public final class CommandSampler {
     return chosen == null ? values.of(row, argument) : chosen;
   }
 
-  /** All repeated arguments of a command occur equally often, as keys and their weights must. */
+  /**
+   * How often the command's repeated arguments occur. All occur equally often, as keys and their
+   * weights must.
+   */
   private int repeats(int[] drawn) {
     if (drawn[0] == 0) {
       drawn[0] = 1 + random.nextInt(REPEATS_MAX);

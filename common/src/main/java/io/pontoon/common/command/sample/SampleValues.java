@@ -14,7 +14,7 @@ import org.jspecify.annotations.NullMarked;
 final class SampleValues {
   private static final int KEYS_OF_TYPE = 3;
 
-  /** Commands for any type use the keys of these groups. */
+  /** The data types whose keys are used by commands that accept any type, such as DEL. */
   private static final List<String> TYPES =
       List.of(
           "string",
@@ -34,7 +34,9 @@ final class SampleValues {
           "tdigest",
           "suggestion");
 
-  /** The words for an argument; "GROUP.NAME" comes before "NAME". */
+  /**
+   * The sample values for each argument name. An entry "GROUP.NAME" takes precedence over "NAME".
+   */
   private static final Map<String, List<String>> WORDS =
       table(
           "seconds ttl: 1 2 30 1000",
@@ -152,7 +154,7 @@ final class SampleValues {
   }
 
   /**
-   * A random text. It is occasionally long or unique, which takes collections beyond their compact
+   * A random text. It is occasionally long or unique, so that collections outgrow their compact
    * encodings.
    */
   private String text() {

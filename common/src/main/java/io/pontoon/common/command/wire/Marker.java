@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The table of the bytes that begin a {@link Signal}. They are control characters, with which no
- * RESP reply begins. Sessions and snapshots store them, so a row never changes.
+ * RESP reply begins. Sessions and snapshots store them, so their values must never change.
  */
 @NullMarked
 enum Marker {
@@ -30,8 +30,8 @@ enum Marker {
   IN_PIECES(29, 14, Marker::readInPieces);
 
   /**
-   * The signals that are RESP errors, by their text. If no router handles one, it reaches the
-   * client.
+   * The signals that are RESP errors, by their text. A signal that the router does not handle
+   * reaches the client as that error.
    */
   static final Map<String, Signal> ERRORS =
       Map.of(
@@ -62,7 +62,7 @@ enum Marker {
     this.reader = reader;
   }
 
-  /** Decodes a reply that begins with a control character; null if it matches no row. */
+  /** Decodes a reply that begins with a control character; null if that is not a known marker. */
   static @Nullable Signal read(byte[] reply, int offset, int length) {
     Marker marker = BY_CODE[reply[offset]];
     return marker == null || length <= marker.payload
@@ -70,7 +70,9 @@ enum Marker {
         : marker.reader.apply(ByteBuffer.wrap(reply, offset + 1, length - 1));
   }
 
-  /** Decodes a RESP error; returns null without allocating if it is an ordinary one. */
+  /**
+   * Decodes a RESP error that is a signal; returns null, without allocating, for an ordinary error.
+   */
   static @Nullable Signal readError(byte[] reply, int offset, int length) {
     for (byte[] known : ERROR_REPLIES) {
       if (Arrays.equals(reply, offset, offset + length, known, 0, known.length)) {

@@ -7,7 +7,7 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The part of the keyspace that a router asks one group to scan; it takes the place of SCAN's
+ * The part of the keyspace that a router asks one group to scan; it is sent instead of SCAN's
  * cursor. A position is a slot followed by the first {@link #HASH_BITS} bits of a key's hash, so it
  * means the same in every group and on every replica. The group replies with the position that it
  * has reached, and stops at the first slot that it does not serve.
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 public record ScanRange(int from, int endSlot, long epoch) {
   public static final int HASH_BITS = 16;
 
-  /** The position after all keys. */
+  /** The scan position after all keys of all slots. */
   public static final int END = Slots.COUNT << HASH_BITS;
 
   private static final Pattern TEXT = Pattern.compile("([0-9]{1,10}):([0-9]{1,5}):([0-9]{1,18})");
@@ -46,7 +46,7 @@ public record ScanRange(int from, int endSlot, long epoch) {
     return from >>> HASH_BITS;
   }
 
-  /** The position after the last one. */
+  /** The end of the range as a scan position, exclusive. */
   public int end() {
     return endSlot << HASH_BITS;
   }

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 public final class SearchPatch {
   private SearchPatch() {}
 
-  /** The new value; null if the patch is damaged, or was made for another value. */
+  /** Returns the patched value; null if the patch is damaged, or was not made for {@code old}. */
   public static byte @Nullable [] apply(byte[] patch, byte[] old) {
     ByteWriter result = new ByteWriter(old.length + patch.length);
     try {

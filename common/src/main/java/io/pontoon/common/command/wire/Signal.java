@@ -54,7 +54,9 @@ public sealed interface Signal
    * too old. The router sends it to the slot's owner.
    */
   record Moved(int slot) implements Signal {
-    /** A slot value meaning that the command was skipped because an earlier one has moved. */
+    /**
+     * A special slot number: the command was skipped because an earlier command's slot has moved.
+     */
     public static final int FOLLOWS = 0xffff;
 
     @Override
@@ -63,7 +65,7 @@ public sealed interface Signal
     }
   }
 
-  /** A command of a run was not executed. The router sends it again. */
+  /** The group did not execute this command of a pipeline, so the router sends it again. */
   record NotTried() implements Signal {
     @Override
     public byte[] reply() {
@@ -77,8 +79,8 @@ public sealed interface Signal
    */
   record NeedsOtherKeys() implements Signal {
     /**
-     * The error's text. It is replicated, so it keeps the wording of its first use. A client gets
-     * it only if one MULTI block restores a series with rules from a backup, and renames it.
+     * The error's text. It is replicated, so its wording must not change. A client sees it only if
+     * one MULTI block both restores a series with compaction rules from a backup and renames it.
      */
     public static final String ERROR =
         "ERR TSDB: the key has compaction rules; send the command outside MULTI and CLIENT SESSION";
@@ -90,8 +92,8 @@ public sealed interface Signal
   }
 
   /**
-   * The values cannot travel to another group in one message. The router copies them in pieces
-   * where it can, and otherwise passes the error on.
+   * The command's values are too large to send to another group in one message. The router copies
+   * them in pieces where it can, and otherwise passes the error on to the client.
    */
   record TooLarge(String error) implements Signal {
     public static final String VALUES =
@@ -109,7 +111,8 @@ public sealed interface Signal
   }
 
   /**
-   * A plain read has encountered a transaction's lock. The router sends it again through the log.
+   * A read that bypassed the log has encountered a transaction's lock. The router sends it again
+   * through the log.
    */
   record NeedsOrder() implements Signal {
     @Override
@@ -151,8 +154,8 @@ public sealed interface Signal
   }
 
   /**
-   * Sent instead of a late reply if the group does not know the waiting command, or no longer owns
-   * its slot. The router sends it again.
+   * Sent instead of a waiting command's reply if the group does not know the waiting command, or no
+   * longer owns its slot. The router sends the command again.
    *
    * @param ticket restores the command's place among the blocked ones; 0 if it has none
    */
@@ -199,7 +202,10 @@ public sealed interface Signal
     }
   }
 
-  /** Precedes the reply to a read whose keys may have changed since the index that it names. */
+  /**
+   * Precedes the reply to a read if the read's keys may have changed since the log index that the
+   * router sent with it.
+   */
   record Changed() implements Signal {
     public static final int BYTES = 1;
 
@@ -210,8 +216,8 @@ public sealed interface Signal
   }
 
   /**
-   * Precedes {@code length} bytes of PUBLISH commands, which precede the reply of a script or an
-   * EXEC.
+   * Begins the reply of a script or an EXEC that has published messages. It is followed by {@code
+   * length} bytes of PUBLISH commands, and then by the actual reply.
    */
   record Publishes(int length) implements Signal {
     public static final int BYTES = 1 + Integer.BYTES;

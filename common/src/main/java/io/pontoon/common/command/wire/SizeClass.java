@@ -6,9 +6,9 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * One bucket of {@code INFO keysizes}. The internal command {@code key_sizes} takes a cursor, and
- * returns the next one and then pairs of a {@link #code} and a count.
+ * returns the next cursor and then pairs of a {@link #code} and a count.
  *
- * @param bits the number of binary digits of the sizes in it
+ * @param bits the number of binary digits of the sizes in the bucket
  */
 @NullMarked
 public record SizeClass(int database, Kind kind, int bits) {
@@ -29,7 +29,10 @@ public record SizeClass(int database, Kind kind, int bits) {
     return new SizeClass(code >> 16, Kind.values()[(code >> 8) & 0xff], code & 0xff);
   }
 
-  /** Codes ascend in the order of the reply. */
+  /**
+   * The number that identifies this bucket. Codes ascend in the order in which INFO lists the
+   * buckets.
+   */
   @SuppressWarnings("EnumOrdinal") // New constants go to the end.
   public int code() {
     return (database << 16) | (kind.ordinal() << 8) | bits;

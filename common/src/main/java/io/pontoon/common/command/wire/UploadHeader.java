@@ -30,7 +30,7 @@ public record UploadHeader(long id, int length, int arguments, int offset) {
     ByteBuffer.wrap(to).putLong(id).putInt(length).putInt(arguments).putInt(offset);
   }
 
-  /** Reads argument 0. */
+  /** Parses the header from the command's first argument. */
   public static UploadHeader read(Args args) {
     ByteBuffer from = ByteBuffer.wrap(args.array(), args.offset(0), BYTES);
     return new UploadHeader(from.getLong(), from.getInt(), from.getInt(), from.getInt());

@@ -5,7 +5,7 @@ import org.jspecify.annotations.NullMarked;
 /** Where the controller puts the leaders of the groups. */
 @NullMarked
 public enum LeaderPlacement {
-  /** On one node while their load fits, and spread otherwise. */
+  /** All on one node while it can handle their load, and otherwise spread over the nodes. */
   AUTO,
   /** Always spread over all nodes. */
   SPREAD

@@ -13,7 +13,7 @@ public enum LogLevel {
   ERROR("warning"),
   OFF("nothing");
 
-  /** Redis's names. */
+  /** Redis's names for the log levels. */
   public static final Map<String, LogLevel> SYNONYMS =
       Map.of("verbose", DEBUG, "notice", INFO, "warning", WARN, "nothing", OFF);
 

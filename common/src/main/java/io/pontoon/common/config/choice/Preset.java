@@ -13,7 +13,7 @@ public enum Preset {
   HIGH_PERFORMANCE,
   DEVELOPMENT;
 
-  /** The same names in camel case, which are matched case-insensitively. */
+  /** The presets' names as they are written in camel case. They are matched case-insensitively. */
   public static final Map<String, Preset> SYNONYMS =
       Map.of(
           "highvalue", HIGH_VALUE,
@@ -28,7 +28,7 @@ public enum Preset {
       case HIGH_DURABILITY -> settings("always", "32mb", "30m");
       case BALANCED -> settings("everysec", "64mb", "1h");
       case HIGH_PERFORMANCE -> settings("os", "128mb", "2h");
-      // No snapshots until the log reaches wal.bytes-max.
+      // No snapshots are taken until the log reaches wal.bytes-max.
       case DEVELOPMENT -> settings("everysec", "64gb", "0");
     };
   }

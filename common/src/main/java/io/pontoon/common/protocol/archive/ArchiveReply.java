@@ -4,9 +4,11 @@ import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * One lane's answer to an {@link ArchiveRequest}. A hold and a release may each get several.
+ * One lane's answer to an {@link ArchiveRequest}. A HOLD or RELEASE request may get several
+ * answers.
  *
- * @param nextGroup of the node's map, which knows every group that the leaders have given a slot
+ * @param nextGroup the next unused group ID in the node's cluster map. That map has every group to
+ *     which the lane's leaders have moved a slot
  * @param entries {@link EntryFragment}s, after a read
  */
 @NullMarked
@@ -22,9 +24,9 @@ public record ArchiveReply(
   /** The ordinals are sent on the wire, so the order must not change. */
   public enum Status {
     DONE,
-    /** The cut is void, or the replica has not applied the entries yet. */
+    /** The cut is invalid, or the replica has not applied the requested entries yet. */
     FAILED,
-    /** The replica does not have the entries any more. */
+    /** The replica no longer has the requested entries. */
     GONE
   }
 

@@ -4,8 +4,8 @@ import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * What the archiver tells the nodes about once a second. Times are ages in ms, so that no two
- * clocks are compared; {@link #NEVER} marks an event that has not happened.
+ * The status that the archiver sends to the nodes about once per second. Times are ages in ms, so
+ * that no two clocks are compared; {@link #NEVER} marks an event that has not happened.
  *
  * @param stored how far each group's log is in the store
  * @param logAge of the newest cut whose entries are stored
@@ -26,7 +26,7 @@ public record ArchiveReport(
     String error) {
   public static final long NEVER = -1;
 
-  /** The value before the first report, and in a request that carries none. */
+  /** An empty report, used before the first real one and in requests that carry no report. */
   public static final ArchiveReport NONE =
       new ArchiveReport("", List.of(), NEVER, NEVER, NEVER, 0, Counts.ZERO, "");
 

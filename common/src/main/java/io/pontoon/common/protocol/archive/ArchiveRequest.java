@@ -6,12 +6,12 @@ import org.jspecify.annotations.NullMarked;
  * A router's request to all lanes of a node. Each lane answers for its own groups, and stays silent
  * if it has none that the request concerns.
  *
- * @param id returned in the replies; a release has the ID of its hold
+ * @param id returned in the replies; a RELEASE has the ID of the HOLD that it ends
  */
 @NullMarked
 public record ArchiveRequest(
     long id, Kind kind, long holdNanos, LogRange range, ArchiveReport report) {
-  /** A lane ends a hold after this long, whatever the request says. */
+  /** The longest time for which a lane's leaders stop proposing, whatever the request asks for. */
   public static final long HOLD_NANOS_MAX = 200_000_000;
 
   /** The ordinals are sent on the wire, so the order must not change. */
@@ -19,15 +19,21 @@ public record ArchiveRequest(
     /** Leaders report their applied indexes. */
     PROBE,
     /**
-     * Leaders stop proposing for at most {@code holdNanos}, and report their last indexes. With 0
-     * they only report.
+     * Leaders stop proposing for at most {@code holdNanos}, and report their last indexes. If that
+     * time is 0, they only report.
      */
     HOLD,
-    /** Leaders continue, and confirm those indexes once they are committed. */
+    /**
+     * Leaders resume proposing, and confirm the indexes that they reported for the HOLD once those
+     * are committed.
+     */
     RELEASE,
-    /** A replica sends the beginning of {@code range}. */
+    /** A replica sends the first log entries of {@code range}. */
     READ,
-    /** Replicas may truncate what the {@code report} names. There is no reply. */
+    /**
+     * Replicas may truncate the log entries that {@code report} lists as archived. There is no
+     * reply.
+     */
     STORED
   }
 

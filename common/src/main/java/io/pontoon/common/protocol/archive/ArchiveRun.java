@@ -7,19 +7,19 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The IDs in the cluster's settings that name its archive and its one archiver. A run ID begins
- * with the settings' revision before it was stored, so a router can distinguish a replaced run from
- * one that it does not know yet.
+ * The IDs in the cluster's settings that identify its archive and the current run of its one
+ * archiver. A run ID begins with the revision that the settings had before the ID was stored, so a
+ * router can distinguish a replaced run from one that it does not know yet.
  */
 @NullMarked
 public final class ArchiveRun {
-  /** The beginnings of the errors that a run gets unless it is the current one. */
+  /** The prefixes of the errors that an archiver gets if its run is not the current one. */
   public static final String STOPPED = "ERR archiving was stopped";
 
   public static final String REPLACED = "ERR another archiver has taken over";
   public static final String UNKNOWN = "TRYAGAIN this router does not know the archiver's run";
 
-  /** The beginnings of the errors of a read that will never succeed. */
+  /** The prefixes of the errors for a log read that can never succeed. */
   public static final String LOG_GONE = "ERR no replica has these log entries any more";
 
   public static final String GROUP_GONE = "ERR the group has been removed";
@@ -35,7 +35,7 @@ public final class ArchiveRun {
         .toHexDigits(before.revision() << Integer.SIZE | (random >>> Integer.SIZE));
   }
 
-  /** The error for this run; null if it is the current one. */
+  /** The error reply for an archiver with this run ID; null if its run is the current one. */
   public static @Nullable String refusal(String run, ClusterSettings settings) {
     if (run.equals(settings.archiveRun())) {
       return null;

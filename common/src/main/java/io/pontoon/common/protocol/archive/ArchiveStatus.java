@@ -6,10 +6,11 @@ import org.jspecify.annotations.NullMarked;
 /**
  * What a node knows about the archive.
  *
- * @param last the archiver's latest report, without its marks
- * @param silentMillis since that report or, without one, since the node found archiving enabled
+ * @param last the archiver's latest report, without its log positions
+ * @param silentMillis the time since that report or, without one, since the node found archiving
+ *     enabled
  * @param lagMillis the age of the newest restorable point; without one, the time spent waiting
- * @param retainedBytes of log on this node that is not archived
+ * @param retainedBytes the size of the log on this node that is not archived yet
  */
 @NullMarked
 public record ArchiveStatus(
@@ -23,8 +24,8 @@ public record ArchiveStatus(
   private static final long GROUP_KEPT_MILLIS = 3_600_000;
 
   /**
-   * Whether a running archiver may hold points that need the log of a group which has had no slots
-   * for {@code millis}. Removing the group would lose them.
+   * Whether a running archiver may still need the log of a group that has had no slots for {@code
+   * millis}. Removing the group now would lose the restorable points that depend on that log.
    */
   public boolean needsLogOfGroupEmptyFor(long millis) {
     return enabled
@@ -33,7 +34,7 @@ public record ArchiveStatus(
         && millis < GROUP_KEPT_MILLIS;
   }
 
-  /** The age of the newest base, or {@link ArchiveReport#NEVER}. */
+  /** The age of the archive's newest base snapshot, or {@link ArchiveReport#NEVER}. */
   public long baseAgeMillis() {
     return last.baseAge() == ArchiveReport.NEVER
         ? ArchiveReport.NEVER

@@ -10,8 +10,8 @@ import org.jspecify.annotations.NullMarked;
  * Committed positions of the groups' logs.
  *
  * @param time ms since 1970 by the router's clock; no write that was sent later is included
- * @param consistent whether the marks are one instant of all groups. Otherwise they are only the
- *     log ends of those groups that had a leader
+ * @param consistent whether the positions of all groups are from the same instant. Otherwise they
+ *     are only the log ends of those groups that had a leader
  */
 @NullMarked
 public record Cut(long time, boolean consistent, List<LogMark> marks) {

@@ -20,7 +20,7 @@ public record EntryFragment(
   /** The longest payload. No record of the WAL is longer. */
   private static final int TOTAL_MAX = 128 << 20;
 
-  /** Up to {@code most} bytes of a payload, from {@code offset} on. */
+  /** A fragment with up to {@code most} bytes of an entry's payload, from {@code offset} on. */
   public static EntryFragment of(
       int group, long index, long term, byte[] payload, int offset, int most) {
     ByteBuffer part = ByteBuffer.wrap(payload, offset, Math.min(most, payload.length - offset));

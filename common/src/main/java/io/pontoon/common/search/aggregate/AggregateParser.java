@@ -16,8 +16,8 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the arguments of FT.AGGREGATE. Steps are bound only afterwards, because the properties that
- * the query yields depend on options that may follow them.
+ * Reads the arguments of FT.AGGREGATE. The steps are bound to columns only after all arguments are
+ * read, because later options can change which properties the query yields.
  */
 @NullMarked
 final class AggregateParser {
@@ -32,8 +32,8 @@ final class AggregateParser {
   private static final int SORTED_ROWS = 10;
 
   /**
-   * SORTBY and LIMIT. As in Redis, those between two GROUPBYs form one step, at the position of the
-   * first.
+   * One step that sorts and limits rows. As in Redis, all SORTBY and LIMIT clauses between two
+   * GROUPBYs form one step, at the position of the first clause.
    */
   private static final class Arrangement {
     private final List<Planner.SortProperty> keys = new ArrayList<>();
@@ -222,7 +222,7 @@ final class AggregateParser {
       throw new SearchException("Cannot sort by more than " + SORT_KEYS_MAX + " fields");
     }
     max = words.accept("MAX") ? words.nextLong("MAX", 0, Long.MAX_VALUE) : max;
-    // MAX replaces an earlier LIMIT. In Redis 8 it does not if that asks only for the count.
+    // MAX replaces an earlier LIMIT, except in Redis 8 if that LIMIT asks for no rows.
     boolean replaces =
         options.settings().followsRedis8()
             ? (max > 0 || (max == 0 && !keys.isEmpty())) && arrangement().count > 0

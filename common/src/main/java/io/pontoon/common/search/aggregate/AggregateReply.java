@@ -6,7 +6,10 @@ import io.pontoon.common.search.row.MemoryAccount;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** One reply of FT.AGGREGATE or FT.CURSOR READ, written in slices. */
+/**
+ * One reply of FT.AGGREGATE or FT.CURSOR READ, written incrementally so that a large one does not
+ * block its thread.
+ */
 @NullMarked
 public final class AggregateReply {
   private static final int ITEM_WORK = 8;
@@ -53,7 +56,10 @@ public final class AggregateReply {
     }
   }
 
-  /** Writes a slice. Returns the reply once it is complete, and null until then. */
+  /**
+   * Writes as much as {@code budget} allows. Returns the reply once it is complete, and null until
+   * then.
+   */
   public @Nullable RespWriter step(long budget) {
     long spent = 0;
     while (left > 0 && spent < budget) {

@@ -13,10 +13,16 @@ import java.util.Deque;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
-/** One group's share of an aggregation: the first stage, and the partial state of its barrier. */
+/**
+ * The part of an aggregation that runs in one group: the row-by-row steps, and the partial state of
+ * the first step that needs all rows (SORTBY or GROUPBY).
+ */
 @NullMarked
 public final class GroupAggregation implements MatchSink {
-  /** If more leading rows are wanted, all rows are sent, which takes less memory than a tree. */
+  /**
+   * The most top rows that a group selects itself. If a query wants more, the group sends all rows,
+   * which takes less memory than a sorted tree.
+   */
   private static final long KEPT_ROWS_MAX = 50_000;
 
   private static final long LOADED_MAX = 64 << 20;
@@ -66,7 +72,8 @@ public final class GroupAggregation implements MatchSink {
   }
 
   /**
-   * Encodes the rows that need not wait for the last match. Call it after each slice of matches.
+   * Encodes the rows that can be sent without waiting for further matches. Call it after each slice
+   * of matches.
    */
   public void spill() {
     if (streams) {
@@ -74,7 +81,10 @@ public final class GroupAggregation implements MatchSink {
     }
   }
 
-  /** Does a slice of the work after the last match; true once {@link #result} is complete. */
+  /**
+   * Does up to {@code budget} of the work that remains after the last match; returns true once
+   * {@link #result} is complete.
+   */
   public boolean finish(long budget) {
     if (!drained) {
       if (!drain(budget)) {
@@ -102,7 +112,10 @@ public final class GroupAggregation implements MatchSink {
     return result;
   }
 
-  /** Encodes records of the collector, and returns whether it is empty. */
+  /**
+   * Moves records from the row collector into the result, up to {@code budget}. Returns whether the
+   * collector is now empty.
+   */
   private boolean drain(long budget) {
     long spent = 0;
     while (spent < budget) {
@@ -119,8 +132,8 @@ public final class GroupAggregation implements MatchSink {
   }
 
   /**
-   * Finishes the current piece of the result. The result grows in pieces, because copying one large
-   * array would exceed a slice.
+   * Finishes the current piece of the result. The result is built in pieces, because copying one
+   * large array as it grows would block the thread for too long.
    */
   private void seal() {
     memory.add(out.length());

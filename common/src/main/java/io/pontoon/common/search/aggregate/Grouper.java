@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 final class Grouper implements RowCollector {
   /**
-   * The most groups that one row may join. It joins one for each combination of its arrays' items,
-   * all within one slice.
+   * The most GROUPBY groups that one row may join. A row joins one group for each combination of
+   * its arrays' items, and that work cannot be interrupted.
    */
   private static final int COMBINATIONS_MAX = 4096;
 
@@ -31,8 +31,8 @@ final class Grouper implements RowCollector {
   private static final int GROUP_BYTES = 112;
 
   /**
-   * The keys are those of the row with the lowest rank; in dialect 3 equal keys can be printed
-   * differently.
+   * One group of GROUPBY. It keeps the keys of its lowest-ranked row, because in dialect 3 equal
+   * keys can be printed differently.
    */
   private record Group(Row keys, List<Accumulator> states) {}
 
@@ -80,7 +80,10 @@ final class Grouper implements RowCollector {
     return row.takeWork();
   }
 
-  /** Does a fragment of the work for the next row, and returns whether {@link #poll} may follow. */
+  /**
+   * Does a bounded part of the work for the next row, and returns whether that row is ready for
+   * {@link #poll}.
+   */
   boolean prepareRow() {
     Map.Entry<Row, Group> first = groups.firstEntry();
     return first == null || first.getValue().states.stream().allMatch(Accumulator::prepareResult);

@@ -13,7 +13,10 @@ import java.util.TreeMap;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** Joins the rankings of FT.HYBRID by key and runs the later steps, in slices. */
+/**
+ * Joins the text and vector rankings of FT.HYBRID by key, and runs the steps that follow, a bounded
+ * slice of work at a time.
+ */
 @NullMarked
 public final class HybridFusion {
   /** A subquery with the groups' partial results. */
@@ -38,7 +41,10 @@ public final class HybridFusion {
     rankings.forEach(ranking -> inputs.add(new Input(ranking)));
   }
 
-  /** Does a slice of the work. Returns the rows once they are complete, and null until then. */
+  /**
+   * Does up to {@code budget} of the work. Returns the rows once they are complete, and null until
+   * then.
+   */
   public @Nullable ResultRows step(long budget) {
     long left = budget;
     while (left > 0 && tail == null) {
@@ -86,7 +92,7 @@ public final class HybridFusion {
     return row.get(HybridRequest.SCORE_COLUMN) instanceof Value.Numeric(double number) ? number : 0;
   }
 
-  /** Merges the groups' rows of one subquery, and adds those within the window. */
+  /** Merges the groups' rows of one subquery, and passes the best WINDOW rows to the fusion. */
   private final class Input {
     private final Deque<byte[]> parts;
     private final RunMerge rows;

@@ -99,7 +99,9 @@ final class HybridParser {
     }
   }
 
-  /** Returns the keyword in upper case, and adds it to those that may not be repeated. */
+  /**
+   * Returns the keyword in upper case and adds it to {@code seen}; throws if it was there already.
+   */
   static String once(Set<String> seen, String word) {
     String keyword = SearchException.excerpt(word).toUpperCase(Locale.ROOT);
     if (!seen.add(keyword)) {

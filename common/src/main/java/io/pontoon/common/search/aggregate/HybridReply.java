@@ -7,7 +7,7 @@ import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** The reply of FT.HYBRID, written in slices. */
+/** The reply of FT.HYBRID, written incrementally so that a large one does not block its thread. */
 @NullMarked
 public final class HybridReply {
   private static final int ITEM_WORK = 8;
@@ -33,7 +33,10 @@ public final class HybridReply {
     out.array(Math.toIntExact(left));
   }
 
-  /** Writes a slice. Returns the reply once it is complete, and null until then. */
+  /**
+   * Writes as much as {@code budget} allows. Returns the reply once it is complete, and null until
+   * then.
+   */
   public @Nullable RespWriter step(long budget, long elapsedNanos) {
     for (long spent = 0; left > 0 && spent < budget; ) {
       long before = out.length();

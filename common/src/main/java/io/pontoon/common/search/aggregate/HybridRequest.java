@@ -23,10 +23,10 @@ import org.jspecify.annotations.Nullable;
 public final class HybridRequest {
   static final String SCORE = "__score";
 
-  /** The score of a subquery, or its distance; after the fusion, the combined score. */
+  /** The column with a subquery's score or distance; after the fusion, with the combined score. */
   static final int SCORE_COLUMN = 0;
 
-  /** Rows ascend by this column, so that ties ascend by key. */
+  /** The column by which rows are sorted. They ascend by it, so that ties ascend by key too. */
   static final int ORDER_COLUMN = 1;
 
   static final Plan.Arrange BEST_FIRST =
@@ -43,7 +43,9 @@ public final class HybridRequest {
   private final IndexDefinition definition;
   private final int dialect;
 
-  /** The names of the columns that the fusion fills, beginning with the first. */
+  /**
+   * The names of the leading columns, which the fusion of the two rankings fills, in column order.
+   */
   private final List<String> fusedColumns = new ArrayList<>(List.of(SCORE, ORDER));
 
   private final List<String> combinedNames;
@@ -100,7 +102,7 @@ public final class HybridRequest {
     return fusedColumns.size();
   }
 
-  /** The column for the score of a subquery, or -1 if it has no name. */
+  /** The column for the score of a subquery, or -1 if the command gives that score no name. */
   int scoreColumn(boolean isVector) {
     String alias = isVector ? clauses.vector.alias() : clauses.textAlias;
     return alias == null ? -1 : fusedColumns.indexOf(alias);
@@ -151,7 +153,10 @@ public final class HybridRequest {
     return new AggregateParser(words, dialect).followingRedis8().parse(definition);
   }
 
-  /** Moves all steps after a first barrier, so that the router runs them. */
+  /**
+   * Derives the router's aggregation. It puts a sort before all steps, because the router runs
+   * everything after the first sort.
+   */
   private AggregateRequest afterFusion(AggregateRequest parsed) {
     Plan plan = parsed.plan();
     List<Plan.Stage> stages = new ArrayList<>(plan.stages());
@@ -165,7 +170,10 @@ public final class HybridRequest {
         parsed.layout);
   }
 
-  /** The columns of the reply in Redis's order: the text's score, the loaded ones, all others. */
+  /**
+   * The columns of the reply in Redis's order: the text score, the loaded fields, and then all
+   * others.
+   */
   private Map<String, Integer> shown(Map<String, Integer> all) {
     Map<String, Integer> columns = new LinkedHashMap<>();
     Stream.concat(Stream.ofNullable(clauses.textAlias), clauses.steps.loadedNames().stream())

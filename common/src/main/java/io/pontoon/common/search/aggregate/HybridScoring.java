@@ -18,7 +18,7 @@ final class HybridScoring {
   private int window = 20;
   private @Nullable String alias;
 
-  /** The number of leading rows of each ranking that count. */
+  /** The value of WINDOW: how many top rows of each ranking take part in the fusion. */
   int window() {
     return window;
   }

@@ -70,7 +70,10 @@ final class HybridSteps {
     return steps;
   }
 
-  /** The steps without SORTBY and LIMIT, which would merge with the window of a subquery. */
+  /**
+   * The steps without SORTBY and LIMIT, which in a subquery would merge with the sort and limit
+   * that select its top rows.
+   */
   List<String> unarranged() {
     return unarranged;
   }

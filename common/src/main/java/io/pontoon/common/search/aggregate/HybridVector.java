@@ -77,7 +77,10 @@ final class HybridVector {
     return !filter.strip().equals("*");
   }
 
-  /** Reads the method's parameters. The first of {@code names} is the required one. */
+  /**
+   * Reads the method's parameters. The first of {@code names} is required, and the others are
+   * optional.
+   */
   private void readMethod(Words words, String method, List<String> names) {
     if (!isCount(words.peek(0))) {
       throw new SearchException(
@@ -185,7 +188,9 @@ final class HybridVector {
     return words.next();
   }
 
-  /** Reads a name with this prefix. It is escaped, because it becomes a part of a query. */
+  /**
+   * Reads a name that must have this prefix, and escapes it, because it becomes a part of a query.
+   */
   private static String prefixed(Words words, String prefix, String error) {
     if (!words.peek(0).startsWith(prefix)) {
       throw new SearchException(error);

@@ -5,16 +5,19 @@ import org.jspecify.annotations.NullMarked;
 /** The kinds of record in a group's partial result. Each record begins with its kind. */
 @NullMarked
 final class PartialRecords {
-  /** The number of rows that have reached the barrier. */
+  /** A record with the number of rows that have reached the first SORTBY or GROUPBY. */
   static final int COUNT = 1;
 
-  /** A length in bytes, then sorted rows. */
+  /** A record with a length in bytes, followed by sorted rows. */
   static final int RUN = 2;
 
-  /** A row with the keys of a group. */
+  /** A record with the keys of one GROUPBY group, encoded as a row. */
   static final int GROUP = 3;
 
-  /** The number of a reducer, then a fragment of its state for the latest group. */
+  /**
+   * A record with the number of a reducer, followed by a fragment of its state for the preceding
+   * {@link #GROUP}.
+   */
   static final int STATE = 4;
 
   private PartialRecords() {}

@@ -16,11 +16,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The steps of an aggregation, bound to column numbers. Each column is written by one step only, so
- * a document's field can be loaded at any time before it is read.
+ * a document's field can be loaded at any time before it is read. A <i>barrier</i> is a step that
+ * needs all rows: SORTBY or GROUPBY.
  *
  * @param loads the fields that a group loads before the first stage
  * @param lateLoads the fields that it loads only for rows that the first barrier may keep
- * @param stages the first runs in the groups up to its barrier; the last has no barrier
+ * @param stages the first stage runs in the groups, up to its barrier; the last stage has no
+ *     barrier
  * @param columns the columns of the reply, by name
  * @param allFieldsColumn the column with the names and values of {@code LOAD *}, or -1
  */
@@ -42,7 +44,10 @@ record Plan(
 
   /** Steps that take one row at a time, and the step after them that needs all rows. */
   record Stage(List<Evaluation> evaluations, long workPerRow, @Nullable Barrier barrier) {
-    /** Runs the evaluations, and returns whether the row has passed all filters. */
+    /**
+     * Runs the stage's APPLY and FILTER steps on the row, and returns whether it has passed all
+     * filters.
+     */
     boolean passes(Row row) {
       for (Evaluation evaluation : evaluations) {
         Value value = evaluation.expression().evaluate(row);
@@ -76,7 +81,10 @@ record Plan(
   /** GROUPBY. Its rows have the keys in their first columns, then the reducers' results. */
   record Group(List<Integer> keys, List<Supplier<Accumulator>> reducers) implements Barrier {}
 
-  /** The first barrier, whose input is divided among the groups. */
+  /**
+   * The first SORTBY or GROUPBY, which each group runs on its own rows before the router merges the
+   * results.
+   */
   Barrier firstBarrier() {
     return Objects.requireNonNull(stages.getFirst().barrier());
   }

@@ -43,7 +43,7 @@ final class Planner {
   private final List<Plan.Stage> stages = new ArrayList<>();
   private final List<Plan.Evaluation> evaluations = new ArrayList<>();
 
-  /** The columns that the groups read, up to and including the first barrier. */
+  /** The columns that the groups read, up to and including the first SORTBY or GROUPBY. */
   private final BitSet readEarly = new BitSet();
 
   /** The columns with lower-cased values, which a later LOAD replaces. */
@@ -113,7 +113,8 @@ final class Planner {
     }
     long kept = Math.min(count, Plan.Arrange.UNLIMITED);
     sortColumn = keys.isEmpty() ? sortColumn : keys.getFirst().column();
-    // Redis orders equal documents in the direction of the last key, and has no rule for groups.
+    // Redis breaks ties between documents in the direction of the last sort key, and has no such
+    // rule for the rows of GROUPBY.
     boolean reversesTies =
         query.settings().arePresent()
             && query.followsRedis8()
@@ -154,7 +155,8 @@ final class Planner {
 
   Plan plan() {
     if (stages.isEmpty()) {
-      // Without a sort the rows are still merged by key, so their order is that of any placement.
+      // Without SORTBY the rows are sorted by key, so their order does not depend on which groups
+      // hold them.
       arrange(List.of(), 0, Plan.Arrange.UNLIMITED);
     }
     endStage(null);
@@ -195,7 +197,10 @@ final class Planner {
     };
   }
 
-  /** The column that an expression reads. Redis does not load a field for that by itself. */
+  /**
+   * The column of a property that an expression reads. Redis does not load a field automatically
+   * just because an expression names it.
+   */
   private int operand(String name) {
     String unknown = "Property `%s` not loaded nor in pipeline";
     Field field = definition.field(name);
@@ -226,8 +231,8 @@ final class Planner {
   }
 
   /**
-   * Whether the field's value is lower-cased. Redis reads a sortable field that was not loaded from
-   * its sort key, which is in lower case.
+   * Whether the field's value appears in lower case. Unless a SORTABLE field is loaded with LOAD,
+   * Redis takes its value from the lower-cased sort key.
    */
   private boolean isNormalized(Field field) {
     return allFieldsColumn < 0
@@ -257,8 +262,8 @@ final class Planner {
   }
 
   /**
-   * Adds a column for a LOAD. LOAD gives a JSON array of numbers as its text, where a step would
-   * read the first number.
+   * Adds a column for a field that LOAD names. LOAD gives a JSON array of numbers as its JSON text,
+   * whereas a field that is loaded automatically gives its first number.
    */
   private int addNamed(String path) {
     Field field = definition.field(path);

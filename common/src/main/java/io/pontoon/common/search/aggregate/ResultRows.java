@@ -38,7 +38,8 @@ public final class ResultRows {
   private static final int NUMBER_WORK = 60;
 
   /**
-   * An item begins with a number, whose three lowest bits are one of these, and the rest a length.
+   * The kinds of items. An item begins with a number whose three lowest bits are its kind, and
+   * whose other bits are a length.
    */
   private static final int NIL = 0;
 
@@ -46,7 +47,7 @@ public final class ResultRows {
   private static final int ARRAY = 2;
   private static final int ROW = 3;
 
-  /** A value that is already in RESP3. */
+  /** An item with a value that is already encoded in RESP3. */
   private static final int ENCODED = 4;
 
   /** A sort key. It precedes its row, and is empty if the row has none. */
@@ -74,7 +75,7 @@ public final class ResultRows {
     this.reorders = plan.reorders();
   }
 
-  /** Sets the warnings of its replies, before the first one. */
+  /** Sets the warnings that the replies will carry. Call it before the first reply. */
   public void warn(List<String> texts) {
     warnings = texts;
   }
@@ -95,8 +96,8 @@ public final class ResultRows {
 
   /**
    * Begins a cursor's reply with up to {@code most} rows. As in Redis, only the first reply of a
-   * sorted or grouped result has its total; its later ones have 0. Other results count each reply's
-   * rows.
+   * sorted or grouped result has the total number of rows, and later replies have 0. For other
+   * results, each reply has the number of its own rows.
    */
   public AggregateReply page(
       Position from, long most, long cursorId, boolean resp3, MemoryAccount memory) {
@@ -108,7 +109,10 @@ public final class ResultRows {
     return new AggregateReply(new Reader(from), rows, reported, cursorId, resp3, memory);
   }
 
-  /** Begins to append a row with the properties that have a value. Returns the work. */
+  /**
+   * Begins to append a row, with those of its properties that have a value. Returns the cost in
+   * units of about 10 ns.
+   */
   long beginRow(Row row, MemoryAccount memory) {
     List<Value> items = new ArrayList<>();
     columns.forEach(
@@ -154,7 +158,7 @@ public final class ResultRows {
     return !unwritten.isEmpty();
   }
 
-  /** Appends the next item of the current row. Returns the work. */
+  /** Appends the next item of the current row. Returns the cost in units of about 10 ns. */
   long appendItem(MemoryAccount memory) {
     Value value = unwritten.getFirst().next();
     return switch (value) {
@@ -217,7 +221,7 @@ public final class ResultRows {
     private int offset;
     private long itemsLeft;
 
-    /** Whether a row is only the map of its properties, also in RESP3. */
+    /** Whether each row is written as just the map of its properties, even in RESP3. */
     boolean isBare;
 
     Reader(Position from) {

@@ -9,7 +9,10 @@ import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** The router's share of an aggregation: merges the partial results and runs the later stages. */
+/**
+ * The part of an aggregation that runs in the router: it merges the groups' partial results and
+ * runs the remaining stages.
+ */
 @NullMarked
 public final class RouterAggregation {
   private static final int RECORD_WORK = 60;
@@ -46,7 +49,10 @@ public final class RouterAggregation {
     memory.add(partBytes);
   }
 
-  /** Does a slice of the work. Returns the rows once they are complete, and null until then. */
+  /**
+   * Does up to {@code budget} of the work. Returns the rows once they are complete, and null until
+   * then.
+   */
   public @Nullable ResultRows step(long budget) {
     long spent = 0;
     while (spent < budget && stage < plan.stages().size()) {
@@ -90,7 +96,10 @@ public final class RouterAggregation {
     return RECORD_WORK + 2L * (records.skip(0) - start);
   }
 
-  /** Moves one row from the previous barrier through this stage. */
+  /**
+   * Takes one row from the previous SORTBY or GROUPBY, and runs the current stage on it. Returns
+   * the cost.
+   */
   private long moveRow() {
     if (source instanceof Grouper grouper && !grouper.prepareRow()) {
       return FRAGMENT_WORK;

@@ -5,10 +5,10 @@ import io.pontoon.common.search.row.MemoryAccount;
 import io.pontoon.common.search.row.Row;
 import org.jspecify.annotations.NullMarked;
 
-/** The state of a barrier, which consumes all rows before it returns the first. */
+/** The state of a SORTBY or GROUPBY step, which consumes all rows before it returns the first. */
 @NullMarked
 interface RowCollector extends RowSource {
-  /** Adds a row, and returns the work that this cost. */
+  /** Adds a row, and returns the cost in units of about 10 ns. */
   long add(Row row);
 
   /** Writes a short record of a partial result, and returns false if there was nothing left. */

@@ -14,7 +14,7 @@ record RowLayout(
     boolean hasContent, boolean expands, boolean hasSortKey, int sortColumn, boolean countsOnce) {
   static final RowLayout PLAIN = new RowLayout(true, false, false, -1, true);
 
-  /** The elements that a row adds to a reply in RESP2. */
+  /** The number of array elements that one row adds to a reply in RESP2. */
   int parts() {
     return (hasContent ? 1 : 0) + (hasSortKey ? 1 : 0);
   }

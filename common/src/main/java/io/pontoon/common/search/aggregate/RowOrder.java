@@ -7,7 +7,10 @@ import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
-/** The order of SORTBY. Missing values come last in both directions, and ties go by rank. */
+/**
+ * The order of SORTBY. Missing values come last in both directions, and ties are broken by {@link
+ * Row#rank}.
+ */
 @NullMarked
 record RowOrder(List<Key> keys, boolean reversesTies) implements Comparator<Row> {
   RowOrder(List<Key> keys) {

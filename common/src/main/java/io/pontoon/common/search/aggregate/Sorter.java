@@ -8,7 +8,10 @@ import java.util.TreeSet;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps the leading rows of an order. A tree spreads the work of sorting over the insertions. */
+/**
+ * Keeps the first rows in a sort order. It uses a tree, which spreads the cost of sorting over the
+ * insertions.
+ */
 @NullMarked
 final class Sorter implements RowCollector {
   private static final int INSERTION_WORK = 60;
@@ -27,7 +30,7 @@ final class Sorter implements RowCollector {
     this.rows = new TreeSet<>(order);
   }
 
-  /** Whether {@link #add} would keep this row for now. */
+  /** Whether {@link #add} would keep this row, given the rows that were added so far. */
   boolean admits(Row row) {
     return rows.size() < limit || (limit > 0 && order.compare(row, rows.last()) < 0);
   }

@@ -8,8 +8,8 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * One change of the indexes or lists of a {@link SearchCatalog}, as the {@link CatalogLog} stores
- * it. An edit of something that is missing changes nothing, because a group's copy lacks some
- * lists.
+ * it. An edit of a missing index or list changes nothing, because a group's copy of the catalog
+ * lacks some word lists.
  */
 @NullMarked
 public sealed interface CatalogEdit {

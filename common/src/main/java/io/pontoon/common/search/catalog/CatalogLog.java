@@ -10,8 +10,9 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The end of the value from which a {@link SearchCatalog} was read. From cluster version 10 on, a
- * change is a record that is appended to the value, so that it costs no more in a large catalog.
+ * The change records at the end of the stored value from which a {@link SearchCatalog} was read.
+ * From cluster version 10 on, a change is a record that is appended to the value, so that its cost
+ * does not grow with the catalog.
  *
  * <p>A record has eight zero bytes, a mark, the revisions before and after it, its edits, and a
  * random tag. A reader that finds its known tag at the expected offset needs to read only the bytes
@@ -30,7 +31,10 @@ public record CatalogLog(int start, int end, long tag) {
 
   private static final int BYTES_MIN = 4 << 10;
 
-  /** The records may take 1/n of the size of the rest of the value, plus {@link #BYTES_MIN}. */
+  /**
+   * The records' total size is limited to the size of the rest of the value divided by this number,
+   * plus {@link #BYTES_MIN}.
+   */
   private static final int SHARE_DIVISOR = 8;
 
   private static final byte MARK = (byte) 0xfe;
@@ -39,7 +43,10 @@ public record CatalogLog(int start, int end, long tag) {
     return tag != 0;
   }
 
-  /** Where the bytes begin that {@link #continued} needs. */
+  /**
+   * The offset of the last record's tag in the stored value. {@link #continued} needs the bytes
+   * from there on.
+   */
   public int tagOffset() {
     return end - Long.BYTES;
   }
@@ -70,13 +77,19 @@ public record CatalogLog(int start, int end, long tag) {
     return to.toBytes();
   }
 
-  /** The whole value of a catalog, with one empty record for its tag. */
+  /**
+   * Encodes a catalog as a complete value, followed by one record without edits that provides a
+   * tag.
+   */
   public static byte[] compacted(SearchCatalog catalog, long random) {
     long revision = catalog.revision();
     return SearchKey.appended(catalog.encode(), record(revision, revision, List.of(), random));
   }
 
-  /** The catalog as it is stored once its record has been appended. */
+  /**
+   * Returns {@code next} with its log updated to describe the stored value after {@code record} has
+   * been appended.
+   */
   public static SearchCatalog appended(SearchCatalog next, byte[] record) {
     long tag = ByteBuffer.wrap(record).getLong(record.length - Long.BYTES);
     return next.storedAs(new CatalogLog(next.log().start, next.log().end + record.length, tag));
@@ -85,9 +98,9 @@ public record CatalogLog(int start, int end, long tag) {
   /**
    * Brings a catalog up to date. Throws {@link IllegalArgumentException} for damaged records.
    *
-   * @param bytes holds at {@code from} the end of the stored value, beginning at the known {@link
-   *     #tagOffset}
-   * @return null if the value has been replaced since
+   * @param bytes from {@code from} on, the part of the stored value that begins at the {@link
+   *     #tagOffset} of {@code known}
+   * @return null if the value has been replaced since {@code known} was read
    */
   public static @Nullable SearchCatalog continued(SearchCatalog known, byte[] bytes, int from) {
     boolean isContinued =
@@ -97,7 +110,10 @@ public record CatalogLog(int start, int end, long tag) {
     return isContinued ? replay(known, bytes, from + Long.BYTES) : null;
   }
 
-  /** Whether a record begins here. An index has a random ID in this place. */
+  /**
+   * Whether a change record begins at this offset of the value. A record begins with zeros, whereas
+   * an index definition begins with its random ID.
+   */
   static boolean beginsAt(byte[] value, int at) {
     return at + Long.BYTES < value.length
         && ByteBuffer.wrap(value).getLong(at) == 0

@@ -13,12 +13,15 @@ public final class CatalogPatch {
   private final byte[] next;
   private final ByteWriter out = new ByteWriter(256);
 
-  /** The last copy, which is written only when the next one does not continue it. */
+  /**
+   * The start of the pending copy from the old value. It is written only when the next copy does
+   * not continue it.
+   */
   private int copyFrom;
 
   private int copyLength;
 
-  /** How many bytes of the result the pieces so far produce. */
+  /** How many bytes of the new value the patch produces so far. */
   private int covered;
 
   private CatalogPatch(byte[] old, byte[] next) {
@@ -79,7 +82,10 @@ public final class CatalogPatch {
     return at + 1;
   }
 
-  /** Inserts the result's bytes up to {@code to}, where the copy begins. */
+  /**
+   * Adds a copy of {@code length} bytes from offset {@code from} of the old value to offset {@code
+   * to} of the new one. New bytes before {@code to} that are not covered yet are inserted first.
+   */
   private void copy(int from, int to, int length) {
     if (to > covered || from != copyFrom + copyLength) {
       out.putVarint(copyFrom);

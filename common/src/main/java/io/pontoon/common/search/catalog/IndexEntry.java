@@ -40,7 +40,7 @@ public record IndexEntry(
     return words.get(0);
   }
 
-  /** One of its names as users of the common keyspace write it. */
+  /** The index's name or alias as users outside a private keyspace must write it. */
   public String qualified(String name) {
     return keyPrefix() + name;
   }
@@ -71,7 +71,7 @@ public record IndexEntry(
     return bytes;
   }
 
-  /** This index after its first backfill. */
+  /** A copy of this entry that records the end of the index's first backfill. */
   public IndexEntry backfilled() {
     return new IndexEntry(id, keyspace, words, aliases, 0);
   }

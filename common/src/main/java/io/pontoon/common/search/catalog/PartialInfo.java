@@ -7,8 +7,8 @@ import org.jspecify.annotations.NullMarked;
  *
  * @param documents the number of documents in the requested slots
  * @param unindexedSlots how many of these slots the backfill has not finished
- * @param pendingVectors these documents' share of the lane's pending vectors; the encoded {@code
- *     figures} are shares too
+ * @param pendingVectors the lane's pending vectors, scaled to these documents' share of the lane's
+ *     index; the encoded {@code figures} are scaled likewise
  */
 @NullMarked
 @SuppressWarnings("ArrayRecordComponent") // These records are never compared.

@@ -8,17 +8,18 @@ import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The groups of one lane that a query searches as one. The first gets the steps, and the lane
- * proves a read at each of the others.
+ * Several groups on one lane that a query searches in a single pass. The router sends its requests
+ * to the first group, and the lane checks that each of the others may serve a read.
  *
- * @param terms the {@link ReadTerms#word} of these reads
+ * @param terms the conditions of those reads, encoded as by {@link ReadTerms#word}
  */
 @NullMarked
 public record QueryGroups(long terms, List<Member> members) {
   /**
    * One of the groups.
    *
-   * @param slots a bit set; no bytes for all slots of a group that takes part in no move
+   * @param slots the slots to search, as a bit set; empty means all of the group's slots, which is
+   *     allowed only while none of them is moving
    * @param hasCatalog whether the catalog's key is in one of the slots
    * @param atLeast the log index that the replica must have applied
    */

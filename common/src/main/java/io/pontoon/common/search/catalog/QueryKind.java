@@ -11,13 +11,13 @@ public enum QueryKind {
   INFO,
   /** The keys of some documents, for FT.DROPINDEX with DD. */
   KEYS,
-  /** One round of FT.SEARCH. */
+  /** One round of FT.SEARCH, which may take several. */
   SEARCH,
   TAG_VALUES,
   /** The text statistics for the query of an FT.AGGREGATE. */
   AGGREGATE_STATISTICS,
   AGGREGATE,
-  /** The words that are near those of an FT.SPELLCHECK. */
+  /** The indexed words that are similar to the words of an FT.SPELLCHECK. */
   SPELLING,
   /** A {@code Survey} of the query of an FT.SEARCH or FT.AGGREGATE. */
   SURVEY

@@ -3,8 +3,8 @@ package io.pontoon.common.search.catalog;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * A router's request that a replica work on a query for one slice. It is repeated until the whole
- * result has been returned.
+ * A router's request that a replica do one bounded slice of work on a query. It is repeated until
+ * the whole result has been returned.
  *
  * <p>The first argument of {@code search_step} is this record. The first step also has the slots as
  * a bit set, the {@link IndexEntry}, bytes that belong to the kind of query, and the query's words,

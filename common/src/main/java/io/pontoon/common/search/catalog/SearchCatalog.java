@@ -20,9 +20,10 @@ import org.jspecify.annotations.Nullable;
  * The decoded value of the {@link SearchKey}. Immutable.
  *
  * @param settings the options that FT.CONFIG has set
- * @param lists are encoded after the indexes, so a flush drops them too
- * @param log describes the stored value that it was read from
- * @param edits the changes of indexes and lists since it was read
+ * @param lists the dictionaries, synonyms and expiry times. They are encoded after the indexes, so
+ *     a flush drops them too
+ * @param log describes the stored value that the catalog was read from
+ * @param edits the changes of indexes and lists since the catalog was read
  */
 @NullMarked
 public record SearchCatalog(
@@ -38,12 +39,12 @@ public record SearchCatalog(
 
   public static final int DICTIONARIES_MAX = 1000;
 
-  /** The size limit of the part that every group keeps a copy of. */
+  /** The size limit in bytes of the part of the catalog that every group keeps a copy of. */
   public static final int BYTES_MAX = 4 << 20;
 
   /**
-   * The size limit of the entire catalog from cluster version 10 on. It is written with one
-   * command.
+   * The size limit in bytes of the entire catalog from cluster version 10 on, which must fit into
+   * one command.
    */
   public static final int TOTAL_BYTES_MAX = 12 << 20;
 
@@ -94,7 +95,7 @@ public record SearchCatalog(
     return storedAs(CatalogLog.NONE);
   }
 
-  /** The part that groups keep a copy of from cluster version 10 on. */
+  /** The part of this catalog that groups keep a copy of, from cluster version 10 on. */
   public SearchCatalog forGroups() {
     return new SearchCatalog(
         revision, settings, indexes, lists.stream().filter(WordList::concernsGroups).toList());
@@ -120,7 +121,10 @@ public record SearchCatalog(
   /** Where an index or list is in the encoded value, and where the words of a list begin. */
   record Span(int start, int words, int end) {}
 
-  /** The encoded value and its spans, in order. The spans' keys are stable across changes. */
+  /**
+   * The encoded catalog, and the position of each index and list in it, in order. The map's keys
+   * stay the same when the catalog changes.
+   */
   @SuppressWarnings("ArrayRecordComponent") // These records are never compared.
   public record Encoded(byte[] bytes, Map<Object, Span> spans) {}
 
@@ -243,7 +247,7 @@ public record SearchCatalog(
     return new WordList(WordList.Kind.EXPIRY, index.keyspace(), index.name(), time);
   }
 
-  /** The dictionary with this name; without words if there is none. */
+  /** The dictionary with this name, or an empty one if it does not exist. */
   public WordList dictionary(String keyspace, String name) {
     return stored(new WordList(WordList.Kind.DICTIONARY, keyspace, name, SortedWords.EMPTY));
   }
@@ -264,8 +268,9 @@ public record SearchCatalog(
   }
 
   /**
-   * The same content with the next revision. That is at least the Unix time, so it also supersedes
-   * the copies of a catalog that was lost with its group.
+   * A copy of the catalog with the next revision. A revision is at least the current Unix time, so
+   * a new catalog also supersedes the groups' copies of an earlier one that was lost with its
+   * group.
    */
   public SearchCatalog next(long unixMillis) {
     return new SearchCatalog(

@@ -46,7 +46,10 @@ public final class SortedWords {
     }
   }
 
-  /** A client's word as it is stored: Redis ends it at its first zero byte. */
+  /**
+   * Converts a client's word to its stored form, which ends before its first zero byte, as in
+   * Redis.
+   */
   public static String normalized(String word) {
     int zero = word.indexOf(WordBlock.END);
     return zero < 0 ? word : word.substring(0, zero);
@@ -110,7 +113,10 @@ public final class SortedWords {
     return length == bytes ? this : new SortedWords(changed, length);
   }
 
-  /** The last block that does not begin after a word, or else the first. */
+  /**
+   * The index of the last block whose first word is not greater than {@code word}, or 0 if there is
+   * none.
+   */
   private int blockOf(String word) {
     int low = 0;
     int high = blocks.size() - 1;

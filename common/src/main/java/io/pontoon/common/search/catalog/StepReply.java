@@ -7,7 +7,7 @@ import org.jspecify.annotations.NullMarked;
  *
  * @param outdated whether the group's copy of the catalog is older than the router's
  * @param refused with a result: the slots that it does not cover, as a bit set
- * @param stamp with a result: distinguishes it from another result of the same query
+ * @param stamp with a result: distinguishes this result from another one of the same query
  * @param length of the whole result; -1 if the group serves none of the slots
  * @param piece the bytes of the result from the requested offset on
  * @param applied with a result: a varint for each of the {@link QueryGroups}, which is its applied
@@ -26,23 +26,26 @@ public record StepReply(
   /** New constants go to the end. */
   public enum Status {
     RESULT,
-    /** The slice has ended, and the router asks again at once. */
+    /**
+     * The replica has done one slice of work and is not finished; the router asks again
+     * immediately.
+     */
     WORKING,
     /** A transaction or another query blocks this one. */
     WAITING,
     /** Some of the slots are not indexed yet. */
     BACKFILLING,
     /**
-     * The query must first append a fence to the log. That orders it after the reserved writes of
-     * pipelines, and records a time so that its expired documents are expired for every later
-     * leader too.
+     * The query must first append an entry, the fence, to the group's log. The fence orders the
+     * query after pipelined writes that hold reservations. It also records a time, so that
+     * documents which the query sees as expired are expired for every later leader too.
      */
     FENCE,
     /** The catalog has changed. */
     STALE,
-    /** The replica does not have the query, or not the rest of its result. */
+    /** The replica no longer has the query's state, or the rest of its result. */
     LOST,
-    /** A slot has left while its documents were read. */
+    /** A slot has moved to another group while its documents were being read. */
     SLOT_LEFT,
     /**
      * A long evaluation was abandoned because other queries wait; the router retries in smaller

@@ -12,7 +12,7 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * The synonym groups of an index. Each membership is stored twice, to be found by its term and by
- * its group, and a third time if its term is indexed in another form.
+ * its group, and a third time if the index stores the term in a normalized form that differs.
  */
 @NullMarked
 public record Synonyms(SortedWords words) {
@@ -28,7 +28,10 @@ public record Synonyms(SortedWords words) {
 
   public record Member(String term, String group) {}
 
-  /** The words that add terms to a group of an index with this language. */
+  /**
+   * The stored words that must be added to put these terms into a synonym group, for an index with
+   * this language.
+   */
   public SortedSet<String> additions(String givenGroup, List<String> terms, Language language) {
     String group = checked(givenGroup);
     if ((long) terms.size() * group.length() > SearchCatalog.BYTES_MAX) {
@@ -52,7 +55,10 @@ public record Synonyms(SortedWords words) {
     return added;
   }
 
-  /** The terms of all groups of a lower-case word, itself included; a term may repeat. */
+  /**
+   * The terms of all synonym groups that contain a lower-case word, including the word itself. A
+   * term may repeat.
+   */
   public Stream<String> of(String word, Language language) {
     String normalized = Tokenizer.normalized(word, language);
     return Stream.of(BY_TERM + word, BY_TERM + normalized, BY_NORMALIZED + normalized)
@@ -61,7 +67,7 @@ public record Synonyms(SortedWords words) {
         .flatMap(group -> words.after(BY_GROUP + group + SEPARATOR));
   }
 
-  /** All memberships, with those of one term together. */
+  /** All pairs of a term and one of its synonym groups. The pairs of one term are adjacent. */
   public Stream<Member> members() {
     return words
         .after(BY_TERM)

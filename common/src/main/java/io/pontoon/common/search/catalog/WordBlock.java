@@ -52,7 +52,7 @@ record WordBlock(String packed) {
     return changed.append(packed, copied, packed.length()).toString();
   }
 
-  /** Where the first word begins that is not less than this one. */
+  /** The offset of the first stored word that is not less than {@code word}. */
   private int seek(String word) {
     int low = 0;
     int high = packed.length();

@@ -15,19 +15,22 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public record WordList(Kind kind, String keyspace, String name, SortedWords words) {
-  /** The byte that begins a list among the catalog's indexes, after an ID of 0. */
+  /**
+   * The byte that marks a word list among the index definitions in the encoded catalog. It follows
+   * an ID of 0.
+   */
   private static final int MARK = 0xff;
 
   /** The constants' names are stored, so they must not change. */
   public enum Kind {
     DICTIONARY,
-    /** In the encoding of {@link Synonyms}. */
+    /** The synonyms of an index, in the encoding of {@link Synonyms}. */
     SYNONYMS,
     /** One word: the Unix time in ms at which a TEMPORARY index expires. */
     EXPIRY
   }
 
-  /** Its name as users of the common keyspace write it. */
+  /** The list's name as users outside a private keyspace must write it. */
   public String qualifiedName() {
     return keyspace.isEmpty() ? name : PrefixRules.PRIVATE_KEYSPACE + keyspace + ":" + name;
   }
@@ -41,7 +44,7 @@ public record WordList(Kind kind, String keyspace, String name, SortedWords word
     return 32L + keyspace.length() + name.length() + words.bytes();
   }
 
-  /** The list with this one's name; without words if there is none. */
+  /** The element of {@code lists} that has this list's name, or an empty list if there is none. */
   WordList storedIn(List<WordList> lists) {
     return lists.stream()
         .filter(this::isNamedLike)
@@ -50,8 +53,8 @@ public record WordList(Kind kind, String keyspace, String name, SortedWords word
   }
 
   /**
-   * Whether groups need the list. They use none, but count those of private keyspaces against their
-   * quotas.
+   * Whether groups need a copy of the list. They never read a list's words, but they count the
+   * lists of a private keyspace against its quota.
    */
   boolean concernsGroups() {
     return kind == Kind.EXPIRY || !keyspace.isEmpty();
@@ -70,7 +73,10 @@ public record WordList(Kind kind, String keyspace, String name, SortedWords word
     to.putText(words.packed());
   }
 
-  /** Whether a list begins here. An index has a random ID in this place. */
+  /**
+   * Whether a word list begins at this offset of the encoded catalog. A list begins with zeros,
+   * whereas an index definition begins with its random ID.
+   */
   static boolean beginsAt(byte[] value, int at) {
     return at + Long.BYTES < value.length
         && ByteBuffer.wrap(value).getLong(at) == 0

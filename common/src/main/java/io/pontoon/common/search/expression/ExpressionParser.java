@@ -12,15 +12,18 @@ import org.jspecify.annotations.NullMarked;
 /** Compiles an expression by precedence climbing. */
 @NullMarked
 public final class ExpressionParser {
-  /** Binds the property that {@code matched_terms} reads; no client can spell it with {@code @}. */
+  /**
+   * The name of the property that {@code matched_terms} reads. It is empty, so that no client can
+   * refer to it with {@code @}.
+   */
   public static final String MATCHED_TERMS = "";
 
   private static final int LENGTH_MAX = 64 << 10;
   private static final int DEPTH_MAX = 128;
 
   /**
-   * The most operators in an expression. A chain is evaluated recursively, so this bounds the
-   * stack.
+   * The most operators in an expression. A chain of operators is evaluated recursively, so this
+   * bounds the stack depth.
    */
   private static final int OPERATORS_MAX = 1024;
 

@@ -22,7 +22,7 @@ import org.jspecify.annotations.NullMarked;
 final class Functions {
   private record Definition(int argumentsMin, int argumentsMax, Function<Call, Value> body) {}
 
-  /** The fixed cost of a call, in the bytes of {@link Row#handle}. */
+  /** The fixed cost of a function call, expressed as a number of bytes for {@link Row#handle}. */
   private static final int CALL_BYTES = 128;
 
   private static final int MATCHED_TERMS_MAX = 100;
@@ -67,7 +67,7 @@ final class Functions {
     return switch (function) {
       case "exists" -> exists(counted(name, arguments, 1, 1).getFirst());
       case "ismissing" -> {
-        // Redis OM Spring uses this name of the query syntax in FILTER.
+        // Redis OM Spring sends this function of the query syntax in FILTER.
         Expression exists = exists(counted(name, arguments, 1, 1).getFirst());
         yield row -> Value.of(!Values.isTrue(exists.evaluate(row)));
       }
@@ -154,7 +154,10 @@ final class Functions {
     return time.toEpochSecond(ZoneOffset.UTC);
   }
 
-  /** Splits off the exponent, so that powers of two give integers. */
+  /**
+   * The base-2 logarithm. The exponent is split off first, so that powers of two give exact
+   * integers.
+   */
   private static double log2(double x) {
     int exponent = x >= 2 || x <= 0.5 ? Math.getExponent(x) : 0;
     return exponent + StrictMath.log(Math.scalb(x, -exponent)) / StrictMath.log(2);

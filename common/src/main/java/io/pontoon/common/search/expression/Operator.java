@@ -11,7 +11,7 @@ import java.util.function.IntPredicate;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** The binary operators, from the loosest to the tightest. */
+/** The binary operators, from the lowest precedence to the highest. */
 @NullMarked
 enum Operator {
   OR("||", 1),
@@ -67,7 +67,10 @@ enum Operator {
     };
   }
 
-  /** Like {@link #join}, but a missing property is false, and so is a comparison with one. */
+  /**
+   * Like {@link #join}, but a missing property counts as false, and so does any comparison with a
+   * missing property.
+   */
   Expression joinLeniently(Expression left, Expression right) {
     if (this == OR || this == AND) {
       return join(falseWithout(left, left), falseWithout(right, right));
@@ -116,7 +119,7 @@ enum Operator {
     return Values.ORDER.compare(a, b) == 0;
   }
 
-  /** Compares as numbers if either side is one, and null as less than everything. */
+  /** Compares two values, as numbers if either is a number. Null is less than everything else. */
   private static int compare(Value a, Value b) {
     boolean numeric = a instanceof Value.Numeric || b instanceof Value.Numeric;
     if (numeric && !Values.isNull(a) && !Values.isNull(b)) {

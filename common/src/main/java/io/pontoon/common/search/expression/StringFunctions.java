@@ -16,7 +16,10 @@ final class StringFunctions {
 
   private StringFunctions() {}
 
-  /** Maps the 26 letters from {@code from} on to those from {@code to} on. */
+  /**
+   * Changes the case of ASCII letters: the alphabet that begins at {@code from} is mapped to the
+   * one that begins at {@code to}.
+   */
   static Value changeCase(Call call, char from, char to) {
     if (!(call.get(0) instanceof Value.Text(String text))) {
       return Values.NULL;

@@ -18,7 +18,7 @@ final class TimeFormatter {
   private final LocalDateTime time;
   private final StringBuilder out = new StringBuilder();
 
-  /** The flag of the current conversion, or a space. */
+  /** The flag character of the current {@code %} conversion, or a space if it has none. */
   private char flag = ' ';
 
   private TimeFormatter(LocalDateTime time) {
@@ -45,7 +45,10 @@ final class TimeFormatter {
         : null;
   }
 
-  /** The format that a conversion abbreviates, or null. */
+  /**
+   * The format that a conversion such as {@code %T} abbreviates, or null if it is not an
+   * abbreviation.
+   */
   static @Nullable String expansion(char conversion) {
     return switch (conversion) {
       case 'c' -> "%a %b %e %T %Y";

@@ -133,7 +133,10 @@ final class TimeParser {
     return number;
   }
 
-  /** Reads a name or its first three letters, and returns its position from 1. */
+  /**
+   * Reads one of {@code names}, in full or as its first three letters, and returns its 1-based
+   * position.
+   */
   private int name(Enum<?>[] names) {
     for (int i = 0; i < names.length; i++) {
       if (accept(names[i].name(), true) || accept(names[i].name().substring(0, 3), true)) {

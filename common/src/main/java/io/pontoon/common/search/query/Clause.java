@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /** A node of a query's syntax tree. It does not change once the query is parsed. */
 @NullMarked
 public final class Clause {
-  /** The slop of an intersection whose terms may be anywhere. */
+  /** The SLOP value that allows any distance between the terms of an intersection. */
   public static final int ANY_SLOP = -1;
 
   Operator operator;
@@ -45,7 +45,7 @@ public final class Clause {
     return children;
   }
 
-  /** The numbers of the text fields in which terms count; null for all. */
+  /** The numbers of the text fields in which the clause's terms may match; null for all fields. */
   public @Nullable BitSet fields() {
     return fields;
   }
@@ -81,7 +81,7 @@ public final class Clause {
     BitSet[] last = {allowed, allowed};
     visit(
         clause -> {
-          // Siblings share one set, so that a long query does not copy it for each term.
+          // Siblings share one set of fields, so that a long query does not copy it for each term.
           BitSet before = clause.fields;
           if (before != null && !before.equals(last[0])) {
             last[0] = before;
@@ -92,7 +92,10 @@ public final class Clause {
         });
   }
 
-  /** Lets terms count in all fields, unless the clause names none that exists. */
+  /**
+   * Removes the clause's restriction to fields, unless it was restricted to fields that do not
+   * exist.
+   */
   void unrestrict() {
     if (fields != null && !fields.isEmpty()) {
       fields = null;
@@ -107,8 +110,8 @@ public final class Clause {
   }
 
   /**
-   * Whether the clause has alternative tags, so that some documents may match more or rarer tags
-   * than others.
+   * Whether the clause accepts any of several tags, so that documents can differ in how many or how
+   * rare tags they match.
    */
   boolean hasAlternativeTags(boolean inUnion) {
     if (operator instanceof Operator.Tags) {

@@ -33,7 +33,7 @@ public final class Explanation {
     return of(query(words, definition, defaultDialect));
   }
 
-  /** Parses those arguments, with vectors of any size. */
+  /** Parses the arguments of FT.EXPLAIN, in which vectors may have any size. */
   public static Query query(List<String> words, IndexDefinition definition, int defaultDialect) {
     return new SearchRequest(words, definition, defaultDialect, false).query();
   }
@@ -100,7 +100,7 @@ public final class Explanation {
     out.append('\n');
   }
 
-  /** Redis shows a tag with spaces as the intersection of its words. */
+  /** Prints a tag. As in Redis, one with spaces is shown as the intersection of its words. */
   private static String tag(List<String> written, int depth) {
     List<String> words = written.stream().map(word -> word.isEmpty() ? "\"\"" : word).toList();
     String line = "\n" + "  ".repeat(depth);

@@ -73,8 +73,8 @@ final class FieldParser {
     }
     boolean hasLowerParameter = lexer.peek().kind() == Kind.PARAMETER;
     Bound first = bound();
-    // Redis takes a single number only from dialect 2, but LangChain4j deletes with it in dialect
-    // 1.
+    // Redis accepts a range with a single number only from dialect 2 on, but LangChain4j sends one
+    // in dialect 1 to delete documents.
     if (!first.open && lexer.accept("]")) {
       return range(name, first, first);
     }
@@ -141,7 +141,7 @@ final class FieldParser {
     lexer.next();
     Token count = lexer.peek();
     DoubleSupplier k;
-    if (operands.followsRedis8) { // Redis checks the field and the vector before the count.
+    if (operands.followsRedis8) { // Redis checks the field and the vector before k.
       lexer.expect(count.kind() == Kind.PARAMETER ? Kind.PARAMETER : Kind.NUMBER);
       k = () -> neighbors(count, parameterNumber(count, operands.value(count)));
     } else {
@@ -262,7 +262,9 @@ final class FieldParser {
     return sign * ByteStrings.number(lexer.expect(Kind.NUMBER).text());
   }
 
-  /** Whether the text has digits, but has become zero or infinite. */
+  /**
+   * Whether a number has underflowed to zero or overflowed to infinity when its text was parsed.
+   */
   private static boolean isOutOfRange(double number, String text) {
     return (number == 0 || Double.isInfinite(number)) && text.matches("[-+0.]*+[1-9].*");
   }

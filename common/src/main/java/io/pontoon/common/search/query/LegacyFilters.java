@@ -18,7 +18,10 @@ final class LegacyFilters {
   private final IndexDefinition definition;
   private final QueryOptions options;
 
-  /** The error for the other dialects; DIALECT may follow the filter. */
+  /**
+   * The error to report unless the dialect turns out to be 1. It is deferred, because DIALECT may
+   * follow the filter.
+   */
   private @Nullable String objection;
 
   LegacyFilters(IndexDefinition definition, QueryOptions options) {

@@ -111,7 +111,7 @@ final class Lexer {
         at++;
         return new Token(Kind.SYMBOL, "=>", start);
       }
-      // If a stray sign were skipped, "!>=" would be read as its opposite.
+      // If a stray operator character were skipped, "!>=" would be read as its opposite, ">=".
       boolean isStray =
           (afterField || afterComparison) && dialect > 1 && "=<>!".indexOf(text.charAt(start)) >= 0;
       if (isStray || SYMBOLS.indexOf(text.charAt(start)) >= 0) {
@@ -185,7 +185,7 @@ final class Lexer {
     if (dialect == 1 || (quote != '"' && quote != '\'')) {
       return -1;
     }
-    // An escaped quote never opens a string, so a search without an end happens at most once.
+    // An escaped quote never opens a string, so at most one scan runs to the end of the query.
     int end = from + 1;
     while (end < text.length() && text.charAt(end) != quote) {
       end += text.charAt(end) == '\\' ? 2 : 1;

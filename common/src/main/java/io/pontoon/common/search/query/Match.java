@@ -13,12 +13,16 @@ public interface Match {
   /** The text score; 0 unless the query was parsed with scores. */
   double score();
 
-  /** The vector distance with this position in the query's distance names, or NaN. */
+  /**
+   * The document's vector distance for the query's vector clause at this position, or NaN if it has
+   * none.
+   */
   double distance(int position);
 
   /**
    * The value of a schema field, hash field or JSONPath: a Double for a numeric field, otherwise a
-   * byte string. It comes from the index if that holds it, and otherwise from the key.
+   * byte string. The value is read from the index if it is stored there, and otherwise from the
+   * key.
    */
   @Nullable Object value(String nameOrPath);
 
@@ -31,6 +35,9 @@ public interface Match {
   /** The query's text terms that occur in the document. */
   List<String> matchedTerms();
 
-  /** Counts the sink's own work against the slice, in units of about 10 ns. */
+  /**
+   * Charges the {@link MatchSink}'s work to the query's budget for the current slice, in units of
+   * about 10 ns.
+   */
   void charge(long units);
 }

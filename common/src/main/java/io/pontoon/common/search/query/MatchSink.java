@@ -8,6 +8,9 @@ public interface MatchSink {
   /** Returns false to end the query early. */
   boolean accept(Match match);
 
-  /** Whether it may read values from keys, which are then checked for concurrent changes. */
+  /**
+   * Whether the sink may read values from the documents' keys, which are then checked for
+   * concurrent changes.
+   */
   boolean loadsValues();
 }

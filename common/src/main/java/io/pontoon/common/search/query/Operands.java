@@ -126,7 +126,7 @@ final class Operands {
     return leaf(new Operator.Term(null, text, origin));
   }
 
-  /** The tag with these words; null for an unknown field. */
+  /** The clause for the tag that consists of these words; null for an unknown field. */
   @Nullable Clause tag(@Nullable Field field, List<Token> tokens) {
     List<String> written = tokens.stream().map(this::value).toList();
     if (field == null) {
@@ -184,7 +184,7 @@ final class Operands {
     return leaf(register(tagField, tagField == null ? terms.inLanguage(language) : terms));
   }
 
-  /** Gives a pattern its number. */
+  /** Adds a pattern to the query's list of patterns, and numbers it by its position there. */
   Operator.Pattern register(@Nullable Field tagField, TermPattern terms) {
     patterns.add(new Operator.Pattern(patterns.size(), tagField, terms));
     return patterns.getLast();

@@ -41,7 +41,7 @@ public record Query(
   public enum Format {
     STRING,
     EXPAND,
-    /** The client has asked for EXPAND with a dialect that lacks it. */
+    /** The client has asked for FORMAT EXPAND with a dialect that does not support it. */
     CONFLICTING
   }
 
@@ -51,8 +51,8 @@ public record Query(
   }
 
   /**
-   * The number of terms that are listed for a pattern. One extra term shows that the limit was
-   * reached.
+   * The most terms that a group reports for one pattern. It may be one more than {@link
+   * #expansionsMax}, which shows whether that limit has cut the list.
    */
   public long expansionsListed() {
     return expansionsMax() + (settings.arePresent() && followsRedis8() ? 1L : 0L);
@@ -84,7 +84,7 @@ public record Query(
     return format != Format.STRING;
   }
 
-  /** Refuses a format that the client cannot get. */
+  /** Refuses a FORMAT that the query's dialect or the client's protocol does not support. */
   public void checkFormat(boolean resp3) {
     if (format == Format.CONFLICTING) {
       throw new SearchException("EXPAND format requires dialect 3 or greater");
@@ -95,12 +95,12 @@ public record Query(
     }
   }
 
-  /** Whether its scores are relative to the best one of all groups. */
+  /** Whether the query's scores are relative to the highest score in all groups. */
   public boolean needsTopScore() {
     return scored && scorer == Scorer.BM25STD_NORM;
   }
 
-  /** One of its clauses as a query without scores. */
+  /** A query that consists of just this clause, and computes no scores. */
   public Query only(Clause clause) {
     return copy(clause, null, false);
   }
@@ -115,7 +115,7 @@ public record Query(
     return distances.stream().map(VectorClause::distanceName).toList();
   }
 
-  /** Whether the result depends on the terms and counts of all groups. */
+  /** Whether the result depends on term statistics that are summed over all groups. */
   public boolean needsStatistics() {
     return !patterns.isEmpty() || (scored && scorer.usesStatistics());
   }

@@ -52,7 +52,7 @@ public final class QueryOptions {
     dialect = defaultDialect;
   }
 
-  /** Reads one option, if the next word begins one of them. */
+  /** Reads one of the shared options, if the next word begins one. */
   public boolean accept(Words words) {
     if (words.accept("VERBATIM")) {
       verbatim = true;
@@ -164,7 +164,10 @@ public final class QueryOptions {
         format());
   }
 
-  /** Adds the other forms in which the query's words and patterns may be indexed. */
+  /**
+   * Adds the alternative forms, such as stems and normalized spellings, in which the query's words
+   * and patterns may be indexed.
+   */
   private void addForms(Clause root, String text, IndexDefinition definition, Operands operands) {
     if (settings.isStrict() && text.contains("\\+")) {
       root.subtree().forEach(WordExpansion::addWrittenStem);

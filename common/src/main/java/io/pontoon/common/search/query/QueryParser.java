@@ -125,9 +125,9 @@ final class QueryParser {
   }
 
   /**
-   * Adds an operand. As in Redis, if the first operand is of the same kind, it is extended.
-   * Otherwise, from dialect 2 on, a second operand of the same kind is. Under Redis 7.4 the latter
-   * happens only where SLOP or INORDER need it.
+   * Adds an operand to an AND or OR. As in Redis, a first operand with the same operator is
+   * flattened into its parent. From dialect 2 on a second operand is flattened too, but in a
+   * cluster that announces Redis 7.4 only if SLOP or INORDER need it.
    */
   private void add(List<Clause> children, Logic logic, @Nullable Clause child) {
     if (child == null) {
@@ -231,7 +231,10 @@ final class QueryParser {
     return operands.word(text, exact ? Origin.QUOTED : origin);
   }
 
-  /** Parses adjacent plain words. A stop word ends them unless two words precede it. */
+  /**
+   * Parses adjacent plain words in dialect 1. A stop word ends the sequence, unless at least two
+   * words precede it.
+   */
   private @Nullable Clause legacyWords() {
     List<Clause> words = new ArrayList<>();
     do {

@@ -10,15 +10,15 @@ import java.util.TreeMap;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The settings that a query's result depends on. Its router passes them as an option, so that all
- * groups use the same. It does so from cluster version 9 on; a query without the option gets the
- * replies of release 0.5.0, as from older nodes.
+ * The settings that a query's result depends on. From cluster version 9 on, the router passes them
+ * in the option {@code _SETTINGS}, so that all groups use the same values. A query without that
+ * option gets the replies of release 0.5.0, as from older nodes.
  */
 @NullMarked
 public final class QuerySettings {
   static final String OPTION = "_SETTINGS";
 
-  /** The key among the settings for the score that BM25STD.NORM divides by. */
+  /** The name of the setting that holds the highest score, by which BM25STD.NORM divides. */
   private static final String TOP_SCORE = "TOP_SCORE";
 
   private static final String STRICT = "STRICT";
@@ -40,7 +40,10 @@ public final class QuerySettings {
   private boolean followsRedis8;
   private double topScore;
 
-  /** Inserts the option after a query's text, where no incomplete option can take it as a value. */
+  /**
+   * Inserts the option {@code _SETTINGS} directly after a query's text, where no incomplete option
+   * can take it as its value.
+   */
   public static List<String> addTo(
       List<String> words, Map<String, String> settings, boolean isStrict) {
     return addTo(words, settings, isStrict ? List.of(STRICT) : List.of());
@@ -90,7 +93,10 @@ public final class QuerySettings {
     values.put(setting.name(), setting.normalize(value));
   }
 
-  /** Whether the query has the option, and so may use what cluster version 9 has added. */
+  /**
+   * Whether the query has the option {@code _SETTINGS}, and so may use the features of cluster
+   * version 9.
+   */
   public boolean arePresent() {
     return wordCount > 0;
   }
@@ -101,14 +107,17 @@ public final class QuerySettings {
   }
 
   /**
-   * Selects the behavior of Redis 8 for a query without the option, if its command did not exist in
-   * release 0.5.0.
+   * Selects the behavior of Redis 8 even without the option {@code _SETTINGS}. Used for commands
+   * that did not exist in release 0.5.0.
    */
   public void followRedis8() {
     followsRedis8 = true;
   }
 
-  /** Whether the cluster announces Redis 8, and so refuses what release 0.5.0 has tolerated. */
+  /**
+   * Whether the cluster announces Redis 8, and so refuses the invalid queries that release 0.5.0
+   * accepted.
+   */
   public boolean isStrict() {
     return isStrict;
   }
@@ -117,7 +126,10 @@ public final class QuerySettings {
     SearchException.refuse(isStrict && isWrong, error);
   }
 
-  /** The number of words in the option. Positions in errors do not count them. */
+  /**
+   * The number of words in the option {@code _SETTINGS}. Argument positions in error messages do
+   * not count them.
+   */
   public int wordCount() {
     return wordCount;
   }

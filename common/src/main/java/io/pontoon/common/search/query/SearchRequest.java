@@ -19,7 +19,10 @@ import org.jspecify.annotations.Nullable;
 /** The arguments of FT.SEARCH: a query, the order and page of its rows, and their contents. */
 @NullMarked
 public final class SearchRequest {
-  /** The most rows that a group ranks: offset and count together, or the k of a KNN clause. */
+  /**
+   * The most rows that a group ranks. It bounds LIMIT's offset plus count, and the k of a KNN
+   * clause.
+   */
   public static final int ROWS_MAX = 1_000_000;
 
   private static final int RETURNED_MAX = 4096;
@@ -37,7 +40,7 @@ public final class SearchRequest {
     WITHOUTCOUNT
   }
 
-  /** What rows are ordered by. Rows without a value come last, and ties go by key. */
+  /** What rows are ordered by. Rows without a value come last, and ties are broken by key. */
   public enum Order {
     KEY,
     SCORE,
@@ -94,7 +97,7 @@ public final class SearchRequest {
     return new SearchRequest(words, definition, defaultDialect, true);
   }
 
-  /** Arguments that parse to this request whatever the default dialect is. */
+  /** Arguments that parse to this same request, regardless of the default dialect. */
   public List<String> words() {
     List<String> complete = new ArrayList<>(words);
     complete.addAll(List.of("DIALECT", Integer.toString(query.dialect())));
@@ -169,7 +172,8 @@ public final class SearchRequest {
         order == Order.DISTANCE
             && !descending
             && (sortBy == null || sortBy.equals(knn.distanceName()));
-    // In any other order, only the router knows which rows are among the k nearest of all.
+    // Unless rows are sorted nearest first, each group must send all k rows, because only the
+    // router knows which are among the k nearest overall.
     return nearestFirst ? Math.min(page, knn.k()) : knn.k();
   }
 
@@ -191,8 +195,8 @@ public final class SearchRequest {
   }
 
   /**
-   * Whether tags decide the ranking. In an index without text, Redis's default scorer divides by
-   * zero and so ranks nothing.
+   * Whether matching tags decide the ranking. They do not in an index without text fields, where
+   * Redis's default scorer divides by zero.
    */
   private static boolean ranksByTags(Query parsed) {
     return parsed.root().hasAlternativeTags(false)
@@ -234,7 +238,7 @@ public final class SearchRequest {
     } else if (cursor.accept("RETURN")) {
       readReturn(new Words(cursor.counted("RETURN")), settings);
     } else if (settings.arePresent() && cursor.accept("LOAD")) {
-      // A row has its whole document anyway, so LOAD only makes the key known to SORTBY.
+      // Rows include their whole document anyway, so LOAD only lets SORTBY refer to the key.
       loadsKey |=
           !cursor.accept("*")
               && !Collections.disjoint(cursor.counted("LOAD"), List.of(KEY, "@" + KEY));

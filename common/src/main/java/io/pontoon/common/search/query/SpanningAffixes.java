@@ -22,14 +22,17 @@ import org.jspecify.annotations.NullMarked;
 final class SpanningAffixes {
   private static final int CHARACTERS_MAX = 16;
 
-  /** An open end is tried with up to this many characters of a longer word. */
+  /** The most characters at a pattern's open end that are tried as a part of a longer word. */
   private static final int CUT_MAX = 3;
 
   private final Operands operands;
   private final Clause clause;
   private final int[] characters;
 
-  /** The phrases share their patterns, because each one scans the index's words. */
+  /**
+   * The prefix and suffix patterns of all generated phrases. They are shared, because each pattern
+   * costs a scan of the index's words.
+   */
   private final Map<TermPattern, Operator> ends = new LinkedHashMap<>();
 
   private SpanningAffixes(Operands operands, Clause clause, String text) {
@@ -38,7 +41,10 @@ final class SpanningAffixes {
     this.characters = ByteStrings.decode(text).codePoints().toArray();
   }
 
-  /** The added patterns get the last numbers, so nodes and routers of release 0.6.0 ignore them. */
+  /**
+   * Adds the phrases that a Chinese pattern may also match. Their patterns are numbered after the
+   * query's own, so nodes and routers of release 0.6.0 ignore them.
+   */
   static void add(Clause clause, Operands operands) {
     if (clause.operator instanceof Operator.Pattern pattern
         && pattern.tagField() == null
@@ -76,7 +82,10 @@ final class SpanningAffixes {
     }
   }
 
-  /** The numbers of characters that an end may share with a word; 0 for a closed end. */
+  /**
+   * How many characters at one end of the pattern may belong to a longer word. Returns only 0 if
+   * that end has no asterisk.
+   */
   private static int[] cuts(boolean isOpen, String word) {
     int length = (int) ByteStrings.decode(word).codePoints().count();
     return isOpen
@@ -86,7 +95,10 @@ final class SpanningAffixes {
         : new int[] {0};
   }
 
-  /** The end of a word, the whole words between these characters, and the start of a word. */
+  /**
+   * The clauses of one phrase: a suffix pattern for the characters before {@code from}, the words
+   * up to {@code to}, and a prefix pattern for the rest.
+   */
   private List<Clause> parts(int from, int to) {
     List<Clause> parts = new ArrayList<>();
     if (from > 0) {

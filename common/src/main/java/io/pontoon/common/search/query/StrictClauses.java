@@ -38,7 +38,10 @@ final class StrictClauses {
     }
   }
 
-  /** Whether a path has a descent, a wildcard, a filter, a slice or a union. */
+  /**
+   * Whether a JSONPath can select several values: it has a descent, a wildcard, a filter, a slice
+   * or a union.
+   */
   private static boolean selectsSeveral(String path) {
     String unquoted = path.replaceAll("'[^']*+'|\"[^\"]*+\"", "");
     return unquoted.matches("(?s).*(\\.[.*]|\\[[-\\d ]*+[*?:,]).*");

@@ -40,7 +40,7 @@ record Token(Kind kind, String text, int offset, boolean starBefore, boolean sta
     return starBefore || starAfter;
   }
 
-  /** Whether it is a word or a number without asterisks. */
+  /** Whether the token is a word or a number without asterisks. */
   boolean isPlain() {
     return (kind == Kind.WORD || kind == Kind.NUMBER) && !isAffix();
   }

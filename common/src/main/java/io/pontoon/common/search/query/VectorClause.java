@@ -68,7 +68,10 @@ public final class VectorClause {
     return limit;
   }
 
-  /** The name of the distance in results. A range has one only if {@link #yieldsDistance}. */
+  /**
+   * The name of the distance in results. A VECTOR_RANGE clause has a name only if {@link
+   * #yieldsDistance}.
+   */
   public String distanceName() {
     return distanceName == null ? "__" + field.name() + "_score" : distanceName;
   }
@@ -87,7 +90,10 @@ public final class VectorClause {
     return epsilon;
   }
 
-  /** Whether the filter's matches must be compared one by one, without the graph. */
+  /**
+   * Whether the filter's matches must be compared with the vector one by one, instead of searching
+   * the HNSW graph.
+   */
   public boolean exact() {
     return exact;
   }
@@ -108,7 +114,7 @@ public final class VectorClause {
     }
   }
 
-  /** Its tuning parameters for FT.EXPLAIN. Release 0.5.0 shows only two of them. */
+  /** The clause's tuning parameters for FT.EXPLAIN. Release 0.5.0 shows only two of them. */
   String tuning() {
     return followsRedis8
         ? written.toString()
@@ -173,7 +179,8 @@ public final class VectorClause {
         refuseIfStrict(!isKnown, "invalid hybrid policy was given");
         check(name, nearest, isKnown);
       }
-      // Every group returns its k nearest in one pass, so these two are only validated.
+      // Every group returns its k nearest in one pass, so these two options are validated but have
+      // no effect.
       case "BATCH_SIZE" -> check(name, nearest, count);
       case "SHARD_K_RATIO" -> check(name, nearest, number > 0 && number <= 1);
       default -> check(name, false, false);

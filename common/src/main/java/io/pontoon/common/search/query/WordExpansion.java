@@ -25,7 +25,10 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 final class WordExpansion {
-  /** The EXPANDER that adds all forms. The others add one kind, and an unknown one adds none. */
+  /**
+   * The value of EXPANDER that adds synonyms, stems and phonetic codes. Each other value adds one
+   * of these, and an unknown value adds none.
+   */
   static final String ALL = "DEFAULT";
 
   private static final int ADDED_MAX = 20_000;
@@ -69,7 +72,7 @@ final class WordExpansion {
   private void expandWord(Clause clause, Term term, @Nullable Boolean phonetic) {
     BitSet fields = clause.fields;
     List<Clause> variants = new ArrayList<>();
-    // A word is among its own synonyms, so it ranks above them, as in Redis.
+    // A word is among its own synonyms, so an exact match ranks above a synonym, as in Redis.
     if (uses("SYNONYM")) {
       Set<String> others = synonyms.getOrDefault(term.text(), Set.of());
       variants.addAll(added(others, fields));
@@ -98,7 +101,7 @@ final class WordExpansion {
       }
     }
     if (!variants.isEmpty()) {
-      // As in Redis, a word's weight does not apply to its other forms.
+      // As in Redis, a word's weight does not apply to its synonyms, stem or phonetic code.
       Clause word = new Clause(term);
       word.fields = fields;
       word.weight = clause.weight;
@@ -109,7 +112,10 @@ final class WordExpansion {
     }
   }
 
-  /** A word with an escaped plus sign also matches the stem that FT.EXPLAIN prints that way. */
+  /**
+   * Lets a word that begins with an escaped plus sign also match a stem, because FT.EXPLAIN prints
+   * stems with a leading plus sign.
+   */
   static void addWrittenStem(Clause clause) {
     if (clause.operator instanceof Term term
         && term.tagField() == null
@@ -118,7 +124,10 @@ final class WordExpansion {
     }
   }
 
-  /** Lets a word that is not split into its parts also match in the form that is indexed. */
+  /**
+   * Lets a word also match its normalized form, which is what the index stores. Used for words that
+   * are not split into parts.
+   */
   static void addNormalized(Clause clause, Language language) {
     if (clause.operator instanceof Term term && term.origin() == Origin.WORD) {
       String normalized = Tokenizer.normalized(term.text(), language);
@@ -135,7 +144,10 @@ final class WordExpansion {
     clause.children = List.of(word, variant(text, clause.fields));
   }
 
-  /** Chinese has no spaces, so a word of a query also matches if all words in it do. */
+  /**
+   * Adds an alternative that matches all the words within {@code text}, because Chinese has no
+   * spaces between words.
+   */
   private void addParts(String text, @Nullable BitSet fields, List<Clause> variants) {
     List<String> parts = new ArrayList<>();
     for (Tokenizer words = new Tokenizer(text, language);

@@ -20,7 +20,9 @@ public interface Accumulator {
   /** Adds one fragment that a state of the same reducer has written. */
   void merge(ByteReader in);
 
-  /** Does a fragment of the work for a large result, and returns whether that is ready. */
+  /**
+   * Does a bounded part of the work for a large result, and returns whether the result is ready.
+   */
   default boolean prepareResult() {
     return true;
   }

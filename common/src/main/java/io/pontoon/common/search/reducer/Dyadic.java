@@ -15,7 +15,10 @@ record Dyadic(BigInteger mantissa, int exponent) {
 
   private static final int FRACTION_BITS = 52;
 
-  /** More bits than a double has, and few enough for a long. */
+  /**
+   * The number of mantissa bits that are kept for rounding: more than a double has, and few enough
+   * for a long.
+   */
   private static final int KEPT_BITS = 62;
 
   static Dyadic of(double finite) {
@@ -49,7 +52,10 @@ record Dyadic(BigInteger mantissa, int exponent) {
     return new Dyadic(mantissa.multiply(other.mantissa), exponent + other.exponent);
   }
 
-  /** The nearest double. The lowest kept bit represents all dropped ones, so it rounds once. */
+  /**
+   * The nearest double. The lowest kept bit is a sticky bit for all dropped bits, which avoids
+   * double rounding.
+   */
   double rounded() {
     BigInteger magnitude = mantissa.abs();
     int dropped = Math.max(0, magnitude.bitLength() - KEPT_BITS);

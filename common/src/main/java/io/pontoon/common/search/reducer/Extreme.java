@@ -7,7 +7,7 @@ import io.pontoon.common.search.row.Value;
 import io.pontoon.common.search.row.Values;
 import org.jspecify.annotations.NullMarked;
 
-/** MIN and MAX, which are infinite without a number. */
+/** MIN and MAX. Their result is infinite if no row has a number. */
 @NullMarked
 final class Extreme implements Accumulator {
   private final int column;

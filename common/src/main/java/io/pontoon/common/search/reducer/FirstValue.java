@@ -10,10 +10,12 @@ import java.util.Objects;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** FIRST_VALUE. Rows without a value to order by come last, and ties go by rank. */
+/**
+ * FIRST_VALUE. Rows without a value to order by come last, and ties are broken by the rows' rank.
+ */
 @NullMarked
 final class FirstValue implements Accumulator {
-  /** The column value if there is no BY. */
+  /** The number of the sort column if FIRST_VALUE has no BY. */
   static final int UNORDERED = -1;
 
   private final int column;

@@ -85,7 +85,10 @@ final class Moments implements Accumulator {
     }
   }
 
-  /** The standard deviation of a sample. The subtraction is exact, so it cancels no digits. */
+  /**
+   * The sample standard deviation. The subtraction is exact, so there is no catastrophic
+   * cancellation.
+   */
   private double deviation() {
     double n = (double) count;
     Dyadic spread = squares.times(Dyadic.of(n)).plus(sum.times(sum).times(Dyadic.of(-1)));

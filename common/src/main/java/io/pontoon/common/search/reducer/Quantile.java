@@ -22,7 +22,10 @@ final class Quantile implements Accumulator {
   private final int column;
   private final double fraction;
 
-  /** Full blocks, each sorted. Their longs have the order of the doubles that they encode. */
+  /**
+   * Full blocks of numbers, each sorted. The doubles are encoded as longs that sort in the same
+   * order.
+   */
   private final List<long[]> blocks = new ArrayList<>();
 
   private long[] open = new long[4];
@@ -60,7 +63,10 @@ final class Quantile implements Accumulator {
     }
   }
 
-  /** Sorting many numbers takes a fragment of its own, because a slice may end many groups. */
+  /**
+   * Sorts the last block. With many numbers it returns false once, so that the caller can yield:
+   * one slice of work may finish many GROUPBY groups.
+   */
   @Override
   public boolean prepareResult() {
     if (isOpenSorted) {
@@ -89,8 +95,8 @@ final class Quantile implements Accumulator {
   }
 
   /**
-   * Bisects the range of longs for the smallest one that at least {@code rank} values do not
-   * exceed.
+   * Finds the value with this rank by binary search: the smallest long that at least {@code rank}
+   * values do not exceed.
    */
   private long select(long rank) {
     long low = Long.MIN_VALUE;
@@ -138,7 +144,10 @@ final class Quantile implements Accumulator {
     }
   }
 
-  /** Reverses the order of negative doubles' bits; it is its own inverse. */
+  /**
+   * Transforms a double's bits so that they sort as the doubles do, by flipping those of negative
+   * numbers. The function is its own inverse.
+   */
   private static long flipNegative(long bits) {
     return bits < 0 ? bits ^ Long.MAX_VALUE : bits;
   }

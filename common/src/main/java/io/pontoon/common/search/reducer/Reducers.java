@@ -26,7 +26,10 @@ public final class Reducers {
     this.columns = columns;
   }
 
-  /** Returns the source of a reducer's states; {@code columns} binds a property or throws. */
+  /**
+   * Returns a factory of the reducer's accumulators. {@code columns} gives a property's column, or
+   * throws.
+   */
   public static Supplier<Accumulator> parse(
       String name, List<String> arguments, ToIntFunction<String> columns) {
     Reducers parser = new Reducers(name, arguments, columns);
@@ -84,7 +87,7 @@ public final class Reducers {
       throw new SearchException("Percentage must be between 0.0 and 1.0");
     }
     if (arguments.hasNext()) {
-      // The resolution of Redis's estimate has no effect on an exact quantile.
+      // The resolution tunes Redis's estimate. Quantiles are exact here, so it is only validated.
       arguments.nextInt("<resolution>", 1, SAMPLE_MAX);
     }
     return () -> new Quantile(column, fraction);

@@ -13,7 +13,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The parts of an index's memory, and the figures of its fields.
+ * The breakdown of an index's memory, and the statistics of its fields.
  *
  * @param bytes the sizes by their names in FT.INFO; the remainder is the inverted index
  * @param fields by name; only those with vectors or failures
@@ -41,7 +41,7 @@ public record IndexDetails(Map<String, Long> bytes, Map<String, OfField> fields)
           failed.lastErrorKey);
     }
 
-    /** Writes three entries of a map. */
+    /** Writes the three entries of FT.INFO about the field's indexing failures. */
     void writeErrors(RespWriter out) {
       out.simple("indexing failures");
       out.integer(failures);

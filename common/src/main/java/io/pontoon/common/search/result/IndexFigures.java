@@ -61,8 +61,8 @@ public record IndexFigures(
   }
 
   /**
-   * The share of some documents in a lane's index, which also holds the documents of the lane's
-   * followers.
+   * Scales these figures to {@code some} of the documents. A lane has one index for all its
+   * replicas, including followers, whose documents must not be counted.
    */
   public IndexFigures shareOf(long some, long theirFailures) {
     double share = (double) some / Math.max(1, documents);
@@ -122,7 +122,8 @@ public record IndexFigures(
     out.map(followsRedis8 ? 4 : 3);
     new IndexDetails.OfField(0, failures, lastError, lastErrorKey).writeErrors(out);
     if (followsRedis8) {
-      // Redis gives up a backfill when memory is short; here it is never given up.
+      // Redis abandons a backfill when memory is short. Pontoon never does, so the status is always
+      // OK.
       out.simple("background indexing status");
       out.simple("OK");
     }

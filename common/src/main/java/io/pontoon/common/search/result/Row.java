@@ -29,13 +29,13 @@ public record Row(
       Comparator.comparingDouble(Row::distance).thenComparing(Row::key);
 
   /**
-   * Orders by score, then by distance. Libraries use a word as a plain filter of KNN, and expect
-   * equal scores nearest first.
+   * Orders rows by score, then by distance. Client libraries use a text term only to filter a KNN
+   * query, and expect rows with equal scores nearest first.
    */
   static final Comparator<Row> RANKED_NEIGHBORS =
       Comparator.comparingDouble(Row::number).reversed().thenComparing(NEAREST);
 
-  /** The order of a reply: rows without a value come last, and ties go by key. */
+  /** The order of a reply: rows without a value come last, and ties are broken by key. */
   public static Comparator<Row> order(boolean descending, boolean reversesTies) {
     return (one, other) -> {
       int order = compare(one.number, other.number, descending);
@@ -44,7 +44,7 @@ public record Row(
     };
   }
 
-  /** Compares two sort values, of which NaN is missing. */
+  /** Compares two sort values; NaN means that a value is missing. */
   public static int compare(double one, double other, boolean descending) {
     if (one < other) {
       return descending ? 1 : -1;
@@ -55,7 +55,7 @@ public record Row(
     return Boolean.compare(Double.isNaN(one), Double.isNaN(other));
   }
 
-  /** Compares two sort values, of which null is missing. */
+  /** Compares two sort values; null means that a value is missing. */
   public static int compare(@Nullable String one, @Nullable String other, boolean descending) {
     if (one == null || other == null) {
       return Boolean.compare(one == null, other == null);

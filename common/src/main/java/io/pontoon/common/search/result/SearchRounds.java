@@ -28,8 +28,8 @@ public final class SearchRounds {
   private static final int EAGER_ROWS_MAX = 100;
 
   /**
-   * The most keys in a separate round for contents. A longer page is loaded with its rows, because
-   * every group would receive all its keys.
+   * The most rows whose contents are loaded in a separate round. For a longer page the groups load
+   * the contents while they rank, because that round would send all the page's keys to every group.
    */
   private static final int LOADED_KEYS_MAX = 10_000;
 
@@ -80,7 +80,8 @@ public final class SearchRounds {
   }
 
   /**
-   * Makes the groups load all rows as they rank them, so that none can change between two rounds.
+   * Makes the groups load the rows' contents while they rank them, so that no row can change
+   * between two rounds.
    */
   public void loadAtOnce() {
     loadsAtOnce = true;
@@ -153,7 +154,10 @@ public final class SearchRounds {
     return false;
   }
 
-  /** Whether rows changed before they were loaded, so that others may belong in their place. */
+  /**
+   * Whether the page may lack rows, because documents changed between being ranked and being
+   * loaded.
+   */
   public boolean isShort() {
     boolean hasOthers =
         knn != null || !request.countsAll() || total > rows.size() + unloaded.size();
@@ -196,7 +200,7 @@ public final class SearchRounds {
         && request.rowsPerGroup() > EAGER_ROWS_MAX + (oneGroup ? request.count() : 0);
   }
 
-  /** Begins to read an answer, and returns the work in bytes. */
+  /** Begins to read a group's answer, and returns the cost as a number of bytes. */
   private long open(byte[] encoded) {
     if (kind == Kind.STATISTICS && statistics != null) {
       statistics.add(encoded);
@@ -213,7 +217,8 @@ public final class SearchRounds {
     NavigableSet<Row> best = knn == null || kind == Kind.LOAD ? rows : nearest;
     if (kind == Kind.LOAD) {
       Row ranked = unloaded.remove(row.key());
-      // With a group's own statistics, any write changes all scores a little.
+      // If each group scores with its own statistics, any write changes all scores slightly, so a
+      // changed score is ignored.
       boolean drifts = request.order() == SearchRequest.Order.SCORE && statistics == null;
       pageChanged |= ranked == null || !(drifts || ranked.sortsLike(row));
     }

@@ -11,15 +11,18 @@ import java.util.PriorityQueue;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * A pass over a query that returns no rows. The words of its step are its name, SEARCH or
- * AGGREGATE, and that command's arguments.
+ * A pass over a query that returns no rows. Its request consists of the constant's name, the word
+ * SEARCH or AGGREGATE, and that command's arguments.
  */
 @NullMarked
 public enum Survey {
   /** Answered with {@link TextStatistics}. */
   STATISTICS,
 
-  /** Answered with {@link Row}s: each of the nearest for a KNN query, otherwise the best one. */
+  /**
+   * Answered with {@link Row}s: the k nearest for a KNN query, otherwise only the row with the best
+   * score.
+   */
   SCORES,
 
   /** Answered with the number of matches of each of the {@link #clauses}, as varints. */

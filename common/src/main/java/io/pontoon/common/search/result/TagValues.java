@@ -13,7 +13,7 @@ import java.util.NavigableSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.NullMarked;
 
-/** Merges the groups' answers to FT.TAGVALS. An answer is a sequence of sized strings. */
+/** Merges the groups' answers to FT.TAGVALS. An answer is a sequence of length-prefixed strings. */
 @NullMarked
 public final class TagValues {
   private static final int ENTRY_BYTES = 80;

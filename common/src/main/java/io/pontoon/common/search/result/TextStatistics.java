@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  * The counts that scores depend on, and the terms that patterns expand to. All counts are integers,
  * so their sum over the groups does not depend on the order.
  *
- * <p>A wide pattern has up to 100,000 terms, so encoded terms are read in slices by {@link #merge}.
- * A method that needs them before that has ended reads the rest at once.
+ * <p>A pattern can expand to 100,000 terms, so {@link #merge} decodes the terms a slice at a time.
+ * A method that needs them earlier decodes all the remaining ones itself.
  */
 @NullMarked
 public final class TextStatistics {
@@ -39,12 +39,12 @@ public final class TextStatistics {
   /** The most terms of one pattern that {@link #add} keeps. */
   private long listedMax = Long.MAX_VALUE;
 
-  /** The encodings whose terms have not all been read. */
+  /** The groups' encoded statistics whose terms have not all been read yet. */
   private final Deque<ByteReader> unread = new ArrayDeque<>(0);
 
   /**
-   * How many sections of the first unread encoding have begun: the frequencies, then each pattern's
-   * terms.
+   * How many sections of the first element of {@link #unread} have been started. The first section
+   * has the term frequencies, and each later one the terms of a pattern.
    */
   private int sections;
 
@@ -118,8 +118,8 @@ public final class TextStatistics {
   }
 
   /**
-   * Reads one term. A term that is among the first ones overall is also among the first of each
-   * group that has it, so truncated expansions and their counts are exact.
+   * Reads one term. Truncating each group's list of terms loses nothing: a term that is among the
+   * first n overall is also among the first n of every group that has it.
    */
   private void readTerm(ByteReader in) {
     String term = ByteStrings.read(in);

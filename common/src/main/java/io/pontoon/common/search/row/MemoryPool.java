@@ -11,7 +11,7 @@ public final class MemoryPool {
   private final long limit;
   private final AtomicLong used = new AtomicLong();
 
-  /** The pools that also count its bytes. */
+  /** The parent pools, against which this pool's bytes count too. */
   private final List<MemoryPool> wholes;
 
   public MemoryPool(long limit) {
@@ -23,12 +23,15 @@ public final class MemoryPool {
     this.wholes = wholes;
   }
 
-  /** A pool that takes its bytes from this one, up to 1/{@code divisor} of it. */
+  /**
+   * Creates a child pool whose bytes count against this pool, and may take up to 1/{@code divisor}
+   * of it.
+   */
   public MemoryPool share(int divisor) {
     return new MemoryPool(limit / divisor, List.of(this));
   }
 
-  /** Like {@link #share(int)}, and its bytes must fit another pool, too. */
+  /** Like {@link #share(int)}, but the child pool's bytes also count against {@code other}. */
   public MemoryPool share(int divisor, MemoryPool other) {
     return new MemoryPool(limit / divisor, List.of(this, other));
   }

@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 public final class Row {
   /**
-   * The most bytes that the steps may handle for one row, since a row is processed within one
-   * slice.
+   * The most bytes that functions may read or produce for one row, because the work on a row cannot
+   * be interrupted.
    */
   private static final long HANDLED_MAX = 16 << 20;
 
@@ -26,7 +26,7 @@ public final class Row {
   }
 
   /**
-   * The row's place among its peers, which decides ties independently of placement: the document's
+   * The value that breaks ties between rows, regardless of which group holds them: the document's
    * key, or the position in the output of the previous step.
    */
   public String rank() {
@@ -68,7 +68,10 @@ public final class Row {
     }
   }
 
-  /** Returns the work of functions since the last call, in units of about 10 ns. */
+  /**
+   * Returns the cost of the functions evaluated on this row since the last call, in units of about
+   * 10 ns.
+   */
   public long takeWork() {
     long work = handled / 8;
     handled = 0;

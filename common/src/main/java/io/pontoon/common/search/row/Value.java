@@ -6,7 +6,7 @@ import org.jspecify.annotations.NullMarked;
 /** The value of one property in a row. A property without a value is Java's null. */
 @NullMarked
 public sealed interface Value {
-  /** JSON's null, and the result of a function that has none. */
+  /** JSON's null, which is also the result of a function that cannot compute a value. */
   record Null() implements Value {}
 
   record Numeric(double number) implements Value {}
@@ -34,7 +34,10 @@ public sealed interface Value {
     return new Text(bytes);
   }
 
-  /** The value that expressions see: the first of several matches, otherwise this one. */
+  /**
+   * The value that expressions see: the first match of a {@link Matches}, and otherwise the value
+   * itself.
+   */
   default Value plain() {
     return this instanceof Matches matches ? matches.first() : this;
   }

@@ -64,7 +64,7 @@ public final class ValueCodec {
     };
   }
 
-  /** Reads a value that was not written as absent. */
+  /** Reads a value that is known to be present. */
   public static Value readPresent(ByteReader in) {
     return Objects.requireNonNull(read(in));
   }

@@ -61,7 +61,10 @@ public final class Values {
     return value == null || value.plain() instanceof Value.Null;
   }
 
-  /** The items of an array, any other value by itself, or nothing. */
+  /**
+   * The items of an array. Any other value gives a list of just that value, and a missing one an
+   * empty list.
+   */
   public static List<Value> items(@Nullable Value value) {
     if (value == null) {
       return List.of();

@@ -10,8 +10,8 @@ import org.jspecify.annotations.NullMarked;
  * FT.SPELLCHECK is its number of documents, then its candidates.
  *
  * @param term the position of the checked word in the query
- * @param documents how many have the word, in any field
- * @param isInFields whether one has it in a field that the query names
+ * @param documents how many documents have the word, in any field
+ * @param isInFields whether a document has it in a field that the query names
  */
 @NullMarked
 public record Candidate(int term, String word, long documents, boolean isInFields) {

@@ -42,14 +42,14 @@ public record SpellCheck(
   /**
    * A word to check.
    *
-   * @param fields the text fields of which one must have a suggestion; null for all
+   * @param fields the text fields, in at least one of which a suggestion must occur; null for all
    */
   public record Term(TermPattern pattern, @Nullable BitSet fields) {
     public String text() {
       return pattern.text();
     }
 
-    /** Whether a lower-case word is this one, as it was written or as it is indexed. */
+    /** Whether a lower-case word equals this term, in its written or its normalized form. */
     public boolean is(String word) {
       return word.equals(text()) || word.equals(pattern.normalized());
     }

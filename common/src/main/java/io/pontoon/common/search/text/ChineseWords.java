@@ -10,11 +10,14 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * Finds the words in Chinese text with ICU's dictionary. Traditional characters are simplified
- * first, so that each script finds the other.
+ * first, so that a query in either script matches text in the other.
  */
 @NullMarked
 final class ChineseWords {
-  /** A longer run is split in windows, which bounds the time until its next word. */
+  /**
+   * The most bytes of Chinese text that are segmented at a time, which bounds the time to get the
+   * next word.
+   */
   private static final int WINDOW_BYTES = 768;
 
   private static final Transliterator SIMPLIFIER = Transliterator.getInstance("Hant-Hans");
@@ -27,7 +30,10 @@ final class ChineseWords {
 
   private final BreakIterator breaks = BreakIterator.getWordInstance(ULocale.CHINESE);
 
-  /** Adds the first words of a run of wide characters, and returns where to continue. */
+  /**
+   * Segments one window of the Chinese text at {@code from} into {@code words}, and returns the
+   * offset at which to continue.
+   */
   int split(String text, int from, Deque<Word> words) {
     int to = from;
     while (to - from < WINDOW_BYTES && Tokenizer.wideLength(text, to) > 0) {
@@ -39,7 +45,7 @@ final class ChineseWords {
     int first = 0;
     for (int end = breaks.next(); end != BreakIterator.DONE; end = breaks.next()) {
       if (end == run.length() && first > 0 && Tokenizer.wideLength(text, to) > 0) {
-        break; // The window may have cut its last word.
+        break; // The window's end may have cut this word.
       }
       int start = at;
       for (int left = run.codePointCount(first, end); left > 0; left--) {
@@ -53,7 +59,7 @@ final class ChineseWords {
     return at;
   }
 
-  /** Gives each run of wide characters the form that {@link #split} gives words. */
+  /** Normalizes the Chinese parts of a text in the same way as {@link #split} normalizes words. */
   static String normalized(String text) {
     StringBuilder result = new StringBuilder(text.length());
     int at = 0;
@@ -77,7 +83,9 @@ final class ChineseWords {
     return ByteStrings.lowerCase(ByteStrings.encode(plain));
   }
 
-  /** Decodes a run, and simplifies each of its characters. */
+  /**
+   * Decodes a run of Chinese text from UTF-8, and converts each character to its simplified form.
+   */
   private static String simplified(String run) {
     char[] characters = ByteStrings.decode(run).toCharArray();
     for (int i = 0; i < characters.length; i++) {

@@ -45,10 +45,10 @@ public record TermPattern(
     return new TermPattern(kind, text, normalized, distance, forgives);
   }
 
-  /** This pattern for the words of texts in a language. */
+  /** A copy of this pattern whose normalized text is that for this language. */
   public TermPattern inLanguage(Language language) {
     String form = Tokenizer.normalized(text, language);
-    // A full-width asterisk must not become an operator.
+    // Normalization must not turn a full-width asterisk into a wildcard.
     boolean isUsable =
         form.length() <= 2 * LENGTH_MAX
             && (kind != Kind.WILDCARD || operators(form) == operators(text));
@@ -59,12 +59,17 @@ public record TermPattern(
     return glob.chars().filter(c -> OPERATORS.indexOf(c) >= 0).count();
   }
 
-  /** Redis ignores shorter prefixes and suffixes, because they match too much. */
+  /**
+   * Whether this is a prefix or suffix pattern shorter than {@code affixMin}. Redis ignores those,
+   * because they match too much.
+   */
   public boolean matchesNothing(int affixMin) {
     return kind != Kind.WILDCARD && kind != Kind.FUZZY && text.length() < affixMin;
   }
 
-  /** Every matching term begins with one of these. They are sorted, and share no term. */
+  /**
+   * The prefixes with which all matching terms begin. They are sorted, and no term has two of them.
+   */
   public List<String> prefixes() {
     List<String> both = Stream.of(prefix(text), prefix(normalized)).sorted().toList();
     return both.getLast().startsWith(both.getFirst()) ? both.subList(0, 1) : both;
@@ -135,8 +140,8 @@ public record TermPattern(
   }
 
   /**
-   * An extra edit in the last character is allowed only if the term is still near to a prefix of
-   * the word.
+   * Whether a term matches a fuzzy word. An extra edit in the term's last character is allowed only
+   * if the term is also within the edit distance of a prefix of the word.
    */
   private boolean matchesFuzzy(String word, String term) {
     return isNear(word, term)

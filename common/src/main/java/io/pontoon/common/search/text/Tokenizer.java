@@ -33,7 +33,7 @@ public final class Tokenizer {
     this.isChinese = language == Language.CHINESE;
   }
 
-  /** The bytes of the character from U+2000 on that begins here; 0 for anything else. */
+  /** The UTF-8 length of the character at this offset if it is U+2000 or above; otherwise 0. */
   static int wideLength(String text, int at) {
     if (at >= text.length() || text.charAt(at) < 0xe2) {
       return 0;
@@ -92,7 +92,10 @@ public final class Tokenizer {
     return true;
   }
 
-  /** Returns false at the end, and before a run of Chinese characters. */
+  /**
+   * Moves to the next word that is not Chinese. Returns false at the end of the text, or before
+   * Chinese characters.
+   */
   private boolean nextPlain() {
     start = end;
     while (start < text.length() && !isWordByte(text.charAt(start)) && !isEscape(text, start)) {

@@ -52,7 +52,10 @@ public final class WordForms {
   private final Map<Language, SnowballStemmer> stemmers = new EnumMap<>(Language.class);
   private final DoubleMetaphone metaphone = new DoubleMetaphone();
 
-  /** Whether a term is a marked stem or phonetic code, and not a word of a text. */
+  /**
+   * Whether a term is a stem or phonetic code, which begins with a control character, and not a
+   * word of a text.
+   */
   public static boolean isDerived(String term) {
     return !term.isEmpty() && (term.charAt(0) == STEM_MARK || term.charAt(0) == SOUND_MARK);
   }
@@ -67,7 +70,10 @@ public final class WordForms {
     return ByteStrings.encode(stemmer.getCurrent());
   }
 
-  /** The marked Double Metaphone code of a word; null if it has none. */
+  /**
+   * The Double Metaphone code of a word, prefixed with its control character; null if the word has
+   * none.
+   */
   public @Nullable String sound(String word) {
     String code = word.length() > WORD_MAX ? null : metaphone.encode(ByteStrings.decode(word));
     return code == null || code.isEmpty() ? null : SOUND_MARK + code;

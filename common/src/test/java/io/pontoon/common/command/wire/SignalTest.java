@@ -16,7 +16,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** The bytes in this table are those of earlier releases, which sessions and snapshots store. */
+/**
+ * The expected bytes are those that earlier releases wrote. They must not change, because sessions
+ * and snapshots store them.
+ */
 class SignalTest {
   private static final byte[] NIL = ascii("_\r\n");
 
@@ -100,7 +103,7 @@ class SignalTest {
     assertEquals(new Signal.Publishes(2), Signal.of(ascii("\21\0\0\0\2ab+OK\r\n")));
   }
 
-  /** Apply calls the decoder, so an exception would stop every replica. */
+  /** The decoder runs while log entries are applied, so an exception would stop every replica. */
   @Test
   void damagedBytesAreDecodedWithoutAnException() {
     for (int first = 0; first < 256; first++) {

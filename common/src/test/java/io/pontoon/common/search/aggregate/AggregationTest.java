@@ -165,7 +165,7 @@ class AggregationTest {
                 Aggregations.rows(request("* GROUPBY 1 @kind LIMIT 0 1"), SHOP, 2)
                     .all(true, memory()))
             .replace("\r\n", " "));
-    // Only a query with settings follows Redis 8, in which later pages have the total 0.
+    // Only a query with _SETTINGS behaves as in Redis 8, where later pages report a total of 0.
     ResultRows rows =
         Aggregations.rows(request("* _SETTINGS 0 SORTBY 1 @n WITHCURSOR COUNT 3"), SHOP, 2);
     AggregateReply first = rows.page(ResultRows.Position.START, 3, 7, false, memory());

@@ -14,7 +14,10 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/** Patches and records reproduce the new catalog, and their size follows the change. */
+/**
+ * Patches and change records reproduce the new catalog, and their size is proportional to the
+ * change.
+ */
 final class CatalogPatchTest {
   private final Random random = new Random(1);
 

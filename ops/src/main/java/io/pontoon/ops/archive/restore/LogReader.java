@@ -27,12 +27,12 @@ final class LogReader {
   private byte[] previousHash;
 
   /**
-   * False while skipping the rest of an entry that began in the first object. The base already has
-   * that entry.
+   * False while skipping the remaining fragments of an entry that began in the starting log object.
+   * The base already has that entry.
    */
   private boolean hasBegun;
 
-  /** Begins after an object that has been read. */
+  /** Creates a reader that continues after the log object {@code start}. */
   LogReader(Timeline timeline, LogObject start) {
     this.timeline = timeline;
     this.previous = start.name().toString();

@@ -24,7 +24,7 @@ final class PointSearch {
 
   /**
    * Returns the range that contains the time. Ranges can overlap after a clock correction; the
-   * later one with points is then preferred.
+   * later range is then preferred, if it has restorable points.
    */
   Range range() throws IOException {
     catalog.checkHasBase();
@@ -62,9 +62,7 @@ final class PointSearch {
     return begun;
   }
 
-  /**
-   * Fails if an unreadable base may have been the requested point or the beginning of its range.
-   */
+  /** Fails if an unreadable base may be the reason why no range contains the requested time. */
   private void checkNoBaseIsLost(@Nullable Range before) throws IOException {
     for (Map.Entry<BaseName, IOException> lost : catalog.unusableByName().entrySet()) {
       BaseName base = lost.getKey();

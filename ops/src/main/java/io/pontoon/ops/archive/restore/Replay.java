@@ -30,8 +30,9 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state of all groups at one cut. Each group is replayed twice, for the plan and for its keys,
- * so that memory for one group is enough; the last one is kept from the first pass.
+ * The state of all groups at one cut. Each group is replayed twice, first to plan the recovery and
+ * then to export its keys, so only one group must fit in memory. The last group of the first pass
+ * is kept for the second.
  */
 @NullMarked
 public final class Replay implements AutoCloseable {
@@ -65,7 +66,10 @@ public final class Replay implements AutoCloseable {
     return spool.base().manifest().cluster();
   }
 
-  /** Decides where each slot comes from, and how open transactions end. */
+  /**
+   * Decides which group each slot's keys are taken from, and whether each open transaction commits
+   * or aborts.
+   */
   public RecoveryPlan plan() throws IOException {
     RecoveryPlan made = replayed();
     if (cut.consistent() && !hasAllSlots()) {
@@ -94,8 +98,8 @@ public final class Replay implements AutoCloseable {
   }
 
   /**
-   * Writes the options, and the keys with deadlines later by {@code shiftMillis}; returns their
-   * number.
+   * Writes the options and the keys, and returns the number of keys. Expiry times are postponed by
+   * {@code shiftMillis}.
    */
   public long export(RdbWriter to, long shiftMillis) throws IOException {
     RecoveryPlan decided = plan();
@@ -118,7 +122,7 @@ public final class Replay implements AutoCloseable {
     return keys;
   }
 
-  /** Replays one group up to its mark. The caller closes the replica. */
+  /** Replays one group up to the log index in {@code mark}. The caller closes the replica. */
   OfflineReplica load(LogMark mark, String verb) throws IOException {
     GroupInfo info = map.group(mark.group());
     OfflineReplica replica =

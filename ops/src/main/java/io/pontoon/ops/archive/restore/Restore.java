@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 /** Finds a point of a timeline, and downloads all that it needs to a scratch disk. */
 @NullMarked
 public final class Restore {
-  /** The time of {@code --at latest}. */
+  /** The time value that represents {@code --at latest}. */
   public static final long LATEST = Long.MAX_VALUE;
 
   /**
@@ -111,7 +111,9 @@ public final class Restore {
         spool, acceptsLoss && choice.ends != null ? choice.ends : choice.cut, null, progress);
   }
 
-  /** Why the chosen cut may lack writes from before the time; empty if it is the right one. */
+  /**
+   * Why the chosen cut may lack writes from before the requested time; empty if it has them all.
+   */
   private static String doubt(Range range, Choice choice, List<Pause> pauses) {
     long time = choice.time;
     if (time > range.end()) {
@@ -142,8 +144,8 @@ public final class Restore {
   /**
    * Downloads the first of these bases that can be read.
    *
-   * @param logged the time that the log reaches; an older base cannot replace one from after this
-   *     time
+   * @param logged the time up to which the log is archived. If a base from after that time is
+   *     unreadable, an older base cannot replace it
    */
   private Spool firstReadable(List<Base> bases, long logged) throws IOException {
     IOException first = null;
@@ -176,7 +178,10 @@ public final class Restore {
             .formatted(Times.shown(skipped.time()), ErrorText.of(why).replaceFirst("; .*", "")));
   }
 
-  /** The last consistent cut up to a time, and the log ends after it. */
+  /**
+   * Tracks the last consistent cut up to the requested time, and the positions at which the logs
+   * end after that cut.
+   */
   private static final class Choice {
     private final Base base;
     private final long time;
@@ -265,8 +270,8 @@ public final class Restore {
   }
 
   /**
-   * Whether the cut precedes the flush. A cut that lacks one of the flush's groups may be from
-   * after that group's removal.
+   * Whether the cut precedes the flush. It counts as later if it lacks one of the flush's groups,
+   * because it may be from after that group's removal.
    */
   private static boolean isBefore(Cut cut, Flush flush) {
     SortedMap<Integer, Long> indexes = cut.indexes();
@@ -292,12 +297,16 @@ public final class Restore {
               .forEach(position -> reached.merge(position.group(), position.index(), Math::max));
           return lacks.getAsBoolean();
         });
-    // The log of a group that was removed soon after the base, or of the last base, may end early.
+    // Skip the groups whose archived log ends before the next base. That happens if a group was
+    // removed soon afterwards, or the next base is the newest one.
     wanted.entrySet().removeIf(mark -> reached.getOrDefault(mark.getKey(), 0L) < mark.getValue());
     return new Replay(spool, Cut.of(next.name().time(), false, wanted), null, progress);
   }
 
-  /** Spools the objects after the first, which is the anchor, while {@code goesOn} returns true. */
+  /**
+   * Adds the entries of {@code logs} to the spool while {@code goesOn} returns true. The first
+   * object is the base's anchor, whose entries the base already has.
+   */
   private void download(Spool spool, List<LogName> logs, BiPredicate<LogObject, LogObject> goesOn)
       throws IOException {
     try (Reads reads = catalog.download(logs)) {
@@ -321,8 +330,8 @@ public final class Restore {
   }
 
   /**
-   * Reads a log object. Fails after a branch, because it is unknown which of the two clusters the
-   * user means.
+   * Reads a log object. Fails if two clusters have continued the timeline before it, because it is
+   * unknown which of them the user means.
    */
   private LogObject read(LogName name, Reads reads) throws IOException {
     Branch branch = catalog.branch();

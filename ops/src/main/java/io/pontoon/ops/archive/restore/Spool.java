@@ -29,7 +29,7 @@ final class Spool {
   private static final int ENTRY_HEADER = Long.BYTES + Integer.BYTES;
   private static final int READ_BYTES = 1 << 20;
 
-  /** Takes the entries of a group in order; returns whether it wants the next. */
+  /** Receives a group's log entries in order, and returns whether it wants the next one. */
   interface Receiver {
     boolean take(long index, byte[] payload);
   }
@@ -54,7 +54,7 @@ final class Spool {
     }
   }
 
-  /** Takes the options of the next log object. */
+  /** Records the option changes in the header of the next log object. */
   void addOptions(LogHeader header) {
     for (LogHeader.Options change : header.options()) {
       if (!change.settings().equals(optionsAt(change.time()))) {
@@ -109,7 +109,7 @@ final class Spool {
     return snapshots.open(id(part));
   }
 
-  /** Keeps an entry that the base lacks, until {@link #write}. */
+  /** Buffers a log entry until the next {@link #write}, unless the base already contains it. */
   void add(LogEntry entry) {
     if (entry.index() > baseIndexes.getOrDefault(entry.group(), 0L)) {
       ByteWriter to = unwritten.computeIfAbsent(entry.group(), _ -> new ByteWriter(1 << 10));

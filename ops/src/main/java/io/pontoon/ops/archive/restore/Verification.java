@@ -45,7 +45,7 @@ public final class Verification {
     this.progress = progress;
   }
 
-  /** The first problems found. Each names an object or a group, and the remedy. */
+  /** The first problems found. Each names the affected object or group, and the remedy. */
   public List<String> problems() {
     return problems;
   }
@@ -70,8 +70,8 @@ public final class Verification {
   }
 
   /**
-   * Runs a check and records the problems of objects that a base needs, unless that base has been
-   * pruned meanwhile. An unreachable store ends the verification.
+   * Runs a check of objects that the base {@code needing} depends on, and records any problem,
+   * unless that base has been pruned meanwhile. An unreachable store ends the verification.
    */
   private boolean passes(@Nullable Base needing, Check check) throws IOException {
     try {
@@ -91,7 +91,8 @@ public final class Verification {
   }
 
   /**
-   * Checks decryption, hashes, the chain and the indexes. What precedes the first base is unused.
+   * Checks each object's decryption and hash, its link to the previous log object, and the log
+   * indexes. Log objects before the first base are skipped, because no restore uses them.
    */
   public void checkObjects() throws IOException {
     catalog.problems().forEach(failure -> add(ErrorText.of(failure)));
@@ -165,7 +166,10 @@ public final class Verification {
     }
   }
 
-  /** Replays each base up to the next and compares their digests, and the last up to the end. */
+  /**
+   * Replays each base up to the next base and compares the states' digests. The last base is
+   * replayed to the end of the log.
+   */
   public void checkReplay(Disk scratch) throws IOException {
     for (Range range : catalog.ranges()) {
       List<Base> bases = range.bases();

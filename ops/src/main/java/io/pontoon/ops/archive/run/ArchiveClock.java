@@ -7,16 +7,20 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The time by which points are dated. It follows the router's clock, but trusts a reading only if
- * the monotonic clock agrees with it. The archiver's own wall clock decides which of the two is
- * right when they differ. Only the cutter passes readings to it; any task may ask for the time.
+ * The clock that gives restorable points their times. It follows the router's clock, but trusts a
+ * reading only if the archiver's monotonic clock has advanced by the same amount. If not, the
+ * archiver's wall clock decides which is right. Only {@link Cutter} passes in readings; any task
+ * may ask for the time.
  */
 @NullMarked
 final class ArchiveClock {
   /** Two clocks agree if they differ by less than this. */
   static final long TOLERANCE_MILLIS = 1_000;
 
-  /** For how long a new run waits for two wall clocks that differ to agree again. */
+  /**
+   * How long a new run waits for the router's and the archiver's wall clocks to agree, if they
+   * differ.
+   */
   private static final long START_MILLIS = 5_000;
 
   /**
@@ -25,7 +29,10 @@ final class ArchiveClock {
    */
   private static final long SETTLE_MILLIS = 60_000;
 
-  /** A larger difference between the two wall clocks is reported. */
+  /**
+   * The difference between the router's and the archiver's wall clocks above which a problem is
+   * reported.
+   */
   private static final long SKEW_MILLIS = 60_000;
 
   /** A wall clock's offset from the monotonic clock, and since when that offset has been stable. */

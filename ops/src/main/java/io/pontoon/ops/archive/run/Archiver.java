@@ -35,11 +35,15 @@ public final class Archiver {
   private static final long STORE_RETRY_MILLIS = 1_000;
 
   /**
-   * If the router does not know the run for this long, it is assumed to belong to another cluster.
+   * If the router does not know this archiver run for this long, the router is assumed to belong to
+   * another cluster.
    */
   private static final long UNKNOWN_MILLIS = 10_000;
 
-  /** The bounds on the cuts that wait for the store, and on their marks. The oldest are dropped. */
+  /**
+   * The limits on the cuts that wait to be stored, and on their total number of log positions.
+   * Beyond them, the oldest cuts are dropped.
+   */
   private static final int CUTS_MAX = 7_200;
 
   private static final int MARKS_MAX = 500_000;
@@ -64,11 +68,14 @@ public final class Archiver {
     STOPPED,
     /** Replaced by another archiver. */
     REPLACED,
-    /** The cluster does not know the run; another one can begin. */
+    /** The cluster does not know the run. A new run can begin. */
     FORGOTTEN,
-    /** The cluster has another history; a run on a new timeline can begin. */
+    /** The cluster's log does not continue the archived one. A run on a new timeline can begin. */
     DIVERGED,
-    /** The run lacks a permission that it needs for its first point, or had an internal error. */
+    /**
+     * The run lacks a permission that it needs to store its first restorable point, or had an
+     * internal error.
+     */
     FAILED
   }
 
@@ -91,8 +98,8 @@ public final class Archiver {
   }
 
   /**
-   * Begins a run, which ends any other. The store and the key are tried first, so that an archiver
-   * with wrong settings does not end one that works.
+   * Begins a run, which ends that of any other archiver. The store and the encryption key are
+   * tested first, so that an archiver with wrong settings does not end one that works.
    *
    * @throws ServerException if the cluster cannot be reached, or refuses
    */
@@ -141,8 +148,8 @@ public final class Archiver {
   }
 
   /**
-   * The newest log object, or null in an empty timeline. A damaged one has no positions, so a new
-   * range follows it.
+   * The newest log object, or null in an empty timeline. If that object is damaged, the result has
+   * no log positions, so the archiver begins a new range after it.
    */
   private static RunState.@Nullable Head head(Catalog catalog) throws IOException {
     if (catalog.ranges().isEmpty()) {
@@ -181,7 +188,7 @@ public final class Archiver {
     for (BaseName listed : state.timeline.finishedBases()) {
       if (!catalog.unusableByName().containsKey(listed)) {
         state.marker.add(listed);
-      } else { // Its name may be wrong, so the marker keeps the one under which it was written.
+      } else { // An unusable base may have been renamed, so the marker keeps its original name.
         written.stream()
             .filter(each -> each.sequence() == listed.sequence())
             .forEach(state.marker::add);
@@ -234,12 +241,12 @@ public final class Archiver {
     long step();
   }
 
-  /** The workers for cuts, for the log and for bases. */
+  /** The three workers, in this order: for cuts, for the log and for bases. */
   public List<Worker> tasks() {
     return List.of(new Guarded("cut", cutter), new Guarded("log", log), new Guarded("base", bases));
   }
 
-  /** Stores the writes up to now. The first two tasks must have stopped. */
+  /** Archives all writes up to now. The workers for cuts and for the log must have stopped. */
   public void drain() throws IOException {
     log.keepNextCut();
     cutter.cut();
@@ -249,7 +256,10 @@ public final class Archiver {
     log.finish();
   }
 
-  /** Stores what is left after {@code ARCHIVE STOP}. The first two tasks must have stopped. */
+  /**
+   * Stores what is still buffered after {@code ARCHIVE STOP}. The workers for cuts and for the log
+   * must have stopped.
+   */
   void finish() throws IOException {
     log.finish();
   }

@@ -55,8 +55,8 @@ public final class ArchiverThreads {
   }
 
   /**
-   * Whether a failure is a temporary outage. Unless archiving is already on, an unreachable store
-   * more likely means a wrong setting.
+   * Whether a failure is a temporary outage. An unreachable store counts only if archiving is
+   * already enabled; otherwise a wrong setting is more likely.
    */
   private static boolean isOutage(Exception failure, Archiver.Ports ports) {
     if (failure instanceof ServerException cluster) {
@@ -91,7 +91,7 @@ public final class ArchiverThreads {
     }
   }
 
-  /** Returns how the run has ended; null if it was closed. */
+  /** Runs the archiver, and returns why its run has ended; null if {@link #close} ended it. */
   private Archiver.@Nullable Ending run() {
     Archiver current = archiver;
     ports
@@ -177,7 +177,7 @@ public final class ArchiverThreads {
     }
   }
 
-  /** Stores the last writes if the store and the cluster answer soon, and stops. */
+  /** Stops the archiver, after storing the last writes if the store and the cluster answer soon. */
   public void close() {
     closing.countDown();
     if (!join(supervisor)) {

@@ -64,7 +64,7 @@ final class BaseUpload {
     long asked = state.millis();
     long time = Math.max(state.clock.checked(state.report(cluster), asked), anchor.name().time());
     if (previous != null && previous.sequence() == anchor.name().sequence()) {
-      time = Math.max(time, previous.time() + 1); // The router's clock may have been set back.
+      time = Math.max(time, previous.time() + 1); // The clock may have been set back.
     }
     this.name = new BaseName(anchor.name().sequence(), time, state.run);
     this.wantedAt = state.millis();
@@ -78,7 +78,10 @@ final class BaseUpload {
     return anchor.name().range();
   }
 
-  /** Whether every entry that the snapshots lack comes after the anchor. */
+  /**
+   * Whether every snapshot is at or after its group's position in the anchor, so that the log after
+   * the anchor has all entries that the snapshots lack.
+   */
   boolean followsAnchor() {
     Map<Integer, Long> indexes =
         left.stream().collect(Collectors.toMap(BackupPart::group, BackupPart::index));
@@ -86,7 +89,10 @@ final class BaseUpload {
         .allMatch(at -> indexes.getOrDefault(at.group(), -1L) >= at.index());
   }
 
-  /** Returns the base once its manifest is stored; until then null. */
+  /**
+   * Does the next step of the upload. Returns the base once its manifest is stored, and null until
+   * then.
+   */
   @Nullable Base step() throws IOException {
     if (state.millis() - wantedAt > STILL_WANTED_MILLIS) {
       left.forEach(part -> read(part, -1));

@@ -23,7 +23,10 @@ final class BaseWriter implements Task {
   private static final long POLL_MILLIS = 50;
   private static final long HOUR_MILLIS = 3_600_000;
 
-  /** A base is taken early when replaying the log would read this many times its size. */
+  /**
+   * A new base is taken ahead of schedule when the log since the last base is this many times that
+   * base's size.
+   */
   private static final int LOG_PER_BASE = 4;
 
   /**
@@ -47,10 +50,13 @@ final class BaseWriter implements Task {
   private final StoreCheck check;
   private long checkAt;
 
-  /** A loss is reported until this time, even if a new base has repaired it. */
+  /**
+   * The time until which a lost object is reported as an error, even if a new base has repaired the
+   * loss.
+   */
   private long lossShownUntil;
 
-  /** Whether the current base is abandoned when a gap begins. */
+  /** Whether the base that is being uploaded is abandoned if a gap in the log begins. */
   private boolean mayGiveUp = true;
 
   /** Whether the upload's last step failed. If the store is full, only pruning lets it continue. */
@@ -87,7 +93,8 @@ final class BaseWriter implements Task {
       isStalled = false;
       return 0;
     } else if (state.millis() >= notBefore && isDue(head)) {
-      // Check first: later checks start at the new base, and would miss a loss before it.
+      // Check the store before taking a base: later checks start at the new base, and would miss a
+      // loss before it.
       if (newest != null && state.isRestorable() && !check(newest, head)) {
         return POLL_MILLIS;
       }
@@ -104,7 +111,9 @@ final class BaseWriter implements Task {
     return POLL_MILLIS;
   }
 
-  /** Returns false if the store has lost something. A base is then due. */
+  /**
+   * Checks the stored objects. Returns false if the store has lost one, which makes a new base due.
+   */
   private boolean check(Base newest, RunState.Head head) throws DivergedException {
     checkAt = state.millis() + CHECK_MILLIS;
     try {
@@ -144,7 +153,8 @@ final class BaseWriter implements Task {
 
   /**
    * Whether to take a base now. The run must first have stored a log object, which proves that the
-   * histories match, and taken a consistent cut, which provides the replay settings.
+   * cluster continues the archived history, and taken a consistent cut, which provides the replay
+   * settings.
    */
   private boolean isDue(RunState.Head head) {
     Base newest = state.base;
@@ -164,8 +174,8 @@ final class BaseWriter implements Task {
 
   /**
    * Whether the session settings have changed since the base. Before cluster version 9 a replay
-   * uses the session settings of its base, so a change needs a new one. The caller waits a minute
-   * between such bases, because nodes disagree in a rolling restart.
+   * uses the session settings of its base, so a change needs a new base. The caller waits a minute
+   * between such bases, because nodes report different settings during a rolling restart.
    */
   private boolean hasOtherSessionSettings(ReplaySettings ofBase) {
     ReplaySettings now = state.facts.settings();
@@ -176,7 +186,7 @@ final class BaseWriter implements Task {
 
   private void proceed(BaseUpload current, RunState.Head head) throws IOException {
     // Every second base is finished despite a gap, so that a series of gaps still leaves some
-    // points.
+    // restorable points.
     if (current.range() != head.name().range() && mayGiveUp) {
       upload = null;
       mayGiveUp = false;

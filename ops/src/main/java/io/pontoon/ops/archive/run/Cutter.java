@@ -10,8 +10,9 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Takes a cut in every interval. It never waits for the store, so an outage that the nodes' logs
- * outlast costs no restorable point, and its errors still reach the nodes.
+ * Takes a cut, which is one log index for each group, at each interval. It never waits for the
+ * object store. So an outage of the store loses no restorable point while the nodes still have
+ * their logs, and the store's errors still reach the nodes.
  */
 @NullMarked
 final class Cutter implements Task {
@@ -51,7 +52,7 @@ final class Cutter implements Task {
     return Math.clamp(dueAt - state.millis(), 0, REPORT_MILLIS);
   }
 
-  /** Returns whether the cut is consistent. */
+  /** Takes one cut, and returns whether it is consistent. */
   boolean cut() {
     long asked = state.millis();
     List<Reply> reply = cluster.ask("ARCHIVE", "CUT", state.run).parts();
@@ -75,7 +76,7 @@ final class Cutter implements Task {
     }
     if (reply.size() > 4) { // A router before release 0.7.0 sends no options.
       ClusterSettings sent = MessageCodec.decode(ClusterSettings.class, reply.get(4).bytes());
-      options = sent.equals(options) ? options : sent; // Waiting cuts share one copy.
+      options = sent.equals(options) ? options : sent; // Queued cuts share one copy.
     }
     RunState.Taken queued =
         new RunState.Taken(new Cut(time.getAsLong(), cut.consistent(), cut.marks()), options);

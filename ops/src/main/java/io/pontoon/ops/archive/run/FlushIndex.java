@@ -28,12 +28,16 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds FLUSHALL, FLUSHDB and SWAPDB in the entries, except inside scripts. Such a command locks
- * all keys of all groups, so the entries before its commits are a cut.
+ * Finds FLUSHALL, FLUSHDB and SWAPDB in log entries, except inside scripts. Such a command locks
+ * all keys of all groups, so the entries just before its commit in each group form a consistent
+ * cut.
  */
 @NullMarked
 final class FlushIndex {
-  /** The bound on the groups of all flushes between two cuts. Further ones are not indexed. */
+  /**
+   * The limit on the log positions, one for each group of each flush, that are collected between
+   * two cuts. Further flushes are not indexed.
+   */
   private static final int MARKS_MAX = 50_000;
 
   /** A transaction that has not ended after this long is assumed to have been aborted. */
@@ -101,7 +105,10 @@ final class FlushIndex {
     return new Transactions.Id(id.getLong(), id.getLong());
   }
 
-  /** The text of the first flush that a command is or contains; null if there is none. */
+  /**
+   * The text of the command if it is a flush, or of the first flush that it contains; null if there
+   * is none.
+   */
   private @Nullable String flushIn(@Nullable CommandSpec spec, int flags, Args of) {
     if (flushAll.equals(spec)) {
       return "FLUSHALL";
@@ -136,7 +143,7 @@ final class FlushIndex {
   private void onDirect(LogEntry entry, int at, String command) {
     if (found.size() < MARKS_MAX) {
       Cut before = new Cut(time(), true, List.of(new LogMark(entry.group(), entry.index() - 1)));
-      // A batch that was sent twice gives the same ID twice, and readers take the first.
+      // A batch that was sent twice gives two flushes with the same ID; readers use the first.
       found.add(
           new Flush(
               id(reader.session(), reader.seq(), at - reader.start()), command, before, 0, 0, at));
@@ -185,7 +192,8 @@ final class FlushIndex {
 
   /**
    * Called when all entries up to this consistent cut have been scanned. If a flush has committed
-   * in only some groups, the others still hold its lock, so their indexes in the cut precede it.
+   * in only some groups, the other groups still hold its lock, so their indexes in the cut are
+   * before the flush.
    */
   void onCut(Cut cut) {
     lastCutTime = cut.time();
@@ -223,7 +231,7 @@ final class FlushIndex {
     return HexFormat.of().formatHex(hash, 0, 6);
   }
 
-  /** The marks of the flushes that {@link #take} would return. */
+  /** The total number of log positions in the flushes that {@link #take} would return. */
   int marks() {
     return found.stream().mapToInt(flush -> flush.cut().marks().size()).sum();
   }

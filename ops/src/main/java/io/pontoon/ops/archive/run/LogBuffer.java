@@ -26,15 +26,19 @@ final class LogBuffer {
   private static final int ENTRY_BYTES_MAX = 8 << 20;
 
   /**
-   * The maximum number of marks in a header, which keeps it far below the size limit of a message.
+   * The maximum number of log positions in one object's header, which keeps the header far below
+   * the size limit of a message.
    */
   private static final int MARKS_MAX = 30_000;
 
-  /** The maximum number of option changes in a header, which also bounds its size. */
+  /**
+   * The maximum number of option changes in one object's header, which bounds the header's size.
+   */
   private static final int OPTION_CHANGES_MAX = 16;
 
   /**
-   * A cut ends a pause if it follows the previous cut by more than two intervals plus this margin.
+   * The tolerance for a late cut. A cut that follows the previous one by more than two intervals
+   * plus this time ends a pause, a period without restorable points.
    */
   private static final long PAUSE_MILLIS = 1_000;
 
@@ -64,7 +68,7 @@ final class LogBuffer {
   /** Whether {@code point} comes from an earlier run. */
   private boolean isResumed;
 
-  /** Continues after the head, if the timeline has one. */
+  /** Creates a buffer that continues after the timeline's newest log object, if there is one. */
   LogBuffer(RunState state) {
     this.state = state;
     RunState.Head head = state.head;
@@ -82,7 +86,10 @@ final class LogBuffer {
     }
   }
 
-  /** Whether entries can follow; otherwise the next cut must begin a range. */
+  /**
+   * Whether a range is open, so that entries can be added. Otherwise the next cut must begin a new
+   * range.
+   */
   boolean hasRange() {
     return !positions.isEmpty();
   }
@@ -98,7 +105,7 @@ final class LogBuffer {
     finish();
   }
 
-  /** Whether the entries so far are exactly those of a cut. */
+  /** Whether the entries that have been added end exactly at this cut. */
   boolean isAt(Cut cut) {
     return cut.marks()
         .equals(
@@ -111,8 +118,8 @@ final class LogBuffer {
   }
 
   /**
-   * Notes a consistent cut whose entries have all been added. Returns whether it ends a pause; it
-   * must then be added.
+   * Records a consistent cut whose entries have all been added. Returns whether the cut ends a
+   * pause, in which case the caller must pass it to {@link #add(Cut)}.
    */
   boolean reach(Cut cut) {
     long apart = cut.time() - point.time();
@@ -196,7 +203,7 @@ final class LogBuffer {
     return cuts.isEmpty() && fragments.length() == 0;
   }
 
-  /** Makes an object of what has been added. */
+  /** Turns the entries and cuts that have been added into a finished log object. */
   void finish() {
     LogHeader header =
         new LogHeader(

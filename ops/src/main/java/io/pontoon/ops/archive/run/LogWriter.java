@@ -37,12 +37,15 @@ final class LogWriter implements Task {
   private final ClusterPort cluster;
   private final LogBuffer buffer;
 
-  /** The groups whose last archived entry must be compared with the cluster's. */
+  /**
+   * The groups whose last archived entry must still be compared with the same entry in the
+   * cluster's log.
+   */
   private final Set<Integer> unverified = new TreeSet<>();
 
   private RunState.@Nullable Taken current;
 
-  /** The last cut of an idle period that was stored; null after a change. */
+  /** The last cut that was stored while the cluster was idle; null once a write has followed. */
   private @Nullable Cut idleCut;
 
   /** The newest cut, if it was not stored because nothing had changed. */
@@ -57,7 +60,10 @@ final class LogWriter implements Task {
     this.buffer = new LogBuffer(state);
   }
 
-  /** Stores the next cut even if nothing has changed, so that the range reaches its time. */
+  /**
+   * Makes the writer store the next cut even if nothing was written, so that the archive is
+   * restorable up to that cut's time.
+   */
   void keepNextCut() {
     idleCut = null;
   }
@@ -107,8 +113,8 @@ final class LogWriter implements Task {
   }
 
   /**
-   * Finishes the current object, and adds the newest skipped cut to it unless entries have followed
-   * that cut.
+   * Finishes the current log object. The newest cut that was skipped as idle is added first, unless
+   * entries have followed that cut.
    */
   private void finishObject() {
     if (skipped != null && buffer.isAt(skipped)) {
@@ -121,15 +127,18 @@ final class LogWriter implements Task {
   }
 
   /**
-   * The head, or null until this run has stored an object. Before that, the cluster's history may
-   * differ from the timeline's.
+   * The name of the newest log object, or null until this run has stored one. Until then, the
+   * cluster's history may differ from the timeline's.
    */
   private @Nullable LogName ownHead() {
     RunState.Head head = state.head;
     return head != null && head.name().run().equals(state.run) ? head.name() : null;
   }
 
-  /** Stores what needs no cluster: the last cut of an idle period, and the marker. */
+  /**
+   * Stores the data that needs no connection to the cluster: the last cut of an idle period, and
+   * the marker.
+   */
   void finish() throws IOException {
     if (skipped != null && current == null && buffer.isEmpty()) {
       finishObject();
@@ -202,8 +211,8 @@ final class LogWriter implements Task {
   }
 
   /**
-   * Keeps a cut's time from decreasing after a small clock correction. A large one begins a new
-   * range.
+   * Keeps a cut's time from decreasing after a small clock correction. After a large correction the
+   * cut is returned unchanged, and begins a new range.
    */
   private Cut clamped(Cut cut) {
     return cut.consistent() && isSetBack(cut)
@@ -261,7 +270,7 @@ final class LogWriter implements Task {
         throw new DivergedException(mark.group(), archived.index());
       }
     } catch (ServerException failed) {
-      // The nodes may truncate what is archived.
+      // The entry may be gone, because nodes truncate archived entries. It is then not compared.
       if (!failed.error().startsWith(ArchiveRun.LOG_GONE)
           && !failed.error().startsWith(ArchiveRun.GROUP_GONE)) {
         throw failed;

@@ -12,22 +12,22 @@ import java.util.concurrent.LinkedBlockingQueue;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Keeps the {@link Marker} of a timeline current. Any task adds to it, and the log writer stores
- * it.
+ * Keeps the {@link Marker} of a timeline current. Any of the archiver's tasks may update the
+ * marker, and {@link LogWriter} stores it.
  */
 @NullMarked
 final class MarkerWriter {
   private static final int LISTED_MAX = 1_000;
 
   /**
-   * The minimum interval between marker writes, because some stores allow one write per second for
-   * a name.
+   * The minimum interval between marker writes, because some stores allow only one write per second
+   * to the same object.
    */
   private static final long IDLE_MILLIS = 1_000;
 
   /**
-   * The interval between marker writes while the archive is busy. It is longer because each write
-   * is billed.
+   * The interval between marker writes while the archive is busy. It exceeds {@link #IDLE_MILLIS}
+   * because each write is billed.
    */
   private static final long BUSY_MILLIS = 5_000;
 

@@ -49,10 +49,13 @@ final class RunState {
   final ArchiveClock clock;
   final MarkerWriter marker;
 
-  /** The cuts that wait for the log writer. */
+  /** The cuts that wait to be stored by {@link LogWriter}. */
   final BlockingQueue<Taken> cuts;
 
-  /** Whether the cluster may have been replaced since the log writer last compared it. */
+  /**
+   * Whether another cluster may have taken the original one's place since {@link LogWriter} last
+   * compared its log with the archive.
+   */
   final AtomicBoolean disturbed = new AtomicBoolean(true);
 
   final AtomicLong gaps = new AtomicLong();
@@ -73,10 +76,15 @@ final class RunState {
 
   volatile int rangeWithBase;
 
-  /** A new base must begin after the log object with this number, which the store may lack. */
+  /**
+   * The sequence number up to which the store may have lost log objects. A new base must begin
+   * after it.
+   */
   volatile long lostUpTo;
 
-  /** The monotonic time at which the head was stored, or else at which the run began. */
+  /**
+   * The monotonic time at which the newest log object was stored, or else at which the run began.
+   */
   volatile long storedAt;
 
   private final AtomicLong pointTime = new AtomicLong(NEVER);
@@ -100,7 +108,7 @@ final class RunState {
     return clock.monotonicMillis();
   }
 
-  /** The time by the clock that dates the archive. */
+  /** The current time according to the {@link ArchiveClock}. */
   long clusterTime() {
     return clock.now();
   }
@@ -115,8 +123,8 @@ final class RunState {
   }
 
   /**
-   * Called when the store has lost an object of the newest point. Only a new base makes the archive
-   * restorable again.
+   * Called when the store has lost an object that the newest restorable point needs. Only a new
+   * base makes the archive restorable again.
    */
   void onLoss(long sequence) {
     lostUpTo = sequence;
@@ -147,7 +155,7 @@ final class RunState {
    * time.
    */
   long report(ClusterPort cluster) {
-    long logged = loggedTime; // Read first, so that it is not of a later range than the head.
+    long logged = loggedTime; // Read before head, so it is never from a later range.
     Head stored = head;
     Base newest = base;
     if (isRestorable()) {

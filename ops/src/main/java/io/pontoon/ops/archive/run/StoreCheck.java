@@ -16,9 +16,10 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks that the store still has what the newest point needs. Each round reads the newest manifest
- * and log object. It also continues two passes, whose cost for each round is bounded: one through
- * the names of the log, and one through the content of the pieces and the log.
+ * Checks that the store still has the objects that the newest restorable point needs. Each round
+ * reads the newest manifest and log object. It also advances two scans by a bounded amount: one
+ * lists the names of the log objects, and the other reads the content of the snapshot pieces and
+ * log objects.
  */
 @NullMarked
 final class StoreCheck {
@@ -40,7 +41,7 @@ final class StoreCheck {
   }
 
   /**
-   * Fails as a restore of the head would.
+   * Does one round of checks, and throws what a restore of the newest point would throw.
    *
    * @throws DivergedException if another cluster has written to the timeline
    */
@@ -92,7 +93,9 @@ final class StoreCheck {
     }
   }
 
-  /** Requests the objects that a listing lacks by name, because the listing may merely be stale. */
+  /**
+   * Requests by name each log object that a listing lacks, because the listing may merely be stale.
+   */
   private void checkUnlisted(LogName after, long listed) throws IOException {
     LogName name = after;
     for (int reads = 0; name != null && name.sequence() > listed && reads < READS_MAX; reads++) {

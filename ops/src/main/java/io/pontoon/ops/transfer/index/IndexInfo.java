@@ -116,7 +116,7 @@ public final class IndexInfo {
 
   private static void addField(List<String> field, List<String> to) {
     if (field.size() < FIELD_HEAD) {
-      to.addAll(field); // Pontoon's refusal is reported
+      to.addAll(field); // malformed; Pontoon's error will be reported
       return;
     }
     to.addAll(List.of(field.get(1), "AS", field.get(3), field.get(5)));
@@ -145,7 +145,7 @@ public final class IndexInfo {
     if (algorithm != null) {
       addCounted(algorithm, parameters, to);
     }
-    // FT.CREATE takes these last, although FT.INFO has them before other flags.
+    // FT.CREATE expects these flags last, although FT.INFO lists them before other flags.
     List<String> last = List.of("SORTABLE", "UNF", "NOINDEX");
     flags.stream().filter(flag -> !last.contains(flag)).forEach(to::add);
     last.stream().filter(flags::contains).forEach(to::add);

@@ -23,7 +23,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
-/** Creates search indexes in Pontoon, and reports those that it does not take. */
+/** Creates search indexes in Pontoon, and reports those that Pontoon refuses. */
 @NullMarked
 public final class IndexWriter {
   private final Pipeline to;
@@ -97,9 +97,10 @@ public final class IndexWriter {
   }
 
   /**
-   * The first name of a dump's indexes or aliases that a cluster uses for something else.
+   * The first name of an index or alias in a dump that the target cluster already uses for a
+   * different index.
    *
-   * @param info executes FT.INFO there
+   * @param info executes FT.INFO in that cluster
    */
   public static Optional<String> conflict(String encoded, Function<String, Reply> info) {
     for (IndexEntry index : decode(encoded).indexes()) {
@@ -124,7 +125,7 @@ public final class IndexWriter {
   /**
    * Copies the indexes that a server lists.
    *
-   * @param source executes a command there
+   * @param source executes a command on that server
    * @param failed the names that were reported already; new failures are added
    */
   public void copy(Function<String[], Reply> source, Set<String> failed) {
@@ -206,8 +207,8 @@ public final class IndexWriter {
   }
 
   /**
-   * Returns the definition with the initial scan enabled, because keys may arrive before their
-   * index.
+   * Returns the definition without SKIPINITIALSCAN, because keys may be imported before their index
+   * is created.
    */
   private static List<String> withScan(List<String> words) {
     try {
@@ -224,7 +225,7 @@ public final class IndexWriter {
       }
       return canonical;
     } catch (SearchException refused) {
-      return words; // Pontoon's own refusal is reported
+      return words; // Pontoon's error will be reported
     }
   }
 
@@ -256,7 +257,7 @@ public final class IndexWriter {
     }
   }
 
-  /** Whether an error says only that a change of a definition has been made before. */
+  /** Whether an error only says that the change to an index definition has already been made. */
   public static boolean isAlreadyDone(Reply reply) {
     return reply
         .utf8()

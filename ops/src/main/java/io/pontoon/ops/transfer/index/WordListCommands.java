@@ -21,7 +21,7 @@ final class WordListCommands {
 
   static List<List<String>> of(WordList list) {
     return switch (list.kind()) {
-      case EXPIRY -> List.of(); // A restored index gets its whole idle time, as in Redis.
+      case EXPIRY -> List.of(); // A restored index's idle time starts anew.
       case DICTIONARY -> dictionary(list.qualifiedName(), list.words().after("").toList());
       case SYNONYMS ->
           synonyms(list.qualifiedName(), new Synonyms(list.words()).members().toList());
@@ -53,8 +53,8 @@ final class WordListCommands {
     members.forEach(
         each -> groups.computeIfAbsent(each.group(), _ -> new ArrayList<>()).add(each.term()));
     List<List<String>> commands = new ArrayList<>();
-    // The option has no effect here, but prevents a term with the same name from being parsed as
-    // the option.
+    // SKIPINITIALSCAN has no effect here, but prevents a term with the same name from being parsed
+    // as the option.
     groups.forEach(
         (group, terms) ->
             commands.addAll(

@@ -9,7 +9,10 @@ import org.jspecify.annotations.NullMarked;
 /** A 128-bit digest of items whose order does not matter. It is valid only within one process. */
 @NullMarked
 final class Digest {
-  /** The hash function. Its seed is random, so that no stored data collides in every run. */
+  /**
+   * The hash function. Its seed is random, so that a collision between two values does not repeat
+   * in the next run.
+   */
   static final Hasher128 HASHER = Hashing.xxh3_128(Randomness.system().nextLong());
 
   private long count;

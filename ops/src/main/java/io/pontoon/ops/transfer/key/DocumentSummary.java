@@ -11,8 +11,8 @@ import io.pontoon.node.store.memory.KeyHash;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Digests a dumped JSON document as the set of its values with their places. So its encoding does
- * not matter, and neither does the order of members, which Redis changes when it deletes one.
+ * Digests a dumped JSON document as the set of its values with their paths. So its encoding does
+ * not matter, and neither does the order of members, which Redis changes when it deletes a member.
  */
 @NullMarked
 final class DocumentSummary extends ModuleTransfer {

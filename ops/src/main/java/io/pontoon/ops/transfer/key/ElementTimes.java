@@ -6,9 +6,10 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The times of a value's elements, such as the deadlines of hash fields. Each may differ by a
- * second between two servers, because the cluster has a clock of its own, so they cannot be hashed.
- * If a value has too many times to store, they must all differ by the same amount.
+ * The times of a value's elements, such as the deadlines of hash fields. These times cannot be
+ * hashed: each may differ by a second between two servers, because Pontoon has its own clock. If a
+ * value has too many times to keep in memory, it compares as equal only if all of them differ by
+ * the same amount.
  */
 @NullMarked
 final class ElementTimes {

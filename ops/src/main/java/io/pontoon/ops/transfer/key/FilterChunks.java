@@ -14,7 +14,10 @@ final class FilterChunks {
 
   private FilterChunks() {}
 
-  /** Reads layers of these lengths, with a function that calls SCANDUMP with an iterator. */
+  /**
+   * Reads a filter's layers, which have these lengths. {@code scanDump} calls SCANDUMP with an
+   * iterator.
+   */
   static List<byte[]> scan(LongStream lengths, LongFunction<Reply> scanDump) {
     List<byte[]> layers = lengths.mapToObj(length -> new byte[(int) length]).toList();
     long start = 1;
@@ -32,8 +35,8 @@ final class FilterChunks {
   }
 
   /**
-   * Sends a filter in chunks. LOADCHUNK cannot replace a key, so the caller first restores a tiny
-   * value to claim it.
+   * Sends a filter in chunks. LOADCHUNK cannot replace a key, so the caller first overwrites the
+   * key with a tiny value.
    */
   static void load(
       String command, byte[] key, byte[] header, List<byte[]> layers, ValuePieces.Sink sink) {

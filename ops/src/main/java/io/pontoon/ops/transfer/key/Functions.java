@@ -55,7 +55,9 @@ public record Functions(Map<String, byte[]> codes, @Nullable String refusal) {
     return codes.values().stream().anyMatch(other -> Arrays.equals(other, code));
   }
 
-  /** Reports the libraries of this source that Pontoon lacks or has in another version. */
+  /**
+   * Reports each function library of this source that Pontoon lacks, or has with different code.
+   */
   public void compareWith(Functions ours, TransferReport report, boolean maySkip) {
     if (refusal != null || ours.refusal != null) {
       String why =

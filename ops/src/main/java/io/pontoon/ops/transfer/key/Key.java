@@ -20,7 +20,7 @@ public record Key(int database, ByteBuffer bytes) {
     return bytes.array();
   }
 
-  /** The names, by database. */
+  /** Groups the keys' names by database. */
   public static Map<Integer, List<byte[]>> byDatabase(Collection<Key> keys) {
     Map<Integer, List<byte[]>> names = new TreeMap<>();
     keys.forEach(

@@ -17,7 +17,10 @@ public interface KeyLinks {
     List<Reply> each(List<byte[]> keys, String command, String... rest);
   }
 
-  /** False if the server has refused to show the links. They then compare as equal to any links. */
+  /**
+   * False if the server has refused to show the links. Unknown links compare as equal to any
+   * others.
+   */
   boolean isKnown();
 
   boolean isAlike(KeyLinks other);

@@ -57,7 +57,9 @@ public class ModuleTransfer {
     return () -> sink.whole(ValuePieces.finish(writer));
   }
 
-  /** Adds a dumped value's content to a digest, without what depends on the server that has it. */
+  /**
+   * Adds a dumped value's content to a digest, except the parts that differ from server to server.
+   */
   void summarize(ModuleInput fields, Digest content) {
     while (fields.next() != ModuleInput.Field.END) {
       if (fields.next() == ModuleInput.Field.STRING) {
@@ -69,8 +71,9 @@ public class ModuleTransfer {
   }
 
   /**
-   * Continues after {@link #summarize} with the state that replaying the source's writes does not
-   * reproduce. A live import copies a key again if only that differs.
+   * Adds to a digest the state that replaying the source's writes does not reproduce, reading on
+   * from where {@link #summarize} stopped. A live import copies a key again if only this state
+   * differs.
    */
   void summarizeUnreplicated(ModuleInput fields, Digest state) {}
 
@@ -85,7 +88,10 @@ public class ModuleTransfer {
             + " that DUMP refuses; give the nodes more heap, or use --skip-compare");
   }
 
-  /** As {@link #summarize}. Returns the keys that the dump links to, as those in a snapshot do. */
+  /**
+   * Like {@link #summarize}, and returns the keys that the dump links to. Only dumps from a
+   * snapshot have links.
+   */
   List<byte[]> summarizeLinked(ModuleInput fields, Digest content) {
     summarize(fields, content);
     return List.of();
@@ -96,7 +102,10 @@ public class ModuleTransfer {
     return List.of();
   }
 
-  /** The links of those keys whose {@code types} have any, by the keys' indexes. */
+  /**
+   * Reads the links of the keys whose type can have links. The result is indexed by the key's
+   * position in {@code keys}.
+   */
   public static Map<Integer, KeyLinks> readLinks(
       List<byte[]> keys, List<String> types, KeyLinks.Reads server) {
     Map<Integer, KeyLinks> byIndex = new HashMap<>();
@@ -114,7 +123,7 @@ public class ModuleTransfer {
     return byIndex;
   }
 
-  /** As {@link #summarize}, for a payload that {@link #summarizeLarge} has put together. */
+  /** Like {@link #summarize}, for a DUMP payload that {@link #summarizeLarge} has assembled. */
   final void summarizePayload(byte[] payload, Digest content) {
     new ImportedPayload(payload)
         .read(

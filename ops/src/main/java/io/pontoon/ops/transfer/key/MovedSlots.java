@@ -15,11 +15,11 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Orders the streams of a Redis Cluster's shards. Each stream is ordered, but nothing orders two of
- * them, and a key that migrates appears in both. So a slot's writes are replayed only while its
- * first owner alone has touched it. After that the slot counts as <em>moved</em>: a write to it
- * only marks its keys as stale, and the {@link KeyRefresher} reads them from whichever node holds
- * them.
+ * Orders the streams of a Redis Cluster's shards. Each stream is ordered, but there is no order
+ * between streams, and a key that migrates appears in two. So a slot's writes are replayed only
+ * while all of them come from its first owner. Once another shard writes to it, the slot counts as
+ * <em>moved</em>: a write to it only marks its keys as stale, and the {@link KeyRefresher} reads
+ * them from whichever node holds them.
  *
  * <p>A replayed write that is answered after its slot has moved may have overwritten a refreshed
  * value, so its keys are marked too. Thread-safe.
@@ -29,7 +29,7 @@ public final class MovedSlots {
   private static final int MOVED = -1;
   private static final int STALE_MAX = 200_000;
 
-  /** The number of the shard whose writes are replayed, or {@link #MOVED}. */
+  /** For each slot, the number of the shard whose writes to it are replayed, or {@link #MOVED}. */
   private final AtomicIntegerArray owners = new AtomicIntegerArray(Slots.COUNT);
 
   /** A placeholder in the queue for all keys that Pontoon has in moved slots. */
@@ -46,7 +46,7 @@ public final class MovedSlots {
 
   private final AtomicLong refreshed = new AtomicLong();
 
-  /** The masters are numbered in their order. */
+  /** Each master's position in {@code masters} is its shard number. */
   public MovedSlots(boolean isCluster, List<ClusterNodes.Node> masters) {
     this.isCluster = isCluster;
     IntStream.range(0, Slots.COUNT).forEach(slot -> owners.set(slot, MOVED));
@@ -100,7 +100,10 @@ public final class MovedSlots {
     }
   }
 
-  /** Whether producers should wait for the refresher. */
+  /**
+   * Whether so many stale keys are queued that the shards' threads should wait for the {@link
+   * KeyRefresher}.
+   */
   public boolean isFull() {
     return stale.size() >= STALE_MAX;
   }
@@ -121,7 +124,10 @@ public final class MovedSlots {
     mark(List.of(SWEEP));
   }
 
-  /** Takes the oldest stale keys, which one thread then reads; {@link #done} follows. */
+  /**
+   * Removes and returns the oldest stale keys. The caller reads them from the source, and then
+   * calls {@link #done}.
+   */
   public List<Key> take(int most) {
     List<Key> keys = new ArrayList<>();
     while (keys.size() < most && !queue.isEmpty()) {
@@ -135,7 +141,10 @@ public final class MovedSlots {
     refreshed.addAndGet(taken.size());
   }
 
-  /** Returns a ticket that represents all work requested so far. */
+  /**
+   * The number of stale keys queued so far, with which a caller can later check that all of them
+   * have been refreshed.
+   */
   public long ticket() {
     return queued.get();
   }

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The compaction rules of a series, from TS.INFO, and their open buckets, from TS.GET LATEST.
  *
- * @param source the series whose rule fills this one
+ * @param source the series whose compaction rule writes to this one
  * @param refusal why the rules are not known; null if they are
  */
 @NullMarked
@@ -54,7 +54,9 @@ record SeriesLinks(
     return info.isError() ? List.of() : SeriesTransfer.fields(info).apply("rules").parts();
   }
 
-  /** Takes one reply from {@code latest} for each rule. */
+  /**
+   * Parses a reply to TS.INFO. {@code latest} supplies one reply to TS.GET LATEST for each rule.
+   */
   private static SeriesLinks of(Reply info, Iterator<Reply> latest) {
     if (info.isError()) {
       boolean isGone = info.utf8().matches("(?s).*(WRONGTYPE|key does not exist).*");
@@ -74,7 +76,7 @@ record SeriesLinks(
     return new SeriesLinks(source.isNil() ? null : text(source), rules, lastTime, refusal);
   }
 
-  /** Parses one rule. Old servers show no alignment, and refuse LATEST. */
+  /** Parses one rule. Old servers report no alignment, and answer TS.GET LATEST with an error. */
   private static ShownRule rule(List<Reply> parts, @Nullable Reply result, long lastTime) {
     long duration = Math.max(1, parts.get(1).number());
     Buckets buckets = new Buckets(duration, parts.size() > 3 ? parts.get(3).number() : 0);
@@ -83,7 +85,7 @@ record SeriesLinks(
     if (result != null && result.isError()) {
       latest = new Sample(open, Double.NaN);
     } else if (result != null && !result.parts().isEmpty()) {
-      // Without an open bucket, the reply is the destination's own last sample.
+      // If the rule has no open bucket, the reply is the destination's last stored sample.
       Sample shown = SeriesTransfer.sample(result);
       latest = shown.time() == open ? shown : null;
     }
@@ -144,7 +146,7 @@ record SeriesLinks(
   }
 
   private static byte[] withHead(SeriesDump head, ModuleInput fields) {
-    SeriesTransfer.read(fields); // Skips the old head.
+    SeriesTransfer.read(fields); // Skips the dump's original header.
     ValueWriter writer = new ValueWriter(256);
     ModuleOutput out = head.write(writer);
     out.copy(fields);

@@ -28,7 +28,8 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * Moves a time series: its options, rules and first samples as a payload, and the other samples by
- * TS.MADD. The payload names the last timestamp, so the rules do not count those samples again.
+ * TS.MADD. The payload includes the series' last timestamp, so the compaction rules do not count
+ * the later added samples a second time.
  */
 @NullMarked
 final class SeriesTransfer extends ModuleTransfer {
@@ -80,7 +81,7 @@ final class SeriesTransfer extends ModuleTransfer {
       double finite = Math.clamp(value, -Double.MAX_VALUE, Double.MAX_VALUE);
       Collections.addAll(words, key, time, finite);
       if (Double.isInfinite(value)) {
-        flush(); // TS.ADD refuses an infinity, but a sum can overflow to one.
+        flush(); // TS.ADD refuses infinity, so overflow a sum instead.
         sink.more(Words.of("TS.ADD", key, time, finite, "ON_DUPLICATE", "SUM"), true);
       } else if (words.size() / 3 * (key.length + 32L) > ValuePieces.PIECE) {
         flush();

@@ -10,7 +10,7 @@ import java.util.BitSet;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** Reads a dump key by key, and sets apart what Pontoon cannot hold. */
+/** Reads a dump key by key, and reports separately the keys that Pontoon cannot hold. */
 @NullMarked
 public final class Snapshots {
 

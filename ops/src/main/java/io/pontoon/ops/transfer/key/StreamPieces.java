@@ -18,19 +18,22 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns a stream into commands. Its groups always travel in the RESTORE payload, because no command
- * creates a pending entry that was deleted from the stream. A dump has the groups last, so the
- * entries of a large stream wait in a temporary file and are added afterwards.
+ * Turns a stream into commands. Its consumer groups always travel in the RESTORE payload, because
+ * no command creates a pending entry that was deleted from the stream. A dump has the groups last,
+ * so the entries of a large stream wait in a temporary file and are added afterwards.
  */
 @NullMarked
 public final class StreamPieces implements StreamVisitor {
   /**
-   * The maximum number of pending entries in the RESTORE payload, which limits its elements. XCLAIM
-   * creates the rest.
+   * The maximum number of pending entries in the RESTORE payload, because a payload may have only a
+   * limited number of elements. XCLAIM creates the rest.
    */
   private static final int PENDING_MAX = 200_000;
 
-  /** Redis's default for the duration and the size of idempotent producers' ids. */
+  /**
+   * Redis's default for both the duration and the maximum number of the IDs that a stream remembers
+   * for idempotent producers.
+   */
   static final long IDEMPOTENCE_DEFAULT = 100;
 
   private record Id(long millis, long sequence) {

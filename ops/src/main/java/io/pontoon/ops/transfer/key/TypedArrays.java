@@ -9,7 +9,7 @@ import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Gives a replicated JSON.SET with FPHA the numbers that the source's dump of the document has.
+ * Rounds the numbers of a replicated JSON.SET with the option FPHA to those that the source stores.
  * Pontoon's own rounding keeps fewer digits, which the comparison would report as a difference.
  */
 @NullMarked
@@ -18,7 +18,10 @@ public final class TypedArrays {
 
   private TypedArrays() {}
 
-  /** Replaces the option by its result. Other commands, and invalid ones, stay as they are. */
+  /**
+   * Removes the option FPHA from a JSON.SET, and rounds the numbers of its value accordingly. Other
+   * commands, and invalid ones, stay unchanged.
+   */
   public static void applyOption(List<byte[]> words) {
     for (int i = words.size() - 2; i > VALUE; i--) {
       if (Words.keyword(words.get(i)).equals("FPHA")) {
@@ -26,7 +29,7 @@ public final class TypedArrays {
           words.set(VALUE, round(words.get(VALUE), Words.keyword(words.get(i + 1))));
           words.subList(i, i + 2).clear();
         } catch (JsonException | IllegalArgumentException invalid) {
-          return; // Pontoon's refusal is reported.
+          return; // Pontoon's error will be reported.
         }
         return;
       }

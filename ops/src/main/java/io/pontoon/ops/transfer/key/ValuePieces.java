@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 public final class ValuePieces implements ValueVisitor {
   /**
-   * The size at which a piece is sent. It is small enough that other clients need not wait for it.
+   * The size in bytes at which a piece of a large value is sent. It is small, so that executing a
+   * piece does not delay other clients.
    */
   public static final int PIECE = 128 << 10;
 
@@ -34,16 +35,19 @@ public final class ValuePieces implements ValueVisitor {
 
   /** Where the pieces go. */
   public interface Sink {
-    /** The whole value. */
+    /** Receives a value that fits into one RESTORE payload. */
     void whole(byte[] payload);
 
-    /** The first piece of a value. */
+    /** Receives the first piece of a large value, as a RESTORE payload. */
     void first(byte[] payload);
 
-    /** A later piece. */
+    /** Receives a command that adds a later piece of the value. */
     void more(List<byte[]> command, boolean isIdempotent);
 
-    /** A later piece that is one of many small ones. */
+    /**
+     * Receives one of many small commands that add to the value. It is sent without waiting for its
+     * reply.
+     */
     void moreUnawaited(List<byte[]> command);
   }
 
@@ -181,7 +185,7 @@ public final class ValuePieces implements ValueVisitor {
       return;
     }
     sink.first(finish(writer));
-    // From the end, so that the string gets its full length at once.
+    // Write from the end, so that the first command allocates the string's full length.
     for (int end = value.length; end > first; end -= STRING_PIECE) {
       int at = Math.max(first, end - STRING_PIECE);
       sink.more(Words.of("SETRANGE", key, at, Arrays.copyOfRange(value, at, end)), true);

@@ -29,7 +29,7 @@ public final class Words {
     return new String(word, 0, length, StandardCharsets.ISO_8859_1).toUpperCase(Locale.ROOT);
   }
 
-  /** The beginning of a key, fit for one line of output. */
+  /** The beginning of a key without control characters, for one line of output. */
   public static String shown(byte[] key) {
     String text = new String(key, 0, Math.min(key.length, SHOWN_MAX), StandardCharsets.UTF_8);
     return text.replaceAll("\\p{Cntrl}", "?");

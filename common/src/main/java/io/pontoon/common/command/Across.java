@@ -46,13 +46,13 @@ public enum Across {
   /** A script that was meant for one group. If its keys are in several, the router executes it. */
   SCRIPT,
   /**
-   * The command waits for keys of one group, or probes them. If its keys are in several groups, the
-   * router asks each group separately.
+   * The command waits for keys, or probes them. If the keys are in several groups, the router asks
+   * each group separately.
    */
   WAIT,
   /**
-   * The command watches keys of one group. If they are in several, the transaction checks them at
-   * EXEC instead.
+   * The command watches keys. If the keys are in several groups, no group watches them; the
+   * transaction checks them at EXEC instead.
    */
   WATCH,
   /** One group's part of a larger command; its sender makes new parts when slots move. */

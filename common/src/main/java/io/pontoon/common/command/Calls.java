@@ -5,8 +5,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Executes, in one transaction, the calls into which a command is divided if it needs linked keys,
- * such as the destination of a compaction rule.
+ * Executes the calls that make up a command on linked keys. A linked key is one that a stored value
+ * refers to, such as the destination of a compaction rule. Such a command is divided into simpler
+ * calls, which all belong to one transaction.
  */
 @NullMarked
 public interface Calls {

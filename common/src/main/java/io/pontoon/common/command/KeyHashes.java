@@ -34,8 +34,9 @@ public final class KeyHashes {
   }
 
   /**
-   * Like {@link #access}, but hashes the key's name without its database. A lock covers a name in
-   * all databases, so a reservation must too.
+   * Like {@link #access}, but hashes the key's name without its database prefix. A transaction's
+   * lock covers a key name in all databases. A pipeline's reservation uses this hash to cover the
+   * same keys.
    */
   public static int accessByName(CRC32C crc, byte[] key, int offset, int length, boolean write) {
     int prefix = Database.prefixLength(key, offset, length);

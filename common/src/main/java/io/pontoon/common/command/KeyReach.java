@@ -19,7 +19,10 @@ public final class KeyReach {
     OTHER_DATABASES(1),
     /** The keys that SORT's patterns lead to. */
     PATTERNS(2),
-    /** Any key, but each key is checked against the locks when the script uses it. */
+    /**
+     * Any key, because a script chooses its keys while it runs. Each key is checked against the
+     * transactions' locks when the script uses it.
+     */
     SCRIPT(4),
     /** All keys of the executing group, as with DBSIZE and FLUSHALL. */
     GROUP(8),

@@ -39,19 +39,20 @@ public record LongMerge(int sources, boolean hasWeights, long compression, boole
      */
     INSPECT,
     /**
-     * Replies with the initial state of the merge. The destination is given as the key three times,
-     * and the three words are the requested compression, the highest one among the sources, and 1
-     * for OVERRIDE.
+     * Replies with the initial state of the merge. This step has three key-word pairs, and the key
+     * of each is the destination. The words are the requested compression, the highest compression
+     * among the sources, and 1 if the command has OVERRIDE.
      */
     BEGIN,
     /**
-     * Replies with an encoded sketch for each source. That sketch is empty if another one in the
-     * reply includes the source.
+     * Replies with one encoded sketch for each source. Several sources may be combined into one of
+     * these sketches; the sketches for the other combined sources are then empty.
      */
     EXPORT,
     /**
-     * Merges sources into the state in the first word, and replies with the new state. A word that
-     * begins with {@link #STATE} is an exported source, whose key is ignored.
+     * Continues the merge, and replies with its new state. The first word is the current state, and
+     * each later key-word pair adds one source. If a word begins with {@link #STATE}, it is a
+     * sketch from {@link #EXPORT}, and its key is ignored.
      */
     FOLD
   }

@@ -15,8 +15,9 @@ public enum Trait {
   /** Executes the commands that MULTI has queued. */
   EXECUTES_QUEUE,
   /**
-   * The router's handler runs without waiting for the client's earlier pipelined commands, because
-   * it does not affect them or queues its own work after them.
+   * The router runs the command's handler without waiting for the client's earlier pipelined
+   * commands. This is safe because the handler either does not affect those commands, or queues its
+   * own work after them.
    */
   PIPELINED,
   /** Allowed for a subscriber in RESP2. */
@@ -27,9 +28,9 @@ public enum Trait {
    */
   HANDSHAKE,
   /**
-   * Delayed, but never rejected, by a rate limit. Most such commands change the meaning of later
-   * commands, which would run one by one after a rejected MULTI, and in the wrong database after a
-   * rejected SELECT.
+   * A rate limit may delay the command, but never rejects it. Most such commands change the meaning
+   * of later commands. After a rejected MULTI, for example, the later commands would run one by
+   * one; after a rejected SELECT they would run in the wrong database.
    */
   NEVER_RATE_LIMITED,
   /** Held by {@code CLIENT PAUSE WRITE}, as in Redis, although it lacks the flag {@code write}. */
@@ -46,7 +47,10 @@ public enum Trait {
   SELECTS_DATABASE,
   /** Blocks for a time that its client chooses, so it never counts as a slow command. */
   WAITS,
-  /** A script may call some of its forms while the router's test switch is on. */
+  /**
+   * A debugging command. A script may call some of its forms, but only if the router allows
+   * debugging commands.
+   */
   DEBUGS,
   /**
    * A script may call the command although the router, not a group, executes it. Commands with the
@@ -60,8 +64,8 @@ public enum Trait {
   /** Touches only the keys that it names; see {@link KeyReach}. */
   NAMED_KEYS,
   /**
-   * The command's value may link to other keys. A group refuses the command if it needs them; see
-   * {@code common.link}.
+   * The value of the command's key may link to other keys. If the command needs those keys, the
+   * group refuses it, and the router runs it as a transaction; see {@code common.link}.
    */
   FOLLOWS_LINKS,
   /** The command merges sketches, in slices if there are many; see {@link LongMerge}. */
@@ -120,8 +124,9 @@ public enum Trait {
    */
   SLICED,
   /**
-   * Uses search indexes or the index of time series labels. In MULTI or a script, the router runs
-   * the query as a step of a planned transaction, so it sees the earlier commands.
+   * The command queries search indexes or the index of time series labels. In MULTI or a script,
+   * the router runs the query as a step of a planned transaction. The query therefore sees the
+   * effects of the transaction's earlier commands.
    */
   SEARCH;
 

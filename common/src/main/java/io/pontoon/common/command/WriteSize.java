@@ -52,8 +52,9 @@ public final class WriteSize {
   }
 
   /**
-   * The size in bytes that the first key's value must have for the command's offset or capacity, as
-   * with SETRANGE or BF.RESERVE. The value may be that large already. Returns 0 for other commands.
+   * The size in bytes to which the command grows its first key's value. Some commands give this
+   * size as an offset or a capacity, such as SETRANGE and BF.RESERVE. The value may be that large
+   * already. Returns 0 for other commands.
    */
   public static long extent(CommandSpec spec, Args args) {
     double bytes =

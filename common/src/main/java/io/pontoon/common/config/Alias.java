@@ -33,8 +33,9 @@ public record Alias(
   }
 
   /**
-   * A copy of this alias without its environment variable. Nodes and routers often share an
-   * environment, so a variable is not read if the two give its name different meanings.
+   * A copy of this alias that reads no environment variable. It is for names such as {@code port},
+   * which mean different things to a node and a router. The two often share an environment, so the
+   * variable would set both.
    */
   Alias withoutVariable() {
     return new Alias(name, target, conversion, "");

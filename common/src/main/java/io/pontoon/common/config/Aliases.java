@@ -19,16 +19,17 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class Aliases {
   /**
-   * Environment variables whose names are not derived from a setting's name. Any other way of
-   * giving the setting overrides them.
+   * Environment variables whose names are not derived from a setting's name, each with the setting
+   * that it sets. They have the lowest precedence: any other way of giving the setting overrides
+   * them.
    */
   static final Map<String, String> BARE_VARIABLES =
       Map.of("RAFT_DIR", "data-dir", "PONTOON_SEED_COMPAT", ConfigOption.SEED_COMPAT);
 
   /**
-   * The variables that are read instead of {@link #BARE_VARIABLES} if the configuration has the
-   * option {@code seed-compat}. They are ignored otherwise, because other programs use the same
-   * names.
+   * The environment variables that are read instead of {@link #BARE_VARIABLES} if the option {@code
+   * seed-compat} is on. Without that option the additional variables are ignored, because other
+   * programs use the same names.
    */
   static final Map<String, String> SEED_VARIABLES =
       withBareVariables(

@@ -91,7 +91,8 @@ public final class OptionConfig {
   private static String normalize(ConfigOption option, String text) {
     boolean isSize =
         option.syntax() == ConfigSyntax.MEMORY || option.syntax() == ConfigSyntax.SHARE;
-    if (isSize && !text.matches("(?s)[0-9].*")) { // CONFIG SET would read this as 0: no limit.
+    if (isSize && !text.matches("(?s)[0-9].*")) {
+      // A size with no leading digit would otherwise be parsed as 0, which means no limit.
       throw new IllegalArgumentException("a size begins with a number, as in 100mb");
     }
     // Tools that write YAML turn yes and no into true and false.

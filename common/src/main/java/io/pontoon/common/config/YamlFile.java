@@ -43,8 +43,8 @@ record YamlFile(Optional<MappingNode> root, YamlScalars scalars) {
   private static final int DEPTH_MAX = 16;
 
   /**
-   * The limit on the total number of characters parsed. Each tab between tokens causes the file to
-   * be parsed once more.
+   * The limit on the characters that are parsed for one file, over all attempts. The YAML library
+   * rejects a tab between tokens, so each such tab is replaced and the whole file is parsed again.
    */
   private static final int REPARSED_MAX = 16 << 20;
 

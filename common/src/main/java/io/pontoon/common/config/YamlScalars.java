@@ -43,8 +43,9 @@ final class YamlScalars {
   private final Set<String> anchors = new HashSet<>();
 
   /**
-   * The positions of the null scalars. They are collected from parser events, because the parsed
-   * tree does not record whether a tag was explicit.
+   * The offsets in the file of the scalars that are null. Whether a scalar is null depends on
+   * whether it has an explicit tag. The parsed tree does not record that, so the offsets are
+   * collected from the parser's events.
    */
   private final Set<Integer> nulls = new HashSet<>();
 

@@ -14,9 +14,9 @@ public final class AcceptHeader {
   private AcceptHeader() {}
 
   /**
-   * Whether to send {@code type} instead of the resource's {@code usual} type. A client that names
-   * {@code type} gets it unless it ranks the usual one higher; a wildcard alone selects it only if
-   * it ranks strictly higher.
+   * Whether to send {@code type} instead of the resource's {@code usual} type. The type that the
+   * client's {@code Accept} header ranks higher wins. In a tie, {@code type} wins only if the
+   * header names it explicitly, and not through a wildcard.
    */
   public static boolean prefers(HttpHeaders headers, String type, String usual) {
     if (!headers.contains(HttpHeaderNames.ACCEPT)) {

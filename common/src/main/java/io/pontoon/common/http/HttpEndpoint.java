@@ -39,8 +39,9 @@ public final class HttpEndpoint implements AutoCloseable {
   private static final int BACKLOG = 511;
 
   /**
-   * The limit on requests that are decoded but not yet answered. It exceeds the number that one
-   * socket read can deliver; {@link HttpConnection} stops reading far earlier.
+   * The limit on requests that are decoded but not yet answered. {@link HttpConnection} stops
+   * reading long before this limit. But all requests of the last socket read are still decoded, so
+   * the limit exceeds the number that one read can deliver.
    */
   private static final int DECODED_MAX = 16 << 10;
 

@@ -31,8 +31,9 @@ public final class LinkedCommands {
   }
 
   /**
-   * One command that replaces several. Its reply is an array of their replies. It is an error
-   * instead if they must be executed one by one, and the transaction must then be aborted.
+   * One command that replaces several original commands. Its reply is an array of their replies. If
+   * the originals must be executed one by one, its reply is an error instead, and the caller must
+   * abort the transaction.
    */
   public record Combined(CommandSpec spec, Args args) {}
 

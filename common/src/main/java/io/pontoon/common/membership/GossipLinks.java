@@ -27,15 +27,16 @@ final class GossipLinks {
   private static final long IDLE_NANOS = 1_000_000_000;
 
   /**
-   * The most links that are opened to broadcast a membership change. Beyond it, a broadcast reaches
-   * only the members that are already connected, among them the meta group's nodes; the others
-   * learn of the change by gossip.
+   * A broadcast of a membership change opens a new link only while fewer links than this are open.
+   * At the limit, the broadcast reaches only the members that are already connected, which include
+   * the meta group's nodes. The other members learn of the change by gossip.
    */
   private static final int RUMOR_LINKS_MAX = 24;
 
   /**
-   * The limit on all links, including those for probes. It exceeds {@link #RUMOR_LINKS_MAX},
-   * because a probe that is not sent makes its target suspected of having failed.
+   * The limit on all links, including those for failure detection probes. It exceeds {@link
+   * #RUMOR_LINKS_MAX}, so that broadcasts cannot use up the links that probes need. If a probe
+   * could not be sent, its healthy target would be suspected of having failed.
    */
   private static final int LINKS_MAX = 64;
 

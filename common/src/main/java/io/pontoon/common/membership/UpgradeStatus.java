@@ -19,8 +19,8 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public record UpgradeStatus(int version, int known, List<String> behind, List<String> builds) {
   /**
-   * Computes the status from the members that gossip knows. A silent node may run an older build,
-   * and would not understand the others when it returns.
+   * Computes the status from the members that gossip knows. An unreachable node blocks the upgrade.
+   * It may run an older build, which would not understand the upgraded nodes when it returns.
    */
   public static UpgradeStatus of(ClusterMap map, List<Member> members) {
     int known =

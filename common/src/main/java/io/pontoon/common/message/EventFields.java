@@ -14,8 +14,8 @@ public final class EventFields {
   public static final char SEPARATOR = '|';
 
   /**
-   * The size limit of an event in bytes. The key's length counts once per field, because a router
-   * may publish one message with the key for each field.
+   * The size limit of an event in bytes. A router may publish a separate message for each field,
+   * and each message repeats the key. The key's length therefore counts once per field.
    */
   private static final int BYTES_MAX = 16 << 20;
 

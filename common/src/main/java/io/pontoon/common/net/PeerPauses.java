@@ -5,10 +5,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The lanes of other nodes that have announced a pause: they are about to execute a large command
- * and will send nothing meanwhile. Until the pause is over their silence starts no election, and
- * routers' deadlines are suspended. Elections and timeouts are only delayed, so this cannot affect
- * safety. Thread-safe.
+ * Records which lanes of other nodes have announced a pause. A lane announces a pause before it
+ * executes a large command, during which it sends nothing. Until the pause ends, the lane's silence
+ * starts no election, and routers suspend their deadlines. This only delays elections and timeouts,
+ * so it cannot affect safety. Thread-safe.
  */
 @NullMarked
 public final class PeerPauses {

@@ -138,8 +138,9 @@ public final class ReserveRequest {
   }
 
   /**
-   * Whether the request includes all pipelined commands that may reach other keys through this
-   * key's links.
+   * Whether this request carries the commands that may follow this key's links to other keys. If
+   * true, the request has every such command of the pipeline, so the leader can check whether any
+   * of them needs a linked key.
    */
   public boolean hasCommands(int key) {
     return (bytes.getChar(HEADER + key * KEY) & NAMES_COMMANDS) != 0;

@@ -49,8 +49,8 @@ public record SlowCall(int command, long nanos, int count, List<Argument> shown)
   }
 
   /**
-   * Whether this call's first argument equals one of {@code args}, as far as the slow log shows
-   * them.
+   * Whether this call's first argument equals one of {@code args}. Only the leading bytes that the
+   * slow log shows are compared.
    */
   public boolean beginsWithOneOf(Args args) {
     for (int i = 0; i < args.count() && !shown.isEmpty(); i++) {

@@ -269,9 +269,10 @@ public final class BloomLayout {
   }
 
   /**
-   * The value of {@link #hashes()} after the filter has grown to hold {@code newItems} more items.
-   * As in {@link #grown}, a new layer's hash count is computed from the error rate, because a
-   * loaded header's existing counts need not match that rate.
+   * The value that {@link #hashes()} will have after the filter has grown to hold {@code newItems}
+   * more items. Each new layer's hash count is computed from the error rate, as in {@link #grown}.
+   * It cannot be derived from the existing layers' counts, because in a loaded filter those need
+   * not match the error rate.
    */
   public int hashesAfter(long newItems) {
     int sum = hashes();

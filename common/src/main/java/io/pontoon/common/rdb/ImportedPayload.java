@@ -7,9 +7,9 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A DUMP payload from an import's source. It may have a format version that RESTORE refuses, or a
- * checksum of 0, which means none. The import converts it, because a RESTORE that accepted more
- * would replay old log entries differently.
+ * A DUMP payload from an import's source. RESTORE may refuse its format version, or its checksum of
+ * 0, which means none. The import therefore converts such a payload. RESTORE cannot be made to
+ * accept more, because replaying an old log entry would then give a different result.
  */
 @NullMarked
 public final class ImportedPayload {

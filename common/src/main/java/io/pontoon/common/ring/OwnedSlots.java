@@ -3,8 +3,8 @@ package io.pontoon.common.ring;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The slots in which a group may access keys that a command does not name, so that no router has
- * checked their owner.
+ * Tells a group which slots it owns. Routers check only the slots of the keys that a command names.
+ * So the group must check the slot itself before it accesses any other key.
  */
 @NullMarked
 public interface OwnedSlots {
@@ -27,10 +27,12 @@ public interface OwnedSlots {
   boolean ownsAll();
 
   /**
-   * Returns the first slot from {@code from} to {@code end}, exclusive, that the group does not
-   * serve for a router whose cluster map has this epoch; {@code end} if it serves them all. A
-   * command within a transaction uses {@link #NONE} and always gets {@code end}, because the
-   * transaction has locked every slot at the group that its map shows as the owner.
+   * Returns the first slot that the group does not serve, from {@code from} to {@code end},
+   * exclusive. Returns {@code end} if the group serves them all. {@code epoch} is the epoch of the
+   * router's cluster map.
+   *
+   * <p>A command within a transaction uses {@link #NONE}, and always gets {@code end}. It needs no
+   * check, because the transaction has already locked every slot at that slot's owner.
    */
   default int firstRedirected(int from, int end, long epoch) {
     return end;

@@ -158,9 +158,9 @@ public final class PrefixRules implements Packed {
   }
 
   /**
-   * The offset in a key at which matching starts. All database prefixes are skipped, not only the
-   * first: a key's own name may begin like such a prefix, and the key must have the same slot with
-   * and without the prefix of its database.
+   * The offset in a key at which matching starts. A key must have the same slot with and without
+   * its database prefix. But the key's own name may also begin with bytes that look like a database
+   * prefix, so all such prefixes are skipped, not only the first.
    */
   private static int start(byte[] bytes, int from, int end) {
     int at = from;

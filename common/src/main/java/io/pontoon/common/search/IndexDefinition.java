@@ -94,12 +94,13 @@ public final class IndexDefinition {
   }
 
   /**
-   * Parses the definition of a new index. The definition keeps the current settings that decide
-   * what is indexed, so that replicas which build the index at different times agree.
+   * Parses the definition of a new index. The current values of the settings that affect indexing
+   * are stored in the definition. Replicas that build the index at different times therefore use
+   * the same values.
    *
    * @param isStrict whether to refuse the definitions that Redis refuses but release 0.5.0
-   *     accepted. Canonical {@link #words} are exempt, so that every backup can be restored as it
-   *     was
+   *     accepted. A definition in the canonical form of {@link #words} is exempt, so that every
+   *     backup can be restored unchanged
    * @param filterCheck throws for a malformed FILTER
    */
   public static IndexDefinition parse(

@@ -100,8 +100,8 @@ final class SchemaParser {
     if (words.peek(1).equalsIgnoreCase("AS")) {
       return isType(words.peek(3));
     }
-    // An option with a value is a field's name if a type follows, because no option takes a type as
-    // its value. A flag could instead precede a field that is named like a type.
+    // No option takes a type as its value, so an option's keyword before a type is a field's name.
+    // This does not hold for a flag: the word after it may be a field that is named like a type.
     return VALUED_OPTIONS.contains(words.peek(0).toUpperCase(Locale.ROOT)) && isType(words.peek(1));
   }
 

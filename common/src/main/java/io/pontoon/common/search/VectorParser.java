@@ -186,8 +186,8 @@ final class VectorParser {
   }
 
   /**
-   * Reads a value. If that fails, the error's text for clusters that announce Redis 7.4 gets {@code
-   * former} in place of {@code part}.
+   * Reads a value with {@code value}, and rethrows its error with a second text. That text is for
+   * clusters that announce Redis 7.4, and has {@code former} in place of {@code part}.
    */
   private static <T> T withWordsOfRedis7(Supplier<T> value, String part, String former) {
     try {

@@ -72,8 +72,8 @@ public final class Aggregate {
   }
 
   /**
-   * Begins the next bucket that has samples. For TWA, this bucket's last sample becomes the one
-   * before the edge.
+   * Begins the next bucket that has samples. For TWA, the last sample of the bucket that has just
+   * ended serves as the sample before {@code edge}.
    */
   public void beginNext(long edge) {
     begin(edge, type == Aggregation.TWA && count > 0 ? previous() : null);

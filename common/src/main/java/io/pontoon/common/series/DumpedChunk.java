@@ -117,8 +117,8 @@ public final class DumpedChunk {
   }
 
   /**
-   * Writes samples as one chunk. The chunk has room for one more sample, which Redis requires of an
-   * empty chunk.
+   * Writes samples as one chunk. The chunk always has spare room for one more sample, because Redis
+   * requires even an empty chunk to have room.
    */
   public static void write(Samples samples, boolean isCompressed, ModuleOutput out) {
     int count = samples.size();

@@ -39,7 +39,8 @@ public record LabelFilter(String name, @Nullable Set<String> values, boolean isW
   }
 
   /**
-   * Parses one filter. As in Redis, any single character of the filter's operator ends the name or
+   * Parses one filter. As in Redis, the text is split at each character of the operator, and not at
+   * the operator as a whole. With {@code !=}, for example, a lone {@code !} also ends the name or
    * the value.
    */
   private static LabelFilter parse(String text) {

@@ -99,7 +99,7 @@ public final class LinkedCall {
 
   /**
    * Continues a read command once the links of its series have arrived. If the series does not
-   * exist, the command is executed anyway and reports that itself.
+   * exist, the command is executed anyway, so that it replies with its own error for a missing key.
    */
   private void read(byte[] ownLinks) {
     Links own = ReplyScan.isError(ownLinks, 0) ? new Links() : decode(ownLinks);
@@ -230,8 +230,9 @@ public final class LinkedCall {
   }
 
   /**
-   * Renames a series. Before anything changes, checks that the new name keeps each linked series'
-   * links within their size limit.
+   * Renames a series. The linked series store its name in their own links, whose size is limited.
+   * So before anything changes, this checks that the new name fits into the links of each linked
+   * series.
    */
   private void rename(byte[] from, Links links, byte[] to) {
     Map<String, Links> partners = new LinkedHashMap<>();
@@ -249,7 +250,8 @@ public final class LinkedCall {
                     next.run();
                   }
                 });
-    // A group refuses to rename a series with links, so they are cleared first and restored after.
+    // A group refuses to rename a series with links. So the links are cleared before the rename,
+    // and restored after it.
     Runnable move = () -> calls.call(spec, args, true, reply -> relink(reply, links, partners));
     inTurn(links.names().iterator(), collect, () -> store(from, new Links(), "", move));
   }

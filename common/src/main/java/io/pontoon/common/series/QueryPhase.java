@@ -23,9 +23,9 @@ public enum QueryPhase {
   RESULTS;
 
   /**
-   * The separator between the phase's name and the lowest key to return, in a request for one slice
-   * of the results. A group that stops early ends its reply with one more string: the last key that
-   * it has examined.
+   * A separator in a request for one slice of the results. The phase's name precedes the separator,
+   * and the lowest key to return follows it. If a group stops before its last key, it appends one
+   * more string to its reply: the last key that it has examined.
    */
   public static final char SLICE = '>';
 }

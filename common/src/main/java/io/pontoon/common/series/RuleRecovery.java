@@ -34,8 +34,9 @@ public final class RuleRecovery implements SampleSink {
   }
 
   /**
-   * Rebuilds the shown rules from the dump's samples, and adds them and the source to the dump's
-   * links. Returns whether every rebuilt open bucket has the result that the server has shown.
+   * Rebuilds the state of the rules that a server has shown, from the dump's samples. Adds the
+   * rebuilt rules and {@code source} to the dump's links. Returns whether the open bucket of every
+   * rebuilt rule has the result that the server has shown.
    */
   public static boolean addLinks(
       SeriesDump dump, ModuleInput chunks, @Nullable String source, List<ShownRule> shown) {
@@ -102,8 +103,9 @@ public final class RuleRecovery implements SampleSink {
   }
 
   /**
-   * The index of the earliest recent sample such that aggregating from it to the end comes closest
-   * to {@code latest}.
+   * Estimates which recent sample is the first that a rule has counted, and returns its index. Each
+   * candidate is aggregated with all later samples. The candidate whose result is closest to {@code
+   * latest} wins, and in a tie the earliest does.
    */
   private int firstCounted(Aggregation type, Sample latest) {
     Aggregate backwards = new Aggregate(type);

@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 public final class SeriesReplies {
   /**
-   * The magnitude from which Redis writes an integer with an exponent in RESP2, unless all its
-   * digits are significant.
+   * From this magnitude on, Redis writes an integer with an exponent in RESP2. The exception is an
+   * integer whose shortest decimal form has no trailing zeros.
    */
   private static final double PLAIN_END = 0x1p53;
 

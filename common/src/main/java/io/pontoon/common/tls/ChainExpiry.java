@@ -25,9 +25,9 @@ final class ChainExpiry {
   /**
    * Returns the file's chain without its expired certificates.
    *
-   * @throws StartupException if the first certificate has expired, or if the intermediate that
-   *     issued it has expired and neither the file nor {@code authorities} holds a valid
-   *     replacement
+   * @throws StartupException if the first certificate has expired. Also thrown if the intermediate
+   *     that issued the first certificate has expired, unless the file or {@code authorities} holds
+   *     a valid replacement
    */
   static List<X509Certificate> withoutExpired(
       PemFile file, List<X509Certificate> authorities, Instant now) throws StartupException {
@@ -56,8 +56,9 @@ final class ChainExpiry {
   }
 
   /**
-   * The time from which a certificate chain is valid. If it has several possible issuers or
-   * authorities, the earliest of each counts.
+   * The time from which a certificate chain is valid. That is when its first certificate, an issuer
+   * of that certificate, and an authority have all become valid. Among several issuers or
+   * authorities, the one that becomes valid first counts.
    */
   static Instant start(List<X509Certificate> chain, List<X509Certificate> authorities) {
     X509Certificate own = chain.getFirst();

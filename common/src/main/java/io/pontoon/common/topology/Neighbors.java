@@ -42,9 +42,9 @@ public final class Neighbors {
   /**
    * The nodes to which this node keeps permanent links, which may include the node itself.
    *
-   * @param isMember false if the node has a new data directory. It then needs links to all nodes, a
-   *     majority of which must register the directory, unless the map already names a directory for
-   *     the node
+   * @param isMember false if the node has a new data directory. A majority of all nodes must
+   *     register a new directory, so the node then links to all nodes. That is not needed if the
+   *     map already names a directory for the node
    */
   public static BitSet ofNode(ClusterMap map, int node, boolean isMember) {
     NodeInfo info = isMember ? null : map.node(node);

@@ -47,9 +47,9 @@ public final class BackupOptions {
   }
 
   /**
-   * The subset of the cluster's settings that a router gives to a backup or an archiver. It omits
-   * whether groups are added automatically, because each cluster takes that from its own nodes'
-   * settings when it is founded.
+   * The subset of the cluster's settings that a router gives to a backup or an archiver. The option
+   * {@code auto-shards} is omitted if it still has the default of a new cluster. A restored cluster
+   * takes that default from its own nodes' settings.
    */
   public static ClusterSettings carried(ClusterSettings settings) {
     List<ClusterSettings.Value> values =
@@ -62,12 +62,13 @@ public final class BackupOptions {
   }
 
   /**
-   * The options in force at one restorable point, by name. They always include the announced
-   * version, because its default differs between old and new clusters.
+   * The options in force at one restorable point, by name. They always include the announced Redis
+   * version, because that option's default differs between old and new clusters.
    *
-   * @param ofRouter from {@link #carried}; the defaults if the router or archiver was older
-   * @param ofGroups the newest settings in the groups' states. They take precedence, because each
-   *     change of them has an exact position in the log
+   * @param ofRouter the result of {@link #carried}; the defaults if the router or archiver was too
+   *     old to provide it
+   * @param ofGroups the newest settings that the groups have stored. They override {@code
+   *     ofRouter}, because a group's log shows exactly when each of them changed
    */
   public static SortedMap<String, String> at(ClusterSettings ofRouter, ClusterSettings ofGroups) {
     SortedMap<String, String> options = new TreeMap<>();

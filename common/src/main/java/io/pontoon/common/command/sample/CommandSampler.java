@@ -109,8 +109,8 @@ public final class CommandSampler {
   }
 
   /**
-   * How often the command's repeated arguments occur. All occur equally often, as keys and their
-   * weights must.
+   * The number of times that each repeated argument of the command occurs. The number is drawn once
+   * per command, so that there are as many weights as keys, for example.
    */
   private int repeats(int[] drawn) {
     if (drawn[0] == 0) {

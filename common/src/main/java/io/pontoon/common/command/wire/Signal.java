@@ -55,7 +55,8 @@ public sealed interface Signal
    */
   record Moved(int slot) implements Signal {
     /**
-     * A special slot number: the command was skipped because an earlier command's slot has moved.
+     * A special slot number. It means that the group skipped this command because it had already
+     * redirected an earlier command.
      */
     public static final int FOLLOWS = 0xffff;
 

@@ -9,9 +9,10 @@ public enum Dialect {
   STANDARD,
 
   /**
-   * The behavior up to cluster version 5: a multiple assignment reads the local variables in its
-   * targets before it evaluates the values, and so misses what a call among the values assigns to
-   * them.
+   * The behavior up to cluster version 5, which differs in multiple assignments. The local
+   * variables in the assignment's targets are read before its right-hand side is evaluated. If a
+   * function call on the right-hand side changes such a variable, the targets still use the old
+   * value.
    */
   VERSION_5
 }

@@ -222,7 +222,7 @@ final class AggregateParser {
       throw new SearchException("Cannot sort by more than " + SORT_KEYS_MAX + " fields");
     }
     max = words.accept("MAX") ? words.nextLong("MAX", 0, Long.MAX_VALUE) : max;
-    // MAX replaces an earlier LIMIT, except in Redis 8 if that LIMIT asks for no rows.
+    // MAX replaces an earlier LIMIT. In Redis 8, a LIMIT of zero rows is not replaced.
     boolean replaces =
         options.settings().followsRedis8()
             ? (max > 0 || (max == 0 && !keys.isEmpty())) && arrangement().count > 0

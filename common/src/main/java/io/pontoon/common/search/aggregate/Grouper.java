@@ -31,8 +31,8 @@ final class Grouper implements RowCollector {
   private static final int GROUP_BYTES = 112;
 
   /**
-   * One group of GROUPBY. It keeps the keys of its lowest-ranked row, because in dialect 3 equal
-   * keys can be printed differently.
+   * One group of GROUPBY. In dialect 3, keys that are equal can still be printed differently. So
+   * the group keeps the keys of its lowest-ranked row, which makes the output deterministic.
    */
   private record Group(Row keys, List<Accumulator> states) {}
 

@@ -15,9 +15,11 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A parsed FT.HYBRID, as three aggregations: the groups run one for the text and one for the
- * vector, and the router runs the third on the fused rows. All three name the same steps, so their
- * rows have the same columns, and the groups load every field that a step reads.
+ * A parsed FT.HYBRID, represented as three aggregations. The groups run one aggregation for the
+ * text and one for the vector. The router runs the third on the fused rows.
+ *
+ * <p>All three aggregations list the client's steps. Their rows therefore have the same columns,
+ * and the groups load every field that a step reads.
  */
 @NullMarked
 public final class HybridRequest {
@@ -26,7 +28,10 @@ public final class HybridRequest {
   /** The column with a subquery's score or distance; after the fusion, with the combined score. */
   static final int SCORE_COLUMN = 0;
 
-  /** The column by which rows are sorted. They ascend by it, so that ties ascend by key too. */
+  /**
+   * The column by which rows are sorted, in ascending order. After the fusion it holds the negated
+   * score. The best row thus comes first, and rows with equal scores are in ascending order of key.
+   */
   static final int ORDER_COLUMN = 1;
 
   static final Plan.Arrange BEST_FIRST =
@@ -154,8 +159,9 @@ public final class HybridRequest {
   }
 
   /**
-   * Derives the router's aggregation. It puts a sort before all steps, because the router runs
-   * everything after the first sort.
+   * Derives the aggregation that the router runs on the fused rows. The router runs only the steps
+   * after an aggregation's first sort. So a sort is inserted before all steps, and the router runs
+   * them all.
    */
   private AggregateRequest afterFusion(AggregateRequest parsed) {
     Plan plan = parsed.plan();

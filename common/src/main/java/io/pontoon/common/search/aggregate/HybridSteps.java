@@ -71,8 +71,9 @@ final class HybridSteps {
   }
 
   /**
-   * The steps without SORTBY and LIMIT, which in a subquery would merge with the sort and limit
-   * that select its top rows.
+   * The steps for a subquery: all except SORTBY and LIMIT. A subquery has its own sort and limit,
+   * which select its top rows. The client's SORTBY and LIMIT would be merged with those, and change
+   * the selection.
    */
   List<String> unarranged() {
     return unarranged;

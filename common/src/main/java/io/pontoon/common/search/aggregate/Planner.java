@@ -113,8 +113,8 @@ final class Planner {
     }
     long kept = Math.min(count, Plan.Arrange.UNLIMITED);
     sortColumn = keys.isEmpty() ? sortColumn : keys.getFirst().column();
-    // Redis breaks ties between documents in the direction of the last sort key, and has no such
-    // rule for the rows of GROUPBY.
+    // Redis breaks ties between documents in the direction of the last sort key.
+    // That rule does not apply to the rows of GROUPBY.
     boolean reversesTies =
         query.settings().arePresent()
             && query.followsRedis8()
@@ -184,8 +184,8 @@ final class Planner {
   }
 
   /**
-   * Gives an expression the error texts of Redis 7. That happens here because groups evaluate
-   * expressions too, and send only one error text to the router.
+   * Wraps an expression so that its errors have the texts of Redis 7. The router cannot choose the
+   * text later: groups evaluate expressions too, and send the router only one text for an error.
    */
   private static Expression withErrorsOfRedis7(Expression expression) {
     return row -> {
@@ -231,8 +231,8 @@ final class Planner {
   }
 
   /**
-   * Whether the field's value appears in lower case. Unless a SORTABLE field is loaded with LOAD,
-   * Redis takes its value from the lower-cased sort key.
+   * Whether the field's value appears in lower case when the query does not name the field in LOAD.
+   * Redis then takes a SORTABLE field's value from its sort key, which is stored in lower case.
    */
   private boolean isNormalized(Field field) {
     return allFieldsColumn < 0
@@ -262,8 +262,9 @@ final class Planner {
   }
 
   /**
-   * Adds a column for a field that LOAD names. LOAD gives a JSON array of numbers as its JSON text,
-   * whereas a field that is loaded automatically gives its first number.
+   * Adds a column for a field that LOAD names. This differs from automatic loading if a numeric
+   * JSON field holds an array. LOAD gives the array's JSON text, whereas automatic loading gives
+   * its first number.
    */
   private int addNamed(String path) {
     Field field = definition.field(path);

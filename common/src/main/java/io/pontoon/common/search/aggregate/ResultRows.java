@@ -95,9 +95,10 @@ public final class ResultRows {
   }
 
   /**
-   * Begins a cursor's reply with up to {@code most} rows. As in Redis, only the first reply of a
-   * sorted or grouped result has the total number of rows, and later replies have 0. For other
-   * results, each reply has the number of its own rows.
+   * Begins a cursor's reply with up to {@code most} rows. Each reply also reports a total, as in
+   * Redis. For a sorted or grouped result, the first reply reports the number of all rows, and
+   * later replies report 0 if {@link RowLayout#countsOnce} is set. Otherwise a reply reports the
+   * number of its own rows.
    */
   public AggregateReply page(
       Position from, long most, long cursorId, boolean resp3, MemoryAccount memory) {

@@ -7,9 +7,9 @@ import java.util.TreeSet;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * One change of the indexes or lists of a {@link SearchCatalog}, as the {@link CatalogLog} stores
- * it. An edit of a missing index or list changes nothing, because a group's copy of the catalog
- * lacks some word lists.
+ * One change of the indexes or word lists of a {@link SearchCatalog}, as the {@link CatalogLog}
+ * stores it. Editing a missing index or list changes nothing, and is not an error. Groups apply the
+ * same edits to their copies of the catalog, and those copies lack some word lists.
  */
 @NullMarked
 public sealed interface CatalogEdit {

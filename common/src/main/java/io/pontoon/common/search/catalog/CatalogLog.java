@@ -78,8 +78,8 @@ public record CatalogLog(int start, int end, long tag) {
   }
 
   /**
-   * Encodes a catalog as a complete value, followed by one record without edits that provides a
-   * tag.
+   * Encodes a catalog as a complete value. One change record without edits is appended, so that the
+   * value ends with a random tag, which {@link #continued} needs.
    */
   public static byte[] compacted(SearchCatalog catalog, long random) {
     long revision = catalog.revision();

@@ -14,8 +14,8 @@ public final class CatalogPatch {
   private final ByteWriter out = new ByteWriter(256);
 
   /**
-   * The start of the pending copy from the old value. It is written only when the next copy does
-   * not continue it.
+   * The offset in the old value at which the pending copy starts. Adjacent copies are merged into
+   * the pending copy, which is written to the patch when a non-adjacent copy follows.
    */
   private int copyFrom;
 

@@ -268,9 +268,9 @@ public record SearchCatalog(
   }
 
   /**
-   * A copy of the catalog with the next revision. A revision is at least the current Unix time, so
-   * a new catalog also supersedes the groups' copies of an earlier one that was lost with its
-   * group.
+   * A copy of the catalog with the next revision, which is at least the current Unix time in ms.
+   * This matters if the catalog is lost with its group and created anew. The new catalog then still
+   * has a higher revision than the old copies that other groups hold, and replaces them.
    */
   public SearchCatalog next(long unixMillis) {
     return new SearchCatalog(

@@ -11,8 +11,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The synonym groups of an index. Each membership is stored twice, to be found by its term and by
- * its group, and a third time if the index stores the term in a normalized form that differs.
+ * The synonym groups of an index. Each pair of a term and a synonym group is stored twice: once for
+ * lookup by term, and once for lookup by group. If the index normalizes the term to a different
+ * form, a third entry is stored for that form.
  */
 @NullMarked
 public record Synonyms(SortedWords words) {

@@ -53,8 +53,8 @@ public record WordList(Kind kind, String keyspace, String name, SortedWords word
   }
 
   /**
-   * Whether groups need a copy of the list. They never read a list's words, but they count the
-   * lists of a private keyspace against its quota.
+   * Whether groups need a copy of the list. They need every expiry. They also need the lists of a
+   * private keyspace, but only to count them against that keyspace's quota.
    */
   boolean concernsGroups() {
     return kind == Kind.EXPIRY || !keyspace.isEmpty();

@@ -110,8 +110,8 @@ public final class Clause {
   }
 
   /**
-   * Whether the clause accepts any of several tags, so that documents can differ in how many or how
-   * rare tags they match.
+   * Whether the clause accepts any one of several tags. Matching documents can then score
+   * differently, because some match more tags or rarer tags than others.
    */
   boolean hasAlternativeTags(boolean inUnion) {
     if (operator instanceof Operator.Tags) {

@@ -19,8 +19,8 @@ final class LegacyFilters {
   private final QueryOptions options;
 
   /**
-   * The error to report unless the dialect turns out to be 1. It is deferred, because DIALECT may
-   * follow the filter.
+   * The error to report if the query's dialect is 2 or higher. The error is not thrown immediately,
+   * because the option DIALECT may follow the filter.
    */
   private @Nullable String objection;
 

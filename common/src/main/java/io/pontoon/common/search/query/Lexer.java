@@ -185,7 +185,8 @@ final class Lexer {
     if (dialect == 1 || (quote != '"' && quote != '\'')) {
       return -1;
     }
-    // An escaped quote never opens a string, so at most one scan runs to the end of the query.
+    // Parsing stays linear: only one scan can reach the query's end, as escaped quotes open no
+    // string.
     int end = from + 1;
     while (end < text.length() && text.charAt(end) != quote) {
       end += text.charAt(end) == '\\' ? 2 : 1;

@@ -51,8 +51,9 @@ public record Query(
   }
 
   /**
-   * The most terms that a group reports for one pattern. It may be one more than {@link
-   * #expansionsMax}, which shows whether that limit has cut the list.
+   * The most terms that a group reports for one pattern. This may be one more than {@link
+   * #expansionsMax}. If the extra term is present, the router knows that the pattern matches more
+   * terms than the limit allows.
    */
   public long expansionsListed() {
     return expansionsMax() + (settings.arePresent() && followsRedis8() ? 1L : 0L);

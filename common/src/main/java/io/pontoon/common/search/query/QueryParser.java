@@ -125,9 +125,10 @@ final class QueryParser {
   }
 
   /**
-   * Adds an operand to an AND or OR. As in Redis, a first operand with the same operator is
-   * flattened into its parent. From dialect 2 on a second operand is flattened too, but in a
-   * cluster that announces Redis 7.4 only if SLOP or INORDER need it.
+   * Adds an operand to an AND or OR. As in Redis, if the first operand has the same operator as its
+   * parent, its children are added in its place. From dialect 2 on, the second operand is flattened
+   * in the same way. A cluster that announces Redis 7.4 flattens the second operand only if SLOP or
+   * INORDER requires it.
    */
   private void add(List<Clause> children, Logic logic, @Nullable Clause child) {
     if (child == null) {

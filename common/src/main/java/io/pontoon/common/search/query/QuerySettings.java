@@ -41,8 +41,8 @@ public final class QuerySettings {
   private double topScore;
 
   /**
-   * Inserts the option {@code _SETTINGS} directly after a query's text, where no incomplete option
-   * can take it as its value.
+   * Inserts the option {@code _SETTINGS} directly after a query's text. At the end of the arguments
+   * it could be mistaken for the value of a client's incomplete option.
    */
   public static List<String> addTo(
       List<String> words, Map<String, String> settings, boolean isStrict) {

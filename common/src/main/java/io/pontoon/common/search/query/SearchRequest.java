@@ -172,8 +172,8 @@ public final class SearchRequest {
         order == Order.DISTANCE
             && !descending
             && (sortBy == null || sortBy.equals(knn.distanceName()));
-    // Unless rows are sorted nearest first, each group must send all k rows, because only the
-    // router knows which are among the k nearest overall.
+    // Only the router knows which rows are among the k nearest of all groups. So each group must
+    // send its k nearest, unless the reply is sorted nearest first.
     return nearestFirst ? Math.min(page, knn.k()) : knn.k();
   }
 
@@ -195,8 +195,8 @@ public final class SearchRequest {
   }
 
   /**
-   * Whether matching tags decide the ranking. They do not in an index without text fields, where
-   * Redis's default scorer divides by zero.
+   * Whether the documents are ranked by the tags that they match. This is never so in an index
+   * without text fields, because Redis's default scorer divides by zero there.
    */
   private static boolean ranksByTags(Query parsed) {
     return parsed.root().hasAlternativeTags(false)
@@ -238,7 +238,7 @@ public final class SearchRequest {
     } else if (cursor.accept("RETURN")) {
       readReturn(new Words(cursor.counted("RETURN")), settings);
     } else if (settings.arePresent() && cursor.accept("LOAD")) {
-      // Rows include their whole document anyway, so LOAD only lets SORTBY refer to the key.
+      // Rows have the whole document anyway, so LOAD's only effect is to let SORTBY use the key.
       loadsKey |=
           !cursor.accept("*")
               && !Collections.disjoint(cursor.counted("LOAD"), List.of(KEY, "@" + KEY));

@@ -22,7 +22,10 @@ import org.jspecify.annotations.NullMarked;
 final class SpanningAffixes {
   private static final int CHARACTERS_MAX = 16;
 
-  /** The most characters at a pattern's open end that are tried as a part of a longer word. */
+  /**
+   * An indexed word may contain both the wildcard's match and the adjacent characters of the
+   * pattern. Phrases are generated for 1 to {@code CUT_MAX} such characters.
+   */
   private static final int CUT_MAX = 3;
 
   private final Operands operands;
@@ -42,8 +45,9 @@ final class SpanningAffixes {
   }
 
   /**
-   * Adds the phrases that a Chinese pattern may also match. Their patterns are numbered after the
-   * query's own, so nodes and routers of release 0.6.0 ignore them.
+   * Adds the phrases that a Chinese pattern may also match. The prefix and suffix patterns in these
+   * phrases get higher numbers than the query's own patterns. Nodes and routers of release 0.6.0 do
+   * not know those numbers, and ignore the added patterns.
    */
   static void add(Clause clause, Operands operands) {
     if (clause.operator instanceof Operator.Pattern pattern
@@ -83,8 +87,9 @@ final class SpanningAffixes {
   }
 
   /**
-   * How many characters at one end of the pattern may belong to a longer word. Returns only 0 if
-   * that end has no asterisk.
+   * The numbers of characters to try cutting off one end of the pattern. The characters that are
+   * cut off are matched as a part of a longer indexed word. If that end has no asterisk, the only
+   * number is 0.
    */
   private static int[] cuts(boolean isOpen, String word) {
     int length = (int) ByteStrings.decode(word).codePoints().count();

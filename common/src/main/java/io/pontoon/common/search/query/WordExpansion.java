@@ -72,7 +72,8 @@ final class WordExpansion {
   private void expandWord(Clause clause, Term term, @Nullable Boolean phonetic) {
     BitSet fields = clause.fields;
     List<Clause> variants = new ArrayList<>();
-    // A word is among its own synonyms, so an exact match ranks above a synonym, as in Redis.
+    // A word is among its own synonyms, so an exact match scores twice and ranks first, as in
+    // Redis.
     if (uses("SYNONYM")) {
       Set<String> others = synonyms.getOrDefault(term.text(), Set.of());
       variants.addAll(added(others, fields));
@@ -113,8 +114,9 @@ final class WordExpansion {
   }
 
   /**
-   * Lets a word that begins with an escaped plus sign also match a stem, because FT.EXPLAIN prints
-   * stems with a leading plus sign.
+   * Makes a word with an escaped leading plus sign also match the stem that follows the sign.
+   * FT.EXPLAIN prints stems with a leading plus sign, so a client can use a printed stem in a
+   * query.
    */
   static void addWrittenStem(Clause clause) {
     if (clause.operator instanceof Term term

@@ -53,8 +53,9 @@ record Dyadic(BigInteger mantissa, int exponent) {
   }
 
   /**
-   * The nearest double. The lowest kept bit is a sticky bit for all dropped bits, which avoids
-   * double rounding.
+   * The nearest double. The mantissa is first truncated to {@link #KEPT_BITS} bits. If any dropped
+   * bit was 1, the lowest kept bit is set (a sticky bit), so that the truncation cannot change the
+   * final rounding.
    */
   double rounded() {
     BigInteger magnitude = mantissa.abs();

@@ -64,8 +64,9 @@ final class Quantile implements Accumulator {
   }
 
   /**
-   * Sorts the last block. With many numbers it returns false once, so that the caller can yield:
-   * one slice of work may finish many GROUPBY groups.
+   * Sorts the last block. If there are many numbers, the first call returns false although the
+   * result is ready. That lets the caller yield; otherwise one slice of work could sort the blocks
+   * of many GROUPBY groups.
    */
   @Override
   public boolean prepareResult() {
@@ -95,8 +96,8 @@ final class Quantile implements Accumulator {
   }
 
   /**
-   * Finds the value with this rank by binary search: the smallest long that at least {@code rank}
-   * values do not exceed.
+   * Finds the value with this rank, by a binary search over all longs. The result is the smallest
+   * long for which at least {@code rank} stored values are less than or equal to it.
    */
   private long select(long rank) {
     long low = Long.MIN_VALUE;

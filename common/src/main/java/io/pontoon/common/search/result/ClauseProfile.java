@@ -92,8 +92,8 @@ public final class ClauseProfile {
   }
 
   /**
-   * Whether the clause is an added form of a word, such as a synonym, whose text was already seen.
-   * That happens because a word is among its own synonyms.
+   * Whether the clause repeats an earlier term's text, and was added by expanding a word. Such
+   * repeats occur because a word is among its own synonyms.
    */
   private static boolean isRepeatedForm(Clause clause, Set<String> seen) {
     return clause.operator() instanceof Operator.Term term

@@ -61,8 +61,9 @@ public record IndexFigures(
   }
 
   /**
-   * Scales these figures to {@code some} of the documents. A lane has one index for all its
-   * replicas, including followers, whose documents must not be counted.
+   * Scales a lane's figures down to {@code some} of its documents. A lane has one index for all its
+   * replicas, including followers. The followers' documents must be left out, because their leaders
+   * report them.
    */
   public IndexFigures shareOf(long some, long theirFailures) {
     double share = (double) some / Math.max(1, documents);

@@ -29,8 +29,9 @@ public record Row(
       Comparator.comparingDouble(Row::distance).thenComparing(Row::key);
 
   /**
-   * Orders rows by score, then by distance. Client libraries use a text term only to filter a KNN
-   * query, and expect rows with equal scores nearest first.
+   * Orders the rows of a KNN query by descending score, then by ascending distance. Client
+   * libraries add a text term to a KNN query only as a filter. They expect that among rows with
+   * equal scores the nearest comes first.
    */
   static final Comparator<Row> RANKED_NEIGHBORS =
       Comparator.comparingDouble(Row::number).reversed().thenComparing(NEAREST);

@@ -28,8 +28,9 @@ public final class SearchRounds {
   private static final int EAGER_ROWS_MAX = 100;
 
   /**
-   * The most rows whose contents are loaded in a separate round. For a longer page the groups load
-   * the contents while they rank, because that round would send all the page's keys to every group.
+   * The largest page, in rows, whose contents are loaded in a separate round. Such a round sends
+   * all the page's keys to every group, which is too costly for a larger page. The groups then load
+   * the contents while they rank the rows.
    */
   private static final int LOADED_KEYS_MAX = 10_000;
 
@@ -217,8 +218,8 @@ public final class SearchRounds {
     NavigableSet<Row> best = knn == null || kind == Kind.LOAD ? rows : nearest;
     if (kind == Kind.LOAD) {
       Row ranked = unloaded.remove(row.key());
-      // If each group scores with its own statistics, any write changes all scores slightly, so a
-      // changed score is ignored.
+      // Without shared statistics, any write shifts a group's scores slightly. A changed score then
+      // does not show that this row has changed.
       boolean drifts = request.order() == SearchRequest.Order.SCORE && statistics == null;
       pageChanged |= ranked == null || !(drifts || ranked.sortsLike(row));
     }

@@ -106,8 +106,8 @@ public record SpellCheck(
   }
 
   /**
-   * The words to check. A word's normalized form belongs to that word's pattern, and is not a
-   * separate term.
+   * The words to check. A word's normalized form is not listed separately, because the word's
+   * {@link TermPattern} matches that form too.
    */
   private static List<Term> terms(Query query, int distance) {
     List<Term> terms = new ArrayList<>();

@@ -68,7 +68,8 @@ public record TermPattern(
   }
 
   /**
-   * The prefixes with which all matching terms begin. They are sorted, and no term has two of them.
+   * The sorted prefixes to scan for matching terms. Every matching term begins with exactly one of
+   * them.
    */
   public List<String> prefixes() {
     List<String> both = Stream.of(prefix(text), prefix(normalized)).sorted().toList();
@@ -140,8 +141,9 @@ public record TermPattern(
   }
 
   /**
-   * Whether a term matches a fuzzy word. An extra edit in the term's last character is allowed only
-   * if the term is also within the edit distance of a prefix of the word.
+   * Whether a term matches a fuzzy word. With {@code forgivesEnd}, a term that is too far from the
+   * word still matches under two conditions. The term without its last character must be near the
+   * word, and the whole term must be near a prefix of the word.
    */
   private boolean matchesFuzzy(String word, String term) {
     return isNear(word, term)

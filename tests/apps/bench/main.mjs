@@ -76,8 +76,8 @@ async function run(name, server, overrides) {
 }
 
 /**
- * Runs the workloads in turn. Each repeats until the JIT compilers are idle while it runs, or until
- * `limitSeconds` have passed in total.
+ * Runs the workloads in turn. A workload is repeated if the JIT compilers were still busy while it
+ * ran. The whole warm-up ends after `limitSeconds`.
  */
 async function warmUp(server, limitSeconds) {
   const deadline = Date.now() + 1000 * limitSeconds;
@@ -141,7 +141,10 @@ async function compare(name) {
 
 const median = (all, value) => all.toSorted((a, b) => value(a) - value(b))[Math.floor((all.length - 1) / 2)];
 
-/** Prints a workload's worst five seconds during a disruption, against the five seconds before. */
+/**
+ * Runs a workload during a disruption. Prints the throughput of its worst five seconds, relative to
+ * the five seconds before the disruption.
+ */
 async function worstDuring(name, what, disrupt) {
   const perSecond = [];
   const trial = new Trial({ server: pontoon, seconds: 0.1 });

@@ -49,8 +49,8 @@ export class RedisServer extends Server {
 
 export class Cluster extends Server {
   name = "Pontoon";
-  // // Kept for each thread, because the JVM ends idle compiler threads and their time would vanish
-  // from a sum.
+  // The CPU time of each JIT compiler thread. The JVM ends idle compiler threads, so a sum over the
+  // live threads would lose their time.
   #compilerMicros = new Map();
 
   constructor(port, dir) {

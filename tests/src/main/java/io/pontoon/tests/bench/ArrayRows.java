@@ -19,14 +19,14 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class ArrayRows {
   /**
-   * The minimum for the arrays' ratio divided by the lists' ratio. It allows for a variation of
-   * about a fifth between runs.
+   * The target for an array command. Its speed relative to Redis must be at least this share of the
+   * matching list command's speed relative to Redis. The margin allows for variation between runs.
    */
   private static final double LEAST = 0.8;
 
   /**
-   * The options of redis-benchmark. It pads its random numbers with zeros, so they can name keys
-   * but not list indexes.
+   * The options of redis-benchmark. That tool pads its random numbers with leading zeros, so the
+   * numbers can be part of key names but are not valid list indexes.
    */
   private static final String OPTIONS = NewerTypes.PIPELINED + " -r 100";
 

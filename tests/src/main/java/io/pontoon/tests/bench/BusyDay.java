@@ -27,8 +27,9 @@ import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Restores a day with one log object for each second, from a directory and from a slow store. The
- * real archiver writes that day in minutes, because its clocks skip a second before each cut.
+ * Measures the restore of an archive that covers one day, with one log object for each second. The
+ * archive is read from a directory and from a slow store. The real archiver writes it in a few
+ * minutes, because this class advances the archiver's clocks by a second before each cut.
  */
 @NullMarked
 final class BusyDay implements Clock {
@@ -114,7 +115,9 @@ final class BusyDay implements Clock {
     }
   }
 
-  /** Replaces the router's time in a reply. */
+  /**
+   * Replaces the router's time in a reply to the archiver with the time of this simulated clock.
+   */
   private Reply redated(String[] words, Reply reply) {
     if (words[1].equals("STORED")) {
       return Reply.of(':', Long.toString(millis).getBytes(StandardCharsets.US_ASCII));

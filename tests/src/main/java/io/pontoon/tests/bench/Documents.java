@@ -219,8 +219,8 @@ final class Documents {
   }
 
   /**
-   * Compares access to one field of a large and of a small JSON document. Both are in the same
-   * group, and are accessed with the same path.
+   * Compares the rate of accessing one field in a large JSON document with the rate in a small one.
+   * Both documents are in the same group, and both commands use the same JSON path.
    */
   private void oneField() throws Exception {
     cluster.call("JSON.SET", "{f}large", "$", items(KEYS));

@@ -37,7 +37,10 @@ final class NewerTypes {
   /** The warm-up of a new cluster before its first benchmark, in multiples of {@code --warm-up}. */
   private static final int FIRST_WARM_UPS = 4;
 
-  /** The rate of a short run is unreliable, so the next run is at most this many times longer. */
+  /**
+   * The maximum factor by which the number of requests grows from one run to the next. That number
+   * is estimated from the previous run's rate, which is unreliable if the run was short.
+   */
   private static final int GROWTH_MAX = 30;
 
   private interface Row {

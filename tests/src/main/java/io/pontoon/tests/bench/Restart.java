@@ -10,9 +10,9 @@ import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The time from a killed node's start until it has loaded its data, compared with that of a
- * redis-server with a dump of the same data. Both read from the page cache; each is the median of
- * three.
+ * Measures how long a killed node takes to start and load its data. The baseline is a redis-server
+ * that loads a dump of the same data. Both servers read from the page cache, and each result is the
+ * median of three starts.
  */
 @NullMarked
 final class Restart {

@@ -40,8 +40,8 @@ final class Scaling {
   }
 
   /**
-   * Requests two groups for each node. The nodes share the processors and cannot fill a lane, so no
-   * group would be added automatically.
+   * Sets {@code min-shards} to two groups for each node. The controller would add no group by
+   * itself, because the nodes share the processors and so no lane is ever saturated.
    */
   private static void keepTwoGroupsForEach(Cluster cluster, int nodes) {
     cluster.call("CONFIG", "SET", "auto-shards", "yes", "min-shards", "" + 2 * nodes);
@@ -124,8 +124,8 @@ final class Scaling {
   }
 
   /**
-   * Measures the cluster while nodes are added and removed. The baseline is the same load on nine
-   * nodes, which also share the processors.
+   * Measures the cluster while nodes are added and removed. All nodes share one machine's
+   * processors, so the baseline is the same load on a steady cluster of nine nodes.
    */
   static void nodes(Run run) throws Exception {
     try (Cluster cluster = start(run, 3, 6)) {
@@ -228,7 +228,7 @@ final class Scaling {
   }
 
   /**
-   * Measures the counted work of the busiest lane, divided by the load that the cluster served,
+   * Measures how many commands the busiest lane executes for each command that the cluster serves,
    * with 3, 6 and 12 nodes.
    */
   static void busiestLane(Run run) throws Exception {

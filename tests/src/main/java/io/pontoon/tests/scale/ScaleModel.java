@@ -61,7 +61,10 @@ public final class ScaleModel implements ScaleCluster {
   private int rounds;
   private boolean periodic;
 
-  /** The groups of each node in the map of {@link #indexedEpoch}; all nodes share one scan. */
+  /**
+   * For each node, its groups in the cluster map of epoch {@link #indexedEpoch}. This cache saves
+   * each node from scanning the whole map.
+   */
   private final Map<Integer, List<GroupInfo>> groupsByNode = new HashMap<>();
 
   private long indexedEpoch;
@@ -92,8 +95,9 @@ public final class ScaleModel implements ScaleCluster {
   }
 
   /**
-   * Builds the initial map. Followers are scattered over the other zones at random. That gives each
-   * node the most neighbors, as a long history of moves does.
+   * Builds the initial cluster map. Each group's followers are placed on random nodes of the other
+   * zones. A node then shares groups with as many other nodes as possible, as it would after a long
+   * history of moves.
    */
   private static ClusterMap firstMap(int size, SplittableRandom random) {
     List<NodeInfo> nodes = IntStream.rangeClosed(1, size).mapToObj(ScaleModel::info).toList();
@@ -294,7 +298,8 @@ public final class ScaleModel implements ScaleCluster {
           group.replicas().stream()
               .filter(replica -> replica.role() != GroupInfo.Role.LEAVING)
               .mapToInt(GroupInfo.ReplicaInfo::id);
-      // Adding an unused replica ID makes the configuration newer than every leaving replica.
+      // Add a voter ID above all existing IDs. The configuration then counts as newer than every
+      // leaving replica.
       int[] voters = IntStream.concat(staying, IntStream.of(group.nextReplica())).toArray();
       request(new MapChange.ConfigReached(group.id(), GroupConfig.of(voters)));
     }

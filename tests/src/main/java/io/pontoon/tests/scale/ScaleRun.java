@@ -104,8 +104,8 @@ public final class ScaleRun {
   }
 
   /**
-   * Measures a leader move. It is requested as a manual move, because the controller would undo any
-   * other.
+   * Measures the move of a group's leadership to another node. The move is requested as a manual
+   * one, because the controller would otherwise undo it.
    */
   private LeaderMove leaderMove() {
     cluster.useEveryGroup();

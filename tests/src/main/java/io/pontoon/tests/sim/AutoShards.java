@@ -21,8 +21,8 @@ final class AutoShards {
   private static final long SECOND = 1_000_000_000;
 
   /**
-   * The share of clusters with default settings that also keep the default split thresholds, and so
-   * seldom grow beyond one group.
+   * The probability that a cluster with default settings also keeps the default thresholds for
+   * splitting a group. Such a cluster seldom grows beyond one group.
    */
   private static final double DEFAULT_THRESHOLDS = 0.4;
 
@@ -53,7 +53,8 @@ final class AutoShards {
       return node.with(
           PlacementConfig.LOAD_MIN, NodeConfig.defaults().get(PlacementConfig.LOAD_MIN));
     }
-    // Worlds in which nodes leave get a higher size limit, since only groups far below it merge.
+    // If nodes leave in this world, allow a higher size limit for groups. Groups merge only when
+    // they are far below that limit.
     int groupBytesMax = settings.faults().contains(FaultKind.LEAVE) ? 4 << 20 : 64 << 10;
     return node.with(PlacementConfig.SLOT_MOVES, 0)
         .with(PlacementConfig.SLOT_MOVES_PER_NODE, 512)
@@ -66,8 +67,8 @@ final class AutoShards {
   }
 
   /**
-   * Adds faults that set the option repeatedly, because a request is lost while there is no
-   * controller.
+   * Returns {@code drawn} with additional faults that set the option {@code auto-shards}. The
+   * option is set repeatedly, because a request is lost while the cluster has no controller.
    */
   static List<Fault> faults(List<Fault> drawn, Settings settings, long safetyNanos) {
     List<Fault> faults = new ArrayList<>(drawn);

@@ -33,8 +33,8 @@ final class Congestion {
   }
 
   /**
-   * Moves the lag to other links. Usually only one link is slow, so that the other router's clients
-   * can overtake its commands.
+   * Picks new links to slow down. Usually only the link from one router to one node is slow, so
+   * that commands sent through another router can overtake the delayed ones.
    */
   private void shiftLag(SimRandom random) {
     if (world.nemesis().isHealed()) {

@@ -44,8 +44,8 @@ public final class Coverage {
   }
 
   /**
-   * Counts the splits and merges that the final cluster map shows, if only the controller has
-   * changed the groups.
+   * Counts the controller's splits and merges, as the final cluster map shows them. Counts nothing
+   * if an injected fault may also have added or removed groups.
    */
   public void ended() {
     ClusterMap map = world.watch().map();
@@ -156,7 +156,7 @@ public final class Coverage {
                   .anyMatch(slot -> slot.to() >= world.plan().groups()));
     }
 
-    /** Whether the replica's lane still leads another data group that has keys reserved. */
+    /** Whether this replica's lane leads any data group that has keys reserved. */
     private boolean sharesLane() {
       for (Lane lane : node.core().lanes().all()) {
         boolean isOwn = false;

@@ -7,8 +7,8 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * Stalls one lane of a node, or one loop of a router, while the process's other threads continue.
- * An operating system can deschedule a thread anywhere; here that happens right after a clock read,
- * where the thread is left with a time that other threads have long passed.
+ * An operating system can deschedule a thread anywhere. The simulator does so right after the
+ * thread has read the clock, so that the thread resumes with an outdated time.
  */
 @NullMarked
 final class LaneStalls {
@@ -28,8 +28,8 @@ final class LaneStalls {
 
   void strike(Fault fault, SimProcess process, SimRandom random) {
     List<SimThread> loops = process.loops();
-    // A node's only lane is never stalled: it writes the WAL under a lock that the simulator cannot
-    // hold.
+    // Never stall a node's only lane. That lane writes the WAL under a lock, and the simulator
+    // cannot suspend a thread that holds a lock.
     if (process.isUp() && loops.size() > 1) {
       // Prefer the first lane: it runs the heartbeat, and so shares the most state with other
       // lanes.

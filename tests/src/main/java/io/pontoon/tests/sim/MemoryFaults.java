@@ -25,8 +25,8 @@ final class MemoryFaults {
   private static final long EVICTION_STARTS_NANOS = 1_000 * MILLI;
 
   /**
-   * The maximum number of bytes by which the data exceeds {@code maxmemory}. Keys with a TTL occupy
-   * less than that, so a volatile policy sometimes runs out of keys to evict.
+   * The maximum number of bytes by which the data exceeds {@code maxmemory}. All keys with a TTL
+   * together take fewer bytes, so a volatile policy sometimes runs out of keys to evict.
    */
   private static final long EXCESS_BYTES_MAX = 100 << 10;
 
@@ -80,8 +80,8 @@ final class MemoryFaults {
   }
 
   /**
-   * Compares the cluster's limit with the wanted one until the world ends, because a request can be
-   * lost or executed late.
+   * Sets {@code maxmemory} again if it differs from {@link #limit}. Repeats until the world ends,
+   * because a request to change the option can be lost or executed late.
    */
   private void look() {
     if (world.isOver()) {

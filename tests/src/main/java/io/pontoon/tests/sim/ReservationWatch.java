@@ -23,8 +23,8 @@ final class ReservationWatch {
   private static final long MILLI = 1_000_000;
 
   /**
-   * The blocking move commands. A batch of them has the same flags as a batch with a reservation,
-   * but involves only one group.
+   * The blocking move commands, whose batches are not checked. Such a batch has the same flags as a
+   * reserved batch, but it involves only one group and so has no reservation.
    */
   private static final Set<String> MOVES = Set.of("blmove", "brpoplpush");
 
@@ -38,7 +38,9 @@ final class ReservationWatch {
 
   private long timeouts;
 
-  /** Since when the replica has led without a reservation timing out. */
+  /**
+   * The time since which the replica has been leader and none of its reservations has timed out.
+   */
   private long steadySince;
 
   ReservationWatch(SimWorld world, Replica replica) {
@@ -83,8 +85,9 @@ final class ReservationWatch {
 
   private void check(Reservations reservations, long session, long seq) {
     ReservedBatches.Id id = new ReservedBatches.Id(session, seq);
-    // A joint round that is refused after its deadline is resent without a reservation. Its clients
-    // have already got INDETERMINATE, so its writes need not keep their order.
+    // Skip a batch of a joint round whose deadline has passed. If the lane refuses such a round,
+    // the router resends the batch without a reservation. Its clients have already got
+    // INDETERMINATE, so its writes need not keep their order.
     if (!logged.add(id)
         || world.reservedBatches().wasSentJointlyBefore(id, world.now() - deadline)) {
       return;

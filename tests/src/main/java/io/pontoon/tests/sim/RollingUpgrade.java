@@ -95,7 +95,10 @@ public final class RollingUpgrade implements Work {
     world.coverage().count(RareEvent.UPGRADE_FINISHED_UNDER_FAULTS, !world.nemesis().isHealed());
   }
 
-  /** Finishes the upgrade in the healed world, unless a permanently lost node prevents it. */
+  /**
+   * Completes the upgrade after the faults have ended, and fails if that takes too long. Does
+   * nothing if a node is permanently lost, because the upgrade cannot finish without it.
+   */
   public void check() {
     long deadline = world.time() + FINISHES_WITHIN;
     while (!isComplete() && world.nodes().stream().noneMatch(SimNode::isLost)) {

@@ -35,7 +35,8 @@ record StateDigest(Digest keys, int slots, long stamp, int sessions, Digest book
   }
 
   /**
-   * Whether a scan of all keys gives the same digest. It does not if a key has changed unnoticed.
+   * Whether a full scan of the replica's keys gives the same key digest as this one, which was
+   * computed incrementally. They differ if a key has changed without being marked as changed.
    */
   boolean isConfirmedBy(Replica replica) {
     return !(replica.machine() instanceof KeyspaceStateMachine machine)

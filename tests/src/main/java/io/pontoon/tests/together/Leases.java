@@ -12,10 +12,10 @@ import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Puts the expiry of keys into a history of lists. Each expiry is a transaction of its own at an
- * unknown time, which appends to a separate list for that key. A read that finds the key is
- * therefore ordered before one that misses it, even if only a pipeline's order says which was
- * first.
+ * Represents the expiry of keys in a history whose checker knows only lists. A key's expiry becomes
+ * a transaction of its own, at an unknown time, which appends to an extra list for that key. A read
+ * that finds the key sees that list empty, and a read that misses the key sees the appended
+ * element. So the checker can order the two reads, and compare that order with a pipeline's.
  */
 @NullMarked
 final class Leases {
@@ -38,7 +38,10 @@ final class Leases {
     acknowledged.put(key, now);
   }
 
-  /** The steps of a read. A nil reply has none if the key may not have been written yet. */
+  /**
+   * The history steps for a read of an expiring key. A nil reply gives no steps if the key's write
+   * was not acknowledged before the read was sent, because nil then does not prove an expiry.
+   */
   List<Step> steps(Read read, long sent) {
     String expiry = expiryOf(read.key());
     if (!read.seen().isEmpty()) {

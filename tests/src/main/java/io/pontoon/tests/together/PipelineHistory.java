@@ -291,8 +291,8 @@ public final class PipelineHistory {
         failed(Fate.UNKNOWN);
         return;
       }
-      // Record the calls separately: maxmemory may have stopped any script, even after it
-      // published.
+      // Record each call and message as a separate entry. Under maxmemory, any script may have
+      // stopped at its first write, even after publishing.
       for (Call call : calls) {
         List<Step> onKeys = new ArrayList<>();
         for (Access access : call.accesses()) {

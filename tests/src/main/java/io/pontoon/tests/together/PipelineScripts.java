@@ -27,8 +27,9 @@ final class PipelineScripts {
       "local r = {} for i, key in ipairs(KEYS) do r[i] = redis.call('RPUSH', key, ARGV[i]) end";
 
   /**
-   * Lua code that burns work budget after the writes, so that a group that aborts the script has to
-   * undo them. A table lookup with a long string is charged 1,000 steps, but runs as fast as one.
+   * Lua code that uses up a script's work budget. It follows the script's writes, so a group that
+   * aborts the script has to undo them. Each table lookup with the long string is charged as 1,000
+   * steps, but takes the time of only one.
    */
   private static final String SPIN =
       " local n = tonumber(ARGV[#ARGV]) if n > 0 then local s = string.rep('x', 32000)"
@@ -95,7 +96,7 @@ final class PipelineScripts {
     boolean isOverBudget = ++scripts % OVER_BUDGET_EVERY == 0;
     kind += isOverBudget ? ", over budget" : "";
     argv.add(isOverBudget ? OVER_BUDGET : "0");
-    // A router sends a script together with commands for other groups only if it lacks SPIN's loop.
+    // Often omit SPIN: its loop keeps a router from pipelining the script across groups.
     source += isOverBudget || client.percent(25) ? SPIN + " return r" : " return r";
     if (client.percent(4)) {
       kind += ", long";

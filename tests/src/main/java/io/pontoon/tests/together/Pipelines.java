@@ -27,7 +27,10 @@ public final class Pipelines {
   private static final List<String> QUEUE_TAGS = TAGS.subList(0, 3);
   private static final int DEPTH_MAX = 30;
 
-  /** The members of each hash tag's index key, which SORT substitutes into its patterns. */
+  /**
+   * The members of the index key that each hash tag has. SORT sorts that key, and substitutes its
+   * members into the GET patterns.
+   */
   static final List<String> DIGITS = List.of("0", "1");
 
   private static final List<Integer> LEASE_MILLIS = List.of(3, 10, 30, 100, 300);
@@ -100,8 +103,9 @@ public final class Pipelines {
   }
 
   /**
-   * Narrows the tags to one tag or to one group's tags, with these probabilities in percent.
-   * Otherwise returns all.
+   * Returns a random subset of the hash tags. With a probability of {@code oneSlot} percent, it is
+   * a single tag. With {@code oneGroup} percent, it is the tags of one group. Otherwise it is all
+   * tags.
    */
   private List<String> narrow(Asker client, List<String> tags, int oneSlot, int oneGroup) {
     String one = client.pick(tags);

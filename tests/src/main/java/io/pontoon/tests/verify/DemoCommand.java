@@ -27,8 +27,8 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true)
 public final class DemoCommand implements Callable<Integer>, Verb {
   /**
-   * The seconds that the demo gets after Ctrl-C to finish starting a process, so that the process
-   * has a pid file and can be stopped.
+   * After Ctrl-C, the demo gets this many seconds to finish starting a process. Only then does that
+   * process have a pid file, which is needed to stop it.
    */
   private static final int STOP_SECONDS = 2;
 

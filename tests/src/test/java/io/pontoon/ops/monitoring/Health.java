@@ -79,7 +79,10 @@ record Health(PromQl q, String history) {
     return byPeer("avg", q.gauge(MetricName.PEER_HEARD));
   }
 
-  /** Aggregates what nodes report about a peer, and labels the result as that peer's. */
+  /**
+   * Aggregates the values that nodes report about each peer. The result's label {@code node} names
+   * that peer, not a reporting node.
+   */
   private static String byPeer(String how, String reports) {
     String peers = aggregate(how, CLUSTER + ", peer", reports);
     return max(NODE, "label_replace(" + peers + ", \"node\", \"$1\", \"peer\", \"(.*)\")");
@@ -114,11 +117,12 @@ record Health(PromQl q, String history) {
   }
 
   /**
-   * The condition that some group has no leader. A single node that knows no leader while others do
-   * is merely isolated, and does not count. In a large cluster, though, a group may have one
-   * replica left or none, so when several nodes are unreachable, the number of leaders is compared
-   * with the number of groups. At other times that comparison would be wrong for a leader that is
-   * merely not scraped.
+   * The condition that some group has no leader. It holds if two nodes, or most nodes, know no
+   * leader for a group. A single such node is merely isolated.
+   *
+   * <p>In a large cluster, a leaderless group may have too few replicas left to report it. So the
+   * condition also holds if there are fewer leaders than groups while two nodes are unreachable.
+   * Counting leaders alone would raise a false alarm for a leader that is merely not scraped.
    */
   Condition noLeader() {
     String share = aggregate("avg", CLUSTER, q.gauge(MetricName.GROUPS_LEADERLESS) + " > bool 0");

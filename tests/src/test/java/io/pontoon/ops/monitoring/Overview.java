@@ -278,8 +278,8 @@ final class Overview {
   }
 
   /**
-   * Sums a metric that only leaders report. With a leader missing the sum would be misleadingly
-   * low, so it is then not shown.
+   * Sums a metric that only leaders report. The sum is hidden while a group has no leader, because
+   * it would be misleadingly low.
    */
   private static String fromLeaders(MetricName name) {
     return on(CLUSTER, sum(CLUSTER, Q.gauge(name)), "unless", NO_LEADER);

@@ -95,8 +95,8 @@ final class PanelJson {
   }
 
   /**
-   * The field overrides. A table's unit applies only to its values, because as a default it would
-   * garble the label columns.
+   * The panel's field overrides. A table sets its unit here, for the value column only. As the
+   * panel's default, the unit would also garble the label columns.
    */
   private static List<Object> overrides(Panel panel) {
     if (panel.kind() != Kind.TABLE) {

@@ -13,7 +13,10 @@ import java.util.stream.Stream;
 
 /** Generates the manual's command reference from the command table. */
 final class CommandReference {
-  /** The prefix of {@code since} for commands that Redis does not have. */
+  /**
+   * Marks the commands that Redis does not have: their {@code since} version begins with this
+   * prefix.
+   */
   private static final String OWN_VERSION = "0.";
 
   private CommandReference() {}

@@ -59,7 +59,11 @@ final class BaseForFlushTest {
     assertOnlyFirstBaseFits(range, 2);
   }
 
-  /** Group 2 is added, flushed and removed before the log object that lists the flush is stored. */
+  /**
+   * The range has a second base, which was taken after the flush. Yet that base's anchor (the last
+   * log object stored before it) precedes the log object that lists the flush. This happens if
+   * group 2 is added, flushed and removed before that log object is stored.
+   */
   @Test
   void aLaterBaseWithAnEarlierAnchorIsNotChosen() {
     Base later = new Base(new BaseName(4, 9_000, RUN), base(4, 1, 500).manifest());

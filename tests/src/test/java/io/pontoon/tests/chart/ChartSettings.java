@@ -50,8 +50,8 @@ final class ChartSettings {
   }
 
   /**
-   * The schema of the options. It does not check their values: routers do, and a rollout stops at
-   * the first router that cannot start.
+   * The schema of the cluster options. It checks only their names. Routers check the values when
+   * they start, so an invalid value stops a rollout at the first router.
    */
   private static String options() {
     return OptionConfig.ALL.stream()
@@ -67,7 +67,10 @@ final class ChartSettings {
                 "\n]}"));
   }
 
-  /** Replaces the section {@code config} that has this indentation. */
+  /**
+   * In the schema text {@code before}, replaces the {@code config} section that is indented by
+   * {@code indent}.
+   */
   private static String withSection(
       String before, String indent, SortedMap<String, ValueKind<?>> kinds) {
     String section =

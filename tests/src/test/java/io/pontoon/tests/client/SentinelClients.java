@@ -147,9 +147,10 @@ final class SentinelClients implements AutoCloseable {
   }
 
   /**
-   * Waits until the clients of the master are served by the port {@code master}, and the clients of
-   * replicas by one of {@code serving}. The latter may be on the master too, because a client keeps
-   * its connection when its replica is promoted.
+   * Waits until every client is served by the right router. A client that asks Sentinel for the
+   * master must reach the port {@code master}. A client that asks for a replica must reach one of
+   * the ports {@code serving}. It may also be on the master, because it keeps its connection when
+   * its replica is promoted.
    */
   void awaitServed(String state, int master, List<Integer> serving) {
     results.clear();

@@ -49,8 +49,8 @@ final class SentinelClientsTest {
   }
 
   /**
-   * Starts the node. The address that it publishes in the cluster map is unreachable, so each
-   * router must use the proxy address in its own settings.
+   * Starts the node. It publishes an unreachable address in the cluster map, so a router can reach
+   * it only through the proxy that the router's settings name.
    */
   private Node startNode() throws StartupException {
     return Node.start(

@@ -302,8 +302,8 @@ final class SentinelTest {
     sentinels.forEach(port -> uri.withSentinel("127.0.0.1", port));
     Set<String> addresses =
         sentinels.stream().map(port -> "127.0.0.1:" + port).collect(Collectors.toSet());
-    // Without validation, the pool would keep a connection to the old master that was borrowed
-    // during the failover.
+    // Validate connections on borrow. Otherwise a connection that was in use during the failover
+    // would return to the pool, still connected to the old master.
     JedisPoolConfig validating = new JedisPoolConfig();
     validating.setTestOnBorrow(true);
     try (RedisClient client = RedisClient.create(uri.build());

@@ -127,8 +127,8 @@ class AggregateCommandsTest {
   void transactionsAndScriptsSeeTheirWritesAndReadEachPageOnce() {
     ask("FT.CREATE stock PREFIX 1 stock: SCHEMA n NUMERIC");
     long id = cursor(ask("FT.AGGREGATE items * SORTBY 1 @n MAX 3 WITHCURSOR COUNT 1"));
-    // The query makes the router restart the transaction under locks, after it has already read the
-    // cursor.
+    // FT.AGGREGATE makes the router restart the transaction under locks. The cursor was already
+    // read in the first attempt, and must not advance again.
     ask("MULTI");
     ask("FT.CURSOR READ items " + id);
     ask("HSET stock:a n 2");

@@ -10,10 +10,11 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 
 /**
  * Runs a test class that uses {@link TargetExtension} once for each of the {@link GroupCounts}.
- * Without it a class runs once, on six groups.
+ * Without this annotation a class runs once, on six groups.
  *
- * <p>A class template is not concurrent by default: the thread that should run the simulations
- * would first queue for the shared cluster. The lock keeps the class's own tests sequential.
+ * <p>JUnit does not run a class template concurrently by default. The class would then wait for the
+ * shared cluster on the thread that should be running the simulations. So this annotation requests
+ * concurrent execution, and its lock keeps the class's own tests sequential.
  */
 @Retention(RetentionPolicy.RUNTIME)
 @java.lang.annotation.Target(ElementType.TYPE)

@@ -107,8 +107,8 @@ public final class SeaweedServer implements AutoCloseable {
       } catch (BucketAlreadyExistsException | BucketAlreadyOwnedByYouException restarted) {
         // The bucket exists from an earlier start or attempt.
       }
-      // Write twice: a new store accepts one object immediately, but the next only 15 s after its
-      // start.
+      // Write twice. A new store accepts its first object immediately, but accepts a second one
+      // only 15 s after it has started.
       probe.put("up", new byte[1]);
       probe.put("up", new byte[1]);
       probe.delete("up");

@@ -72,8 +72,9 @@ record Example(String page, List<String> lines) {
   }
 
   /**
-   * The examples of a page that are run, in their order. Consecutive transcripts become one,
-   * because their reader keeps the connection and its login.
+   * The examples of a page that are run, in their order. Consecutive redis-cli transcripts are
+   * joined into one example, because a reader of the page would keep the same connection and stay
+   * logged in.
    */
   static List<Example> of(String page) {
     List<Example> examples = new ArrayList<>();

@@ -139,8 +139,8 @@ final class Terminal implements AutoCloseable {
   }
 
   /**
-   * Runs a command in bash. Its words are also passed as unused arguments, so that the test
-   * launcher can see which processes the command kills.
+   * Runs a command in bash. The command's words are also passed to bash as arguments. Bash ignores
+   * them, but the test launcher reads them to learn which processes the command kills.
    */
   private Processes.Ended bash(String command) {
     String script =

@@ -154,8 +154,8 @@ class RandomCommandsTest {
       for (int i = 0; i < calls; i += BATCH) {
         for (Reply reply : batch(command.replace("SIZE", "" + size), mode)) {
           List<Reply> all = reply.parts() == null ? List.of(reply) : reply.parts();
-          // The elements of a reply with a positive count are distinct and may be sorted, so they
-          // are not independent and only one is sampled.
+          // With a positive count, the elements of one reply are distinct and may be sorted. They
+          // are therefore not independent, so sample only one of them.
           (command.endsWith("-5") ? all : List.of(all.get(random.nextInt(all.size()))))
               .forEach(
                   each ->

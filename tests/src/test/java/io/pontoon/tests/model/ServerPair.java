@@ -185,8 +185,8 @@ final class ServerPair implements AutoCloseable {
     }
 
     /**
-     * Rounds the idle times in a reply, and caps them, because a released stream entry counts as
-     * idle since 1970.
+     * Rounds the idle times in a reply, and limits them to a maximum. The limit is needed because a
+     * released stream entry counts as idle since 1970, so its idle time depends on the clock.
      */
     private static String roundIdleTimes(String reply) {
       return IDLE.matcher(reply)

@@ -72,8 +72,8 @@ class SlowLogTest {
   private record Logged(String name, long micros) {}
 
   /**
-   * The logged commands, slowest first. Each is ranked by its shortest time, which excludes class
-   * loading.
+   * Runs the pipeline several times, and returns the logged commands, slowest first. Each command
+   * is ranked by the shortest of its times, so that class loading does not count.
    */
   private List<Logged> slowestFirst(String pipeline) {
     run("SLOWLOG RESET");

@@ -34,8 +34,8 @@ final class Uniformity {
           IntStream.range(lag, sample.size())
               .map(i -> Math.floorMod(sample.get(i) - sample.get(i - back), range))
               .toArray();
-      // The second test counts only equal numbers, which needs a much smaller sample than counting
-      // every difference.
+      // The second test only asks how often the difference is zero. That needs a much smaller
+      // sample than the first test, which counts every possible difference.
       if (isUnlikely(IntStream.of(differences), range, _ -> 1.0 / range)
           || isUnlikely(
               IntStream.of(differences).map(Integer::signum),

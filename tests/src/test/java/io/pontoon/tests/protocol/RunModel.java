@@ -152,8 +152,8 @@ final class RunModel {
   }
 
   /**
-   * Adds the successor states for a client of kind {@code RUN}. If a key could not be reserved, its
-   * write and any later write are sent one at a time.
+   * Adds the successor states for a client of kind {@code RUN}. If a key could not be reserved, the
+   * client sends the write of that key and its later write one at a time.
    */
   private void run(
       List<Group> state, int group, int client, Phase own, Phase other, boolean isFirst) {
@@ -239,7 +239,10 @@ final class RunModel {
     }
   }
 
-  /** Applies log entries. Those blocked by a lock wait in order, as they do in the lock table. */
+  /**
+   * Applies the next entry of the group's log. While a transaction has locked the key, all entries
+   * wait in log order, as they do in a real group's lock table.
+   */
   private void apply(List<Group> state, int group) {
     Group at = state.get(group);
     if (at.log.isEmpty() || at.phases.contains(Phase.LOCKED)) {

@@ -177,8 +177,9 @@ final class Contents {
   }
 
   /**
-   * Formats an expiry time as relative and rounded, because absolute times shift on a machine whose
-   * clock is behind the log. The checksums cover the exact values.
+   * Formats an expiry time as whole minutes after a reference key's expiry. Absolute times cannot
+   * be compared, because they shift on a machine whose clock is behind the log's time. The state
+   * checksums cover the exact values.
    */
   private String expiry(long millis) {
     return millis < 0 ? "" : " expires=epoch+" + Math.round((millis - epoch) / 60_000.0) + "min";

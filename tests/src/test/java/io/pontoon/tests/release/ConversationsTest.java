@@ -50,8 +50,9 @@ final class ConversationsTest {
   }
 
   /**
-   * Whether the reply counts as coverage of the row. A data command must have succeeded, but some
-   * router commands only ever return an error.
+   * Whether this reply shows that a conversation has exercised the command. A command that groups
+   * execute must have succeeded. For a command that routers execute, any reply but an arity error
+   * counts, because some of these commands always fail.
    */
   private static boolean covers(CommandSpec row, Reply reply) {
     return !reply.isError()

@@ -8,8 +8,8 @@ import java.util.List;
 /** A reply that is not the recorded one. */
 record Difference(String conversation, String command, String was, String now) {
   /**
-   * The differences between two runs. A conversation is compared only up to the first write whose
-   * effect differs, because later results must differ too.
+   * The differences between the recorded and the replayed conversations. A conversation is compared
+   * only up to the first write whose effect differs, because the data is different from then on.
    */
   static List<Difference> between(List<Conversation> recorded, List<Conversation> played) {
     List<Difference> differences = new ArrayList<>();

@@ -121,7 +121,8 @@ final class DrawnConversations {
    * and key 3 has another type.
    */
   private Conversation draw(CommandSpec row) {
-    // These commands get keys of one slot, because over several groups their error may vary.
+    // Give these commands keys of one slot. With keys in several groups, the reply could be the
+    // error of any of those groups.
     prefix = row.name().matches("xread.*|json.mset") ? "{" + ++serial + "}:" : ++serial + ":";
     String type = TYPES.containsKey(row.group()) ? row.group() : pick(types);
     if (row.name().startsWith("sort") && types.contains("list")) {
@@ -193,7 +194,8 @@ final class DrawnConversations {
       long millis = random.nextInt(6) == 0 ? 1_000_000 : FixtureWorkload.EPOCH_MILLIS;
       return Long.toString(argument.name().endsWith("milliseconds") ? millis : millis / 1_000);
     }
-    // Lifetimes are at least an hour apart, so that GT and LT do not depend on the clock.
+    // Any two TTLs differ by at least an hour, so the options GT and LT compare them the same way
+    // whatever the clock says.
     long seconds = 3_600L * (1 + ++serial * 7_919L % 100_003);
     return switch (argument.name()) {
       case "seconds" -> Long.toString(seconds);

@@ -101,7 +101,8 @@ final class Player {
         operator.call("ACL", "DELUSER", user);
       }
     }
-    // These flushes are slow, since they wait for all routers, so send them only before scripts.
+    // SCRIPT FLUSH and FUNCTION FLUSH are slow, because they wait for all routers. Send them only
+    // if the next conversation needs them.
     if (next.commands().stream()
         .map(Conversation::rowOf)
         .anyMatch(row -> row.matches("evalsha.*|fcall.*|script.*|function.*"))) {

@@ -68,8 +68,8 @@ final class ReleaseCompatibilityTest {
   }
 
   /**
-   * The contents without what a restore does not bring back: users, options, and the encodings that
-   * depend on options.
+   * Removes from {@code contents} what a restore does not bring back: users, options, and the keys'
+   * encodings, which depend on options.
    */
   private static List<String> restorable(List<String> contents) {
     return contents.stream()

@@ -59,8 +59,8 @@ record ReleaseRecord(Path directory) {
   }
 
   /**
-   * The data directory of the first release, which is stored instead of {@link #data} because it
-   * needs {@code pontoon migrate}.
+   * The data directory that the first release wrote. That release has this file instead of {@link
+   * #data}, because its format must be converted with {@code pontoon migrate}.
    */
   Path firstFormat() {
     return directory.resolve("first-format.zip");

@@ -213,8 +213,8 @@ abstract class AlertConditions extends Scenario {
   }
 
   /**
-   * Simulates fragmentation by adding to the measured value, because simulated compaction is
-   * instant and leaves no holes.
+   * Simulates memory fragmentation by raising a node's measured memory use. Real fragmentation
+   * cannot occur, because the simulator compacts memory instantly.
    */
   private void leaveHoles() {
     ResidentMemory resident = node(3).core().lanes().of(1).parts().memory().resident();

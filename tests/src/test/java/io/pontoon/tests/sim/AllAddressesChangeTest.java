@@ -30,8 +30,9 @@ final class AllAddressesChangeTest {
   }
 
   /**
-   * If the founders change their addresses after the node that joined later has restarted, neither
-   * side knows an address of the other. Only a restart with current seed addresses then helps.
+   * If {@code foundersMoveLast} is true, the founding nodes get new addresses after the node that
+   * joined later has restarted with its own new address. Then that node and the founders cannot
+   * find each other, until an operator restarts one with current seed addresses.
    */
   @ParameterizedTest
   @ValueSource(booleans = {false, true})

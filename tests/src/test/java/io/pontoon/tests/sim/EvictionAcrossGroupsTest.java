@@ -156,8 +156,9 @@ final class EvictionAcrossGroupsTest extends Scenario {
   }
 
   /**
-   * A transaction locks all keys, so eviction cannot continue until it commits. The router sends
-   * that commit after a write that is waiting for eviction.
+   * A transaction locks all keys, so eviction cannot continue until the transaction commits. Before
+   * the commit, the router sends a write that waits for eviction. The commit must not wait behind
+   * that write.
    */
   @ParameterizedTest
   @ValueSource(ints = {1, 2})

@@ -175,8 +175,9 @@ final class JointRoundsTest extends Scenario {
   }
 
   /**
-   * Another router changes the keys after the reads were sent. Reads that had to validate their
-   * snapshot would then be repeated.
+   * Another router changes the keys while the reads are in flight. A snapshot read over several
+   * lanes would notice the change and be repeated. These reads go to a single lane, and must take
+   * only one round trip.
    */
   @ParameterizedTest
   @ValueSource(strings = {"MGET %s %s", "GET %s; GET %s", "MGET %1$s %2$s; MGET %2$s %1$s"})
@@ -193,9 +194,9 @@ final class JointRoundsTest extends Scenario {
   }
 
   /**
-   * The first group's entries wait until its Append in flight is answered. So the pipeline's write
-   * to the second group is applied before an MSET that precedes the pipeline in the first group's
-   * log.
+   * An MSET precedes the pipeline in the first group's log. That group cannot replicate either
+   * entry until its previous Append is answered. So the second group applies its part of the
+   * pipeline before the first group applies the MSET.
    */
   @Test
   void aReadThatSeesARunSeesTheWritesThatTheRunFollows() {

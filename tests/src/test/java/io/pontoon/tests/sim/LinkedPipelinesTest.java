@@ -105,8 +105,9 @@ final class LinkedPipelinesTest extends Scenario {
   }
 
   /**
-   * Three-second compaction buckets close while the pipelines are sent. The samples get their
-   * timestamps from the log, so the router cannot predict when.
+   * A compaction rule's three-second buckets close while the pipelines are sent. The samples get
+   * their timestamps from the group's log, so the router cannot predict which sample closes a
+   * bucket.
    */
   @Test
   void noLaterWriteOvertakesASampleThatEndsABucket() {
@@ -173,8 +174,8 @@ final class LinkedPipelinesTest extends Scenario {
   }
 
   /**
-   * The connection first gets slow replies, which make the router allow it only a few commands in
-   * flight.
+   * The connection first gets slow replies. The router reacts by allowing that connection only a
+   * few commands in flight.
    */
   @Test
   void lateSamplesShareFewTransactionsAfterSlowCommands() {

@@ -97,7 +97,10 @@ final class MemoryLimitAcrossGroupsTest extends Scenario {
     check("DBSIZE", ":201");
   }
 
-  /** Lanes whose groups hibernate tick every two seconds here, which must not count as a pause. */
+  /**
+   * With this election timeout, a lane whose groups all hibernate ticks only every two seconds. The
+   * node must not mistake that interval for a pause.
+   */
   @Test
   void anIdleGroupCountsWithALongElectionTimeout() {
     start(

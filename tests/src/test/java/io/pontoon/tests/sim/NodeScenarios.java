@@ -208,8 +208,8 @@ public final class NodeScenarios extends Scenario {
   }
 
   /**
-   * A node has stored a map that gives it a new replica of a group, and stops before it has deleted
-   * the former replica's log.
+   * A node stores a cluster map that replaces its replica of a group with a new replica. It then
+   * stops before it has deleted the old replica's log.
    */
   private void logOfFormerReplica() {
     start(seed);

@@ -156,7 +156,7 @@ final class OldCopyTest extends Scenario {
     bringUp(first);
     bringUp(third);
     pass(3 * SECOND);
-    stayDown(third); // the quarantine must survive a restart, which loses the peer's proof
+    stayDown(third); // the replica must stay quarantined after a restart
     bringUp(third);
     pass(3 * SECOND);
     assertNull(world.watch().leaderOf(GROUP));
@@ -226,8 +226,8 @@ final class OldCopyTest extends Scenario {
   }
 
   /**
-   * The first node dies just as the third node's disk is copied, so it cannot later tell that the
-   * copy is outdated.
+   * The first node dies at the moment when the third node's disk is copied. It misses all later
+   * writes, so it cannot tell that the third node has been restored from an outdated copy.
    */
   @ParameterizedTest
   @ValueSource(ints = {0, 20})

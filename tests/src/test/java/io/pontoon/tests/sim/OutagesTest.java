@@ -54,7 +54,10 @@ final class OutagesTest extends Scenario {
     check("LRANGE " + list + " 0 -1", "[$a, $b]");
   }
 
-  /** The router has lost its session, and with it the ID of its blocked command. */
+  /**
+   * The router's session expires while it is cut off from the group. The router then no longer
+   * knows the ID of its blocked command, and cannot fetch that command's reply.
+   */
   @Test
   void aGroupKeepsNoReplyThatNoRouterExpects() {
     start(
@@ -121,8 +124,8 @@ final class OutagesTest extends Scenario {
     List<SimNode> others = world.nodes().stream().filter(node -> !node.equals(survivor)).toList();
     String stuck = key(1);
     check("SET " + stuck + " 0", "+OK");
-    // The controller adds a replica on every live node, so the last node must die just when its
-    // replica is removed.
+    // The controller would put a removed replica back on any live node. So the last of the other
+    // nodes must die right after its replica of group 2 is removed.
     cutPower(others.getFirst());
     pass(2 * SECOND);
     for (SimNode other : others) {

@@ -218,8 +218,8 @@ final class ReservationGapsTest extends Scenario {
   }
 
   /**
-   * The router's session exists when the keys are reserved, but another log entry expires it before
-   * the batch arrives.
+   * The router's session exists when the keys are reserved. Another client's write then makes the
+   * session expire, before the pipeline's batch arrives.
    */
   @Test
   void aRunKeepsItsOrderIfItsSessionExpiresBehindTheReservation() {
@@ -259,7 +259,10 @@ final class ReservationGapsTest extends Scenario {
     judge();
   }
 
-  /** The SET is in the leader's log but not applied when the keys are reserved. */
+  /**
+   * When the pipeline's keys are reserved, the SET that gives the key its TTL is in the leader's
+   * log but has not been applied.
+   */
   @Test
   void aKeyWhoseExpiryIsNotAppliedAtTheGrantIsNotSeenBehindTheRun() {
     startApart(3_600_000);
@@ -303,8 +306,8 @@ final class ReservationGapsTest extends Scenario {
   }
 
   /**
-   * The transaction has locked the key in one group, and sees the pipeline's write in the other
-   * group.
+   * A transaction has locked a key in group 1, and is still waiting for group 2. A pipeline on the
+   * same two keys must come entirely before or entirely after the transaction.
    */
   @ParameterizedTest
   @ValueSource(ints = {0, 3})

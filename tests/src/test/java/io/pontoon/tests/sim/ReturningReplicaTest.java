@@ -11,8 +11,8 @@ import org.junit.jupiter.api.Test;
 @Tag("integration")
 final class ReturningReplicaTest extends Scenario {
   /**
-   * The new replica starts after the last change of the cluster map, and must complete its own move
-   * as the group's leader.
+   * The group moves back to its first node. The new replica there starts only after the last change
+   * of the cluster map. It must still become the leader and complete the move.
    */
   @Test
   void aGroupReturnsToANodeThatStillDeletesItsOldReplica() {

@@ -104,8 +104,8 @@ final class RoundCostTest extends Scenario {
     world.nodes().forEach(node -> delay(node, router(2), 50 * MILLI));
     Supplier<String> last = msets(client, CALLERS / 2);
     pass(20 * MILLI);
-    // Commands that arrive while others are in flight tell the router that callers share the
-    // connection.
+    // Send more commands while the first ones are in flight. From that overlap, the router learns
+    // that several callers share the connection.
     msets(client, CALLERS / 2);
     for (int round = 0; round <= ROUNDS; round++) {
       for (long end = world.time() + 10 * SECOND; last.get() == null; pass(MILLI / 10)) {

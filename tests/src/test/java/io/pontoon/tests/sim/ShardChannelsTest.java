@@ -103,8 +103,9 @@ final class ShardChannelsTest extends Scenario {
   }
 
   /**
-   * The router's cluster map is outdated, so it wrongly expects the pipeline's group to hand the
-   * second message back for publishing.
+   * The channels move to the pipeline's group, but the router's cluster map does not show that yet.
+   * So the router expects to publish the second message itself, while the group publishes it
+   * directly.
    */
   @ParameterizedTest
   @ValueSource(
@@ -134,8 +135,8 @@ final class ShardChannelsTest extends Scenario {
   }
 
   /**
-   * In any group but the one with slot 0, the router publishes the transaction's message only after
-   * the transaction has finished.
+   * The transaction runs in a group that does not own slot 0. In that case the router publishes the
+   * transaction's message, and does so only after the transaction has finished.
    */
   @ParameterizedTest
   @ValueSource(
@@ -240,8 +241,9 @@ final class ShardChannelsTest extends Scenario {
   }
 
   /**
-   * The routers' mailboxes move together with slot 0, and a group drops a mailbox that nobody
-   * reads. The shard subscriber must keep its mailbox in the old group.
+   * A group keeps a mailbox of messages for each router, and drops a mailbox that is not read. When
+   * slot 0 moves, the router starts to read its mailbox in the new group. It must also keep reading
+   * in the old group, which still has the shard channel.
    */
   @Test
   void aShardSubscriberOutlivesMovesOfOtherSlots() {
@@ -260,8 +262,9 @@ final class ShardChannelsTest extends Scenario {
   }
 
   /**
-   * While keyspace events are off, the router confirms a subscription without waiting for the
-   * unreachable group.
+   * Keyspace events are off when the client subscribes, so the router confirms the subscription
+   * although it cannot reach one group. Events are then turned on, and the client could miss those
+   * of that group.
    */
   @Test
   void eventsThatAGroupMayMissCloseTheConnection() {

@@ -7,8 +7,9 @@ import org.junit.jupiter.api.Test;
 
 final class SimClockTest extends Scenario {
   /**
-   * A slow thread reads the clock at a time that the simulation has not reached yet, so a change of
-   * rate may take effect only after that reading.
+   * A slow thread runs ahead of the simulation, and reads the clock at a future time. A later
+   * change of the clock's rate must not alter that reading, so it takes effect only after that
+   * time.
    */
   @Test
   void twoChangesOfRateLeaveTheReadingsBeforeThemUnchanged() {

@@ -43,8 +43,9 @@ final class SnapshotReadsTest extends Scenario {
   }
 
   /**
-   * The first key is read before two writes, and the second key after them. The router's slow clock
-   * makes the read seem shorter than the time for which the second key has been unchanged.
+   * The read sees the first key before two writes, and the second key after them. The router must
+   * notice that the second key has changed during the read. Its slow clock makes the read seem so
+   * short that the change appears to precede it.
    */
   @ParameterizedTest
   @ValueSource(ints = {ClusterVersion.FLOOR - 1, ClusterVersion.RUNS - 1, ClusterVersion.CURRENT})

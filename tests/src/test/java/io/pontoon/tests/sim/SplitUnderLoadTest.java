@@ -13,8 +13,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * A connection that many callers share waits for every frozen slot that it uses. So a split must
- * freeze many slots together, and not one after the other.
+ * Tests that a split freezes many slots together, and not one after the other. A connection that
+ * many callers share uses most slots, so it would wait for each of the freezes in turn.
  */
 @Tag("integration")
 final class SplitUnderLoadTest extends Scenario {

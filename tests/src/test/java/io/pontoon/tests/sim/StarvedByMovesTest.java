@@ -111,8 +111,8 @@ final class StarvedByMovesTest extends Scenario {
   }
 
   /**
-   * SWAPDB keeps all keys of the slot's source group locked for as long as the other group is
-   * delayed.
+   * A slot is to move while SWAPDB has locked all keys of the slot's group. SWAPDB holds that lock
+   * for a second, because its messages to the other group are delayed.
    */
   @Test
   void aSlotThatWaitsForALockOfAllKeysIsNotClosedAfterwards() {
@@ -134,8 +134,9 @@ final class StarvedByMovesTest extends Scenario {
   }
 
   /**
-   * The transaction's last attempt waits for a slow group for longer than a single request to pause
-   * slot moves lasts. If the attempt begins late, it also outlasts the deadline.
+   * The router pauses slot moves for the transaction's last attempt. That attempt waits for a slow
+   * group, and lasts longer than one pause request does. If the attempt begins late, it also lasts
+   * beyond the command's deadline.
    */
   @ParameterizedTest
   @ValueSource(longs = {0, 3_400})

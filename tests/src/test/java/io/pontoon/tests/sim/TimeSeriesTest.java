@@ -68,8 +68,8 @@ class TimeSeriesTest extends Scenario {
   }
 
   /**
-   * The router sends a pipeline of samples as one call, unless a sample creates a series or writes
-   * to a rule's destination.
+   * The router combines a pipeline's samples into one call. It cannot do so if a sample creates a
+   * series or writes to the destination of a compaction rule.
    */
   @ParameterizedTest
   @ValueSource(strings = {"TS.ADD RAW 5 x", "TS.ADD new 5 1", "TS.ADD SUMS 0 7 ON_DUPLICATE SUM"})

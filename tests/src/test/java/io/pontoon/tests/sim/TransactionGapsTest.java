@@ -297,8 +297,8 @@ final class TransactionGapsTest extends Scenario {
   }
 
   /**
-   * The flush must not start when one of its keys is unlocked, while another transaction still
-   * holds other keys.
+   * Two transactions hold locks, and the flush waits for both. The transaction that holds {@code
+   * #lease} ends first, and the flush must keep waiting for the other one.
    */
   @Test
   void aFlushThatNamesAnExpiringKeyWaitsForAllHolders() {

@@ -116,8 +116,8 @@ final class UnfitNodesTest extends Scenario {
   }
 
   /**
-   * The WAL's open segment must have room left, because a replica that cannot store a new term
-   * counts as dead.
+   * The test uses WAL segments that still have room when the disk is full. Otherwise the full
+   * node's replicas could not store a new term, and would count as dead.
    */
   @Test
   void aFullDiskAndADeadNodeRefuseWritesCleanly() {

@@ -83,7 +83,10 @@ final class BackupAndRestoreTest {
     assertEquals(3, BackupSummary.read(file).keys());
   }
 
-  /** The series is too long for one payload, and its last bucket spans both pieces. */
+  /**
+   * The series is too long for one payload, so it is restored in two pieces. The samples of its
+   * last compaction bucket are spread over both pieces.
+   */
   @Test
   @Tag("long")
   void aLongSeriesIsRestoredWithItsRule(TestCluster cluster) throws IOException {

@@ -95,7 +95,10 @@ final class Contents {
     }
   }
 
-  /** Records a deadline, and measures again if this thread was delayed meanwhile. */
+  /**
+   * Records a key's expiry time, computed from its TTL and the clock. Reads the TTL again if the
+   * read was so slow that the result would be imprecise.
+   */
   private void deadline(String name, LongSupplier ttl) {
     long before;
     long left;

@@ -45,8 +45,9 @@ class ImportReplayTest {
   private static final String SAFE = "safe to switch";
 
   /**
-   * The initial data. The open compaction bucket of {@code a} includes a sample that has since
-   * expired, and that of {@code b} lacks a sample that was added before its rule.
+   * The initial data. It has two series whose open compaction buckets cannot be recomputed from
+   * their samples. The bucket of {@code a} includes a sample that has since expired. The bucket of
+   * {@code b} lacks a sample that was added before the compaction rule.
    */
   private static final String BASE =
       """

@@ -192,8 +192,8 @@ class ImportSourcesTest {
       Path aof = dir.resolve(release.matches("redis-[56].*") ? "appendonly.aof" : "appendonlydir");
       RunningImport.fill(redis);
       for (String preamble : List.of("yes", "no")) {
-        // No duplicate XADDs: Redis 8.8, which is the reference here, may add them when it loads an
-        // AOF.
+        // Send no duplicate XADDs. Redis 8.8 is the reference here, and it may add the duplicates
+        // to the stream when it loads an AOF.
         try (RandomWriter writer = new RandomWriter(TestSeed.VALUE, List.of(redis.port()), false)) {
           writer.await(500);
           call(redis, "CONFIG", "SET", "aof-use-rdb-preamble", preamble);

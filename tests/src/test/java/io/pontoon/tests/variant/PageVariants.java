@@ -52,8 +52,8 @@ final class PageVariants {
               .under("none", 5));
 
   /**
-   * Builds a variant that also restores the search for a free page ID from before cluster version
-   * 10, which overlooked values that had lost their first pages.
+   * Builds a variant with two bugs: the given replacement, and the search for a free page ID as it
+   * was before cluster version 10. That search overlooked values that had lost their first pages.
    */
   private static Variant missingTrimmedValues(
       String name, String source, String find, String replace) {

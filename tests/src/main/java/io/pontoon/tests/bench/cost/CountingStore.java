@@ -42,11 +42,11 @@ final class CountingStore implements Stage.Server, AutoCloseable {
   /**
    * The cost of one case.
    *
-   * @param rows the command table rows of the commands that it executed
-   * @param steps its work in the units that the store counts
-   * @param nanos its processor time
-   * @param silentNanos the longest stretch of processor time in which it neither reported progress
-   *     nor had announced a pause
+   * @param rows the command table rows of the commands that the case executed
+   * @param steps the case's work, in the units that the store counts
+   * @param nanos the case's processor time
+   * @param silentNanos the longest processor time that passed without a progress report from the
+   *     command, not counting pauses that the command announced
    */
   record Cost(Set<CommandSpec> rows, boolean isWrite, long steps, long nanos, long silentNanos) {}
 
@@ -133,8 +133,8 @@ final class CountingStore implements Stage.Server, AutoCloseable {
   }
 
   /**
-   * Throws if the command failed. A script that has used up its budget has not failed, because it
-   * would continue in slices.
+   * Throws if the command failed. A script that exceeds its work budget does not count as failed,
+   * because a cluster would run it in slices.
    */
   private void requireSuccess(Encoded command) {
     String head = new String(reply.array(), 0, Math.min(reply.length(), SHOWN_MAX), ISO_8859_1);

@@ -70,7 +70,10 @@ record ExpensiveInput(char mark, String setup, String measured) {
     return FIXTURES.keySet().stream().filter(words::contains).toList();
   }
 
-  /** Whether this case works on all keys, or on keys that it numbers itself. */
+  /**
+   * Whether this case needs a database without fixtures. It does if it works on all keys, or if it
+   * generates its own numbered keys.
+   */
   boolean needsOwnDatabase() {
     return needsCluster() || !measured.contains("@");
   }

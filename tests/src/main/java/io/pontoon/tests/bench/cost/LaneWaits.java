@@ -95,8 +95,8 @@ public final class LaneWaits {
   }
 
   /**
-   * Counts elections, except the leadership transfers with which a new cluster packs its leaders in
-   * its first minute.
+   * Counts the cluster's elections. Leadership transfers are not counted, because a new cluster
+   * uses them in its first minute to gather its leaders on few nodes.
    */
   private static long elections(Cluster cluster) throws IOException {
     long elections = cluster.sum(NODES, "raft_elections_total");

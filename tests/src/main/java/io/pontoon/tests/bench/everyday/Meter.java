@@ -85,8 +85,8 @@ final class Meter implements AutoCloseable {
   }
 
   /**
-   * Measures a benchmark several times. If the first measurement exceeds the time limit, it needs
-   * no warm-up and is the only one.
+   * Warms a benchmark up, and then measures it several times. If the very first run exceeds the
+   * time limit, that run is returned as the only measurement.
    */
   private List<Turn> turns(Row row, Client client) throws IOException {
     other.take();

@@ -38,8 +38,8 @@ record Row(
   }
 
   /**
-   * Compares work of one size with four times the cost of a quarter of that size. Linear time gives
-   * a ratio of 1, and quadratic time gives 4.
+   * A benchmark that checks for linear time. It divides the cost at {@code size} by four times the
+   * cost at a quarter of {@code size}. Linear time gives a ratio of 1, and quadratic time gives 4.
    */
   static Row linear(String name, String description, int size, IntFunction<Side> ofSize) {
     int part = Math.ceilDiv(size, QUARTERS);

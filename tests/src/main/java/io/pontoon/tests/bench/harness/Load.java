@@ -177,7 +177,7 @@ public final class Load implements AutoCloseable {
       } catch (ServerException lost) {
         failed(lost.toString());
         if (plan.requests != Long.MAX_VALUE) {
-          return; // a fixed-size load is never stopped, so it would retry forever
+          return; // a load with a fixed request count is never stopped, so do not retry
         }
         Run.pause(RECONNECT_MILLIS);
       }

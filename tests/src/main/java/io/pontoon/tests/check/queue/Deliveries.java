@@ -115,8 +115,9 @@ public final class Deliveries {
   }
 
   /**
-   * Checks that an element is found in another key only if a move returned it, or a move failed and
-   * so may have taken it.
+   * Checks that each element is found in the right key. An element may leave the key that it was
+   * pushed to only through a move. That move must have returned the element, or have an unknown
+   * outcome.
    */
   private void places() {
     List<Push> strayed = new ArrayList<>();

@@ -9,12 +9,13 @@ import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The pops that may have lost an element: their router died, or was cut off for over a minute (or
- * for longer than sessions last), before it could answer or cancel them. A pop that returned nil is
- * never one of them.
+ * Finds the blocking pops that may have lost an element. A pop may lose one if its router could
+ * neither answer nor cancel it. That happens when the router dies, or is cut off for over a minute
+ * or until its session expires. A pop that returned nil has never lost an element.
  *
- * <p>Clients cannot see a cancellation. It counts as applied once the router has served a series of
- * pushes to each of the pop's keys without a failure, for as long as it takes to retry.
+ * <p>Clients cannot see when a router's cancellation reaches a group, so this class infers it. A
+ * cancellation counts as applied once the same router has served pushes to each of the pop's keys,
+ * without a failure, for one retry interval.
  */
 @NullMarked
 final class OrphanedPops {

@@ -83,8 +83,9 @@ public final class QueueHistory {
     }
 
     /**
-     * Records that the router wrote these elements to the client's connection. That counts even if
-     * the client closed the connection before it read them, so it may follow {@link #failed}.
+     * Records that the router wrote these elements to the client's connection. The elements count
+     * as delivered even if the client closed the connection without reading them. So this method
+     * may be called after {@link #failed}.
      */
     public void delivered(List<Taken> elements, long now) {
       taken.addAll(elements);

@@ -5,9 +5,9 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The exception to a connection's order: commands that were in flight during a failure may be
- * reordered between groups. They must keep their order only relative to commands that use a key of
- * the same partition.
+ * An exemption from the rule that a connection's commands take effect in order. Commands that were
+ * in flight during a failure may be reordered between groups. Two such commands must keep their
+ * order only if they use keys of the same partition.
  *
  * @param applies whether a transaction is exempt
  * @param partitionOf maps a key to the name of its partition, a set of keys that are always in one

@@ -168,7 +168,7 @@ public final class ArchiveWork {
           "a restore of no instant",
           "the archiver sees two histories: " + ending.cause().getMessage());
     } else if (ending != null) {
-      kill(); // An earlier start that seemed lost may have replaced this archiver.
+      kill(); // A start request that seemed lost may have arrived late and ended this run.
     }
   }
 
@@ -217,7 +217,8 @@ public final class ArchiveWork {
   }
 
   /**
-   * Gives the archiver the time for two passes over its objects, in which it must find any loss.
+   * Lets the archiver make two verification passes over its stored objects. It must notice any lost
+   * object during those passes.
    */
   private void awaitChecks(long quiet) {
     for (int left = 2 + store.objects.size() / OBJECTS_OF_CHECK; left > 0; left--) {
@@ -333,9 +334,9 @@ public final class ArchiveWork {
   }
 
   /**
-   * The range that a restore to this time must use. Ranges can overlap, because routers with
-   * different clocks supply their times. The newest range wins, unless its clock jumped over this
-   * time and an older range covers it.
+   * The range that a restore to this time must use. Several ranges can include the time, because
+   * their times come from routers with different clocks. The newest of them is used. A range whose
+   * clock jumped over the time is used only if there is no other.
    */
   static Range rangeAt(List<Range> ranges, long time) {
     List<Range> spanning =
@@ -386,8 +387,8 @@ public final class ArchiveWork {
   }
 
   /**
-   * Checks a restored state. Identical cuts may have been taken at several times, and the state
-   * must fit all of them.
+   * Checks a restored state. The archiver may have taken the same cut several times. The state must
+   * then have been the cluster's state at each of those times.
    */
   private void checkPoint(Replay replay, long notBefore) throws IOException {
     List<SimPort.Taken> equal =

@@ -98,7 +98,8 @@ final class MarkedWrites implements Work {
   public List<PendingCommand> batch(SimClient client, int count) {
     SimRandom chance = client.chance();
     List<String> keys = keys(chance, 2);
-    // Each cut delays pipelines, so every second client sends none and keeps writing during cuts.
+    // Pipelines are delayed while the archiver takes a cut. So every second client sends no
+    // pipelines, and keeps writing during cuts.
     int kind = chance.below(client.number() % 2 == 0 ? 100 : 50);
     if (kind < 1) {
       return flush();
@@ -145,8 +146,8 @@ final class MarkedWrites implements Work {
   void checkListed(int listed, long from, long to) {
     long due =
         flushes.stream().filter(flush -> flush.sent > from && flush.acknowledged < to).count();
-    // Allow one missing flush: the last one may be acknowledged, but only prepared in some groups
-    // at the cut.
+    // Allow one missing flush. At the time of the cut, the last acknowledged flush may still be
+    // uncommitted in some groups.
     if (listed < due - 1) {
       throw failure("the list of flushes", "it has " + listed + " of " + due);
     }

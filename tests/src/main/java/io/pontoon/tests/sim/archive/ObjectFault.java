@@ -14,7 +14,10 @@ enum ObjectFault {
   REPEAT,
   /** Listings omit the object, although it can be read. */
   WITHHOLD,
-  /** The object moves to a name with an earlier time, or with a suffix if it has no time. */
+  /**
+   * The object is renamed so that its name has an earlier time. A name without a time gets a suffix
+   * instead.
+   */
   BACKDATE,
   POSTDATE;
 

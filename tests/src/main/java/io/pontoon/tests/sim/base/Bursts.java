@@ -3,10 +3,10 @@ package io.pontoon.tests.sim.base;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Limits the number of commands in a long simulation. Without outages, its clients would send ten
- * times as many commands as in other simulations, and a few such simulations would take most of the
- * total time. All clients pause and resume together, because merely slowing them down would cause
- * fewer races.
+ * Limits the number of commands in a long simulation by pausing its clients. In a simulation
+ * without outages, clients would otherwise send ten times the usual number of commands. A few such
+ * simulations would then take most of the total run time. All clients pause and resume together,
+ * because slower clients would cause fewer races.
  */
 @NullMarked
 public final class Bursts {

@@ -49,8 +49,8 @@ final class CallReplay {
 
   /** Whether the reply to this command follows from the data at one instant. */
   static boolean isComparable(Call call, Context context, Reply observed) {
-    // A listing of keys, and a blocking command that times out, read each group at a different
-    // time.
+    // Two kinds of command read each group at a different time: a listing of all keys, and a
+    // blocking command on several keys that times out.
     return switch (context) {
       case ALONE -> call.row().isWrite() || !call.row().isOfAllKeys();
       case CONTENDED_WAIT -> !Replies.isNil(observed) || call.keys().size() == 1;
@@ -123,8 +123,8 @@ final class CallReplay {
   }
 
   /**
-   * Normalizes the reply to a read of streams. If a stream is named twice, the result is sorted,
-   * because over several groups that stream may appear at its first position.
+   * Normalizes the reply to a read of streams. If the command names a stream twice, the streams in
+   * the reply are sorted. Their order may differ from Redis's when the read spans several groups.
    */
   private static Reply streams(Call call, Reply reply) {
     Reply normal = Replies.normal(call.row(), reply);

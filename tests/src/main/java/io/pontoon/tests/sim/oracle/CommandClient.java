@@ -66,8 +66,9 @@ final class CommandClient implements Work {
   }
 
   /**
-   * Whether a {@code SELECT} or {@code MULTI} has failed since the last call, so that the following
-   * commands had a different effect than was recorded.
+   * Whether a {@code SELECT} or {@code MULTI} has failed since the last call. The commands after
+   * such a failure ran in the wrong database or outside their transaction, so their records are
+   * wrong.
    */
   boolean takeMisled() {
     boolean was = wasMisled;

@@ -49,7 +49,10 @@ public final class CommandCounts {
           .filter(type -> type.isKey() && type != ValueType.STRING)
           .toList();
 
-  /** The counters. All except those of skipped rounds count only within checked rounds. */
+  /**
+   * The counters. Those named {@code ROUNDS_SKIPPED} count the rounds that were not checked. All
+   * others count only what happened in checked rounds.
+   */
   public enum Count {
     ROUNDS_CHECKED,
     ROUNDS_CHECKED_WITH_THEIR_FINAL_STATE,

@@ -103,8 +103,8 @@ final class CommandSource {
   private int serial;
 
   /**
-   * {@code clocksJump} is true if the wall clock may jump further than the time for which a stream
-   * remembers its idempotent producers.
+   * {@code clocksJump} is true if the wall clock may jump so far that a stream forgets its
+   * idempotent producers.
    */
   CommandSource(SimRandom random, boolean clocksJump) {
     this.random = random;
@@ -153,7 +153,8 @@ final class CommandSource {
     isLarge = clusterVersion >= ClusterVersion.DISTINCT_SEEDS && random.chance(largeShare);
     copyShare = random.pick(List.of(0.2, 0.5, 0.9));
     sorts = !isLarge && random.chance(0.14);
-    // DBSIZE counts an expired key until it is swept.
+    // Keys may expire only in rounds without commands on whole databases, because DBSIZE counts an
+    // expired key until it is swept.
     expires =
         scope == Scope.KEYS
             && random.chance(0.25)
@@ -335,9 +336,9 @@ final class CommandSource {
   }
 
   /**
-   * Whether the command's effect is deterministic. It is not for GT or LT with a short TTL, for a
-   * SORT that stores ties in a set's undefined order, or for a top-k sketch with the default decay,
-   * which is random.
+   * Whether the command's effect is deterministic. Three cases are not. GT or LT with a short TTL
+   * depends on the clock. A SORT may store tied members in a set's undefined order. A top-k sketch
+   * with the default decay changes at random.
    */
   private boolean isPredictable(List<String> words) {
     return !(hasShortLifetime && (words.contains("GT") || words.contains("LT")))
@@ -423,7 +424,7 @@ final class CommandSource {
   private @Nullable String ofStream(CommandSpec row, Argument argument) {
     boolean reads = row.has(CommandSpec.Flag.BLOCKING);
     return switch (argument.name()) {
-      // XREADGROUP must claim nothing: it orders claimed entries by their delivery time.
+      // Keep XREADGROUP from claiming entries: their order would depend on their delivery times.
       case "min-idle-time" -> reads || random.chance(0.2) ? NEVER_IDLE : "0";
       case "idmp-duration" -> "86400";
       case "pid" -> clocksJump ? "p" + ++serial : "p";

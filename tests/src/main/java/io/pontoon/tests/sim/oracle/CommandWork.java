@@ -37,8 +37,8 @@ public final class CommandWork {
   private static final long ENDS_WITHIN = 60_000 * MILLI;
 
   /**
-   * The mean time between rounds when the simulation also has other clients. It limits the cost of
-   * the rounds. Rounds that an outage delays are made up later.
+   * The mean time between rounds when the simulation also has other clients. The pause limits the
+   * run time that the rounds add. After an outage, rounds run more often until they have caught up.
    */
   private static final long ROUND_NANOS = 800 * MILLI;
 
@@ -249,8 +249,8 @@ public final class CommandWork {
   }
 
   /**
-   * Records the cluster versions in use until the round ends, because a node that restarts may
-   * bring an old map.
+   * Records the cluster versions in use, repeatedly until the round ends. One reading is not
+   * enough, because a node may restart with an old cluster map that has a lower version.
    */
   private void noteVersions(Round during) {
     if (isRunning && during.equals(round)) {
@@ -327,8 +327,9 @@ public final class CommandWork {
   }
 
   /**
-   * Whether the operation is a writing script with an unknown outcome. At {@code maxmemory} its
-   * effect cannot be replayed, because it may have caught an OOM error and continued.
+   * Whether the operation has a script, writes, and has an unknown outcome. At {@code maxmemory},
+   * the effect of such an operation cannot be replayed: the script may have caught an OOM error and
+   * continued.
    */
   private static boolean isUnknownScript(Operation operation) {
     return operation.outcome() == Outcome.UNKNOWN

@@ -46,7 +46,8 @@ final class Excuses {
       if (reader.kind() == LogPayload.SLOT) {
         movedAt.put(SlotChange.decode(payload, reader.start(), reader.end()).slot(), world.now());
       } else if (reader.kind() == LogPayload.RULES) {
-        // Only a freeze means a change: every group also logs its initial prefix rules.
+        // Only a Freeze step shows that the prefix rules have changed. Other steps also occur when
+        // a group logs its initial rules.
         haveRulesChanged |= RuleStep.decode(reader.content()) instanceof RuleStep.Freeze;
         droppedAt = haveRulesChanged ? world.now() : droppedAt;
       } else if (reader.kind() == LogPayload.ALLOWANCE
@@ -76,8 +77,9 @@ final class Excuses {
   }
 
   /**
-   * Whether a cause that was last seen at {@code last} may affect this interval. After a
-   * disruption, a process may still act on an outdated state.
+   * Whether an event that last occurred at {@code last} may affect an operation that ran from
+   * {@code from} to {@code to}. A recent event may. During a disruption any earlier event may too,
+   * because a process can still act on outdated state.
    */
   private boolean mayAffect(long last, long from, long to) {
     long since = from - SPREADS_NANOS;

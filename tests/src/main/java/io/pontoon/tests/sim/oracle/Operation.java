@@ -144,8 +144,8 @@ final class Operation {
   }
 
   /**
-   * Classifies the reply. A blocked command may have been served before its router gave up and
-   * cancelled it.
+   * Classifies the reply. A blocking command that was refused has an unknown outcome, because a
+   * group may have served it before the router gave up and cancelled it.
    */
   Outcome outcome() {
     if (reply == null || reply.isIndeterminate()) {

@@ -21,8 +21,9 @@ final class OperationSource {
   private final RoundKeys keys;
 
   /**
-   * The share of plain commands. A higher share lets a router send more of a pipeline together,
-   * since scripts and transactions often split it.
+   * The share of operations that are plain commands, not scripts or transactions. Scripts and
+   * transactions often make a router split a pipeline. So a higher share lets the router send more
+   * commands together.
    */
   private final double plainShare;
 

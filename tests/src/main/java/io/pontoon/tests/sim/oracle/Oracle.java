@@ -151,9 +151,9 @@ final class Oracle {
   }
 
   /**
-   * Whether {@code other} may compete for elements with the blocking command {@code wait}. An
-   * earlier blocking command always may, because a group can keep an element for it even after its
-   * client has a reply.
+   * Whether {@code other} may compete for elements with the blocking command {@code wait}. A
+   * blocking command on the same keys may compete even if it ended earlier, because a group can
+   * still keep an element for it after its client has got a reply.
    */
   private static boolean contends(Operation other, Operation wait) {
     if (other.equals(wait) || !other.writes() || other.sentAt > wait.endedAt) {
@@ -203,10 +203,15 @@ final class Oracle {
   }
 
   /**
-   * Whether {@code other} may abort a WATCH by rewriting a watched key without changing it. A
-   * transaction that copies values between groups writes whole values back in three cases: a stream
-   * whose consumer groups have changed; every key that it names, if it also has a command on all
-   * keys; and, before cluster version 10, a large stream that {@code COPY} has only read.
+   * Whether {@code other} may abort a WATCH by rewriting a watched key with an unchanged value. A
+   * transaction over several groups copies values between the groups, and writes some of them back
+   * whole:
+   *
+   * <ul>
+   *   <li>a stream whose consumer groups have changed;
+   *   <li>every key that the transaction names, if it also has a command on all keys;
+   *   <li>before cluster version 10, a large stream that {@code COPY} has only read.
+   * </ul>
    */
   private static boolean mayRewrite(Operation other, List<String> watched, int clusterVersion) {
     if (!other.isTransaction || other.outcome() == Outcome.REFUSED) {

@@ -191,7 +191,8 @@ final class ReferenceStore implements AutoCloseable {
 
   /**
    * Frees the pages of deleted values, as a node's housekeeping does. Replays reuse the same seeds,
-   * so each new value would otherwise collide with the page IDs of all earlier replays.
+   * and so draw the same page IDs. Without this call, each new value's ID would collide with the
+   * pages that earlier replays have left.
    */
   void freePages() {
     keyspace.memory().freePages(Integer.MAX_VALUE, _ -> true);

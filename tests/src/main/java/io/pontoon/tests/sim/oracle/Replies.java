@@ -98,8 +98,9 @@ final class Replies {
   }
 
   /**
-   * Normalizes generated stream IDs. They exceed all IDs that clients name and always ascend, so
-   * their values affect neither the entries' order nor later commands.
+   * Replaces the stream IDs that a server generated from its clock with a placeholder. Generated
+   * IDs always ascend, and exceed all IDs that clients name. So their exact values affect neither
+   * the order of entries nor later commands.
    */
   private static Reply ofStream(Reply reply) {
     if (isNil(reply)) {

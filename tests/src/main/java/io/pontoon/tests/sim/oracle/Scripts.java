@@ -46,14 +46,16 @@ final class Scripts {
   }
 
   /**
-   * Returns a script or function call.
+   * Returns a script or function call that executes {@code calls}.
    *
-   * @param isQueued whether it is queued in a transaction, where a single script cannot be refused
-   * @param declaringShare the probability that it provably uses only its declared keys, so that a
-   *     router can batch it with its neighbours in the pipeline
+   * @param isQueued whether the script is queued in a transaction. EVALSHA is then avoided, because
+   *     the oracle does not expect NOSCRIPT for one part of a transaction
+   * @param declaringShare the probability of a script whose source proves that it uses only its
+   *     declared keys. A router can batch such a script with its neighbours in the pipeline
    */
   Part wrap(List<Call> calls, boolean isQueued, double declaringShare) {
-    // A script that stops at an error would not return the members that SPOP has picked.
+    // A script with SPOP must not stop at an error. The oracle needs the script's reply to learn
+    // which members SPOP has picked.
     boolean stops = random.chance(0.3) && calls.stream().noneMatch(call -> call.is("spop"));
     Part.Kind kind = stops ? Part.Kind.STOPPING_SCRIPT : Part.Kind.SCRIPT;
     String function = stops ? "call" : "pcall";

@@ -159,8 +159,8 @@ final class SerialSearch {
   }
 
   /**
-   * Appends to the serial order all reads whose replies match the store's current state. That is
-   * safe because no other step depends on a read's position.
+   * Appends to the serial order all reads whose replies match the store's current state. Reads
+   * change nothing, so placing them this early cannot rule out a valid order.
    */
   private long takeReads(long earlier, List<String> reasons) {
     long taken = earlier;
@@ -209,9 +209,9 @@ final class SerialSearch {
   }
 
   /**
-   * Records a state of the search, and returns whether it is new. It is not new if the same data
-   * was reached with a subset of the optional steps, because that earlier visit could still take
-   * the remaining ones.
+   * Records a state of the search, and returns whether it is new. A state is not new if an earlier
+   * visit had the same data and required steps, and had used only some of these optional steps.
+   * That visit could try everything that this one can.
    */
   private boolean visit(long taken, Replay.State state) {
     List<Long> earlier =
@@ -241,9 +241,10 @@ final class SerialSearch {
   }
 
   /**
-   * Computes the stubborn set of a step, and returns its members that can be executed now. The set
-   * includes all {@code rivals} of each executable member, and one missing predecessor of each
-   * other member. So no step outside the set can affect an executable member.
+   * Computes the stubborn set of the step {@code first}, and returns those of its members that can
+   * be executed now. For each member that can be executed, the set includes all {@code rivals}. For
+   * each member that cannot, the set includes one step that the member waits for. So no step
+   * outside the set can affect an executable member.
    */
   private long stubbornSet(int first, long taken) {
     long members = 1L << first;

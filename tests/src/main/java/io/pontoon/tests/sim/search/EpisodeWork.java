@@ -21,8 +21,8 @@ public final class EpisodeWork {
   private final List<EpisodeClient> clients = new ArrayList<>();
 
   /**
-   * The values of {@code CURSOR_MAX_IDLE} that were sent without a successful reply, and so may
-   * take effect at any time.
+   * The values of {@code CURSOR_MAX_IDLE} whose {@code FT.CONFIG SET} has had no successful reply.
+   * Each of those commands may still take effect at any time.
    */
   private final Set<String> doubtfulValues = new HashSet<>();
 

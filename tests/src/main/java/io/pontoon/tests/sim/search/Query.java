@@ -163,8 +163,9 @@ final class Query {
   }
 
   /**
-   * Checks that each document that matches in every visible version is in the result, or ranks
-   * after all its rows.
+   * Checks that the result omits no document. A document is required if all its visible versions
+   * match the query. It may still be omitted if the result has reached its limit and the document
+   * ranks after all rows.
    */
   private void checkComplete(Map<String, Integer> rows, Map<String, List<Version>> visible) {
     if (kind == Kind.NEAREST && index.hasGraph) {

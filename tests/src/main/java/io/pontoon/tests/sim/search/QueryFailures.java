@@ -21,7 +21,7 @@ final class QueryFailures {
   private static final long MILLI = 1_000_000;
   private static final long PERIOD = 100 * MILLI;
 
-  /** Groups release the locks of a transaction that was cut off within this time. */
+  /** The time within which groups release the locks of a transaction whose router is cut off. */
   private static final long LOCKS_NANOS = 10_000 * MILLI;
 
   private static final Pattern NOT_BUILT =
@@ -29,7 +29,10 @@ final class QueryFailures {
 
   private final SimWorld world;
 
-  /** Whether routers have the usual deadline. A shorter one can pass during one election. */
+  /**
+   * Whether the routers' command deadline is at least the default. With a shorter deadline, a
+   * single election can make a query time out.
+   */
   private final boolean hasUsualDeadline;
 
   private long majorityLostAt = Long.MIN_VALUE;

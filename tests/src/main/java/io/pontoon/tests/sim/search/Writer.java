@@ -65,7 +65,7 @@ final class Writer implements Work {
     }
     List<PendingCommand> commands = new ArrayList<>();
     if (kind == 5) {
-      // The watched key vetoes the transaction, so parts in other groups are prepared and undone.
+      // Changing the watched key aborts the transaction, after other groups may have prepared it.
       String watched = "abort" + client.number() + ":" + random.below(8);
       commands.add(new Exchange("WATCH " + watched, reply -> {}));
       commands.add(new Exchange("INCR " + watched, reply -> {}));

@@ -18,8 +18,8 @@ public final class AddressRepair {
   private static final long PERIOD_NANOS = 500_000_000;
 
   /**
-   * The number of repair rounds. Several are needed because a node may refuse its damaged data
-   * after the last fault, and return empty seconds later.
+   * The number of times that the repair runs. Once is not enough: after the last fault, a node may
+   * refuse to start on its damaged data, and return with an empty disk seconds later.
    */
   private static final int ROUNDS = 20;
 
@@ -56,7 +56,7 @@ public final class AddressRepair {
     if (nodes.stream().anyMatch(node -> node.core() == null)) {
       return List.of();
     }
-    // A node that has yet to join passes on no addresses.
+    // A node that has not joined the cluster yet tells other nodes no addresses.
     List<SimNode> relays =
         nodes.stream().filter(node -> node.core().map().node(node.id()) != null).toList();
     List<SimNode> largest = largestLinkedSet(relays);
@@ -77,7 +77,7 @@ public final class AddressRepair {
   private static List<SimNode> largestLinkedSet(List<SimNode> nodes) {
     List<List<SimNode>> sets = new ArrayList<>();
     nodes.forEach(node -> sets.add(new ArrayList<>(List.of(node))));
-    // Try seed addresses last, because a node stops using them once it reaches a majority.
+    // Try seed addresses last, because a node stops using them once it is connected to a majority.
     boolean hasMerged = true;
     while (hasMerged) {
       hasMerged = mergeTwo(sets, 0) || mergeTwo(sets, nodes.size() / 2);
@@ -86,8 +86,8 @@ public final class AddressRepair {
   }
 
   /**
-   * Merges two sets of nodes that can find each other, and returns whether there were such sets.
-   * The nodes of a set also use their seed addresses if the set has at most {@code minority} nodes.
+   * Merges two of the sets whose nodes can find each other, and returns whether it found such a
+   * pair. Seed addresses count only for the nodes of a set that has at most {@code minority} nodes.
    */
   private static boolean mergeTwo(List<List<SimNode>> sets, int minority) {
     for (List<SimNode> from : sets) {

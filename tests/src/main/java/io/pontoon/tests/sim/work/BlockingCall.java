@@ -53,8 +53,8 @@ record BlockingCall(List<String> words, Wanted wanted) {
   }
 
   /**
-   * Generates a blocking pop. Each of {@code ends} has a command that pops from one end, a space,
-   * and the name of that end.
+   * Generates a blocking pop. Each of {@code ends} names a pop command and the end that it pops
+   * from, such as {@code "BLPOP LEFT"}.
    */
   private static BlockingCall pop(
       SimRandom random, List<String> keys, long millis, String withCount, String... ends) {

@@ -22,8 +22,8 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class KeptWaits {
   /**
-   * The commands whose replies a live router keeps in the group after INDETERMINATE, for {@code
-   * CLIENT OUTCOME}.
+   * The commands for which {@code CLIENT OUTCOME} can report a result after INDETERMINATE. The
+   * group keeps their replies for that purpose while their router is alive.
    */
   private static final Set<String> WITH_OUTCOME = Set.of("blmove", "brpoplpush", "xreadgroup");
 
@@ -58,8 +58,8 @@ public final class KeptWaits {
   }
 
   /**
-   * Whether this is a non-blocking command that has only waited for a lock. As for any write, its
-   * reply stays for {@code CLIENT OUTCOME} until the router confirms it.
+   * Whether this is a non-blocking command that has only waited for a lock. The group keeps its
+   * reply until the router confirms it, as for any write, so the reply is not a leftover.
    */
   private static boolean isOrdinary(BlockedCommands.Command command, String name) {
     return ((List<?>) field(command, "keys")).isEmpty() && !name.equals("block");

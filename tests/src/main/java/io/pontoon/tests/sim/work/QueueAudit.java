@@ -76,7 +76,8 @@ final class QueueAudit {
     eventually(SERVED_WITHIN, this::deliveries);
     pushToEveryKey();
     eventually(SERVED_WITHIN, this::deliveries);
-    // It takes groups long to drop a dead router's state, so only a fifth of such worlds wait.
+    // Groups take long to drop a dead router's state, so check that in only a fifth of the worlds
+    // in which a router died.
     if (!queues.hasDeadRouter() || auditor.chance().chance(0.2)) {
       eventually(DROPPED_WITHIN, this::leftovers);
       pushToEveryKey();

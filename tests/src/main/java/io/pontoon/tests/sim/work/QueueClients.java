@@ -147,7 +147,10 @@ final class QueueClients implements Work {
         });
   }
 
-  /** Draws a key, usually one that a worker waits for or the destination of its move. */
+  /**
+   * Picks a key to push to. It is usually a key that a worker waits for, or the destination of that
+   * worker's blocking move.
+   */
   private String key(SimRandom random) {
     Wanted wanted = random.pick(workers).waitsFor();
     if (wanted == null || random.chance(0.15)) {

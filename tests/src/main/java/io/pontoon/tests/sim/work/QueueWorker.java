@@ -170,10 +170,12 @@ final class QueueWorker implements Work {
     }
 
     /**
-     * Called when the router wrote a reply that the client did not read. That counts as a delivery,
-     * unless the router must have known that the blocked client had disconnected. A router may need
-     * a whole deadline to know that, because a client that has only shut down its output must still
-     * get the elements that its keys already hold.
+     * Called when the router wrote a reply that the client did not read. The reply counts as a
+     * delivery, unless the router must have known that the client had disconnected.
+     *
+     * <p>A router cannot tell a disconnected client from one that has only shut down its output.
+     * The latter must still get the elements that are already in its keys. So the router is sure
+     * only once the command has been blocked for a whole deadline.
      */
     void unread(Reply reply, long waitedBeforeEnd) {
       if (reply.isError() || QueueKeys.elements(reply).isEmpty()) {

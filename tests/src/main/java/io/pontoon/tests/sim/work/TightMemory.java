@@ -148,11 +148,11 @@ final class TightMemory {
   }
 
   /**
-   * Whether an eviction or refusal in this log entry is acceptable, because the data really
-   * exceeded the {@code maxmemory} in force. That happens while the meta group has no majority and
-   * cannot raise the limit, or while the group's leader cannot get the new cluster map. An outdated
-   * map at a follower is no excuse. Accepted entries are remembered, because followers may append
-   * them much later.
+   * Whether an eviction or a refused write in this log entry is acceptable. It is acceptable if the
+   * data really exceeded the {@code maxmemory} that was in force. That happens while the meta group
+   * has no majority and cannot raise the limit, or while the group's leader cannot get the new
+   * cluster map. Only the leader's map counts, not a follower's. Acceptable entries are remembered,
+   * because followers may append them much later.
    */
   private boolean isExcused(int group, byte[] payload) {
     long needed = world.plan().replicas() * (dataBytes + SLACK_BYTES);

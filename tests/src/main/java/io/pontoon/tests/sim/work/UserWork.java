@@ -85,8 +85,8 @@ final class UserWork {
   }
 
   /**
-   * Hashes a password in advance, because a router would hash it slowly and with a salt that the
-   * seed does not determine.
+   * Hashes a password, so that the router need not. A router's hashing is slow, and its random salt
+   * would make the simulation nondeterministic.
    */
   private static String hashed(String password) {
     byte[] digest = PasswordHash.digest(password.getBytes(StandardCharsets.US_ASCII));

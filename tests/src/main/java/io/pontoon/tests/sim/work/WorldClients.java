@@ -264,7 +264,10 @@ public final class WorldClients {
     return workload;
   }
 
-  /** The journal's keys without their element suffixes, because faults target the slots of keys. */
+  /**
+   * The keys of the journal, for faults to target their slots. The suffix that names an element is
+   * removed, because it is not part of the key.
+   */
   private List<String> keysUsedAlone() {
     return journal.keys().stream().map(key -> key.split(Journal.FIELD, 2)[0]).toList();
   }
@@ -305,7 +308,8 @@ public final class WorldClients {
     if (messages == null) {
       return asked;
     }
-    // A world that tests only messages reports only their count.
+    // If messages are not one of the planned faults, the world tests only messages, so count
+    // nothing else.
     return messages.judged() + (plan.has(FaultKind.MESSAGES) ? asked : 0);
   }
 }

@@ -131,8 +131,8 @@ final class ArchiveAndMergesTest extends ArchivedScenario {
   }
 
   /**
-   * An archiver learns the settings that a replay needs only from a consistent cut, and its first
-   * cuts here are not consistent.
+   * An archiver learns the settings for replaying the log from its first consistent cut. Here its
+   * first cuts are inconsistent, so it must not take a base yet.
    */
   @Test
   void aRunWhoseFirstCutsAreVoidTakesNoBaseThatLosesWrites() throws IOException {
@@ -207,8 +207,8 @@ final class ArchiveAndMergesTest extends ArchivedScenario {
   }
 
   /**
-   * A forked cluster's settings are given the archive IDs of the original cluster, as they would be
-   * in a copied data directory.
+   * A fork may start from a copied data directory, whose settings still have the archive IDs of the
+   * original cluster. The test puts such IDs into the fork's settings.
    */
   @Test
   void aForkContinuesOnlyItsOwnTimeline() throws IOException {

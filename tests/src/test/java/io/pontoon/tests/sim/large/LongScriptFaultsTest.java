@@ -236,8 +236,8 @@ final class LongScriptFaultsTest extends LongScriptScenario {
   }
 
   /**
-   * Checks the data after a wait, because a router may retry the script of a client that has left
-   * until its deadline of five seconds.
+   * Waits, and then checks the data. The wait is needed because a router may retry a script for up
+   * to five seconds, even if the script's client has disconnected.
    */
   private void audit(String where) {
     pass((scripts.most > scripts.least ? 12 : 3) * SECOND);

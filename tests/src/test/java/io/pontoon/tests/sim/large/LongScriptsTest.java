@@ -137,8 +137,9 @@ final class LongScriptsTest extends LongScriptScenario {
   }
 
   /**
-   * Runs each script on keys of several groups, and on keys of one slot. The second run is the
-   * reference, because there the group executes the script itself and no reply is guessed.
+   * Runs each script twice: on keys of several groups, and on keys of one slot. Over several
+   * groups, the router runs the script and guesses replies. With one slot, the group runs the
+   * script without guessing, so that result is the reference.
    */
   @ParameterizedTest
   @ValueSource(

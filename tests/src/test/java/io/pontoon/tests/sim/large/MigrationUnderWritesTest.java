@@ -65,7 +65,7 @@ final class MigrationUnderWritesTest extends LongScriptScenario {
     check("PEXPIRETIME " + key, ":" + (4_000_000_000_000L + writes - 1));
   }
 
-  /** Each command changes more than one piece holds. */
+  /** Each write changes more data than the slot's move can transfer in one piece. */
   @Test
   void aSlotThatChangesFasterThanItIsCopiedArrives() {
     begin(1, 2);

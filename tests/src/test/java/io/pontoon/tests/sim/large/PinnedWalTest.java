@@ -12,7 +12,10 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A group cannot encode its state while a long script runs, and must not pin the WAL meanwhile. */
+/**
+ * A group cannot take a snapshot while a long script runs. That must not stop its nodes from
+ * deleting old WAL segments.
+ */
 @Tag("integration")
 final class PinnedWalTest extends LongScriptScenario {
   private static final long BOUND = 2L << 20;
@@ -105,7 +108,10 @@ final class PinnedWalTest extends LongScriptScenario {
     return hosts(group).stream().filter(hosts(1)::contains).toList();
   }
 
-  /** Lets time pass while the script's router is slow, so that the script needs few slices. */
+  /**
+   * Lets time pass with a delay between the script's router and the nodes. The delay lets even a
+   * script with few slices run for all that time.
+   */
   private void pause(long nanos) {
     world.nodes().forEach(node -> delay(router(1), node, 500 * MILLI));
     pass(nanos);

@@ -34,8 +34,9 @@ final class AutoShardsSimulationTest {
   }
 
   /**
-   * A split needs slots that are not moving and a lane with spare time. Worlds in which nodes come
-   * and go, or with many groups, lack those.
+   * The controller splits a group only if its slots are not moving and a lane has spare time. This
+   * test injects only kills, because splits are rare in worlds with many groups or with nodes that
+   * join and leave.
    */
   @Test
   void whileGroupsGrowAndNodesAreKilled() {

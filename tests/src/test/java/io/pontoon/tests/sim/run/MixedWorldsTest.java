@@ -34,8 +34,8 @@ final class MixedWorldsTest {
   }
 
   /**
-   * With this seed, a read at level ALL reaches a node that became a voter before it closed the
-   * connections that it used to join.
+   * With this seed, a node becomes a voter while it still has the connections that it used to join
+   * the cluster. A read at level ALL then goes to that node.
    */
   @Test
   void aNodeThatHasJustJoinedStaysReachable() {

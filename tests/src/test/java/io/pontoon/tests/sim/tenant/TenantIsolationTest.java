@@ -240,8 +240,9 @@ class TenantIsolationTest extends TenantScenario {
   }
 
   /**
-   * Executes a command. A write is first sent by the user who is over quota, and must be refused
-   * there if it can add data.
+   * Executes a command as the tenant. A write is first sent by the user {@code full}, who is over
+   * quota. If the write can add data, that attempt must be refused. Otherwise its reply is
+   * returned.
    */
   private Reply execute(Case each, List<String> words, Way way, Connection tenant) {
     CommandSpec row = each.row();

@@ -35,8 +35,8 @@ final class FilterItemsTest {
   }
 
   /**
-   * Each item is tested against a first sub-filter that holds just one other item, for every such
-   * item.
+   * The filter's first sub-filter holds only the first item that is added. The test starts with
+   * each item in turn, so it covers every possible first sub-filter.
    */
   @Test
   void noItemLooksPresentBeforeItIsAdded() {

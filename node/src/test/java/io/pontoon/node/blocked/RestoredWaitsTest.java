@@ -75,8 +75,9 @@ final class RestoredWaitsTest {
   }
 
   /**
-   * The group still remembers a router loop whose blocked commands have expired, because it stores
-   * a reply for that loop.
+   * A router loop's first blocked command has expired, but the group still stores a reply for the
+   * loop. A restored replica must remember that loop too, and expire its next blocked command at
+   * the same time.
    */
   @Test
   void aWaitOfARouterThatWasHeldLongAgoExpiresAtTheSameTime() {

@@ -164,8 +164,9 @@ class WaitQueueTest {
   }
 
   /**
-   * The index of blocked commands must find the same commands as a scan from the queue's head,
-   * because old log entries were applied with that scan.
+   * The index of blocked commands must find the same commands as a scan from the head of the queue.
+   * Earlier releases applied their log entries with such a scan, and those entries must replay with
+   * the same result.
    */
   @Test
   void theIndexFindsWhatAScanFinds() {

@@ -129,8 +129,9 @@ final class ArraysAndVectorSetsTest {
     lines[99] += " TRUTH";
     String replies = TransactionCommandsTest.exec(store, 0, lines);
     assertTrue(replies.startsWith("*100" + " *1 $2 e0".repeat(90) + " -ERR"), replies);
-    // The TRUTH search is not refused: its reply is replicated, so it must not depend on the work
-    // that this replica has spent on earlier searches.
+    // The last command, a TRUTH search, succeeds although the work limit is used up. Its reply is
+    // replicated, so the reply must not depend on the work that this replica has spent on earlier
+    // searches.
     assertTrue(replies.endsWith("elements; not executed *1 $2 e0"), replies);
     assertEquals("*1 $2 e0", run(lines[0]));
   }

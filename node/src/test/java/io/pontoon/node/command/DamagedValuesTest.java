@@ -136,8 +136,8 @@ class DamagedValuesTest {
   }
 
   /**
-   * Verifies and undoes the commands that ran on the damaged value, and then damages it
-   * differently.
+   * Checks the effects of the commands that ran on the damaged value, and undoes those commands.
+   * Then damages the value in a new way.
    */
   private void damageAnew(List<Damage.Page> pages) {
     if (store.keyspace.journals().isUndoable()) {
@@ -160,7 +160,8 @@ class DamagedValuesTest {
 
   private String word(CommandSpec row, String type, String name) {
     if (type.equals("key")) {
-      // Commands that overwrite a value get the damaged key less often, or it would not last.
+      // A command that overwrites its key is given the damaged key less often, because overwriting
+      // removes the damage.
       boolean replaces =
           row.isWrite()
               && (name.equals("destination") || row.group().matches("generic|string|bitmap"));
@@ -215,8 +216,8 @@ class DamagedValuesTest {
       throw new AssertionError(words + " has thrown", thrown);
     }
     String text = new String(reply, ISO_8859_1);
-    // A write from an old log entry must replay unchanged, even if its reply then has a wrong
-    // element count.
+    // An old log entry must replay exactly as it first ran. So a write in such an entry may still
+    // reply with a wrong element count.
     boolean mayMiscount =
         isOldEntry && !Store.TABLE.find(words.getFirst()).has(CommandSpec.Flag.READONLY);
     assertTrue(mayMiscount || Replies.isOne(reply), () -> words + " has a malformed reply");
@@ -274,8 +275,9 @@ class DamagedValuesTest {
   }
 
   /**
-   * Removes the reports of leaked pages for a hash with expiring fields. Only the root page of the
-   * expiry times records their page count, so damage to it leaks the other pages.
+   * Filters out the findings of leaked pages if the sample is the hash with expiring fields. That
+   * hash stores its expiry times in pages, and only their root page records how many there are.
+   * Damage to the root page therefore leaks the other pages.
    */
   private static List<Finding> unlessLeaked(List<Finding> findings, PagedSample sample) {
     return findings.stream()

@@ -138,8 +138,8 @@ class LateSamplesTest {
   void aDayOfLateSamplesTakesLinearWork(String order) {
     long tenth = work(order, 8_640);
     long day = work(order, 86_400);
-    // The bound is 25 and not 10, because a day's index of blocks has more leaves. Quadratic work
-    // would give a ratio of 100.
+    // A day has ten times the samples of a tenth, so quadratic work would give a ratio of 100. The
+    // bound is 25 and not 10, because the longer series also has a larger index of blocks.
     assertTrue(day < 25 * tenth, day + " steps for a day, and " + tenth + " for a tenth");
   }
 
@@ -167,7 +167,8 @@ class LateSamplesTest {
   void anOldLogEntryIsRefusedAsItWas() {
     try (Source source = new Source(9, "", "avg", 86_400_000)) {
       source.add(IntStream.range(0, 80_000).mapToObj(i -> 1_000 * i + " 1").toList());
-      // A refused duplicate is charged its bucket's work but runs fast, which keeps this short.
+      // Each refused duplicate counts towards the work limit as if its bucket were recomputed. It
+      // takes little real time, so the test reaches the limit quickly.
       List<String> replies = source.add(Collections.nCopies(2_700, "0 1"));
       assertTrue(replies.getLast().contains("too many samples"), replies.getLast());
     }

@@ -10,9 +10,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Tests the commands of Redis 8 and Valkey 9 against replies recorded from those servers, and their
- * dependence on the clock and the cluster version. {@code NewerConformanceTest} compares with the
- * running servers.
+ * Tests the commands of Redis 8 and Valkey 9 against replies recorded from those servers. It also
+ * tests how the commands depend on the clock and on the cluster version. {@code
+ * NewerConformanceTest} compares with running servers.
  */
 class NewerCommandsTest {
   private final Store store = new Store();

@@ -22,8 +22,8 @@ class ScriptEffectsTest {
   }
 
   /**
-   * A restarted replica has re-executed scripts from its log. That must not make it match later
-   * scripts with the wrong recorded effects.
+   * After a restart, a replica has re-executed some scripts from its log. The follower must still
+   * match each later script with the effects that the leader recorded for that script.
    */
   @ParameterizedTest
   @CsvSource({"1, 0", "0, 1"})

@@ -11,7 +11,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 class KernelsTest {
-  /** Also shows that the JVM options of the launcher let a process load the Vector API. */
+  /** This test also shows that the launcher's JVM options let a process load the Vector API. */
   @Test
   void simdAndScalarKernelsGiveTheSameBits() throws ReflectiveOperationException {
     Kernels simd = SimdWarmUp.load();

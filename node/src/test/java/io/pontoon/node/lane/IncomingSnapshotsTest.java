@@ -56,7 +56,10 @@ class IncomingSnapshotsTest {
     node.settle();
   }
 
-  /** Loading the snapshot a second time would free the state that the replica already uses. */
+  /**
+   * A second load of the snapshot would free the state that the replica already uses from the first
+   * load.
+   */
   @Test
   void aSnapshotWhoseChunksArriveTwiceIsLoadedOnce() {
     arrives(offer);

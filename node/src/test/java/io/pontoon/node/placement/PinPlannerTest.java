@@ -109,8 +109,8 @@ final class PinPlannerTest {
   }
 
   /**
-   * Reports the usages once every ten seconds, for as many windows as a set of slots needs to count
-   * as steadily used.
+   * Reports the usages once every ten seconds. It repeats this for {@code STEADY_WINDOWS} windows,
+   * after which the slots count as steadily used.
    */
   private void runRarely(List<SlotUsage> usages) {
     for (int i = 0; i < UsageHistory.STEADY_WINDOWS; i++) {

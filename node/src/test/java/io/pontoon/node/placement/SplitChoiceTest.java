@@ -99,8 +99,8 @@ final class SplitChoiceTest {
   }
 
   /**
-   * Node 1 leads groups 1 and 7 on the same lane, and group 1 has a hot slot. No other group has so
-   * little load that swapping leaders would help.
+   * Node 1 leads groups 1 and 7 on the same lane. Group 1 has a hot slot, and group 7 is quiet.
+   * Every other group has some load, so swapping leaders would not relieve the lane.
    */
   @Test
   void aQuietGroupIsNotSplitForAHotSlotOnItsLane() {

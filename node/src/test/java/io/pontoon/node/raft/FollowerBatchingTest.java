@@ -188,8 +188,9 @@ final class FollowerBatchingTest {
   }
 
   /**
-   * A follower that refuses its vote to a candidate with a shorter log must campaign after the
-   * plain election timeout. Any extra delay would lengthen the failover.
+   * A follower has refused its vote to a candidate with a shorter log. The follower must then
+   * campaign itself after the plain election timeout, because any extra delay would lengthen the
+   * failover.
    */
   @Test
   void aFollowerThatRejectsAShorterLogCampaignsWithoutFurtherDelay() {

@@ -44,8 +44,8 @@ class ApplyDependsOnTheLogTest {
   private static final int STEPS = Integer.getInteger("replicas.steps", 4_000);
 
   /**
-   * The length of one history. It is limited, because the state and the time for each digest grow
-   * with every step.
+   * The number of steps in one random history. It is limited because every step enlarges the state,
+   * which makes each digest slower.
    */
   private static final int STEPS_OF_HISTORY = 4_000;
 

@@ -82,8 +82,8 @@ final class BatchBoundsTest {
   }
 
   /**
-   * Counts how often one command announces that it will pause the lane, under a clock that runs
-   * very fast.
+   * Runs the command {@code line} under a very fast clock. Returns how often the command announces
+   * that its long work will block the lane.
    */
   private long announcementsDuring(String setup, String line) {
     group.clusterVersion(ClusterVersion.COUNTED_WORK);

@@ -9,8 +9,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests a stream's consumer group with two blocked consumers: the first waits to be told that it
- * may read, and the second reads as soon as it is woken.
+ * Tests a stream's consumer group with two blocked consumers. The first consumer only waits for a
+ * notice that it may read. The second consumer's read is executed as soon as an entry arrives.
  */
 final class ConsumerTurnsTest {
   private static final String READ = "GROUP g c BLOCK 0 STREAMS s >";

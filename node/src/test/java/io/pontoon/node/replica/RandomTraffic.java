@@ -46,8 +46,8 @@ final class RandomTraffic {
   private static final String CALL = "return {redis.pcall(unpack(ARGV)), math.random(9)}";
 
   /**
-   * The commands whose replies differ between replicas. They are often chosen for nesting in other
-   * commands, where such a reply could affect the replicated state.
+   * The commands whose replies differ between replicas. The generator often nests them in other
+   * commands, because a nested reply could wrongly affect the replicated state.
    */
   private static final List<String> UNLIKE =
       List.of("scan", "keys", "randomkey", "object|idletime", "object|freq", "memory|usage");
@@ -267,8 +267,8 @@ final class RandomTraffic {
   }
 
   /**
-   * Generates the commands that a router sends for a script that it runs itself. They may include
-   * reads of all keys.
+   * Generates the commands that a router sends to a group after the router has run a script itself.
+   * The commands may include reads of all keys.
    */
   private List<byte[]> planned() {
     Conditions conditions = new Conditions(group.now - random.nextInt(3), random.nextInt(2), 3);

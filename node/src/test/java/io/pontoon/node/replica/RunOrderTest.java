@@ -102,8 +102,8 @@ class RunOrderTest {
   }
 
   /**
-   * The router has already reserved the key for its next batch when it resends the previous batch,
-   * whose reply was late.
+   * The reply to a batch is late, so the router resends the batch. By then, the router has reserved
+   * the same key for its next batch. The resent batch must not wait for that reservation.
    */
   @Test
   void aRepeatedBatchDoesNotWaitForItsOwnSessionsReservation() {

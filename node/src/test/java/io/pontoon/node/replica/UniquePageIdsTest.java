@@ -85,7 +85,8 @@ class UniquePageIdsTest {
     String reply = group.write(prepare(1, 0, "sadd {k}a" + members("m"), "spop {k}a 3"));
     group.clusterVersion(committedAt);
     if (preparedAt == 10) {
-      // This new set takes the page ID that the transaction's trial execution used.
+      // The transaction's trial execution used a page ID. This new set takes the same ID before the
+      // commit.
       group.write(exec("sadd {k}b" + members("n")));
     }
     group.write(commit(1));

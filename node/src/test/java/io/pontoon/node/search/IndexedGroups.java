@@ -212,8 +212,8 @@ final class IndexedGroups implements AutoCloseable {
   }
 
   /**
-   * Relocates all memory cells, as a compaction may do between any two steps of a query. That fails
-   * if the compaction cannot find a cell.
+   * Relocates the memory cells of all indexes, as a compaction may do between any two steps of a
+   * query. Throws if an index has a cell that the compaction cannot relocate.
    */
   private void moveAllCells() {
     for (Group group : groups) {

@@ -172,7 +172,7 @@ class SearchBoundsTest {
     assertThrows(IllegalStateException.class, () -> overtaken.step(new Budget(Budget.SLICE)));
   }
 
-  /** Changes a key as if a query were open, so that the index has not read it yet. */
+  /** Changes a key without updating the index, as happens while a query is open. */
   private void change(String... command) {
     group.store.run(command);
     group.states.put(command[1], State.CHANGED);

@@ -19,8 +19,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Compares random queries with a scan of all documents, between random writes. The same documents
- * are in one group and in five on two lanes, whose replies must be equal, scores included.
+ * Compares the results of random queries with a scan of all documents, and makes random writes
+ * between the queries. The documents are stored twice: in a single group, and spread over five
+ * groups on two lanes. Both setups must give the same replies, including the scores.
  */
 @Tag("integration")
 class SearchModelTest {

@@ -12,8 +12,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * A query that enumerates the documents of its most selective condition returns the same rows as a
- * full scan, with work proportional to the matches.
+ * A query can start from the documents that match its most selective condition. It must then return
+ * the same rows as a full scan, and its work must be proportional to the number of matches.
  */
 class SelectiveQueriesTest {
   private static final int SIZE = 20_000;

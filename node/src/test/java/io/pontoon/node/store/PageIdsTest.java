@@ -14,8 +14,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * A page ID counts as used exactly while its slot has a page with that ID, or an undo can restore
- * such a page.
+ * A page ID counts as used if its slot has a page with that ID, or if an undo can restore such a
+ * page. Otherwise the ID is free.
  */
 class PageIdsTest {
   private static final int SLOT = 7;

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 final class SwappedDatabasesTest {
   private static final int DATABASES = 4;
 
-  /** The key names. The last one begins with the bytes that encode a database in a stored name. */
+  /** The key names. The last name looks like the stored name of a key in database 2. */
   private static final List<byte[]> KEYS =
       List.of(new byte[0], "a".getBytes(ISO_8859_1), Database.named(2, "a".getBytes(ISO_8859_1)));
 

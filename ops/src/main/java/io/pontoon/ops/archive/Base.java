@@ -17,9 +17,12 @@ public record Base(BaseName name, Manifest manifest) {
   }
 
   /**
-   * Whether the cut can be replayed from this base, because no group's position in it is before the
-   * base's. A group that the base lacks is allowed only if it is newer: IDs only grow, so it was
-   * already removed if the base has a higher ID.
+   * Whether the cut {@code later} can be replayed from this base. In every group, the cut's log
+   * index must be at or after the base's.
+   *
+   * <p>The cut may also have a group that the base lacks, if that group was created after the base.
+   * Group IDs only grow, so such a group has a higher ID than all of the base's groups. A missing
+   * group with a lower ID was removed before the base was taken.
    */
   public boolean precedes(Cut later) {
     SortedMap<Integer, Long> indexes = cut().indexes();

@@ -92,8 +92,9 @@ public record Branch(LogName first, LogName second) {
     }
 
     /**
-     * Whether the two sides have different histories. Two long sides with different range numbers
-     * count as different, because they have no entries in common to compare.
+     * Whether this side and {@code other} have different histories. Sides with different range
+     * numbers have no common entries to compare. They count as different if both have at least
+     * {@link #OBJECTS_COMPARED} objects.
      */
     boolean contradicts(Side other) {
       return (Math.min(objects, other.objects) == OBJECTS_COMPARED && !ranges.equals(other.ranges))
@@ -111,8 +112,8 @@ public record Branch(LogName first, LogName second) {
     }
 
     /**
-     * Whether a later cut has a lower log index than an earlier cut in some group, as happens if it
-     * comes from an idle clone of the cluster.
+     * Whether {@code cut} is clearly later than {@code earlier}, and yet has a lower log index in
+     * some group. That happens if {@code cut} comes from an idle clone of the cluster.
      */
     private static boolean lacks(Cut cut, Cut earlier) {
       Map<Integer, Long> indexes = cut.indexes();

@@ -86,9 +86,10 @@ public final class Catalog {
   }
 
   /**
-   * As {@link #readNewest(Timeline)}, but lists again while the log ends before a sequence number
-   * that was seen earlier. An archiver that continued an incomplete listing would create a {@link
-   * Branch}. The tries are bounded, because the objects may really be lost.
+   * As {@link #readNewest(Timeline)}, but repeats the listing if the log ends before {@code
+   * seenSequence}, a sequence number that the caller has seen earlier. Such a listing is
+   * incomplete, and an archiver that continued from it would create a {@link Branch}. The number of
+   * tries is limited, because the objects may really be lost.
    */
   public static Catalog readNewest(Timeline timeline, long seenSequence) throws IOException {
     Catalog catalog = readNewest(timeline);
@@ -115,8 +116,9 @@ public final class Catalog {
   }
 
   /**
-   * Reads the manifests of these bases. The bases were listed before the log, and their manifests
-   * are read after it, so the listing contains the log that each readable base needs.
+   * Lists the log objects, and then reads the manifests of the bases in {@code names}. The caller
+   * has already listed those bases. This order ensures that the listing contains the log of every
+   * base whose manifest can still be read.
    */
   private void read(List<BaseName> names, String after) throws IOException {
     timeline.entries(after).forEachOrdered(this::add);
@@ -133,8 +135,8 @@ public final class Catalog {
   }
 
   /**
-   * Moves a base into a range of its own if a gap in the log began before the log had reached the
-   * base's time.
+   * Finds each base that is newer than the last log object before a gap, and moves the base into a
+   * range of its own. The log never reached the time of such a base.
    */
   private void separateUnreachedBases() {
     for (int i = ranges.size() - 2; i >= 0; i--) {
@@ -160,9 +162,9 @@ public final class Catalog {
   }
 
   /**
-   * Whether a log object has the same sequence number and run as the one that the marker names, but
-   * a different name. It must have been renamed, because a run stores only one object under each
-   * number.
+   * Whether a log object has been renamed. It has if its sequence number and run ID match the
+   * marker's log object, but its name differs. An archiver run stores only one object under each
+   * sequence number.
    */
   private boolean isRenamed(LogName log) {
     return marked != null
@@ -202,8 +204,9 @@ public final class Catalog {
   }
 
   /**
-   * Whether a missing base was pruned. Pruning records its deletions in a marker; if a full store
-   * prevented that, they are inferred from the remaining objects.
+   * Whether a missing base was pruned, as opposed to lost. Pruning normally records its deletions
+   * in a marker. A full store can prevent that, so a base also counts as pruned if the log objects
+   * up to it are gone.
    */
   private boolean wasPruned(BaseName missing) throws IOException {
     return !marker.bases().contains(missing)
@@ -315,9 +318,9 @@ public final class Catalog {
   }
 
   /**
-   * The pauses (periods without restorable points) of a range that has a base, the oldest first.
-   * The marker lists the newest ones. For older ones, the log objects are read whose names show an
-   * archiver restart or a long interval.
+   * The pauses (periods without restorable points) of a range, the oldest first. The range must
+   * have a base. The marker lists the newest pauses. To find older ones, this method reads each log
+   * object whose name shows an archiver restart or a long interval.
    */
   public List<Pause> pauses(Range range) throws IOException {
     Set<Pause> pauses = new HashSet<>(marker.pausesOf(range));
@@ -349,8 +352,8 @@ public final class Catalog {
   }
 
   /**
-   * The newest base whose replay needs this log object; the oldest base if the object precedes all
-   * bases.
+   * The newest base whose replay needs this log object. If the log object precedes all bases,
+   * returns the oldest base.
    */
   public Base baseOf(LogName log) {
     List<Base> bases = bases();
@@ -373,8 +376,8 @@ public final class Catalog {
   }
 
   /**
-   * Passes to {@code then} each flush of the range whose preceding state can be restored, the
-   * oldest first.
+   * Passes the range's flushes to {@code then}, the oldest first. A flush is left out if the state
+   * just before it cannot be restored.
    */
   public void flushes(Range range, Consumer<Flush> then, Consumer<IOException> onDamage)
       throws IOException {

@@ -19,7 +19,7 @@ public record Marker(String log, List<String> manifests, List<Pause> pauses) {
 
   /**
    * The marker's pauses that belong to a range. A pause that began before the range is excluded,
-   * even if a wrong clock made it overlap the range.
+   * even if a wrong clock makes the pause appear to overlap the range.
    */
   public List<Pause> pausesOf(Range range) {
     return pauses.stream().filter(pause -> pause.from() >= range.logs().getFirst().time()).toList();

@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 public final class Pruning {
   /**
-   * How long after a later base was taken the manifest of a replaced archiver's base may still
-   * arrive.
+   * How late the manifest of a base may still arrive from an archiver that has been replaced. The
+   * time counts from a later base. Until it has passed, pruning keeps the unfinished base.
    */
   private static final long LATE_UPLOAD_MILLIS = 3_600_000;
 
@@ -106,8 +106,8 @@ public final class Pruning {
         timeline.markPruned(oldest);
       }
     } catch (StoreException failed) {
-      // A full store rejects the marker, but must still be pruned. Readers then report lost objects
-      // until pruning has ended.
+      // A full store rejects the marker, but pruning must continue in order to free space. Without
+      // the marker, readers report the pruned objects as lost until pruning has ended.
     }
   }
 
@@ -124,9 +124,9 @@ public final class Pruning {
   }
 
   /**
-   * Deletes the unfinished bases before this one. An archiver takes one base at a time, so they
-   * will never finish. Before a base is deleted, its manifest is requested by name, because a
-   * listing may omit an existing one.
+   * Deletes the unfinished bases before {@code later}. An archiver takes one base at a time, so
+   * those bases will never be finished. A listing may omit a manifest that exists, so each base's
+   * manifest is first requested by name.
    */
   private void deleteUnfinishedBefore(BaseName later) throws IOException {
     for (Map.Entry<BaseName, List<String>> base : objects.entrySet()) {
@@ -160,8 +160,9 @@ public final class Pruning {
    */
   private boolean isIntact(Base base) throws IOException {
     progress.accept("checking the base of " + Times.shown(base.name().time()));
-    // If two log objects have the anchor's number, one is a replaced archiver's late upload, and
-    // the log may continue from either.
+    // If two log objects have the anchor's sequence number, one of them is a late upload of a
+    // replaced archiver. The log may continue from either object, so the base does not count as
+    // intact.
     if (timeline.firstNames(LogName.prefix(base.name().sequence()), "").size() != 1) {
       return false;
     }

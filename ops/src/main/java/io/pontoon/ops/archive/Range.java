@@ -41,10 +41,11 @@ public record Range(List<LogName> logs, List<Base> bases) {
   }
 
   /**
-   * The bases from which the point before a flush can be replayed, the newest first. A base that
-   * has none of the flush's groups may have been taken after they were removed, so it is accepted
-   * only if it is not newer than {@code listedIn}. The flush's own time is not compared, because it
-   * comes from a leader's clock.
+   * The bases from which the state before a flush can be replayed, the newest first.
+   *
+   * <p>A base that has none of the flush's groups may have been taken after those groups were
+   * removed. Such a base is accepted only if it is not newer than {@code listedIn}. The flush's own
+   * time is not used for this test, because it comes from a leader's clock.
    *
    * @param listedIn the log object that lists the flush
    */

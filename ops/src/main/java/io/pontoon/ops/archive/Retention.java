@@ -7,13 +7,13 @@ import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * How much history pruning keeps. A base expires only if it is old enough by the clock, and the log
- * after it also covers the retention period. A long interval without log objects may be a clock
- * jump, so it does not count towards that period.
+ * How much history pruning keeps. A base expires only if two conditions hold: the clock says that
+ * the base is older than the retention period, and the log after the base spans that period. A long
+ * interval between log objects may be a clock jump, so it does not count towards the span.
  *
  * @param millis the period that stays restorable
  * @param now the time by the caller's clock
- * @param measuredMillis for how long a monotonic clock has seen no log object being stored
+ * @param measuredMillis the time for which no log object has been stored, by a monotonic clock
  */
 @NullMarked
 public record Retention(long millis, long now, long measuredMillis) {

@@ -19,11 +19,11 @@ final class OldDumps {
   private OldDumps() {}
 
   /**
-   * Whether a dump without options comes from a cluster that announced Redis 7.4.0. That is so if
-   * it is older than release 0.6.0, or it has indexes on JSON and all of them were created under
-   * that version.
+   * Whether a dump without options comes from a cluster that announced Redis 7.4.0. That is true of
+   * every dump from before release 0.6.0. For a later dump, it is true if the dump has search
+   * indexes on JSON, and all of them were created while Redis 7.4.0 was announced.
    *
-   * @param catalog the value of its search catalog's field; empty if it has none
+   * @param catalog the dump's encoded search catalog; empty if the dump has none
    */
   static boolean announcedRedis7(long time, String catalog) {
     if (time > 0 && time < RELEASE_0_6_0.toEpochMilli()) {

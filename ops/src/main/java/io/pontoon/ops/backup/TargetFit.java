@@ -35,8 +35,8 @@ import java.util.UUID;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Refuses a cluster that could hold only part of a dump, before the restore changes anything.
- * Checks that the user lacks the permission for are skipped.
+ * Checks that a cluster can hold all of a dump, before the restore changes anything. A check is
+ * skipped if the user lacks the permission for it.
  */
 @NullMarked
 public final class TargetFit implements Snapshots.Keys {
@@ -85,8 +85,9 @@ public final class TargetFit implements Snapshots.Keys {
   }
 
   /**
-   * Whether the cluster version is below {@code version}. Only writes are refused at a lower
-   * version, so this probes by deleting from a key that does not exist.
+   * Whether the cluster version is below {@code version}. A cluster with a lower version refuses
+   * only the writes of the newer data types. So this method sends a harmless write: it deletes from
+   * a key that does not exist.
    */
   private static boolean lacksVersion(Endpoint target, int version) {
     try (SourceServer server = new SourceServer(target)) {
@@ -100,8 +101,9 @@ public final class TargetFit implements Snapshots.Keys {
   }
 
   /**
-   * The number of replicas of each key. A small cluster has fewer replicas than its replication
-   * factor, and a moving group more.
+   * The number of replicas of each key. It is the lower of the replication factor and one group's
+   * actual replica count. A small cluster has fewer replicas than its replication factor, and a
+   * group that is being moved has more for a while.
    */
   private static long replicas(SourceServer server) {
     Reply cluster = server.call("REPLICAS");

@@ -84,8 +84,9 @@ final class ArchiveCommand implements Runnable {
   }
 
   /**
-   * Converts a failure to exit code 1 if an intact archive lacks what was requested or its store
-   * stays unavailable, and to 10 if the archive cannot be read.
+   * Converts a failure to an exception with an exit code. The code is 1 if an intact archive lacks
+   * what was requested, or if the store stays unavailable. The code is 10 if the archive cannot be
+   * read.
    */
   static StartupException failure(String verb, IOException failed) {
     String message = verb + ": " + ErrorText.of(failed);
@@ -425,8 +426,9 @@ final class ArchiveCommand implements Runnable {
     }
 
     /**
-     * Whether another timeline has a later restorable point than {@code doomed}. The others are
-     * read first, so that {@code doomed} appears newest if it is still being written.
+     * Whether another timeline has a later restorable point than {@code doomed}. The timeline
+     * {@code doomed} is read last. So if an archiver is still writing to it, it has the latest
+     * point and the result is false.
      */
     private static boolean isSuperseded(Timeline doomed) throws IOException {
       long latest = 0;
@@ -493,8 +495,8 @@ final class ArchiveCommand implements Runnable {
     }
 
     /**
-     * Waits for a running archiver to store the writes so far. Returns its lag, or an empty text if
-     * archiving is off.
+     * Waits for a running archiver to store the writes so far. Returns the archiver's lag in
+     * seconds, or an empty text if archiving is off.
      */
     private static String awaitLastWrites(ClusterPort cluster) {
       long began = Clock.system().monotonicNanos();

@@ -42,8 +42,9 @@ public final class SecretFile {
   }
 
   /**
-   * Adds the generated secret to the settings, unless they name one. A cluster that was created
-   * without one gets none, because other processes may have joined it.
+   * Adds the generated secret file to the settings, unless the settings already name a secret file.
+   * An existing cluster that was created without a secret gets none, because other processes may
+   * have joined the cluster without one.
    */
   public static void turnOn(Path dir, Map<String, String> settings) throws StartupException {
     boolean isNew = !Files.exists(dir.resolve(Layout.FILE));

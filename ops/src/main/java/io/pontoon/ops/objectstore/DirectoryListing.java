@@ -32,9 +32,9 @@ final class DirectoryListing {
   }
 
   /**
-   * Reads the listing. A scan of a directory can miss a new file and see a newer one, which would
-   * look like a lost log object. A second scan therefore adds any missed names that sort before the
-   * greatest name of the first scan.
+   * Reads the listing. A scan of a directory can miss a new file and yet see a newer one. The
+   * missed file would then look like a lost log object. So a second scan adds the missed names, up
+   * to the greatest name that the first scan found.
    */
   List<Entry> read() throws IOException {
     String directory = prefix.substring(0, prefix.lastIndexOf('/') + 1);

@@ -65,7 +65,9 @@ public final class ObjectStores {
         isBare && (url.matches("(?s)[^/]*:.*") || ALMOST_URL.matcher(url).matches());
     if ((resemblesUrl || (isBare && expectsS3)) && !Files.isDirectory(directory)) {
       throw mistyped(url);
-    } else if (resemblesUrl) { // Release 0.5.0 may have created an archive here.
+    } else if (resemblesUrl) {
+      // The directory exists, so accept it: release 0.5.0 may have created an archive under this
+      // mistyped URL.
       log.warn(
           "{} is used as a local directory, because it exists; for S3 write s3://bucket/prefix",
           directory);

@@ -110,8 +110,9 @@ final class S3Clients {
   }
 
   /**
-   * Where a web identity token is exchanged; null for Amazon's service. A compatible store has its
-   * own token service at its endpoint, and a token that is meant for it must not reach Amazon.
+   * The endpoint at which a web identity token is exchanged for credentials; null for Amazon's
+   * service. An S3-compatible store has its own token service at the store's endpoint. A token that
+   * is meant for such a store must not be sent to Amazon.
    */
   @Nullable URI stsEndpoint() throws StartupException {
     String own = variable("AWS_ENDPOINT_URL_STS");

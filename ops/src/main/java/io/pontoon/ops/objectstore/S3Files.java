@@ -138,7 +138,8 @@ public final class S3Files implements AutoCloseable {
     try {
       client.abortMultipartUpload(abort -> abort.bucket(location.bucket()).key(key).uploadId(id));
     } catch (SdkException | S3Credentials.UnobtainableException alsoFailed) {
-      // The caller reports the upload's own failure, which has the same cause.
+      // Ignored: the abort probably failed for the same reason as the upload, and the caller
+      // reports the upload's failure.
     }
   }
 

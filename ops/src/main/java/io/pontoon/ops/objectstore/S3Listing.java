@@ -10,9 +10,9 @@ import software.amazon.awssdk.services.s3.model.ListObjectsV2Request;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
 
 /**
- * The pages of one listing. The SDK's paginator ends silently at a truncated page that has no
- * continuation token, which some compatible stores send. This class continues after the last key
- * instead, and fails if that brings nothing new.
+ * The pages of one listing. Some S3-compatible stores send a truncated page without a continuation
+ * token, and the SDK's paginator then ends silently. This class instead requests the keys after the
+ * last one received. It fails if that request returns no new key.
  */
 @NullMarked
 final class S3Listing {

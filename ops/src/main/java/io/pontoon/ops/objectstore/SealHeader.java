@@ -95,8 +95,9 @@ record SealHeader(
   }
 
   /**
-   * The header's checksum. It is computed with the expected magic number instead of the stored one,
-   * so that an object whose magic number is damaged is not mistaken for another program's.
+   * The header's checksum. It is computed over the expected magic number instead of the stored one.
+   * So the checksum still matches if only the magic number is damaged, which shows that the object
+   * is not another program's.
    */
   private static int checksum(ByteBuffer header, int end) {
     CRC32C crc = new CRC32C();

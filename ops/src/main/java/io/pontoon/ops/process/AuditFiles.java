@@ -37,7 +37,8 @@ final class AuditFiles implements AuditLog.Output {
    */
   @Override
   public void append(boolean isChange, String line) throws IOException {
-    if (!Files.isDirectory(dir)) { // An existing directory may be shared with a log collector.
+    // Leave an existing directory's permissions alone: a log collector may need to read it.
+    if (!Files.isDirectory(dir)) {
       PrivateFiles.createDirectory(dir);
     }
     Path file = dir.resolve(isChange ? "changes.log" : "access.log");

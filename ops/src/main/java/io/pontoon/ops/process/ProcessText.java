@@ -40,8 +40,9 @@ public final class ProcessText {
   }
 
   /**
-   * Returns {@code decoded} unchanged if it does not match the end of the command line, as when it
-   * comes from an argument file.
+   * Returns the last words of {@code commandLine}, which correspond to the arguments in {@code
+   * decoded}. If they do not match, returns {@code decoded} unchanged. That happens if the
+   * arguments came from an argument file.
    */
   public static String[] arguments(String[] decoded, List<String> commandLine) {
     int first = commandLine.size() - decoded.length;

@@ -8,9 +8,10 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Lets a rolling update repair a StatefulSet in which no pod works, as after an install with a
- * wrong image. Kubernetes replaces one pod and waits until it is ready, but a node cannot be ready
- * without a majority. The new pod therefore reports itself as ready while none of the old pods is
- * ready, because the update then cannot take down a serving node.
+ * wrong image. Kubernetes replaces one pod and waits until that pod is ready. But a node cannot be
+ * ready without a majority, so the update would never continue. The new pod therefore reports
+ * itself as ready while none of the old pods is ready. That is safe, because the update then has no
+ * serving node to take down.
  */
 @NullMarked
 final class RolloutRepair {

@@ -10,9 +10,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The nodes as {@code pontoon status} shows them. {@code NODES} includes the meta group in a node's
- * role and counts; here the meta group has its own column, so that the counts agree with {@code
- * SHARDS}.
+ * The table of nodes that {@code pontoon status} shows. The command {@code NODES} includes the meta
+ * group in a node's role and group counts. This table gives the meta group a column of its own
+ * instead, so that the counts agree with the command {@code SHARDS}.
  */
 @NullMarked
 final class NodeTable {

@@ -153,7 +153,10 @@ public final class Shell {
     return reply.isError() || failsInside ? Outcome.FAILED : Outcome.DONE;
   }
 
-  /** Rewrites {@code SET key value seconds}, which Redis rejects, with {@code EX}. */
+  /**
+   * Rewrites {@code SET key value seconds}, which Redis rejects, to {@code SET key value EX
+   * seconds}.
+   */
   static List<String> withExpiryOption(List<String> words) {
     return words.size() == 4
             && Words.lower(words, 0).equals("set")

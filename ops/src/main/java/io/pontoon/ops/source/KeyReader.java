@@ -104,8 +104,8 @@ public final class KeyReader implements AutoCloseable {
   }
 
   /**
-   * Checks the user's permissions by trying each read command in each database, on a key name that
-   * only the ACL pattern {@code ~*} matches.
+   * Checks that the user may read all keys, by trying each read command in each database. The
+   * commands name an unusual key, which only the ACL pattern {@code ~*} matches.
    *
    * @throws SourceException naming the missing permission
    */
@@ -148,7 +148,8 @@ public final class KeyReader implements AutoCloseable {
   private boolean exists(HostPort place, int database) {
     try (RespConnection connection = source.at(place).connect(TIMEOUT_MILLIS)) {
       Reply reply = connection.call("SELECT", Integer.toString(database));
-      // After any other error, it is unknown whether the database exists.
+      // Only one kind of error proves that the database does not exist. Any other error leaves that
+      // unknown.
       if (reply.isError() && !NO_SUCH_DATABASE.matcher(reply.utf8()).find()) {
         throw refused(place, "INFO, and SELECT " + database + ",", reply);
       }
@@ -251,7 +252,8 @@ public final class KeyReader implements AutoCloseable {
             again.add(i);
           } else {
             long base = isAbsolute ? 0 : Clock.system().wallMillis();
-            // A key that was created between the TTL command and DUMP is treated as absent.
+            // A TTL of -2 means that the key did not exist. Treat it as absent, even if it was
+            // created before DUMP ran.
             Reply dump = time.number() == -2 ? Reply.of('$', null) : replies.getLast();
             to.accept(i, dump, time.number() < 0 ? -1 : base + time.number());
           }
@@ -400,8 +402,8 @@ public final class KeyReader implements AutoCloseable {
   }
 
   /**
-   * Whether the caller can continue after this error: PEXPIRETIME is unknown, the value is too
-   * large for DUMP, or the key has just changed.
+   * Whether the caller can continue after this error. It can if it has asked for errors, if the
+   * server lacks PEXPIRETIME, if the value is too large for DUMP, or if the key has just changed.
    */
   private static boolean isTolerated(Read command, String error) {
     return command.returnsErrors
@@ -421,8 +423,8 @@ public final class KeyReader implements AutoCloseable {
   }
 
   /**
-   * Throws once retries have lasted too long. The time counts from the first failure, which may
-   * itself be a long timeout.
+   * Throws once the retries have lasted too long. The time counts from the end of the first failed
+   * attempt, because that attempt may itself have been a long timeout.
    */
   private void giveUpAfter(Timer stuck, int round, String why) {
     if (round == 0) {

@@ -20,8 +20,9 @@ public final class ReplicaFeed implements AutoCloseable {
   private static final int RETRY_MILLIS = 200;
 
   /**
-   * The interval between acknowledgements to the source. They are repeated because, after a
-   * diskless snapshot, the source sends no writes until it gets one, and it may miss the first.
+   * The interval between acknowledgements to the source. After a diskless snapshot, the source
+   * sends no writes until it gets an acknowledgement. The source may miss the first
+   * acknowledgement, so they are repeated.
    */
   private static final int ACKNOWLEDGE_MILLIS = 200;
 
@@ -122,8 +123,9 @@ public final class ReplicaFeed implements AutoCloseable {
   }
 
   /**
-   * Fails if the source's replication history has changed. A new snapshot would replace the
-   * imported keys, which may be the only copy that is left.
+   * Fails if the source has a new replication history, as after a restart. The import would
+   * otherwise replace Pontoon's keys with a new snapshot, although Pontoon may have the only
+   * remaining copy of the old data.
    */
   private void requireSameHistory(String newId) {
     try (SourceServer server = new SourceServer(from)) {
@@ -171,8 +173,8 @@ public final class ReplicaFeed implements AutoCloseable {
   private void acknowledge(ReplicaLink source) {
     try {
       while (!isClosed) {
-        // Acknowledge one byte less than was applied, so that FAILOVER never chooses the importer:
-        // it promotes the first replica that has acknowledged everything.
+        // Redis's FAILOVER promotes the first replica that has acknowledged everything. Acknowledge
+        // one byte less than was applied, so that FAILOVER never chooses the importer.
         source.acknowledge(Math.max(0, applied.getAsLong() - 1));
         Timer.pause(ACKNOWLEDGE_MILLIS);
       }

@@ -64,7 +64,8 @@ final class ReplicaLink implements AutoCloseable {
   Start start(String id, long received) throws IOException {
     require("REPLCONF", "listening-port", "0");
     require("REPLCONF", "capa", "eof", "capa", "psync2");
-    connection.call("REPLCONF", "version", VALKEY_VERSION); // Redis's error is ignored
+    // Only Valkey knows this option. Redis replies with an error, which is ignored.
+    connection.call("REPLCONF", "version", VALKEY_VERSION);
     String answer = require("PSYNC", id, id.equals("?") ? "-1" : Long.toString(received + 1));
     String[] words = answer.split(" ", -1);
     if (words[0].equals("CONTINUE") && !id.equals("?")) {

@@ -24,7 +24,10 @@ public final class Source implements AutoCloseable {
   private SourceServer asked;
   private volatile ClusterNodes nodes;
 
-  /** The id of the node that the user named. That node is always reached at the user's address. */
+  /**
+   * The ID of the cluster node that the user named. The import always connects to that node at the
+   * address that the user gave.
+   */
   private volatile String seedId = "";
 
   private Source(SentinelLookup lookup, SourceServer asked, boolean isCluster) {
@@ -131,9 +134,9 @@ public final class Source implements AutoCloseable {
   }
 
   /**
-   * The cluster as each of its reachable masters sees it; empty if the source is not a cluster. A
-   * node shows only its own migrations, and a partitioned node does not know that it has been
-   * replaced.
+   * The cluster as each of its reachable masters sees it; empty if the source is not a cluster. One
+   * node's view is not enough: a node shows only its own slot migrations, and a partitioned master
+   * does not know that it has been replaced.
    */
   List<ClusterNodes> viewsOfMasters() {
     List<ClusterNodes> views = new ArrayList<>();

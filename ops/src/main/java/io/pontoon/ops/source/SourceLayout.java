@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Which servers hold a source's keys at one moment. A comparison of the source with Pontoon proves
- * nothing if the layout changes meanwhile: it may have read a former master, or missed a key that
- * moved.
+ * nothing if the layout changes meanwhile. The comparison may then have read a former master, or
+ * missed a key that moved.
  *
  * @param trouble why the layout is unknown; null if it is known
  */

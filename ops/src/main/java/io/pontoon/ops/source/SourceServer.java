@@ -114,9 +114,9 @@ public final class SourceServer implements AutoCloseable {
   }
 
   /**
-   * The server's mode, such as cluster or sentinel, from HELLO or else from INFO. One of the two
-   * always works: every user may send HELLO, and a server without HELLO has no ACLs that could
-   * forbid INFO.
+   * The server's mode, such as cluster or sentinel. It is read from HELLO, or from INFO if the
+   * server lacks HELLO. Permissions cannot prevent this: every user may send HELLO, and a server
+   * that is too old for HELLO has no ACLs.
    */
   private String mode() {
     String mode = hello("mode");

@@ -22,8 +22,8 @@ final class AofGaps implements Consumer<SourceCommand> {
   private static final String REMEDY = "run BGREWRITEAOF first, or import from the server";
 
   /**
-   * The maximum size of {@code headers}. The file is refused anyway if it has that many filters
-   * without data.
+   * The maximum size of {@code headers}. Further filters need not be tracked, because a file with
+   * that many cuckoo filters without data is refused anyway.
    */
   private static final int HEADERS_MAX = 1_000;
 
@@ -32,7 +32,10 @@ final class AofGaps implements Consumer<SourceCommand> {
   private final Set<Replay> replayed = EnumSet.noneOf(Replay.class);
   private final Set<String> gaps = new TreeSet<>();
 
-  /** The cuckoo filters that have a header but no data yet. A rewritten AOF has both. */
+  /**
+   * The cuckoo filters whose header has been read, but whose data has not. In a rewritten AOF, the
+   * data follows the header.
+   */
   private final Set<Key> headers = new HashSet<>();
 
   AofGaps(ImportOptions options, TransferReport report) {

@@ -37,7 +37,8 @@ final class AofSurvey implements Consumer<SourceCommand> {
     hasCommands = true;
     String unsupported = command.unsupported(database);
     if (unsupported != null) {
-      if (!skips || !command.isSkippable(database)) { // skipped ones are counted later
+      // Commands that will be skipped are not reported here; they are counted later.
+      if (!skips || !command.isSkippable(database)) {
         report.notTaken(unsupported, "");
       }
     } else if (command.spec() == null) {

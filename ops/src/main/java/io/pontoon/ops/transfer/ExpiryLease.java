@@ -46,8 +46,9 @@ final class ExpiryLease implements AutoCloseable {
   private boolean isShared;
 
   /**
-   * The value of Pontoon's expiry pause option before this lease. It is restored on close if it may
-   * belong to another import that has not had time to renew it.
+   * The value that Pontoon's expiry pause option had before this lease. Another import may have
+   * just written that value, and may still be running. If the value is recent enough for that,
+   * closing this lease restores it.
    */
   private long earlier;
 
@@ -126,8 +127,9 @@ final class ExpiryLease implements AutoCloseable {
           time.isError() ? Clock.system().wallMillis() : time.parts().getFirst().number() * 1000;
       String current = current();
       if (current.matches("[0-9]{1,18}") && !written.contains(current)) {
-        // A value from before this lease may come from a killed import. A running import is
-        // recognized when it renews the value.
+        // Another import has written this value. A value from before this lease proves nothing,
+        // because that import may have been killed. Only a value written during this lease shows
+        // that another import is running.
         isShared |= isHeld && Long.parseLong(current) > now;
         earlier = isHeld ? earlier : Long.parseLong(current);
         lapses.addAndGet(isHeld && current.equals("0") ? 1 : 0);

@@ -24,8 +24,8 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compares a file with Pontoon, in both directions. The file does not hold the final value of a key
- * that an AOF's commands change, so such a key is allowed in Pontoon, but its value is not
+ * Compares a file with Pontoon, in both directions. If an AOF's commands change a key, the file
+ * does not hold the key's final value. Such a key may exist in Pontoon, but its value is not
  * compared.
  */
 @NullMarked
@@ -42,8 +42,8 @@ final class FileComparison implements Snapshots.Keys {
   /** Collects the keys of one snapshot that must be copied again. */
   private record Repairs(StaleKeys stale, KeySet keys) {
     /**
-     * Whether to copy the key again. Every key with links is copied, because links cannot be
-     * compared with a snapshot.
+     * Decides whether to copy the key again, and if so records the key. A key with links to other
+     * keys is always copied, because its links cannot be compared with a snapshot.
      */
     boolean takes(Key key, Comparison.Seen theirs, Comparison.Seen ours, boolean isAlike) {
       boolean isStale =
@@ -90,8 +90,8 @@ final class FileComparison implements Snapshots.Keys {
   }
 
   /**
-   * Makes this a comparison without a preceding import, in which anything that cannot be compared
-   * is a failure.
+   * Marks this comparison as one that does not follow an import. Anything that cannot be compared
+   * then counts as a failure.
    */
   FileComparison alone() {
     isAlone = true;
@@ -118,9 +118,9 @@ final class FileComparison implements Snapshots.Keys {
   }
 
   /**
-   * Compares Pontoon with a new snapshot of each of the source's masters. Keys that the replay has
-   * not reproduced are copied from the snapshot, provided that {@code isQuiet} reports no new
-   * writes.
+   * Compares Pontoon with a new snapshot of each of the source's masters. If the replay of writes
+   * has not reproduced a key, the key is copied from the snapshot. Keys are copied only if {@code
+   * isQuiet} reports that the source has had no new writes.
    */
   void compare(ImportRun run, BooleanSupplier isQuiet) {
     messages.say("comparing all keys with a second snapshot");

@@ -19,10 +19,11 @@ final class KeyCopy {
   /** Receives the keys that were written without all their state. */
   interface Partial {
     /**
-     * {@code what} describes the missing state; the report prints it after a number of keys.
+     * Receives one key that was written incompletely.
      *
-     * @param isRefused whether the source has refused to show that state, so that no comparison can
-     *     detect it
+     * @param what describes the missing state; the report prints this text after a number of keys
+     * @param isRefused whether the source has refused to show that state. A comparison then cannot
+     *     detect that the state is missing
      */
     void accept(Key key, String what, boolean isRefused);
   }

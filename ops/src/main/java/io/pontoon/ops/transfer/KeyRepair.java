@@ -16,7 +16,8 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * Copies the {@link StaleKeys} from the source again, and compares them. The replay of writes must
- * have ended, because a write that the copy already contains would be applied twice.
+ * have ended first. Otherwise a write that a copied value already contains could be replayed on top
+ * of that value.
  */
 @NullMarked
 final class KeyRepair {
@@ -86,8 +87,9 @@ final class KeyRepair {
   }
 
   /**
-   * Compares the keys with the source. A key that differs is copied once more, which shows whether
-   * it changed at the source or cannot be copied.
+   * Compares the keys in Pontoon with those in the source. A key that differs is copied and
+   * compared once more. The second comparison shows whether the key is still changing at the
+   * source, or cannot be copied correctly.
    */
   private void verify(KeyWriter writer, int database, List<byte[]> names) {
     long cutoff = Comparison.cutoff();

@@ -10,9 +10,9 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Redis before 7.0 replicates TTLs as durations, so a command that is replayed late gives its key
- * too late a deadline. This remembers such keys and reads their TTLs from the source. Only {@link
- * #isEmpty} is thread-safe.
+ * Corrects the deadlines of keys whose TTL was replayed late. Redis before 7.0 replicates a TTL as
+ * a duration, so a delayed replay gives the key a deadline that is too late. This class remembers
+ * such keys, and reads their TTLs from the source. Only {@link #isEmpty} is thread-safe.
  */
 @NullMarked
 final class LateTtls implements AutoCloseable {
@@ -54,8 +54,8 @@ final class LateTtls implements AutoCloseable {
   }
 
   /**
-   * Reads the correct expiry times of a batch of remembered keys from the source, and passes them
-   * to {@code deadline}. Commands that are replayed later override them.
+   * Reads the correct expiry times of a batch of remembered keys from the source, and passes the
+   * times to {@code deadline}. A command that is replayed later may change a corrected time again.
    */
   void correct(BiConsumer<Key, Long> deadline, Runnable await) {
     List<Key> batch = keys.stream().limit(BATCH).toList();

@@ -13,9 +13,10 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * How each write of the command table is imported from a replication stream or an AOF. All are
- * executed in Pontoon. For the constants that have a {@link #type}, the result depends on Pontoon's
- * own code, settings or clock, so a live import copies keys of that type again if they differ.
+ * How each write command is imported from a replication stream or an AOF. Pontoon executes every
+ * kind of write itself. For the constants that have a {@link #type}, the result depends on
+ * Pontoon's own code, settings or clock, and may differ from the source's result. A live import
+ * therefore copies a key of that type again if the key differs.
  */
 @NullMarked
 enum Replay {

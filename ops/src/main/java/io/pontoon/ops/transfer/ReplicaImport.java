@@ -42,8 +42,8 @@ final class ReplicaImport {
   private @Nullable String unpaused;
 
   /**
-   * Why the source's keys cannot be read, or null if they can. If set, a second snapshot is
-   * compared instead.
+   * Why the source's keys cannot be read with ordinary commands, or null if they can. If they
+   * cannot, Pontoon is compared with a second snapshot of the source.
    */
   private @Nullable String unreadable;
 
@@ -57,8 +57,8 @@ final class ReplicaImport {
   }
 
   /**
-   * Runs the import. Returns null, or the reason if the source does not allow replication, in which
-   * case nothing was written.
+   * Runs the import. If the source does not allow replication, writes nothing and returns the
+   * source's reason. Otherwise returns null.
    */
   @Nullable String run() {
     try (lease) {
@@ -135,7 +135,8 @@ final class ReplicaImport {
         report.incomplete(STILL_WRITTEN);
       }
       shards.close();
-      run.copyIndexes(source, failedIndexes); // a new snapshot may have dropped them
+      // Copy the search indexes again, because loading a new snapshot may have dropped them.
+      run.copyIndexes(source, failedIndexes);
       if (report.isWhole()) {
         new KeyRepair(run, source, target).run();
       }
@@ -146,7 +147,7 @@ final class ReplicaImport {
 
   /**
    * Compares the source with Pontoon at the end of the import. Even with {@code --skip-compare}, it
-   * compares the types in which differences are expected.
+   * compares the keys of the data types that the replay is known not to reproduce exactly.
    */
   private void compareAtSwitch(
       Shards shards,
@@ -176,7 +177,8 @@ final class ReplicaImport {
       return;
     }
     long writes = shards.dataWrites();
-    // A key may be copied again only while no write to it is waiting to be replayed.
+    // The comparison copies differing keys again. That is safe only while no write is waiting to be
+    // replayed, which the lambda checks.
     new FileComparison(report, run.options(), run.messages())
         .compare(run, () -> drain(shards) && shards.dataWrites() == writes);
     if (!report.isWhole() && shards.dataWrites() != writes) {
@@ -193,7 +195,8 @@ final class ReplicaImport {
 
   private void followUntilStopped(Shards shards) {
     boolean wasSafe = false;
-    // Poll first, because a comparison may have run since the last measurement.
+    // Poll before the first iteration: the last measured lag is out of date if a comparison has run
+    // since.
     for (poll(shards, 0); !isStopped.getAsBoolean(); poll(shards, POLL_MILLIS)) {
       if (!wasSafe && lag.isZero() && report.isWhole()) {
         run.state().reportEvictions(report);

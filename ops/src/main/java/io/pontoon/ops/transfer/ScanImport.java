@@ -163,8 +163,9 @@ final class ScanImport {
   }
 
   /**
-   * Records a key that was copied incompletely. If the comparison can see what is missing, passes
-   * continue until it is copied.
+   * Records a key that was copied incompletely. If the source has refused to show the missing
+   * state, the key is reported as unsupported. Otherwise the passes continue until the key is
+   * copied completely.
    */
   private void partial(Key key, String what, boolean isRefused) {
     if (isRefused) {

@@ -14,8 +14,9 @@ final class ShardFlush {
   private ShardFlush() {}
 
   /**
-   * Deletes the shard's keys from Pontoon, which must have answered all of the shard's writes. Keys
-   * in slots that have moved between shards are read from the source again instead.
+   * Deletes the shard's keys from Pontoon. Pontoon must already have answered all of the shard's
+   * writes. Keys in slots that have moved between shards are not deleted here; they are queued to
+   * be read from the source again.
    */
   static void run(ImportRun run, MovedSlots moved, int shard, IntPredicate databases) {
     try (KeyReader target = run.targetReader();

@@ -188,8 +188,9 @@ final class ShardFollower {
   }
 
   /**
-   * Deletes the keys imported so far, because keys that the source has deleted meanwhile appear in
-   * neither the new snapshot nor the stream.
+   * Deletes the keys imported so far, before a new snapshot is loaded. The source may have deleted
+   * some of them meanwhile. Neither the new snapshot nor the stream after it would remove those
+   * keys from Pontoon.
    */
   private void removeEarlierKeys(long newKeys) {
     if (!admission.isExclusive()) {

@@ -120,8 +120,8 @@ final class ShardLag implements AutoCloseable {
   }
 
   /**
-   * Reconnects if the source does not report its replication offset, because only a new connection
-   * then distinguishes an idle source from a stalled connection.
+   * Reconnects if the source does not report its replication offset. Without the offset, an idle
+   * source looks like a stalled connection, and only a new connection tells the two apart.
    */
   void distrustSilence() {
     if (!hasOffsets) {

@@ -133,8 +133,8 @@ final class Shards implements AutoCloseable {
   }
 
   /**
-   * Takes the source's current offsets, waits up to {@code millis}, and returns how much of the
-   * stream up to those offsets is still missing in Pontoon.
+   * Measures the lag. Records the source's current replication offsets, and waits up to {@code
+   * millis} for Pontoon to reach them. Returns how many bytes are then still missing.
    */
   Lag measure(long millis) {
     check();
@@ -179,8 +179,9 @@ final class Shards implements AutoCloseable {
     }
 
     assign(nodes);
-    // A removed shard's writes may be missing, so its slots are read again once its thread has
-    // ended and has no writes in flight.
+    // Some writes of a removed shard may be missing, so its slots must be read from the source
+    // again. That starts only after the shard's thread has ended, when none of its writes are in
+    // flight.
     for (Shard shard : List.copyOf(retired)) {
       if (!shard.thread.isAlive()) {
         moved.moveAllOf(shard.follower.shard());
@@ -191,8 +192,8 @@ final class Shards implements AutoCloseable {
   }
 
   /**
-   * Assigns the cluster's masters to the followers. A wrong assignment is safe, because that master
-   * then sends a new snapshot.
+   * Assigns each of the cluster's masters to a follower. A wrong assignment is safe: the master
+   * cannot continue that follower's stream, and sends a new snapshot instead.
    */
   private void assign(ClusterNodes nodes) {
     List<ClusterNodes.Node> free = new ArrayList<>(nodes.masters());

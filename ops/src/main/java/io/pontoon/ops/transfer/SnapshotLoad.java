@@ -24,8 +24,8 @@ final class SnapshotLoad implements Snapshots.Keys {
   }
 
   /**
-   * The database of the commands that follow the snapshot. A replica's stream does not repeat
-   * SELECT.
+   * The database that is selected when the commands after the snapshot begin. The snapshot records
+   * it, because a source that is itself a replica does not begin its stream with SELECT.
    */
   long streamDatabase() {
     return streamDatabase;

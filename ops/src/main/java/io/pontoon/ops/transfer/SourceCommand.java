@@ -27,8 +27,8 @@ final class SourceCommand {
   private static final CommandTable TABLE = CommandTable.standard();
 
   /**
-   * The longest argument that is copied when a command's keys are extracted. A longer one must be a
-   * value.
+   * The longest argument that is copied when a command's keys are extracted. A longer argument is
+   * assumed to be a value and not a key.
    */
   private static final int KEY_SEARCH_MAX = 1 << 20;
 
@@ -89,7 +89,8 @@ final class SourceCommand {
     switch (name) {
       case "RESTORE-ASKING", "RESTORE" -> {
         words.set(0, CommandBytes.utf8("RESTORE"));
-        words.add(CommandBytes.utf8("REPLACE")); // an expired key may still exist here
+        // Pontoon may still have a key that has expired at the source, so overwrite it.
+        words.add(CommandBytes.utf8("REPLACE"));
         convertPayload(3);
       }
       case "FT._CREATEIFNX",
@@ -111,7 +112,7 @@ final class SourceCommand {
         }
       }
       case "FUNCTION" -> {
-        if (is(1, "LOAD") && words.size() == 3) { // every shard of a cluster sends this load
+        if (is(1, "LOAD") && words.size() == 3) { // each shard repeats this command
           words.add(2, CommandBytes.utf8("REPLACE"));
         } else if (is(1, "RESTORE")) {
           convertPayload(2);
@@ -141,7 +142,8 @@ final class SourceCommand {
 
   /**
    * Adapts the options of XADD and XTRIM for the replay. A source replicates an approximate trim as
-   * an exact one but keeps its LIMIT, which replicas ignore. XADD's options end at the entry's id.
+   * an exact one, but leaves the option LIMIT in the command. Redis replicas ignore that LIMIT, so
+   * this method removes it. XADD's options end at the entry's ID.
    */
   private void adaptStreamOptions() {
     boolean isExact = true;
@@ -230,7 +232,10 @@ final class SourceCommand {
     return setsNoEvictMark;
   }
 
-  /** Whether the command replaces or removes its first key, even if the command is skipped. */
+  /**
+   * Whether the command replaces or removes its first key at the source. The key's old value must
+   * then leave Pontoon too, even if the command is skipped.
+   */
   boolean removesFirstKey() {
     return name.equals("MOVE") || unsupportedValue != null;
   }
@@ -252,8 +257,8 @@ final class SourceCommand {
   }
 
   /**
-   * Why Pontoon cannot hold the command's result, as text that follows a count in the report. Null
-   * if it can.
+   * Why Pontoon cannot hold the command's result, or null if it can. The report prints this text
+   * after the number of such commands.
    */
   @Nullable String unsupported(long database) {
     if (spec == null && OF_UNSUPPORTED_TYPE.matcher(name).matches()) {
@@ -269,8 +274,8 @@ final class SourceCommand {
   }
 
   /**
-   * Whether the command can be skipped. It cannot if it brings keys from a database that Pontoon
-   * lacks into one that Pontoon has.
+   * Whether the import may skip the command. The result is false if the command moves or copies
+   * keys from a database that Pontoon lacks into a database that Pontoon has.
    */
   boolean isSkippable(long database) {
     boolean swaps = name.equals("SWAPDB");

@@ -74,8 +74,9 @@ final class StaleKeys {
   }
 
   /**
-   * Records a write that is not replayed because its slot has moved. Its named keys are read from
-   * the source instead, but the keys linked to them are not.
+   * Records a write that is not replayed because its slot has moved. The keys that the write names
+   * are read from the source instead. Time series that are linked to those keys are not read, so
+   * they may differ.
    */
   void notReplayed(SourceCommand command) {
     if (Replay.of(command) == Replay.SERIES) {
@@ -97,7 +98,8 @@ final class StaleKeys {
    */
   boolean refused(String name, Replay replay, String error) {
     if (replay.isExact()) {
-      // The source's ts-compaction-policy creates keys that Pontoon lacks until the import's end.
+      // The source's ts-compaction-policy creates keys that Pontoon lacks until the end of the
+      // import. A RENAME of such a key fails in Pontoon, and the final copy repairs that.
       return name.startsWith("RENAME")
           && error.equals("ERR no such key")
           && suspected.contains(Replay.SERIES.type());
@@ -126,8 +128,8 @@ final class StaleKeys {
   }
 
   /**
-   * The types that must be compared. {@code now} has the current options, which were read again
-   * because CONFIG SET is not replicated.
+   * The data types whose keys must be compared. {@code now} holds freshly read CONFIG options. They
+   * may have changed unnoticed during the import, because CONFIG SET is not replicated.
    */
   Set<String> suspectedTypes(Defaults now) {
     replayed.forEach(replay -> now.gap(replay).ifPresent(why -> suspect(replay.type(), why)));

@@ -169,8 +169,8 @@ final class StreamReplay implements AutoCloseable {
   }
 
   /**
-   * The replication offset up to which all writes are in Pontoon, or have had their keys queued to
-   * be read from the source.
+   * The replication offset up to which every write has been handled. A write is handled if Pontoon
+   * has executed it, or if its keys are queued to be read from the source.
    */
   long applied() {
     long sent = sentTo;
@@ -178,7 +178,8 @@ final class StreamReplay implements AutoCloseable {
   }
 
   /**
-   * Records that everything the source had executed when {@code measured} began has been applied.
+   * Records that the replay had caught up with the source as of the moment when {@code measured}
+   * was started.
    */
   void wasLevelAt(Timer measured) {
     sinceLevel.resetTo(measured);

@@ -96,7 +96,10 @@ final class TargetState {
     }
   }
 
-  /** Deletes all keys, and the function libraries if all of them were imported. */
+  /**
+   * Deletes all keys. Also deletes all function libraries, unless Pontoon had some before the
+   * import.
+   */
   void flushImported() {
     require(Words.of("FLUSHALL"));
     if (!hadFunctions) {
@@ -130,8 +133,9 @@ final class TargetState {
   }
 
   /**
-   * Whether the cluster adds an expiry time to new keys. For a user without {@code CONFIG}, this
-   * tries a write and undoes it in the same transaction.
+   * Whether the cluster adds an expiry time to new keys. This check is for a user who may not run
+   * {@code CONFIG}. It creates a key, reads the key's TTL and deletes the key, all in one
+   * transaction.
    */
   private static boolean addsExpiry(RespConnection connection) {
     String key = "pontoon:import:" + UUID.randomUUID();

@@ -30,9 +30,9 @@ class JsonVersionsTest {
   }
 
   /**
-   * Runs a script in which each line has a command without the prefix "JSON.", an arrow and the
-   * expected reply. If cluster version 8 replies differently, the line continues with "was" and the
-   * beginning of that reply. A "␣" is a space.
+   * Runs a script. Each line has a command without the prefix "JSON.", an arrow and the expected
+   * reply. If cluster version 8 replies differently, the line continues with "was" and the
+   * beginning of version 8's reply. A "␣" is a space.
    */
   private void check(String script) {
     for (String line : script.strip().split("\n", -1)) {

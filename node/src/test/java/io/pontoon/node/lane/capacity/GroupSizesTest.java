@@ -59,8 +59,8 @@ final class GroupSizesTest {
   }
 
   /**
-   * A group leaves the node, and one lane gets the new cluster map before the lane that had the
-   * group has measured its size again.
+   * A group leaves the node. Another lane applies the new cluster map before the group's former
+   * lane has measured its sizes again. The group's bytes must not be counted twice in between.
    */
   @Test
   void aGroupThatLeavesTheNodeCountsOnce() {

@@ -19,7 +19,8 @@ class ResidentMemoryTest {
     "1000, 200, 900, 900, 0, CRITICAL",
     "1000, 1080, 0, 0, 80, CRITICAL",
     "1000, 500, 0, 0, 400, NONE",
-    // Writers never wait for memory that neither compaction nor a snapshot will free.
+    // Neither a compaction nor the end of a snapshot would free enough memory in these cases, so
+    // writers must not wait.
     "1000, 1000, 100, 10, 0, NONE",
     "1000, 1200, 0, 0, 0, NONE"
   })

@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import org.junit.jupiter.api.Test;
 
 /**
- * A group grants a reservation only to a router session that new sessions cannot evict from its
- * session table.
+ * A group's session table evicts old router sessions when new ones arrive. The group grants a
+ * reservation only to a session that cannot be evicted in this way.
  */
 class SessionDisplacementTest {
   private static final SessionLimits LIMITS = new SessionLimits(16, 60_000);

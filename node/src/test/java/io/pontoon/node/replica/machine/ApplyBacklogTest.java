@@ -74,8 +74,8 @@ class ApplyBacklogTest {
   }
 
   /**
-   * A read at level ALL on another replica has returned a write, relying on this follower's commit
-   * index. A later local read on this follower must return that write too.
+   * A read at level ALL on the leader has returned a write that the follower has not applied yet. A
+   * later local read on the follower must return that write too.
    */
   @Test
   void aLocalReadIsNotOlderThanAnEarlierReadOfAll() {
@@ -99,7 +99,7 @@ class ApplyBacklogTest {
     assertEquals(follower.raftStatus().commit(), follower.appliedIndex());
   }
 
-  /** A follower must apply its backlog on each tick, because that is when snapshots begin. */
+  /** Snapshots begin at a tick, so a follower must apply all its committed entries at each tick. */
   @Test
   void itCatchesUpAtATick() {
     write("set k a");

@@ -20,9 +20,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Tests VSIM on a large vector set, with filters and split into slices of work. Results are
- * compared with an uninterrupted TRUTH search, which uses neither the graph nor the attribute
- * columns.
+ * Tests VSIM with filters on a large vector set. The searches are split into slices of work. Their
+ * results are compared with an uninterrupted TRUTH search, which uses neither the graph nor the
+ * attribute columns.
  */
 final class SetSearchTest {
   private static final String QUERY = "VSIM k VALUES 4 3 -1 4 1 ";
@@ -182,8 +182,8 @@ final class SetSearchTest {
   }
 
   /**
-   * Between two slices of the search, the nearest elements are removed, moved away or changed so
-   * that the filter rejects them.
+   * The set changes between two slices of a search. The nearest elements are removed, moved away,
+   * or changed so that the filter rejects them.
    */
   @ParameterizedTest
   @ValueSource(strings = {"TRUTH", "EF 1000000"})

@@ -80,8 +80,9 @@ class GraphSearchTest {
   }
 
   /**
-   * Graph searches compare only the upper 16 bits of each float. With the smaller spreads, those
-   * bits cannot distinguish the vectors of a cluster.
+   * A graph search compares only the upper 16 bits of each float. The test's vectors form clusters,
+   * and {@code spread} is the size of a cluster. In the smaller clusters, the upper 16 bits cannot
+   * tell the vectors apart.
    */
   @ParameterizedTest
   @ValueSource(doubles = {0.5, 0.15, 0.005})

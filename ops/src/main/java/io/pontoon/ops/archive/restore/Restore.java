@@ -62,10 +62,11 @@ public final class Restore {
   }
 
   /**
-   * Returns the replay of the last cut up to a time.
+   * Returns the replay of the last cut at or before {@code time}.
    *
-   * @param acceptsLoss whether to accept a point that may lack writes before that time. If no later
-   *     cut could be taken, the replay then continues to the ends of the logs
+   * @param acceptsLoss whether to accept a point that may lack writes from before {@code time}. If
+   *     the archiver failed to take any later consistent cut, the replay then continues to the end
+   *     of each group's log
    */
   public Replay at(long time, boolean acceptsLoss) throws IOException {
     if (time == LATEST) {
@@ -144,8 +145,9 @@ public final class Restore {
   /**
    * Downloads the first of these bases that can be read.
    *
-   * @param logged the time up to which the log is archived. If a base from after that time is
-   *     unreadable, an older base cannot replace it
+   * @param logged the time up to which the log is archived. If an unreadable base is newer than
+   *     this time, the method fails, because the log cannot bring an older base up to the same
+   *     state
    */
   private Spool firstReadable(List<Base> bases, long logged) throws IOException {
     IOException first = null;
@@ -179,8 +181,8 @@ public final class Restore {
   }
 
   /**
-   * Tracks the last consistent cut up to the requested time, and the positions at which the logs
-   * end after that cut.
+   * Tracks the last consistent cut up to the requested time. If inconsistent cuts follow that cut,
+   * it also tracks the highest log index that they give for each group.
    */
   private static final class Choice {
     private final Base base;
@@ -270,8 +272,8 @@ public final class Restore {
   }
 
   /**
-   * Whether the cut precedes the flush. It counts as later if it lacks one of the flush's groups,
-   * because it may be from after that group's removal.
+   * Whether the cut precedes the flush. The result is false if the cut lacks one of the flush's
+   * groups, because the cut may have been taken after that group was removed.
    */
   private static boolean isBefore(Cut cut, Flush flush) {
     SortedMap<Integer, Long> indexes = cut.indexes();
@@ -297,8 +299,8 @@ public final class Restore {
               .forEach(position -> reached.merge(position.group(), position.index(), Math::max));
           return lacks.getAsBoolean();
         });
-    // Skip the groups whose archived log ends before the next base. That happens if a group was
-    // removed soon afterwards, or the next base is the newest one.
+    // Skip each group whose archived log does not reach the group's index in the next base. That
+    // happens if the group was removed soon after that base, or if that base is the newest one.
     wanted.entrySet().removeIf(mark -> reached.getOrDefault(mark.getKey(), 0L) < mark.getValue());
     return new Replay(spool, Cut.of(next.name().time(), false, wanted), null, progress);
   }

@@ -70,8 +70,9 @@ public final class Verification {
   }
 
   /**
-   * Runs a check of objects that the base {@code needing} depends on, and records any problem,
-   * unless that base has been pruned meanwhile. An unreachable store ends the verification.
+   * Runs a check, and returns whether it passed. A failure is recorded as a problem, unless the
+   * base {@code needing}, which needs the checked objects, has been pruned meanwhile. If the store
+   * is unreachable, the exception is rethrown and ends the verification.
    */
   private boolean passes(@Nullable Base needing, Check check) throws IOException {
     try {
@@ -148,7 +149,8 @@ public final class Verification {
         passes(
             catalog.baseOf(name),
             () -> {
-              // After a bad object, the chain is checked again from the next good one.
+              // The reader stays null if this object is bad. The next good object then starts a new
+              // reader.
               LogReader known = reader.getAndSet(null);
               LogObject object = timeline.log(name, reads);
               if (known != null) {

@@ -7,10 +7,12 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The clock that gives restorable points their times. It follows the router's clock, but trusts a
- * reading only if the archiver's monotonic clock has advanced by the same amount. If not, the
- * archiver's wall clock decides which is right. Only {@link Cutter} passes in readings; any task
- * may ask for the time.
+ * The clock that gives restorable points their times. It follows the router's clock. A reading of
+ * the router's clock is trusted if it has advanced as much as the archiver's monotonic clock.
+ * Otherwise the router's clock has jumped, and the archiver's wall clock helps to decide whether to
+ * follow the jump.
+ *
+ * <p>Only {@link Cutter} passes in readings; any task may ask for the time.
  */
 @NullMarked
 final class ArchiveClock {

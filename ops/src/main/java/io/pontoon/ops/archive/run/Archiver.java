@@ -98,8 +98,9 @@ public final class Archiver {
   }
 
   /**
-   * Begins a run, which ends that of any other archiver. The store and the encryption key are
-   * tested first, so that an archiver with wrong settings does not end one that works.
+   * Begins an archiver run, which makes the cluster end the run of any other archiver. The store
+   * and the encryption key are tested first, so that an archiver with wrong settings does not
+   * replace one that works.
    *
    * @throws ServerException if the cluster cannot be reached, or refuses
    */

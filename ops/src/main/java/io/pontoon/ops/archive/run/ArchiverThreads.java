@@ -55,8 +55,9 @@ public final class ArchiverThreads {
   }
 
   /**
-   * Whether a failure is a temporary outage. An unreachable store counts only if archiving is
-   * already enabled; otherwise a wrong setting is more likely.
+   * Whether a failure is a temporary outage. An unavailable or full store counts as an outage only
+   * if the cluster already has archiving enabled. At the first start, a wrong setting is the more
+   * likely cause.
    */
   private static boolean isOutage(Exception failure, Archiver.Ports ports) {
     if (failure instanceof ServerException cluster) {

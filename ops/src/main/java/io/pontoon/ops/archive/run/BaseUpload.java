@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
 final class BaseUpload {
 
   /**
-   * The interval of keep-alive requests, because nodes drop snapshots that are unread for two
-   * minutes.
+   * The interval between keep-alive requests for the snapshots. A node drops a snapshot that nobody
+   * has asked for in two minutes.
    */
   private static final long STILL_WANTED_MILLIS = 20_000;
 
@@ -79,8 +79,9 @@ final class BaseUpload {
   }
 
   /**
-   * Whether every snapshot is at or after its group's position in the anchor, so that the log after
-   * the anchor has all entries that the snapshots lack.
+   * Whether each group's snapshot is at or after the group's position in the anchor, the log object
+   * after which the replay begins. Only then does the log after the anchor have all entries that
+   * the snapshots lack.
    */
   boolean followsAnchor() {
     Map<Integer, Long> indexes =

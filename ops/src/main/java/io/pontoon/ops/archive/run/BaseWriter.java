@@ -93,8 +93,8 @@ final class BaseWriter implements Task {
       isStalled = false;
       return 0;
     } else if (state.millis() >= notBefore && isDue(head)) {
-      // Check the store before taking a base: later checks start at the new base, and would miss a
-      // loss before it.
+      // Check the store for lost objects before taking a base. Later checks start at the new base,
+      // so they would miss the loss of an older object.
       if (newest != null && state.isRestorable() && !check(newest, head)) {
         return POLL_MILLIS;
       }
@@ -152,9 +152,9 @@ final class BaseWriter implements Task {
   }
 
   /**
-   * Whether to take a base now. The run must first have stored a log object, which proves that the
-   * cluster continues the archived history, and taken a consistent cut, which provides the replay
-   * settings.
+   * Whether to take a base now. Two things must have happened first. This run must have stored a
+   * log object, which proves that the cluster continues the archived history. It must also have
+   * taken a consistent cut, which provides the replay settings.
    */
   private boolean isDue(RunState.Head head) {
     Base newest = state.base;
@@ -173,9 +173,10 @@ final class BaseWriter implements Task {
   }
 
   /**
-   * Whether the session settings have changed since the base. Before cluster version 9 a replay
-   * uses the session settings of its base, so a change needs a new base. The caller waits a minute
-   * between such bases, because nodes report different settings during a rolling restart.
+   * Whether the session settings have changed since the newest base. Before cluster version 9, a
+   * replay uses the session settings of its base, so a change needs a new base. The caller takes at
+   * most one base per minute for this reason, because nodes report different settings during a
+   * rolling restart.
    */
   private boolean hasOtherSessionSettings(ReplaySettings ofBase) {
     ReplaySettings now = state.facts.settings();
@@ -185,8 +186,8 @@ final class BaseWriter implements Task {
   }
 
   private void proceed(BaseUpload current, RunState.Head head) throws IOException {
-    // Every second base is finished despite a gap, so that a series of gaps still leaves some
-    // restorable points.
+    // A gap in the log has begun during the upload, so abandon this base. The next base is finished
+    // even if another gap begins, so that a series of gaps still leaves some restorable points.
     if (current.range() != head.name().range() && mayGiveUp) {
       upload = null;
       mayGiveUp = false;

@@ -10,9 +10,9 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Takes a cut, which is one log index for each group, at each interval. It never waits for the
- * object store. So an outage of the store loses no restorable point while the nodes still have
- * their logs, and the store's errors still reach the nodes.
+ * Takes a cut, which is one log index for each group, at each interval. This task never waits for
+ * the object store. So cuts continue during an outage of the store, and can be archived later if
+ * the nodes still have their logs. This task also reports the store's errors to the nodes.
  */
 @NullMarked
 final class Cutter implements Task {

@@ -28,9 +28,10 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds FLUSHALL, FLUSHDB and SWAPDB in log entries, except inside scripts. Such a command locks
- * all keys of all groups, so the entries just before its commit in each group form a consistent
- * cut.
+ * Finds FLUSHALL, FLUSHDB and SWAPDB in log entries, except inside scripts. Such a command is a
+ * transaction that locks all keys of all groups. In each group, one entry comes just before the
+ * transaction's commit. Together, these entries form a consistent cut, from which the state before
+ * the command can be restored.
  */
 @NullMarked
 final class FlushIndex {
@@ -191,9 +192,10 @@ final class FlushIndex {
   }
 
   /**
-   * Called when all entries up to this consistent cut have been scanned. If a flush has committed
-   * in only some groups, the other groups still hold its lock, so their indexes in the cut are
-   * before the flush.
+   * Called when all entries up to this consistent cut have been scanned. Completes the pending
+   * flushes that have committed in at least one group. A group that has not committed yet still
+   * holds the flush's lock. So that group's index in {@code cut} serves as its position before the
+   * flush.
    */
   void onCut(Cut cut) {
     lastCutTime = cut.time();

@@ -37,8 +37,8 @@ final class LogBuffer {
   private static final int OPTION_CHANGES_MAX = 16;
 
   /**
-   * The tolerance for a late cut. A cut that follows the previous one by more than two intervals
-   * plus this time ends a pause, a period without restorable points.
+   * The tolerance for a late cut. If two cuts are further apart than two cut intervals plus this
+   * tolerance, the time between them is recorded as a {@link Pause}.
    */
   private static final long PAUSE_MILLIS = 1_000;
 
@@ -62,7 +62,10 @@ final class LogBuffer {
   private long cutTime;
   private int cutMarks;
 
-  /** The newest consistent cut, even if it was not added because nothing had changed. */
+  /**
+   * The newest consistent cut. It may be missing from the log objects, because a cut without new
+   * writes is usually not stored.
+   */
   private Cut point = new Cut(0, true, List.of());
 
   /** Whether {@code point} comes from an earlier run. */

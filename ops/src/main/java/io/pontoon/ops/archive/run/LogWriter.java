@@ -113,8 +113,8 @@ final class LogWriter implements Task {
   }
 
   /**
-   * Finishes the current log object. The newest cut that was skipped as idle is added first, unless
-   * entries have followed that cut.
+   * Finishes the current log object. If the newest cut was skipped because the cluster was idle,
+   * that cut is added first. It is not added if entries have followed it.
    */
   private void finishObject() {
     if (skipped != null && buffer.isAt(skipped)) {
@@ -127,8 +127,8 @@ final class LogWriter implements Task {
   }
 
   /**
-   * The name of the newest log object, or null until this run has stored one. Until then, the
-   * cluster's history may differ from the timeline's.
+   * The name of the newest log object, or null until this run has stored one. Before that, it is
+   * not proven that the cluster continues the timeline's history.
    */
   private @Nullable LogName ownHead() {
     RunState.Head head = state.head;
@@ -211,8 +211,9 @@ final class LogWriter implements Task {
   }
 
   /**
-   * Keeps a cut's time from decreasing after a small clock correction. After a large correction the
-   * cut is returned unchanged, and begins a new range.
+   * Keeps the times of cuts from decreasing. If the clock was set back a little, the cut gets the
+   * time of the previous cut. If the clock was set back a lot, the cut keeps its time and begins a
+   * new range.
    */
   private Cut clamped(Cut cut) {
     return cut.consistent() && isSetBack(cut)
@@ -221,8 +222,9 @@ final class LogWriter implements Task {
   }
 
   /**
-   * Records a cut. Of identical cuts it keeps the first two, which show where the writes ended, and
-   * then one per minute.
+   * Records a cut. An idle cluster produces a series of cuts with identical log positions. The
+   * first two of them are stored, because they show when the writes ended. After that, one per
+   * minute is stored.
    */
   private void record(Cut cut) {
     Cut last = idleCut;
@@ -270,7 +272,8 @@ final class LogWriter implements Task {
         throw new DivergedException(mark.group(), archived.index());
       }
     } catch (ServerException failed) {
-      // The entry may be gone, because nodes truncate archived entries. It is then not compared.
+      // The cluster may no longer have the entry, because nodes truncate archived entries. The
+      // comparison is then skipped.
       if (!failed.error().startsWith(ArchiveRun.LOG_GONE)
           && !failed.error().startsWith(ArchiveRun.GROUP_GONE)) {
         throw failed;

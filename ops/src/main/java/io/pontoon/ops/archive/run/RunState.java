@@ -53,8 +53,8 @@ final class RunState {
   final BlockingQueue<Taken> cuts;
 
   /**
-   * Whether another cluster may have taken the original one's place since {@link LogWriter} last
-   * compared its log with the archive.
+   * Set when a different cluster may now be answering at the router's address. {@link LogWriter}
+   * then compares the cluster's log with the archive again.
    */
   final AtomicBoolean disturbed = new AtomicBoolean(true);
 
@@ -77,8 +77,8 @@ final class RunState {
   volatile int rangeWithBase;
 
   /**
-   * The sequence number up to which the store may have lost log objects. A new base must begin
-   * after it.
+   * The store may have lost log objects up to this sequence number. A new base must begin at a
+   * later log object.
    */
   volatile long lostUpTo;
 
@@ -155,7 +155,8 @@ final class RunState {
    * time.
    */
   long report(ClusterPort cluster) {
-    long logged = loggedTime; // Read before head, so it is never from a later range.
+    // Read loggedTime before head, so that the time is never from a later range than the head.
+    long logged = loggedTime;
     Head stored = head;
     Base newest = base;
     if (isRestorable()) {

@@ -182,8 +182,8 @@ public final class IndexWriter {
   }
 
   /**
-   * Creates an index. {@code isExact} is true if the words have all options, including those that
-   * FT.INFO omits.
+   * Creates an index. {@code isExact} is true if {@code given} is the complete definition. It is
+   * false for a definition that was rebuilt from FT.INFO, which omits some options.
    */
   private boolean create(List<String> given, List<String> aliases, boolean isExact) {
     String name = given.getFirst();

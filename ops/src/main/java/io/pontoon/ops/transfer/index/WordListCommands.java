@@ -21,7 +21,7 @@ final class WordListCommands {
 
   static List<List<String>> of(WordList list) {
     return switch (list.kind()) {
-      case EXPIRY -> List.of(); // A restored index's idle time starts anew.
+      case EXPIRY -> List.of(); // An index's idle time is not restored.
       case DICTIONARY -> dictionary(list.qualifiedName(), list.words().after("").toList());
       case SYNONYMS ->
           synonyms(list.qualifiedName(), new Synonyms(list.words()).members().toList());
@@ -53,8 +53,8 @@ final class WordListCommands {
     members.forEach(
         each -> groups.computeIfAbsent(each.group(), _ -> new ArrayList<>()).add(each.term()));
     List<List<String>> commands = new ArrayList<>();
-    // SKIPINITIALSCAN has no effect here, but prevents a term with the same name from being parsed
-    // as the option.
+    // SKIPINITIALSCAN has no effect here. It is passed so that a first term that is spelled
+    // SKIPINITIALSCAN is not parsed as the option.
     groups.forEach(
         (group, terms) ->
             commands.addAll(

@@ -6,10 +6,12 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The times of a value's elements, such as the deadlines of hash fields. These times cannot be
- * hashed: each may differ by a second between two servers, because Pontoon has its own clock. If a
- * value has too many times to keep in memory, it compares as equal only if all of them differ by
- * the same amount.
+ * Compares the times of a value's elements, such as the deadlines of hash fields. A time may differ
+ * by a second between two servers, because Pontoon has its own clock. So the times cannot simply be
+ * hashed.
+ *
+ * <p>A value may have too many times to keep in memory. Two such values compare as equal only if
+ * all their times differ by the same amount.
  */
 @NullMarked
 final class ElementTimes {

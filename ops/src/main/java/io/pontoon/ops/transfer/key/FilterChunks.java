@@ -22,7 +22,8 @@ final class FilterChunks {
     List<byte[]> layers = lengths.mapToObj(length -> new byte[(int) length]).toList();
     long start = 1;
     for (byte[] layer : layers) {
-      // A filter that is replaced meanwhile returns other chunks, and then compares as different.
+      // If the filter is replaced during the scan, its chunks may not fit these lengths. That is
+      // harmless: the result then compares as different.
       for (int at = 0, count = 1; at < layer.length && count > 0; at += count) {
         Reply reply = scanDump.apply(start + at).parts().getLast();
         byte[] chunk = reply.isNil() ? new byte[0] : reply.bytes();
@@ -35,8 +36,8 @@ final class FilterChunks {
   }
 
   /**
-   * Sends a filter in chunks. LOADCHUNK cannot replace a key, so the caller first overwrites the
-   * key with a tiny value.
+   * Sends a filter in chunks. The caller has already overwritten the key with a tiny placeholder
+   * value. LOADCHUNK cannot replace a key, so this method deletes the placeholder first.
    */
   static void load(
       String command, byte[] key, byte[] header, List<byte[]> layers, ValuePieces.Sink sink) {

@@ -26,10 +26,10 @@ public interface KeyLinks {
   boolean isAlike(KeyLinks other);
 
   /**
-   * Returns the key's DUMP payload with these links.
+   * Returns the key's DUMP payload with these links added.
    *
-   * @param missing receives what the payload still lacks, as text that follows a count in the
-   *     report
+   * @param missing receives a description of any state that the payload still lacks. The report
+   *     prints the description after the number of affected keys
    */
   byte[] addTo(byte[] payload, Consumer<String> missing);
 }

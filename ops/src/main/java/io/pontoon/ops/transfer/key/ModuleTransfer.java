@@ -71,9 +71,9 @@ public class ModuleTransfer {
   }
 
   /**
-   * Adds to a digest the state that replaying the source's writes does not reproduce, reading on
-   * from where {@link #summarize} stopped. A live import copies a key again if only this state
-   * differs.
+   * Adds to a digest the part of a value's state that a replay of the source's writes does not
+   * reproduce. It continues reading {@code fields} where {@link #summarize} stopped. If a key
+   * differs only in this state, a live import copies the key again.
    */
   void summarizeUnreplicated(ModuleInput fields, Digest state) {}
 

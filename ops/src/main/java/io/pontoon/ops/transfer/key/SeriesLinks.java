@@ -138,7 +138,8 @@ record SeriesLinks(
     if (!dump.linkedNames().isEmpty()) {
       return Optional.empty();
     }
-    // A series that has changed since its rules were read will differ in the next comparison.
+    // Report lost samples only if the series is unchanged since its rules were read. A changed
+    // series will differ in the next comparison anyway.
     if (!RuleRecovery.addLinks(dump, fields, source, rules) && dump.last.time() == lastTime) {
       missing.accept(LOST_SAMPLES);
     }

@@ -27,9 +27,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Moves a time series: its options, rules and first samples as a payload, and the other samples by
- * TS.MADD. The payload includes the series' last timestamp, so the compaction rules do not count
- * the later added samples a second time.
+ * Moves a time series. A RESTORE payload carries the options, the compaction rules and the first
+ * samples, and TS.MADD adds the other samples. The payload already has the timestamp of the series'
+ * last sample. The compaction rules therefore do not count the samples from TS.MADD a second time.
  */
 @NullMarked
 final class SeriesTransfer extends ModuleTransfer {
@@ -122,8 +122,8 @@ final class SeriesTransfer extends ModuleTransfer {
   }
 
   /**
-   * Digests a series without its rules, which DUMP omits, and without expired samples, which are
-   * removed only with their chunks.
+   * Adds a series to a digest. The compaction rules are left out, because DUMP omits them. Expired
+   * samples are left out too, because a server keeps them until their whole chunk has expired.
    */
   @Override
   List<byte[]> summarizeLinked(ModuleInput fields, Digest content) {

@@ -26,7 +26,8 @@ public final class Snapshots {
     default void end(Key key) {}
 
     /**
-     * Receives a key that Pontoon cannot hold. {@code what} follows a count, as in "3 keys of ...".
+     * Receives a key that Pontoon cannot hold. {@code what} describes such keys; the report prints
+     * it after their number.
      */
     default void unsupported(Key key, String what) {}
 

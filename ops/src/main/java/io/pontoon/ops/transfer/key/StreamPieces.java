@@ -18,21 +18,23 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns a stream into commands. Its consumer groups always travel in the RESTORE payload, because
- * no command creates a pending entry that was deleted from the stream. A dump has the groups last,
- * so the entries of a large stream wait in a temporary file and are added afterwards.
+ * Turns a stream into commands. The consumer groups always travel in the RESTORE payload, because
+ * no command can create a pending entry whose stream entry has been deleted. That payload must be
+ * sent first, but a dump has the groups after the entries. So the entries of a large stream wait in
+ * a temporary file, and are added after the payload.
  */
 @NullMarked
 public final class StreamPieces implements StreamVisitor {
   /**
-   * The maximum number of pending entries in the RESTORE payload, because a payload may have only a
-   * limited number of elements. XCLAIM creates the rest.
+   * The maximum number of pending entries in the RESTORE payload. The limit exists because a
+   * payload may have only a limited number of elements. Further pending entries are created with
+   * XCLAIM.
    */
   private static final int PENDING_MAX = 200_000;
 
   /**
-   * Redis's default for both the duration and the maximum number of the IDs that a stream remembers
-   * for idempotent producers.
+   * Redis's default for both stream-idmp-duration and stream-idmp-maxsize. These options set how
+   * long a stream remembers the IDs of an idempotent producer, and how many of them.
    */
   static final long IDEMPOTENCE_DEFAULT = 100;
 

@@ -42,7 +42,10 @@ final class SuggestionPieces extends ModuleTransfer {
     return () -> {};
   }
 
-  /** Adds the entries to a digest. FT.SUGADD and Redis's loader ignore those with the score 0. */
+  /**
+   * Adds the dictionary's entries to a digest. Entries with the score 0 are left out, because
+   * FT.SUGADD and Redis's loader ignore them.
+   */
   @Override
   void summarize(ModuleInput fields, Digest content) {
     for (long left = fields.readUnsigned(); left > 0; left--) {

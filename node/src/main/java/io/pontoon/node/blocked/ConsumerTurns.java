@@ -10,9 +10,10 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks the stream consumers that have been notified that it is their turn to read. Later
- * consumers of the same consumer group wait until they have read. Each turn has a deadline in log
- * time, so that a silent router or an unavailable Raft group cannot stall the consumer group.
+ * Tracks the stream consumers that have been notified that it is their turn to read. The consumers
+ * queued after a notified one in its consumer group wait until it has read. Each turn has a
+ * deadline in log time. Without the deadline, a silent router or an unavailable Raft group could
+ * stall the consumer group.
  */
 @NullMarked
 final class ConsumerTurns {
@@ -27,7 +28,10 @@ final class ConsumerTurns {
 
   private final Map<Command, Turn> byCommand = new LinkedHashMap<>();
 
-  /** The turns by deadline. A replica that was loaded from a snapshot has the same order. */
+  /**
+   * The turns, ordered by deadline and then by command ID. The order does not depend on the order
+   * of insertion, so it is the same on a replica that was loaded from a snapshot.
+   */
   private final NavigableSet<Turn> byDeadline =
       new TreeSet<>(
           Comparator.comparingLong(Turn::deadline).thenComparingLong(turn -> turn.command.id()));

@@ -146,16 +146,17 @@ public final class WaitQueue {
   }
 
   /**
-   * Counts the elements that are reserved for commands ahead of this command. The result is not
-   * exact, but it is below {@code limit} only if the true count is.
+   * Counts the elements that are reserved for commands ahead of this command. The count is meant
+   * only for comparison with {@code limit}. It may be inexact, but it is always on the same side of
+   * {@code limit} as the true count.
    */
   private long reservedAhead(
       Command command, NavigableSet<Command> called, long limit, LockTable locks) {
     if (called.size() < limit) {
       return called.size();
     }
-    // Usually the commands with a turn are all before this command or all after it, so count both
-    // sides in step and stop at the shorter one.
+    // Usually the commands with a turn are all before this command or all after it. So count both
+    // sides together, and stop when the shorter side ends.
     boolean noneLocked =
         !locks.hasHolders()
             || (keyCounts.size() < called.size()
@@ -177,7 +178,8 @@ public final class WaitQueue {
 
   /**
    * Visits the stream readers of reachable routers in order. When the visitor returns false, the
-   * remaining readers of that consumer group are skipped. It may remove the visited command.
+   * remaining readers of that consumer group are skipped. The visitor may remove the visited
+   * command.
    */
   void visitReaders(Predicate<Command> visitor) {
     if (readers.isEmpty()) {

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The latest load report of each node. The controller polls the nodes for their reports, because
- * most nodes do not know where the controller runs, and so that a new controller has all reports
+ * most nodes do not know where the controller runs. Polling also gives a new controller all reports
  * after one round trip. Used on the controller's thread.
  */
 @NullMarked

@@ -6,16 +6,20 @@ import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Starts slot moves in waves, with a pause after each. A multiplexed connection stalls whenever it
- * uses a frozen slot, so freezing many slots together costs it no more than freezing one. Used on
- * the controller's thread; times are monotonic nanoseconds.
+ * Starts slot moves in waves, with a pause after each wave. A client connection that many callers
+ * share stalls whenever it uses a frozen slot. Freezing many slots together stalls that connection
+ * no longer than freezing one slot. Used on the controller's thread; times are monotonic
+ * nanoseconds.
  */
 @NullMarked
 final class MoveWaves {
   /** A pause is this many times as long as the wave before it. */
   private static final int PAUSE_FACTOR = 4;
 
-  /** The longest pause. A long wave mostly copies large slots, which stay available to clients. */
+  /**
+   * The longest pause after a wave. A long wave needs no longer pause: it spends most of its time
+   * copying large slots, which stay available to clients during the copy.
+   */
   private static final long PAUSE_MAX_NANOS = 600_000_000;
 
   /** After this time the next wave starts anyway, because a move may be stuck or lost. */

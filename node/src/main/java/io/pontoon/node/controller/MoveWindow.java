@@ -64,7 +64,7 @@ final class MoveWindow {
    */
   void tick(long now, int activeNodes, int moving, boolean hasClients) {
     if (now - periodStart >= PERIOD_NANOS) {
-      // Moves that are stuck, for example because of a long script, must not block all others.
+      // If no move has finished, allow for the stuck moves, so that they do not block all others.
       measured =
           arrivals == 0
               ? (hasClients ? 2 * moving : moving)

@@ -32,9 +32,9 @@ final class SilentZones {
   }
 
   /**
-   * Restarts the failure timers of the nodes in zones that are entirely down. When such a zone
-   * returns, a node that is slow to restart therefore still has the full {@code
-   * placement.dead-after}.
+   * Delays the repair of the nodes in zones that are entirely down, by restarting their timers in
+   * {@code deadSince}. When the zone returns, a node that is slow to restart still has the full
+   * {@code placement.dead-after} before it is replaced.
    */
   void postpone(ClusterMap map, Map<Integer, Long> deadSince, long now) {
     Set<String> silent = deadSince.isEmpty() ? Set.of() : silent(map, deadSince.keySet());

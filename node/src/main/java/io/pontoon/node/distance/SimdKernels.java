@@ -154,7 +154,11 @@ final class SimdKernels implements Kernels {
     return sum.reduceLanes(VectorOperators.ADD);
   }
 
-  /** The sum of two products lies between -32,512 and 32,768, so its negation fits a short. */
+  /**
+   * Computes the dot product with 16-bit arithmetic. The sum of two byte products lies between
+   * -32,512 and 32,768, and the upper end does not fit a short. The negated sum always fits, so the
+   * loop uses that.
+   */
   @Override
   public int signedProducts(long a, long b, int bytes) {
     MemorySegment first = Sums.ALL.asSlice(a, bytes);

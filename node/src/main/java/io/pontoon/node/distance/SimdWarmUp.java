@@ -94,7 +94,10 @@ final class SimdWarmUp {
     }
   }
 
-  /** Times one kernel. It takes every branch, so that no later call makes the JVM recompile it. */
+  /**
+   * Returns the time that one kernel method takes. The calls exercise every branch of that method,
+   * so that no later call makes the JVM recompile it.
+   */
   private static long nanos(Kernels kernels, int kind, long zeros) {
     float[] floats = new float[Kernels.BLOCK / Float.BYTES];
     double[] doubles = new double[Kernels.BLOCK / Double.BYTES];

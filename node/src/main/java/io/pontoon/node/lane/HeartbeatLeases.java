@@ -75,9 +75,9 @@ final class HeartbeatLeases implements NodeLeases {
   }
 
   /**
-   * The time between the arrival of the peer's last heartbeat at the sender and the sending of this
-   * heartbeat, which echoes it. It is capped at one heartbeat interval, so that lease support for a
-   * silent node is not extended.
+   * How long the sender of this heartbeat waited between receiving the other node's last heartbeat
+   * and sending this one. The result is capped at one heartbeat interval, so that lease support for
+   * a silent node is not extended.
    */
   private long held(Heartbeat heartbeat) {
     return Math.clamp(heartbeat.sent() - heartbeat.echoArrived(), 0, settings.interval());
@@ -92,10 +92,12 @@ final class HeartbeatLeases implements NodeLeases {
   }
 
   /**
-   * Records the lease support in a received heartbeat immediately, because the next tick may be an
-   * interval away. The sender's promise not to vote began some time after this node's own heartbeat
-   * arrived there; see {@link #held}. That delay and the promise were both measured by the sender's
-   * clock, so both are reduced by the allowed clock drift.
+   * Records the lease support in a received heartbeat. This is done immediately, because the next
+   * tick may be an interval away.
+   *
+   * <p>The support is counted from the time when this node sent the heartbeat that the peer echoes.
+   * It lasts for the peer's delay in answering (see {@link #held}), plus the peer's promise not to
+   * vote. The peer's clock measures both periods, so both are reduced by the allowed clock drift.
    */
   synchronized void take(int node, Heartbeat heartbeat, long token, long at) {
     Peer peer = peers.computeIfAbsent(node, _ -> new Peer());
@@ -110,8 +112,9 @@ final class HeartbeatLeases implements NodeLeases {
   }
 
   /**
-   * Records whether a node's latest heartbeat had a token, and so confirmed that its leaders are
-   * alive. Called on the first lane, like {@link #lost}, so the two cannot race.
+   * Records whether a node's latest heartbeat had a token. A token confirms that the node's leaders
+   * are alive. This method and {@link #lost} are both called on the first lane, so they cannot
+   * race.
    */
   void heard(int node, long token) {
     peers.computeIfAbsent(node, _ -> new Peer()).vouchedBy = token != NO_TOKEN;

@@ -139,9 +139,9 @@ final class LaneCompaction {
   }
 
   /**
-   * Reports the lane's memory use to the node. While compaction is paused after a round that freed
-   * little, the bytes that the round failed to free do not count as reclaimable, so they neither
-   * start a round nor delay writers.
+   * Reports the lane's memory use to the node. Compaction pauses after a round that freed little.
+   * During that pause, the bytes that the round failed to free are not reported as reclaimable.
+   * Otherwise those bytes would start another round or delay writers.
    */
   private void report() {
     ResidentMemory.Use use =
@@ -223,9 +223,9 @@ final class LaneCompaction {
   }
 
   /**
-   * Returns the next compactor with an unfinished pass, of the replica or, if that is null, of the
-   * search indexes. It is looked up again in each turn, because another thread may free the memory
-   * of a replaced state machine.
+   * Returns the replica's next compactor that has an unfinished pass. If {@code replica} is null,
+   * it returns a compactor of the search indexes. The compactor is looked up again in each turn,
+   * because another thread may free the memory of a replaced state machine.
    */
   private @Nullable Compactor current(@Nullable Replica replica, Pace pace) {
     if (replica != null && (replica.isClosed() || replicas.find(replica.group()) != replica)) {

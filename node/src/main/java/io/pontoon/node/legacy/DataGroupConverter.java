@@ -143,7 +143,7 @@ final class DataGroupConverter implements GroupConverter {
                 || (!wasOwned && slots.table().since(piece.slot()) >= piece.move());
         if (isAccepted && piece.number() == 0) {
           to.addClearSlot(
-              piece.slot()); // a large slot must be empty before its first piece
+              piece.slot()); // a migration's first piece needs an empty slot
         }
         to.add(withKeys(piece, LegacyKeys.slotKeys(piece.keys())));
       }

@@ -161,8 +161,8 @@ public final class GroupRules {
   }
 
   /**
-   * Stores a piece. A complete transfer is never replaced, because its source may have reported it,
-   * and the change may then be committed at any moment.
+   * Stores a piece of a transfer. A transfer that is already complete is never replaced. Its source
+   * group may have reported it as complete, so the rule change may be committed at any moment.
    */
   private void receive(RuleStep.Piece piece) {
     Received transfer = received.get(piece.from());

@@ -29,8 +29,9 @@ public final class RuleSurvey implements AutoCloseable {
   private final PrefixRules next;
 
   /**
-   * The names of the keys found so far, with their stored database prefixes, because SWAPDB changes
-   * the database of a key without writing it.
+   * The names of the keys found so far, with their stored database prefixes. Database numbers would
+   * become outdated, because SWAPDB changes a key's database without a write that the survey could
+   * see.
    */
   private final Set<ByteBuffer> names = new LinkedHashSet<>();
 

@@ -114,8 +114,8 @@ final class GroupCount {
 
   /** The number of groups that could be merged into the others now. */
   int surplus() {
-    // Leave the count alone if an operator has set weights, or if the cluster version lacks
-    // min-shards, with which an operator could keep groups.
+    // Merge no groups if an operator has set weights. Also merge none if the cluster version lacks
+    // min-shards, because an operator could not prevent the merges then.
     boolean isAutomatic =
         PlacementOptions.hasAutoShards(map)
             && map.version() >= ClusterVersion.GROUPS_ON_DEMAND
@@ -232,8 +232,9 @@ final class GroupCount {
 
   /**
    * Chooses {@code count} groups to merge away, removes them from {@code small}, and returns them.
-   * The choice leaves the remaining groups on one lane if all leaders are packed on one node, and
-   * on all lanes otherwise. Among equal choices, the smallest groups go first.
+   * If all leaders are packed on one node, it takes groups from the lanes with the fewest groups,
+   * so that one lane remains. Otherwise it takes them from the lanes with the most groups. Ties go
+   * to the smallest group.
    */
   private List<Integer> retire(List<Integer> small, int count) {
     int node =

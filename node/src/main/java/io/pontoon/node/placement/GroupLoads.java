@@ -263,9 +263,9 @@ final class GroupLoads {
   }
 
   /**
-   * The nodes whose load is nearly all in one slot. No move can relieve them, so the controller
-   * does not measure how long they are overloaded. Otherwise it would rebalance without the usual
-   * delay as soon as other traffic appears.
+   * The nodes whose load is nearly all in one slot. No move can relieve such a node, so the
+   * controller does not start its overload timer. If the timer ran, the controller would rebalance
+   * without the usual delay as soon as other traffic appeared.
    */
   private BitSet busyWithOneSlot() {
     BitSet nodes = new BitSet();

@@ -5,7 +5,10 @@ import org.jspecify.annotations.NullMarked;
 /** The size above which a group is split. */
 @NullMarked
 public final class GroupSize {
-  /** With this many groups in a node's memory, placement can fill all nodes about evenly. */
+  /**
+   * The number of groups of the maximum size that fit in a node's memory. With this many, placement
+   * can fill all nodes about evenly.
+   */
   private static final int GROUPS_PER_NODE = 8;
 
   /**
@@ -20,8 +23,9 @@ public final class GroupSize {
   private static final long BYTES_MIN = 1L << 20;
 
   /**
-   * The split size depends on the memory of the smallest node. A leader does not know that memory,
-   * and assumes that its own is at most this many times as large.
+   * The size at which groups are split depends on the memory of the smallest node, which a leader
+   * does not know. The leader assumes that its own node has at most this many times as much memory
+   * as the smallest node.
    */
   private static final int SMALLER_NODE = 4;
 

@@ -17,8 +17,8 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class GroupSplits {
   /**
-   * The smallest share of a group that is worth splitting off. Less is movable when, for example,
-   * one slot makes up nearly all of it.
+   * The smallest share of a group that is worth splitting off. The movable share can be lower, for
+   * example if one slot makes up nearly all of the group.
    */
   private static final double SHARE_MIN = 0.2;
 
@@ -143,9 +143,9 @@ final class GroupSplits {
   }
 
   /**
-   * Moves half of the load of a lane that leads many groups. A group cannot change its lane, so
-   * each group gives all but its busiest slot range to a new group, and the small remainders merge
-   * later.
+   * Moves half of the load away from a lane that leads many groups. A group cannot change its lane,
+   * so its slots move instead. Each chosen group keeps its busiest slot range, and gives the other
+   * ranges to a new group. The small groups that remain are merged later.
    */
   private void moveHalf(List<Integer> groups, RingEdit ring, NewGroups places) {
     double left = loads.leadersBusy(groups.getFirst()) / 2;
@@ -306,8 +306,8 @@ final class GroupSplits {
   }
 
   /**
-   * Chooses a new group's ID, which determines its lane. IDs are never reused, so IDs are skipped
-   * to reach a better lane only while less than half of them are used up.
+   * Chooses a new group's ID. The ID determines the group's lane, so some IDs may be skipped to
+   * reach a better lane. IDs are never reused, so skipping stops once half of all IDs are used up.
    */
   private int nextId(int g, boolean keepsLane) {
     int next = added.isEmpty() ? layout.map.nextGroup() : added.getLast().group() + 1;
@@ -317,7 +317,7 @@ final class GroupSplits {
     } else if (keepsLane) {
       return next + Math.floorMod(layout.groupId(g) - next, lanes);
     }
-    // Followers execute writes too, so a lane can be saturated on every node.
+    // Avoid a lane that is saturated on every node, as followers also execute the writes.
     return IntStream.range(next, next + lanes)
         .filter(id -> !loads.isSaturatedEverywhere(id, g))
         .findFirst()

@@ -44,8 +44,9 @@ final class LoadBalancer {
   }
 
   /**
-   * Moves the leading replica of a busy group to a node that has no replica of it, in exchange for
-   * the leader of a quiet group.
+   * Relieves overloaded nodes by moving replicas. The leading replica of a busy group moves to a
+   * node that has no replica of that group. In exchange, the leader of a quieter group moves the
+   * other way.
    */
   void moveReplicas() {
     for (int node : overloaded(REPLICAS_AFTER)) {

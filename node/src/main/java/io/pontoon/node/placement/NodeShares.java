@@ -80,7 +80,10 @@ final class NodeShares {
     return starts;
   }
 
-  /** For each node, how many leaders it should have fewer than the node with the most lanes. */
+  /**
+   * For each node, the target difference between the number of leaders on the node with the most
+   * lanes and the number on this node.
+   */
   int[] leaderHeadStarts(PlanBuilder plan) {
     double[] lanes = new double[sizes.length];
     Arrays.setAll(lanes, node -> plan.mayLead(node) ? lanes(node) : 0);

@@ -21,8 +21,8 @@ final class NodeSpace {
   private static final double FILL_MAX = 0.85;
 
   /**
-   * Above this fraction of {@code memory.max}, a node gets a replica for balancing only if it stays
-   * emptier than the node that gives the replica away.
+   * Above this fraction of {@code memory.max}, moves for balancing are restricted. The receiving
+   * node must then stay emptier than the node that gives the replica away.
    */
   private static final double BALANCING_FILL_MAX = 0.7;
 
@@ -179,16 +179,16 @@ final class NodeSpace {
   }
 
   /**
-   * Whether a replica that has to be placed fits on a node. The node may be filled into its
-   * headroom if every node with a replica of the group is already that full; otherwise a full node
-   * could not be replaced by one of equal size.
+   * Whether a replica that has to be placed fits on a node. The node may be filled beyond the usual
+   * limit, up to the fill ratio of the group's emptiest current node. Otherwise a full node could
+   * not be replaced by a node of equal size.
    */
   boolean fitsReplica(int g, int node) {
     return sizes[g] != UNKNOWN
         && fitsGroup(g, node, Math.clamp(leastFill(g), usual(node), most(node)));
   }
 
-  /** The share of its memory that the emptiest node with a replica of the group uses. */
+  /** The lowest memory fill ratio among the nodes that have a replica of the group. */
   private double leastFill(int g) {
     double emptiest = Double.MAX_VALUE;
     for (int holder : layout.holders[g]) {
@@ -210,16 +210,18 @@ final class NodeSpace {
   }
 
   /**
-   * Whether a node has room for {@code bytes} of keys from group {@code g}. Room that needs
-   * eviction counts only if the nodes of {@code g} are full too, so that the keys do not fit there
-   * either.
+   * Whether a node has room for {@code bytes} of keys from group {@code g}. A node that evicts may
+   * make room by eviction, but only if all nodes of {@code g} are full too.
    */
   boolean fitsKeys(int g, int node, long bytes) {
     return fits(
         node, bytes, evicts(node) && leastFill(g) >= FULL ? EVICTING_FILL_MAX : usual(node));
   }
 
-  /** Whether a node has room for its part of the keys that new groups take from all others. */
+  /**
+   * Whether a node has room for {@code bytes} of keys of a new group that takes its slots from all
+   * other groups.
+   */
   boolean fitsKeys(int node, long bytes) {
     return fits(
         node, bytes, evicts(node) && fill(node, 0) >= FULL ? EVICTING_FILL_MAX : usual(node));

@@ -39,9 +39,9 @@ public final class PinPlanner {
   private static final long ACTIVE_MILLIS = 60_000;
 
   /**
-   * A command across groups costs about as much as this many commands within one group. So a set of
-   * slots that is used this many times less often than the pins that it touches, as by a monitoring
-   * query, does not pull those pins into one group.
+   * A command across groups costs about as much as this many commands within one group. A set of
+   * slots may overlap several pins, as a monitoring query does. Those pins are merged only if the
+   * set's uses, multiplied by this, reach the uses of all the pins except the busiest.
    */
   private static final int CROSS_GROUP_COST = 20;
 
@@ -181,8 +181,8 @@ public final class PinPlanner {
   }
 
   /**
-   * Whether a group can take these pinned slots. It may hold twice its proportional share of the
-   * pin table, and always at least one pin of the maximum size.
+   * Whether a group can take these pinned slots. A group's limit is twice its proportional share of
+   * the pin table. The limit is always large enough for one pin of the maximum size.
    */
   private boolean hasRoom(GroupInfo group, Set<Integer> pin) {
     long weights = groups.stream().mapToLong(GroupInfo::weight).sum();

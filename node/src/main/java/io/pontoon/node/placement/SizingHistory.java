@@ -14,8 +14,8 @@ public final class SizingHistory {
   private final long mergeAfterMillis;
 
   /**
-   * The surpluses that may still become the minimum of the sliding time window. They ascend in both
-   * time and value, so each value occurs once.
+   * A queue for computing the minimum surplus over a sliding time window. It holds only the
+   * surpluses that may still become that minimum. They ascend in both time and value.
    */
   private final ArrayDeque<Surplus> minima = new ArrayDeque<>();
 

@@ -59,7 +59,8 @@ final class SlotShedding {
   }
 
   /**
-   * The node's ranges, busiest first, except any range that would overload every other node too.
+   * The slot ranges that the node leads, busiest first. The busiest range is left out if it alone
+   * exceeds the node's fair load, because moving it would only overload another node.
    */
   private List<Piece> movable(int node) {
     List<Piece> pieces = new ArrayList<>();

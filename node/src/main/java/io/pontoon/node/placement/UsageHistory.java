@@ -45,8 +45,8 @@ public final class UsageHistory {
   static final long FORGOTTEN_MILLIS = 60_000;
 
   /**
-   * A slot that occurs in more sets than this is assumed to be combined with random other slots,
-   * like a bank account in transfers, so its sets do not count as steady.
+   * If a slot occurs in more sets than this, those sets do not count as steady. The slot is assumed
+   * to be combined with random other slots, like a bank account in transfers.
    */
   private static final int STEADY_SETS_OF_SLOT = 16;
 

@@ -23,8 +23,9 @@ final class FollowerBatching {
   private static final long BATCH_BYTES_MAX = 256 << 10;
 
   /**
-   * A follower that gets delayed batches is switched to immediate sends once it has acknowledged
-   * before the slowest immediately served follower this many times in a row.
+   * The number of consecutive wins after which a follower with delayed batches is switched to
+   * immediate sends. A follower wins when it acknowledges entries before the slowest follower with
+   * immediate sends does.
    */
   static final int WINS_TO_SWAP = 16;
 
@@ -107,9 +108,9 @@ final class FollowerBatching {
   }
 
   /**
-   * Called when a follower has acknowledged entries beyond {@code before}. If it gets delayed
-   * batches, it swaps roles with an immediately served follower that is consistently slower, or
-   * that still lacks the previous batch.
+   * Called when a follower has acknowledged entries beyond {@code before}. A follower with delayed
+   * batches may then swap roles with the slowest follower that gets immediate sends. They swap if
+   * that slowest follower is consistently slower, or has not even reached {@code before}.
    */
   void acknowledged(Progress follower, long before) {
     if (!active || follower.prompt || !isReplicatingVoter(follower)) {

@@ -38,8 +38,8 @@ final class Pledge {
   }
 
   /**
-   * Records that a leader has been heard from. This replaces the pledge to any earlier leader,
-   * whose lease has ended with the newer leader's election.
+   * Records a message from a leader, and pledges this replica to that leader. Any pledge to an
+   * earlier leader ends, because the new leader's election proves that the earlier lease is over.
    */
   void heardLeader(int replica, long itsTerm) {
     leader = enabled ? replica : HardState.NOBODY;

@@ -121,9 +121,10 @@ final class StoredEntries {
   }
 
   /**
-   * The index at which to probe a follower's log after it has rejected an Append. The search by
-   * term works only within the in-memory log, because the terms of earlier entries are unknown.
-   * Beyond that it jumps to the follower's commit index, where both logs match.
+   * The index at which to probe a follower's log after the follower has rejected an Append. The
+   * index is searched by term, but only the terms of the in-memory log are known. If the search
+   * leaves the in-memory log, the result is the follower's commit index, where both logs must
+   * match.
    */
   long probeAfter(Progress follower, Message.AppendReply rejection) {
     long index = log.lastNotAbove(rejection.index(), rejection.hintTerm());

@@ -64,7 +64,10 @@ public final class CutHold {
     }
   }
 
-  /** Lets writes continue. A strong read then proves that no other leader has committed more. */
+  /**
+   * Lets writes continue, and starts a strong read. The read confirms that this replica still
+   * leads, so no other leader has committed entries beyond the cut's index.
+   */
   public void release() {
     if (phase != Phase.HELD) {
       cancel();
@@ -94,8 +97,8 @@ public final class CutHold {
   }
 
   /**
-   * Whether the node's map contains every group that received a slot from this one, so that the cut
-   * omits none.
+   * Whether this node's cluster map has every group that has received a slot from this group. With
+   * an older map, the cut could omit one of those groups.
    */
   private boolean knowsDestinations() {
     return replica.machine() instanceof KeyspaceStateMachine machine

@@ -33,7 +33,7 @@ public final class LogRetention {
 
   /**
    * The most bytes of uncommitted entries that are copied to the end of the WAL to free an old
-   * segment. It is well below the size that the WAL replaces atomically.
+   * segment. The copy must be atomic, so this is well below the WAL's limit for an atomic write.
    */
   private static final long REWRITTEN_BYTES_MAX = WalBatch.ATOMIC_BYTES_MAX / 2;
 
@@ -213,7 +213,7 @@ public final class LogRetention {
     return pressure != Pressure.WORTHWHILE
         && bytes <= REWRITTEN_BYTES_MAX
         // When disk space is low, rewrite only once per applied index. Otherwise groups that cannot
-        // commit would keep forcing each other to rewrite into new segments.
+        // commit would rewrite forever: each rewrite fills segments and triggers more.
         && (host.logSpace().takesEntries(bytes)
             || (rewrittenAfter != replica.appliedIndex() && host.logSpace().takesRewrite(bytes)));
   }

@@ -69,8 +69,9 @@ public final class LogTail {
   }
 
   /**
-   * Fetches entries for a follower, unless it is new: loading a snapshot is faster than replaying
-   * the log from its start.
+   * Reads entries from disk for a follower. If the follower needs the log from its start and a
+   * snapshot exists, the read is reported as empty. The follower then gets the snapshot, which
+   * loads faster than the log replays.
    */
   void fetch(Ready.Fetch fetch) {
     if (fetch.first() == 1 && replica.snapshots().newest().index() > 0) {

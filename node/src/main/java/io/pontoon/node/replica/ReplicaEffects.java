@@ -17,9 +17,9 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class ReplicaEffects {
   /**
-   * Followers run the scripts of every n-th entry themselves, which keeps their code compiled for a
-   * failover. They start once the leader has warmed up, so that a new cluster's processes do not
-   * all compile at once.
+   * Followers run the scripts of every n-th entry themselves, which keeps their script code
+   * JIT-compiled for a failover. They begin to do so only after the leader has warmed up, so that a
+   * new cluster's processes do not all compile at once.
    */
   private static final int EXECUTED_EVERY = 16;
 

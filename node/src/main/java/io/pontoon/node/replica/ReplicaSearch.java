@@ -38,8 +38,8 @@ public final class ReplicaSearch {
   private static final int STEP = CommandTable.standard().internal("search_step").id();
 
   /**
-   * The most bytes of query steps that may wait for the other groups of their queries to confirm a
-   * read.
+   * The limit on the total size of the waiting query steps, in bytes. A step waits here until the
+   * other groups of its query have confirmed their reads.
    */
   private static final int PROVING_BYTES_MAX = 4 << 20;
 
@@ -169,7 +169,8 @@ public final class ReplicaSearch {
   }
 
   /**
-   * A step that waits for its other groups to confirm the read, and then for its turn on the lane.
+   * A query step that is waiting. It first waits until the query's other groups have confirmed
+   * their reads, and then for its turn on the lane.
    */
   private final class Step {
     private final StepRequest request;

@@ -12,9 +12,10 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the idle times that a leader reports from being too long, although reads on followers are
- * not in the log. Followers report each key that they read, at most once per second. If that fails
- * or would cost too much, the leader treats all keys as used. Owned by the replica's lane.
+ * Tells a leader which keys were read on its followers. Those reads are not in the log, so the
+ * leader would otherwise report idle times that are too long. Followers report each key that they
+ * read, at most once per second. If reporting fails or would cost too much, the leader treats all
+ * keys as used. Owned by the replica's lane.
  */
 @NullMarked
 final class ReplicaUses implements KeyUse.Listener {
@@ -47,14 +48,14 @@ final class ReplicaUses implements KeyUse.Listener {
   private boolean owesAllKeys;
 
   /**
-   * Whether this follower has served reads whose reports a broken link could have lost. If so, it
-   * reports all keys as used after a link failure.
+   * Whether this follower has served reads. A link failure may lose the reports of those reads, so
+   * the follower then reports all keys as used.
    */
   private boolean hasServed;
 
   /**
-   * Whether any follower has reported to this leader, in which case an unreachable one may be
-   * serving reads too.
+   * Whether any follower has reported reads to this leader. If so, the leader assumes that an
+   * unreachable follower may be serving reads too.
    */
   private boolean hasReports;
 

@@ -70,8 +70,8 @@ final class RuleSender {
       sendsNow = true;
     }
     if (from == node) {
-      // Resend immediately only after the first leader hint in a row, because two outdated nodes
-      // may name each other as the leader.
+      // Follow a leader hint immediately, unless the previous reply was a hint too. Two outdated
+      // nodes may name each other as the leader, which would cause a busy loop.
       boolean isHint = reply.leader() != from && reply.leader() != 0;
       sendsNow |= isHint && !followedHint;
       followedHint = isHint;

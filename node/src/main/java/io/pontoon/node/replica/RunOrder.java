@@ -39,8 +39,8 @@ public final class RunOrder {
   private static final long OPEN_MILLIS = Reservations.OPEN_NANOS / 1_000_000;
 
   /**
-   * The longest that a batch waits for a later log entry while entries are kept small for the
-   * search indexes.
+   * The longest that a batch waits for room in a later log entry. Batches wait like this when
+   * entries are kept small, so that the search indexes can keep up.
    */
   private static final long DEFERRED_NANOS = 1_000_000_000;
 
@@ -231,10 +231,10 @@ public final class RunOrder {
   }
 
   /**
-   * Passes a batch for the log to the proposals, now or when the reservations that it conflicts
-   * with have received their own batches. Reads or skips exactly its bytes.
+   * Adds a batch to the next log entry. If the batch conflicts with reservations, it first waits
+   * until the batches of those reservations have arrived. Reads or skips exactly the batch's bytes.
    *
-   * @throws IllegalArgumentException when it does not pass the state machine's check
+   * @throws IllegalArgumentException when the batch does not pass the state machine's check
    */
   void add(ClientBatch batch, ByteBuf body, BatchReply.Sink sink) {
     KeyspaceStateMachine machine = machine();
@@ -244,8 +244,8 @@ public final class RunOrder {
     }
     machine.runs().unapplied().changed(log);
     Reservations reservations = machine.runs().reservations();
-    // A session with an open reservation never waits, even with a resent batch. Otherwise its
-    // reserved batch would be queued after the resent one.
+    // No batch of a session with an open reservation waits, not even a resent batch. If it did, the
+    // session's reserved batch would have to queue behind it.
     boolean isReserved = reservations.isOpen(batch.session());
     boolean behind = isParked(batch.session()) || proposals.defers(batch);
     if (isReserved || (!behind && !reservations.hasOpen())) {
@@ -286,8 +286,8 @@ public final class RunOrder {
   }
 
   /**
-   * Whether this batch has a reservation, but its session may be gone by the time of a retry.
-   * Refusing the batch could then lose the reservation.
+   * Whether refusing this batch could lose its reservation. That is the case if the batch has a
+   * reservation, and the group may drop the batch's session before the router retries.
    */
   boolean mayLoseSession(ClientBatch batch) {
     KeyspaceStateMachine machine = machine();

@@ -46,8 +46,8 @@ public final class Reservations {
     long index = OPEN;
 
     /**
-     * Whether the batch was refused temporarily, while the run's other batches may have been
-     * executed.
+     * Whether the reservation's batch was refused and will be resent. The keys stay reserved,
+     * because the pipeline's batches for other groups may have been executed.
      */
     boolean awaitsRetry;
 
@@ -91,8 +91,8 @@ public final class Reservations {
     for (int i = 0; i < request.keys(); i++) {
       int slot = request.slot(i);
       int access = request.access(i);
-      // Reserve a key that is only read as if it were written if it may expire meanwhile. Otherwise
-      // a later reader could see a key that this pipeline saw as expired.
+      // If a key may expire during the reservation, reserve it for writing even if it is only read.
+      // Otherwise a later reader could see a key that this pipeline saw as expired.
       if ((access & KeyHashes.WRITE) == 0
           && (keys.mayExpire().test(slot) || keys.isPending().test(access))) {
         access |= KeyHashes.WRITE;
@@ -291,7 +291,10 @@ public final class Reservations {
     return all.isEmpty() || all.getFirst().serial > serial;
   }
 
-  /** Whether a command for the log must wait for a reservation up to this serial number. */
+  /**
+   * Whether a command must wait before it enters the log, because it conflicts with an open
+   * reservation. Only reservations with serial numbers up to {@code serial} count.
+   */
   public boolean blocks(Footprint command, long serial) {
     for (int i = 0; i < all.size() && all.get(i).serial <= serial; i++) {
       if (all.get(i).index == OPEN && command.conflicts(all.get(i).keys)) {
@@ -301,7 +304,10 @@ public final class Reservations {
     return false;
   }
 
-  /** Whether a read at the applied index could miss a write that is visible in another group. */
+  /**
+   * Whether a read conflicts with a reservation whose batch is not applied yet. The read could then
+   * miss a write of a pipeline whose effects are already visible in another group.
+   */
   public boolean hides(Footprint read, long applied) {
     for (int i = 0; i < all.size(); i++) {
       Reservation each = all.get(i);

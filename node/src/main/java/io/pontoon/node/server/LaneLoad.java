@@ -96,8 +96,8 @@ final class LaneLoad {
     if (begun && now - measuredAt < PERIOD_MIN_NANOS) {
       return;
     }
-    // Exclude query time: every lane with a group works on every query, so a split would not reduce
-    // it.
+    // Exclude the time of search queries. Every lane with a group works on every query, so
+    // splitting a group would not reduce that time.
     long used = lane.threadNanos() - lane.queryNanos();
     long period = begun ? now - measuredAt : 2 * PERIOD_MIN_NANOS;
     double busy = begun ? Math.clamp((double) (used - threadNanos) / period, 0, 1) : 0;

@@ -20,8 +20,8 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class LoadReporter implements Supplier<LoadReport> {
   /**
-   * The bytes of the node's buffer budget that each replica needs. With the default budget this
-   * corresponds to 4 MB of heap, of which an idle replica uses an eighth.
+   * The bytes of the node's buffer budget that each replica needs. With the default budget, this
+   * allows one replica for every 4 MB of heap. An idle replica uses an eighth of that heap.
    */
   private static final long BUFFERS_OF_REPLICA = 1 << 20;
 

@@ -29,9 +29,9 @@ record LogRoom(long dataBytes, long roomBytes) {
   }
 
   /**
-   * How far the WAL may exceed its bound for a follower that is catching up. The writes that arrive
-   * during a snapshot transfer grow with the data, so a low configured bound alone would be too
-   * small.
+   * The WAL's size limit while a follower is catching up. The WAL must keep the writes that arrive
+   * during a snapshot transfer, and the transfer takes longer with more data. So this limit grows
+   * with the data, even if {@code bound} is low.
    */
   long boundDuringCatchUp(long bound) {
     return Math.max(bound + bound / 2, Math.min(2 * Math.max(bound, dataBytes), roomBytes / 2));

@@ -96,7 +96,7 @@ public final class MapFeed {
           () -> {
             if (!maps.offer(patch)) {
               // If this patch was based on this node's epoch and still did not apply, another patch
-              // would fail too, so request the full map.
+              // would fail too. In that case, request the full map.
               ask(from, patch.base() == maps.agreedEpoch() ? MapRequest.WHOLE : ownRequest());
             }
           });

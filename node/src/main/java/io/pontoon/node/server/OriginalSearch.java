@@ -208,8 +208,9 @@ final class OriginalSearch {
     }
 
     /**
-     * Announces the highest possible map epoch, so that the peer ends its answer with a map
-     * request.
+     * Announces the highest possible map epoch. The peer then believes that its own map is
+     * outdated, and requests the map after its other replies. That request marks the end of its
+     * answer.
      */
     @Override
     public void onUp(PeerChannel peer) {

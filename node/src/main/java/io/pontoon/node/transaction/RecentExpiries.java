@@ -3,10 +3,10 @@ package io.pontoon.node.transaction;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The keys that this replica has recently removed, or removed fields from, because they expired. A
- * script over several groups runs at the time of its first call, and must restart if a key that
- * existed then has since expired. False positives are possible, but no false negatives. Not
- * replicated; owned by the group's lane.
+ * The keys that have recently expired on this replica, or whose fields have. A script over several
+ * groups sees all keys as of the time of its first call. If a key has expired since that time, the
+ * script must restart. False positives are possible, but no false negatives. Not replicated; owned
+ * by the group's lane.
  */
 @NullMarked
 public final class RecentExpiries {

@@ -12,9 +12,9 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads committed entries back from the open log, for followers that lag. It is owned by the thread
- * that maintains the log: only that thread renames or deletes freed segments, so a segment cannot
- * disappear during a read.
+ * Reads committed entries back from the open WAL, for followers that lag. The reader is owned by
+ * the thread that maintains the WAL. Only that thread renames or deletes freed segments, so a
+ * segment cannot disappear during a read.
  */
 @NullMarked
 public final class WalReader {

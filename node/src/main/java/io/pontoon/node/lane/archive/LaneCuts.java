@@ -21,8 +21,9 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Pauses the leaders of one lane for a cut, which is one log index for each group at the same
- * instant. It combines the leaders' replies into as few frames as possible.
+ * Pauses the leaders of one lane for a backup's cut. A cut is a set of log indexes, one for each
+ * group, that were all current at the same instant. The leaders' replies are combined into as few
+ * frames as possible.
  */
 @NullMarked
 final class LaneCuts {

@@ -51,7 +51,8 @@ final class LogReads {
       send(router, id, range, entries);
       return;
     }
-    // Until the WAL has processed an installed snapshot, it holds entries that never committed.
+    // A released entry may still be on disk, and may be an uncommitted one that an installed
+    // snapshot has replaced. So do not read it.
     if (replica.snapshots().retention().isReleased(range.first())) {
       refuse(router, id, Status.GONE);
       return;

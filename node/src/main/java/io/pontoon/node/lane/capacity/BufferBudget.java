@@ -45,8 +45,8 @@ public final class BufferBudget {
   }
 
   /**
-   * The limit for transient bytes. It stays positive however large the state is, because only new
-   * commands can release state.
+   * The limit for transient bytes. It is at least half of the budget, however large the replicated
+   * state is. Only new commands can release that state, and they need transient bytes.
    */
   public long transientLimit() {
     return Math.max(limit - stateBytes.get(), limit / 2);

@@ -86,7 +86,10 @@ public final class EvictionBoard {
     return !own.wantsRanks() || now - wantedSince < PATIENCE_NANOS;
   }
 
-  /** Whether the leader of a group, on another node, has keys to evict or may yet report some. */
+  /**
+   * Whether this node can expect a group's leader on another node to evict keys. It can if the
+   * leader's sample has keys, or if the leader's first sample is still awaited.
+   */
   public synchronized boolean expectsEviction(int group, long now) {
     Dated<KeyRanks> sample = samples.get(group);
     return sample == null ? isPatient(now) : sample.value().size() > 0;

@@ -8,16 +8,16 @@ import java.util.TreeMap;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The eviction that a node at its memory limit requests from the groups that it hosts. Each group
- * evicts the same fraction of its keys whose eviction rank is at most the cutoff, so the coldest
- * keys are evicted whichever group has them.
+ * The eviction that a node at its memory limit requests from the groups that it hosts. A key is
+ * eligible if its eviction rank is at most the cutoff. Each group evicts the same fraction of its
+ * eligible keys, so the coldest keys are evicted whichever group has them.
  *
  * @param wantsRanks whether the node is at its limit, or was recently
  * @param cutoff the highest rank that may be evicted
- * @param billionths the fraction of the bytes up to the cutoff to evict; 0 for none
- * @param multiple the node's excess memory divided by the bytes up to the cutoff, rounded down; 0
- *     from older builds. It makes eviction keep pace with the excess even if few keys are eligible
- *     or the samples underestimate their size.
+ * @param billionths the fraction of the eligible bytes to evict, in billionths; 0 for none
+ * @param multiple the node's excess memory divided by the eligible bytes, rounded down; 0 from
+ *     older builds. It makes eviction keep pace with the excess even if few keys are eligible or
+ *     the samples underestimate their size.
  */
 @NullMarked
 public record EvictionDemand(boolean wantsRanks, long cutoff, int billionths, int multiple) {
@@ -28,9 +28,9 @@ public record EvictionDemand(boolean wantsRanks, long cutoff, int billionths, in
   private static final double BILLION = 1e9;
 
   /**
-   * Computes the demand for freeing {@code excessBytes}. The cutoff is the rank that covers the
-   * coldest {@code 1 / samples} of all bytes. Many keys share a rank, so the cutoff is rounded
-   * down, provided that it still covers twice the excess.
+   * Computes the demand for freeing {@code excessBytes}. The cutoff is the highest rank that covers
+   * at most the coldest {@code 1 / samples} of all bytes. If that rank covers less than twice
+   * {@code excessBytes}, the cutoff is raised until it does.
    */
   static EvictionDemand of(Collection<KeyRanks> groups, long excessBytes, int samples) {
     TreeMap<Long, Double> bytesByRank = new TreeMap<>();

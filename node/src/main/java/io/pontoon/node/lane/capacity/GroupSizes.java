@@ -52,9 +52,9 @@ public final class GroupSizes {
   private static final long UNCHANGED_NANOS = 1_000_000_000;
 
   /**
-   * A group's announced size is dropped at this age if slots may have moved since. A live leader
-   * announces more often than this. A slot's new group waits longer than this before it counts the
-   * slot, so no slot counts twice.
+   * A group's announced size is dropped at this age if slots may have moved since the announcement.
+   * A live leader announces more often, so its size is never dropped. A group that receives a slot
+   * waits longer than this before it counts the slot's bytes, so no slot is counted in two groups.
    */
   private static final long OUTDATED_NANOS = 1_500_000_000;
 
@@ -68,8 +68,8 @@ public final class GroupSizes {
   private static final int URGENT_DIVISOR = 128;
 
   /**
-   * A node that uses less than an even share of {@code maxmemory} may take the cluster over that
-   * limit by 1/n of it, which makes the other nodes evict.
+   * The cluster may exceed {@code maxmemory} by {@code maxmemory} divided by this, to let a node
+   * grow that has less than an even share. The excess makes the other nodes evict keys.
    */
   private static final int OVERDRAFT_DIVISOR = 20;
 
@@ -110,8 +110,8 @@ public final class GroupSizes {
   private long remoteBytes;
 
   /**
-   * Updated together with {@link #remoteBytes}, so that a group that leaves the node never counts
-   * twice.
+   * The total size of the groups on this node. It is updated together with {@link #remoteBytes}, so
+   * that a group that leaves the node is never counted in both.
    */
   private long hostedBytes;
 
@@ -176,7 +176,10 @@ public final class GroupSizes {
     }
   }
 
-  /** Drops the sizes that may include slots which another group counts by now. */
+  /**
+   * Drops outdated group sizes. Such a size may include slots that have since moved to another
+   * group, which would then be counted twice.
+   */
   public synchronized void tick(long time) {
     now = time;
     for (Group group : isMeasured ? groups.values() : List.<Group>of()) {
@@ -222,8 +225,9 @@ public final class GroupSizes {
 
   /**
    * The bytes of a local replica that count against {@code maxmemory}. A lagging replica may still
-   * have keys that another group counts, so its size is capped at the size that its leader
-   * announced. Only an up-to-date replica adds its growth since that announcement.
+   * have keys that have moved to another group. So a follower's size is capped at the size that its
+   * leader announced. If the follower is up to date, its growth since the announcement is added to
+   * the cap.
    */
   private long bytesToCount(Group group, boolean isRecent) {
     if (group.isLed || !usesAnnouncements) {
@@ -252,7 +256,7 @@ public final class GroupSizes {
   public synchronized void receive(Announcement announcement) {
     newestEpoch = Math.max(newestEpoch, announcement.epoch());
     announcement.sizes().forEach(size -> receive(size, announcement.epoch()));
-    if (!relays) { // two relaying nodes could keep an old size alive
+    if (!relays) { // or two relays could keep repeating an old size to each other
       announcement.relayed().forEach(size -> receive(size, announcement.epoch()));
     }
   }

@@ -62,7 +62,7 @@ public final class NodeFitness {
 
   /** Sets whether a lane's voters, and its learners, are rebuilding search indexes. */
   public void restoresIndexes(Object lane, boolean voters, boolean learners) {
-    // Also set COLD, because older builds know no other flag that keeps leadership from returning.
+    // Also set COLD, which is the only flag that stops older builds from handing leadership back.
     indexing.put(
         lane,
         (voters ? Fitness.INDEXING | Fitness.COLD : 0) | (learners ? Fitness.INDEXING_LEARNER : 0));
@@ -74,9 +74,10 @@ public final class NodeFitness {
   }
 
   /**
-   * Whether this node is still warming up after its start, and the given node is not. A follower
-   * warms up only while its leader is warm, because the follower's slow execution would otherwise
-   * delay commits just when the leader is slowest.
+   * Whether this node is still warming up after its start, and the given node is not. If this holds
+   * for its leader's node, a follower runs all scripts itself to get their code compiled. It does
+   * not while the leader is cold too, because that would delay commits just when the leader is
+   * slowest.
    */
   public boolean isColderThan(int node) {
     return isCold && !of(node).has(Fitness.COLD);

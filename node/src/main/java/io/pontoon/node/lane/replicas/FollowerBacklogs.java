@@ -9,8 +9,9 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class FollowerBacklogs {
   /**
-   * A follower with more unapplied entries than this applies them even while clients wait, because
-   * the lane may never become idle.
+   * A follower with more unapplied entries than this applies them even while the lane's clients
+   * wait for a commit. Waiting for an idle moment is not enough, because the lane may never become
+   * idle.
    */
   private static final int POSTPONED_MAX = 2;
 
@@ -30,9 +31,9 @@ public final class FollowerBacklogs {
   }
 
   /**
-   * Whether the followers should apply their backlogs now. While a leader on this lane waits for a
-   * commit, that work would delay the leader's clients. Once the clients have their replies, the
-   * lane is idle until they send more.
+   * Whether the followers should apply their backlogs now. They wait while a leader on this lane
+   * awaits a commit, because applying would delay that leader's clients. After the commit the lane
+   * is usually idle until those clients send more. A long backlog does not wait.
    */
   public boolean isDue() {
     committing.removeIf(leader -> !leader.awaitsCommit());

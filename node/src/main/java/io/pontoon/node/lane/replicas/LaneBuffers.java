@@ -96,17 +96,18 @@ public final class LaneBuffers {
   }
 
   /**
-   * The bytes that each replica may always keep. This is small enough to leave room in the node's
-   * budget even if replicated state is at its maximum.
+   * The bytes of transient buffers that each replica may always keep: a quarter of its share. That
+   * leaves room in the node's budget even if replicated state is at its maximum.
    */
   private long keptBytes() {
     return budget.share() / 4;
   }
 
   /**
-   * Returns whether a replica may take a batch, and counts the batch if so. Any size is admitted
-   * while the budget is not tight. A replica within its share is always admitted, so that groups
-   * without a majority cannot starve the others.
+   * Returns whether a replica may take a batch, and counts the batch if so. A batch of any size is
+   * admitted while the budget is not tight. A replica that stays within half of its share is always
+   * admitted. Otherwise groups without a majority could fill the budget and starve the other
+   * groups.
    */
   public boolean admits(Replica replica, int bytes) {
     int group = replica.group();

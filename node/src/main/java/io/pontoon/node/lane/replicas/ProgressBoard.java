@@ -13,8 +13,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The progress of this node's catch-up or rebuild, summed over its lanes and logged, and that of
- * peers which are still loading and cannot answer routers themselves. Thread-safe.
+ * Tracks the progress of this node's catch-up or rebuild, summed over its lanes, and logs it. It
+ * also keeps the progress of peers that are still loading, because those peers cannot answer
+ * routers themselves. Thread-safe.
  */
 @NullMarked
 public final class ProgressBoard {

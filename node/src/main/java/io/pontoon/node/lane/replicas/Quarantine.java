@@ -51,8 +51,8 @@ public final class Quarantine {
     }
 
     /**
-     * Whether a replica is quarantined. A group's only replica is exempt from {@code all}, because
-     * no newer data of that group exists.
+     * Whether a replica is quarantined. The flag {@code all} does not apply to a group's only
+     * replica, because no other node can have newer data of that group.
      */
     public boolean holds(GroupInfo group, int replica) {
       Held held = byGroup.get(group.id());

@@ -3,10 +3,10 @@ package io.pontoon.node.lane.replicas;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Lets one WAL sync cover all entries of a client's pipeline over several groups. These entries,
- * called a round, reach a node a moment apart from several leaders, including the node's own. If
- * the lane synced the first entry immediately, the others would need a second sync, and the client
- * would wait for both.
+ * Lets one WAL sync cover all log entries of a client's pipeline over several groups. These entries
+ * are called a round. They come from several leaders, and reach a node a moment apart. If the lane
+ * synced the first entry immediately, the other entries would need a second sync, and the client
+ * would wait for both syncs.
  *
  * <p>A reservation of keys announces a round. The lane then waits briefly for entries from the
  * leaders that took part in both of the last two rounds. Writes without a reservation never wait.
@@ -15,8 +15,8 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class SharedSync {
   /**
-   * A sync is delayed by at most twice the duration of a sync, but that limit is kept between this
-   * minimum and {@link #WAIT_MAX_NANOS}.
+   * The lowest value of the limit on a sync's delay. That limit is twice the duration of a sync,
+   * clamped between this value and {@link #WAIT_MAX_NANOS}.
    */
   static final long WAIT_MIN_NANOS = 500_000;
 

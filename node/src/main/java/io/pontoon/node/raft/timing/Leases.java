@@ -3,10 +3,12 @@ package io.pontoon.node.raft.timing;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Computes a leader's lease as a fraction of the time for which a voter has promised not to vote. A
- * voter that has lost contact with its leader's node waits only for the lease, which shortens a
- * failover. Otherwise it waits for the entire promise, which keeps a slow leader from being
- * replaced.
+ * Computes the duration of a leader's lease. A voter promises not to vote for some time, and the
+ * lease is a fraction of that time.
+ *
+ * <p>A voter that has lost contact with its leader's node waits only for the lease before it votes,
+ * which shortens a failover. Any other voter waits for the entire promise, so that a slow leader is
+ * not replaced.
  */
 @NullMarked
 public final class Leases {

@@ -29,15 +29,15 @@ public final class ExecutionTimer implements CallTimer {
   private static final int PLAIN_WORK = 512;
 
   /**
-   * A command whose work is at least this multiple of {@link #PLAIN_WORK} ends the interval in
-   * which commands are timed together, and is charged a share of that time in proportion to its
-   * work.
+   * A command counts as heavy if its work is at least this multiple of {@link #PLAIN_WORK}. A heavy
+   * command ends the interval in which commands are timed together. Its share of the interval's
+   * time is proportional to its work.
    */
   private static final int HEAVY = 8;
 
   /**
-   * Once a batch's timing data reaches this size, further slow calls are not reported. Their
-   * callers are still timed.
+   * Once a batch's timing data reaches this size in bytes, further slow calls within transactions
+   * and scripts are not reported. The transactions and scripts themselves are still timed.
    */
   private static final int BYTES_MAX = 256 << 10;
 
@@ -93,8 +93,8 @@ public final class ExecutionTimer implements CallTimer {
   }
 
   /**
-   * A monotonic clock that excludes the time spent executing commands, so that an entry queued
-   * after a slow command does not count that wait as replication time.
+   * A monotonic clock that stops while commands are executed. It measures replication time, so an
+   * entry's wait behind a slow command does not count as replication.
    */
   public long waitingNanos() {
     return monotonicNanos.getAsLong() - executed;

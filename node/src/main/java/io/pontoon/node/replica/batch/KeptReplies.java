@@ -5,9 +5,8 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The replies of one batch while {@link Sessions} keep them. Long ones are stored off the heap,
- * because they stay until their router's next batch, and every group of a node may have megabytes
- * of them.
+ * The replies of one batch while {@link Sessions} keep them. Long replies are stored off the heap.
+ * They stay until their router's next batch, so every group of a node may hold megabytes of them.
  */
 @NullMarked
 final class KeptReplies {

@@ -37,7 +37,7 @@ final class AccessCheck {
   /** Executes the current command of {@code x} under a guard for its keys. */
   void run(Execution x, CommandFunction command) {
     CommandSpec spec = x.spec();
-    // A commit executes the commands of its prepared part, whose keys were named and locked then.
+    // Skip a commit: it executes prepared commands, whose keys were named and locked at prepare.
     if (compound.endsPart(spec) || !KeyReach.STANDARD.isExactByName(spec, x.args)) {
       command.run(x);
       return;
@@ -64,8 +64,9 @@ final class AccessCheck {
   }
 
   /**
-   * Allows COPY's destination without a database prefix. Routers and scripts add the prefix for the
-   * option DB, but tests that call a store directly do not.
+   * Allows access to the destination key of a COPY with the option DB, if the key lacks that
+   * database's prefix. Routers and scripts add the prefix, but tests that call a store directly do
+   * not.
    */
   private static void allowUnprefixedDestination(Args args, Guard guard) {
     for (int i = 2; i + 1 < args.count(); i++) {

@@ -17,8 +17,8 @@ final class ApplyBudget {
   private static final long ENTRY_STEPS = 2_000_000;
 
   /**
-   * The work limit of an entry for pipelines with reserved keys. It applies only to entries of
-   * cluster version 8.
+   * The work of an entry after which even pipelines with reserved keys are deferred. It applies
+   * only to entries of cluster version 8.
    */
   private static final long STALL_STEPS = 32 * ENTRY_STEPS;
 
@@ -31,8 +31,9 @@ final class ApplyBudget {
   private static final long SILENT_NANOS = 100_000_000;
 
   /**
-   * A running command first warns the lane's peers after this much silence, because its remaining
-   * work may report no progress.
+   * How long the lane may be silent during one command before it first warns its peers of a pause.
+   * The time is short, because the rest of the command may report no progress and so allow no later
+   * warning.
    */
   private static final long RUNNING_NANOS = 20_000_000;
 
@@ -55,7 +56,10 @@ final class ApplyBudget {
   private boolean isInReservedRun;
   private long readsSince;
 
-  /** Whether a usually quick write of this entry was slow, so that any command may be deferred. */
+  /**
+   * Whether a normally quick write was slow in this entry. If so, quick commands may be deferred
+   * too, and not only those of variable cost.
+   */
   private boolean defersAll;
 
   /** Whether an entry or a batch of reads is being executed. */
@@ -153,9 +157,9 @@ final class ApplyBudget {
   }
 
   /**
-   * Counts the {@code more} steps of work that a write of size {@code bytes} has done. {@code
-   * countsAll} is true from {@code ClusterVersion.COUNTED_WORK} on, where normally quick commands
-   * can count as slow too.
+   * Adds {@code more} steps of work, done by a write whose size is {@code bytes}. If {@code
+   * countsAll} is set, a normally quick command can count as slow too. It is set from {@code
+   * ClusterVersion.COUNTED_WORK} on.
    */
   void spend(CommandSpec spec, int bytes, long more, boolean countsAll) {
     steps += more;

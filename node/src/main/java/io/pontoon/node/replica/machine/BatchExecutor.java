@@ -59,8 +59,9 @@ final class BatchExecutor {
   private static final int KEPT_REPLIES_SOFT_MAX = 4 << 20;
 
   /**
-   * Pauses are announced to peers as a command size. This size is announced while a lane executes
-   * many slow commands, and corresponds to a pause of two seconds.
+   * The command size that a lane announces to its peers while it executes many slow commands. Peers
+   * derive the length of the lane's pause from the announced size. This size means a pause of two
+   * seconds.
    */
   private static final int SLOW_BATCH_BYTES = 4 << 20;
 
@@ -371,8 +372,8 @@ final class BatchExecutor {
     seq = reader.seq();
     asLeader = batchOrigin != null;
     accounting.beginBatch(batchOrigin != null, inSession ? sessions.room() : 0);
-    // A strong read that was moved into the log executes before the entry's writes, so it must
-    // still wait for reserved writes to its keys.
+    // A strong read that was moved into the log executes before the entry's writes. It could miss a
+    // reserved write to its keys, so it must still wait for such writes.
     strong = !inSession && batchOrigin != null && batchOrigin.strong();
     applied = entry - 1;
     timer.beginBatch(batchOrigin != null);
@@ -488,7 +489,7 @@ final class BatchExecutor {
       execution.database(flags >>> CommandCodec.DATABASE_SHIFT);
       execution.slicing(slicing(flags, runFlags, maxReplyBytes != Integer.MAX_VALUE));
       execute(spec, at - began, now, commandSeed(seed, i), overMemory);
-      // Only a refused write stops later commands: a read's reply may differ between replicas.
+      // Only a refused write stops later commands, because replicas may differ on a read's reply.
       stopped = spec.isWrite() && isRefusal(Signal.of(reply.array(), 0, reply.length()));
       afterCommand(now, seed + i);
     }
@@ -507,9 +508,9 @@ final class BatchExecutor {
   }
 
   /**
-   * The random seed of the command at this position in a batch. Entries before cluster version 10
-   * only add the increment of {@code SplittableRandom} for each position, so neighboring commands
-   * draw the same sequence of numbers, shifted by one.
+   * The random seed of the command at this position in a batch. From cluster version 10 on, the
+   * seed is hashed. Older entries only add the increment of {@code SplittableRandom} once per
+   * position. Neighboring commands in those entries draw the same random numbers, shifted by one.
    */
   private long commandSeed(long batchSeed, int place) {
     long stepped = batchSeed + place * 0x9e3779b97f4a7c15L;
@@ -616,8 +617,9 @@ final class BatchExecutor {
   }
 
   /**
-   * Whether the current command may have been routed by an older map than its batch. A
-   * transaction's parts are routed when it begins, but some are sent several rounds later.
+   * Whether the current command may have been routed by an older cluster map than the rest of its
+   * batch. The router routes all parts of a transaction when the transaction begins, but sends some
+   * parts several rounds later.
    */
   private boolean isRoutedEarlier(CommandSpec spec) {
     return (compound.isPart(spec) && !compound.isOfAllKeys(spec, execution.args()))
@@ -634,8 +636,9 @@ final class BatchExecutor {
 
   /**
    * Whether the current command is deferred to a later batch; if so, writes the reply that says so.
-   * A command of a reserved run is never deferred, because the run's later commands in other groups
-   * would overtake it. Its large replies are held for the router instead.
+   * A pipelined command with reserved keys is never deferred, because the pipeline's later commands
+   * in other groups would overtake it. If its reply is large, the reply is held for the router to
+   * fetch instead.
    */
   private boolean isDeferred(int runFlags, boolean isSpent) {
     budget.noteRun(runFlags);
@@ -654,8 +657,10 @@ final class BatchExecutor {
   }
 
   /**
-   * Whether the current pipelined command, which must not wait, cannot be executed now. If so,
-   * writes a reply that tells the router that it was not tried.
+   * Whether the current pipelined command must be skipped; if so, writes a reply that tells the
+   * router that the command was not tried. The command is skipped if it depends on a command that
+   * was refused, or if it would be redirected. It is also skipped if a key is locked, because it
+   * must not wait.
    */
   private boolean isNotTried(CommandSpec spec, int flags, int runFlags, boolean stopped, long now) {
     boolean notTried =
@@ -744,7 +749,7 @@ final class BatchExecutor {
   /** Whether the current command belongs to another group; if so, writes the redirect. */
   private boolean isRedirected(CommandSpec spec, int flags) {
     if (compound.endsPart(spec)) {
-      return false; // locked keys cannot have moved, and must be released
+      return false; // a commit or abort must release its locks, whose keys cannot have moved
     }
     Args args = execution.args();
     int slot =
@@ -793,12 +798,12 @@ final class BatchExecutor {
     timer.endBatch(replies);
     keyspace.expiry().endLazyExpiry();
     end();
-    // If a read found an expired key that is not removed yet, repeat the reads through the log, so
-    // that the removal precedes their replies.
+    // A read may have found an expired key that is not removed yet. In that case, repeat the reads
+    // through the log, so that the key is removed before they reply.
     boolean awaitsSweep = keyspace.expiry().hasMetDueKeys() && now > state.stamp;
-    // A key has expired by this machine's clock but not yet in log time, so a later leader with a
-    // slower clock could still return it. Log time must therefore pass the expiry before any reply
-    // is sent.
+    // A key may have expired by this machine's clock but not yet in log time. A later leader with a
+    // slower clock could still return that key. So send no reply until log time has passed the
+    // expiry.
     if (keyspace.expiry().expirySeen() >= state.stamp || awaitsSweep) {
       events.readers().clear();
       events.misses().clear();

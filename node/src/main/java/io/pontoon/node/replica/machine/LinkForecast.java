@@ -60,8 +60,8 @@ public final class LinkForecast {
         int access =
             KeyHashes.accessByName(crc, args.array(), args.offset(key), args.length(key), true);
         int linked = indexes.linkedKeys(access);
-        // With several linked keys of this name, an unapplied MOVE may replace the key by the one
-        // from another database.
+        // If several databases have a linked key of this name, assume that a link is needed. An
+        // unapplied MOVE may replace the key by the one from another database.
         if (linked > 1 || (linked == 1 && needsLinks(spec, key, applied))) {
           reaching.add(access);
         }
@@ -75,7 +75,7 @@ public final class LinkForecast {
   }
 
   private boolean needsLinks(CommandSpec spec, int key, DataType.Period applied) {
-    // Look up at the earliest possible time, so that the key is not expired outside the log.
+    // Look up at the earliest possible time, because only a log entry may expire the key.
     long entry = keyspace.find(args.array(), args.offset(key), args.length(key), Long.MIN_VALUE);
     return entry == Keyspace.ABSENT
         || !DataTypes.of(keyspace, entry).needsNoLink(keyspace, entry, spec, args, key, applied);

@@ -10,8 +10,9 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class ReplayCost {
   /**
-   * The usual apply time per byte. Plain commands are faster even on a busy machine, so only their
-   * size triggers snapshots, and timing them needs no system call.
+   * The usual apply time per byte of log. Plain commands are faster than this even on a busy
+   * machine. So only their size triggers snapshots, and they never need the thread's CPU time,
+   * which costs a system call.
    */
   private static final long USUAL_NANOS_PER_BYTE = 80;
 
@@ -22,14 +23,15 @@ public final class ReplayCost {
   private static final long USUAL_NANOS_PER_ENTRY = 20_000;
 
   /**
-   * The most by which fast entries offset slow ones. This credit absorbs pauses of the lane's
-   * thread.
+   * The limit on the credit that fast entries earn. The credit is subtracted from the extra time of
+   * slow entries, so that a pause of the lane's thread triggers no snapshot.
    */
   private static final long CREDIT_NANOS = 100_000_000;
 
   /**
-   * The cap on the accumulated extra time while entries are timed by the monotonic clock, which may
-   * include the work of other threads.
+   * The cap on the accumulated extra apply time while entries are timed by the monotonic clock.
+   * That clock also counts the time in which other threads had the processor, so its readings may
+   * be too high.
    */
   private static final long UNCONFIRMED_NANOS = 20_000_000;
 

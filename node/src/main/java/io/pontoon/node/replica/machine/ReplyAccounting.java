@@ -21,9 +21,9 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class ReplyAccounting {
   /**
-   * The limit on the replies of one logged batch. They must fit a frame together with one more
-   * reply; routers fetch any beyond the limit. Replies to writes are limited by the space in
-   * sessions.
+   * The limit on the reply bytes that are sent with one logged batch. It leaves room in a frame for
+   * one more reply. Routers fetch further replies separately. Replies to writes are limited by the
+   * space in sessions instead.
    */
   private static final int ORDERED_REPLIES_MAX = 32 << 20;
 
@@ -137,8 +137,8 @@ final class ReplyAccounting {
   }
 
   /**
-   * The bytes by which this replica's replies may still exceed what the session is charged for
-   * them.
+   * The remaining room for reply bytes that are not charged to the session. Such bytes may differ
+   * between replicas, so each replica limits them locally.
    */
   private long localRoom() {
     long uncharged = (long) replies.length() - replies.charge();

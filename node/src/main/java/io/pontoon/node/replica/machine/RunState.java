@@ -134,8 +134,8 @@ public final class RunState {
   }
 
   /**
-   * Whether a command that waits for a lock may access any key. That matters because a commit
-   * resumes it ahead of any reservation.
+   * Whether a command that waits for a lock may access keys that it does not name. A commit resumes
+   * such a command ahead of any reserved batch, so it could write a reserved key.
    */
   private boolean mayReachAnyKey(long waiter) {
     BlockedCommands.Command command = blocked.find(waiter);
@@ -146,8 +146,9 @@ public final class RunState {
   }
 
   /**
-   * Adds a locked key. If a blocked command names it together with other keys, those count as
-   * locked too, because the commit that releases the key may wake that command.
+   * Adds a key to the locked keys. A blocked command may name this key together with other keys,
+   * which then count as locked too. The reason is that the commit that releases this key may wake
+   * the command, which then uses its other keys.
    */
   private void addLocked(byte[] name, int offset, int length) {
     int access = KeyHashes.access(crc, name, offset, length, true);
@@ -181,8 +182,9 @@ public final class RunState {
   }
 
   /**
-   * Treats all keys of a batch that waits for another reservation as locked. That batch may enter
-   * the log before a newly reserved one, and reads would not wait for it.
+   * Adds all keys of a waiting batch to the locked keys, so that they cannot be reserved. The
+   * waiting batch may enter the log before a newly reserved batch, and reads would not wait for its
+   * writes.
    */
   public void addParked(EncodedCommands commands) {
     allLocked |=

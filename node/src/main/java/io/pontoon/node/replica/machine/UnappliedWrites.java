@@ -13,9 +13,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The keys that a leader's unapplied commands write. A pipeline with reserved keys is ordered after
- * these commands, so a client that has seen the pipeline's effects in another group must see these
- * writes too. The keys are collected only when a read conflicts with a reservation, or is part of
- * one. Owned by the group's lane.
+ * these commands. A client may already have seen that pipeline's effects in another group, and must
+ * then see these writes too.
+ *
+ * <p>The keys are collected only when a read conflicts with a reservation, or is part of one. Owned
+ * by the group's lane.
  */
 @NullMarked
 public final class UnappliedWrites {

@@ -17,8 +17,8 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class Alterations {
   /**
-   * After FT.ALTER, queries wait until the new index has read this many bytes of existing keys, so
-   * that a small index switches to its new schema immediately.
+   * After FT.ALTER, queries wait until the new index has read this many bytes of existing keys. A
+   * small index is complete by then, so its queries use the new schema immediately.
    */
   private static final long AWAITED_BYTES = 128 << 10;
 

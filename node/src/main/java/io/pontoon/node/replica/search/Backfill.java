@@ -90,7 +90,8 @@ final class Backfill {
 
   /**
    * Whether a slot's values can be read. A slot that is still migrating here may lack pages of its
-   * large values, except right after a piece that completes the copy.
+   * large values. Such a slot is readable only from the piece that completes its copy until the
+   * next piece.
    */
   boolean isReadable(int slot) {
     if (!group.keyspace().hidden().contains(slot)) {
@@ -101,8 +102,8 @@ final class Backfill {
   }
 
   /**
-   * Called after a migration piece was applied. A slot is indexed when its copy is first complete,
-   * and again at its arrival if it has changed since.
+   * Called after a piece of a migrating slot was applied. The slot is indexed when its copy first
+   * becomes complete. If the slot changes after that, it is indexed again when the migration ends.
    *
    * @param before the state of the transfer before the piece
    */

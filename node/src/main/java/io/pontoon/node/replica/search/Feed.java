@@ -146,9 +146,10 @@ final class Feed {
   }
 
   /**
-   * Whether the backfill is paused for lack of memory. A new index must stay within the memory
-   * limit, but one that is being rebuilt is known to fit. If a restart has made it unclear whether
-   * the index was ever complete, it may exceed the limit somewhat.
+   * Whether the backfill is paused for lack of memory. The backfill of a new or altered index
+   * pauses at the memory limit. A rebuild never pauses, because the index is known to fit. After a
+   * restart it may be unknown whether the index was ever complete. Its backfill then pauses only
+   * far above the limit.
    */
   boolean isPaused() {
     LaneIndexes lane = owner.lane();
@@ -234,7 +235,10 @@ final class Feed {
     return holder == null && dirty.size() == 0;
   }
 
-  /** Reads changed keys in the background, until the slice ends or a query is next. */
+  /**
+   * Indexes changed keys in the background until the time slice ends. Does nothing unless the index
+   * is free for background work.
+   */
   void work(Slice slice) {
     if (index.isFree()) {
       readUpTo(dirty.marked(), slice, false);
@@ -293,8 +297,8 @@ final class Feed {
   }
 
   /**
-   * Updates the index memory that is charged to the group. It includes an estimate for the keys
-   * that are not indexed yet, so that writes and evictions count immediately.
+   * Updates the index memory that is charged to the group. The charge includes an estimate for the
+   * keys that are not indexed yet. So a write or an eviction changes the charge immediately.
    */
   void measure() {
     double share = (double) size() / Math.max(1, index.index().size());
@@ -311,8 +315,9 @@ final class Feed {
   }
 
   /**
-   * The feed's use of its keyspace's memory quota. The rest of a backfill is extrapolated; until
-   * there is enough data for that, it is assumed to be as large as the keyspace's keys.
+   * The feed's use of its keyspace's memory quota. The memory for the unscanned slots is
+   * extrapolated from the scanned slots. Until enough slots are scanned, it is assumed to equal the
+   * size of the keyspace's data.
    */
   IndexDefinitions.Usage usage() {
     int left = owner.backfill().unscannedSlots(this);

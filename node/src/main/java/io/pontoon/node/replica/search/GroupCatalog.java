@@ -230,8 +230,8 @@ final class GroupCatalog {
   /** The feed for a query. It is opened if this replica does not have it yet. */
   Feed use(IndexEntry entry, long revision, long nanos) {
     Feed feed = feeds.get(entry.id());
-    // The query may know that the index's first backfill has ended before the group's catalog does.
-    // That matters, because only a first backfill pauses for lack of memory.
+    // The query may know before the group's catalog that the index's first backfill has ended.
+    // Adopt that fact, because only a first backfill pauses for lack of memory.
     if (feed != null && entry.partialUntil() == 0 && feed.entry().partialUntil() != 0) {
       feed.entry(feed.entry().backfilled());
     }

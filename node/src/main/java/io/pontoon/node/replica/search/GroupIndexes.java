@@ -166,8 +166,8 @@ public final class GroupIndexes implements KeyObserver {
       for (Feed feed : row.owners()) {
         if (feed.follows(database)) {
           String key = feed.index().key(name, offset + prefix, length - prefix);
-          // During a slot migration, mark only keys that are already indexed. The backfill finds
-          // the keys that a piece adds, but not those that it removes.
+          // While a migration piece is applied, mark only keys that are already indexed. The
+          // backfill finds the keys that the piece adds, but not the keys that it removes.
           if (!appliesPiece || feed.contains(key)) {
             feed.mark(key);
           }
@@ -255,8 +255,9 @@ public final class GroupIndexes implements KeyObserver {
   }
 
   /**
-   * Whether a feed must be rebuilt to free heap. A rebuild is costly, so a feed that is not the
-   * main cause may exceed the limit a little.
+   * Whether a feed must be rebuilt to free the heap that its queue of changed keys takes. A rebuild
+   * is costly. So a feed with at most a quarter of the search heap is rebuilt only when the heap
+   * limit is exceeded by half.
    */
   private boolean isOverBound(Feed feed) {
     SearchUsage usage = lane.usage();
@@ -277,8 +278,9 @@ public final class GroupIndexes implements KeyObserver {
   }
 
   /**
-   * Whether there is background work. A backlog that delays writers counts even while queries are
-   * running.
+   * Whether there is background indexing work. Changed keys normally count only while no query uses
+   * their index. If the backlog is large enough to delay writers, this also makes new queries wait
+   * for that work.
    */
   boolean hasWork() {
     if (!isTouched) {

@@ -35,8 +35,8 @@ public final class GroupQueries {
   private static final long IDLE_EVALUATION_NANOS = 500_000_000;
 
   /**
-   * With more changed keys than this, an index is updated even though its queries must then
-   * restart.
+   * If more changed keys than this wait for a running query, the query's evaluation is abandoned so
+   * that the index can be updated. The query then restarts.
    */
   private static final int BACKLOG_MAX = 100_000;
 

@@ -52,8 +52,8 @@ final class IndexGraphs {
   }
 
   /**
-   * The keys of the graph files that this group must keep, because no other group is known to have
-   * newer ones.
+   * The IDs of the graph files that this group must keep. A group keeps a graph's file unless the
+   * graph is known to be saved with another group.
    */
   List<Long> keysOf(int group) {
     return IntStream.range(0, keys.size())

@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 public final class LaneIndexes {
   /**
-   * The fraction by which a backfill may exceed the memory limit if its index may have been
-   * complete before a restart.
+   * The fraction by which the memory limit may be exceeded during the backfill of certain indexes:
+   * those that may have been complete before a restart.
    */
   private static final double EXCESS_MAX = 0.2;
 

@@ -48,12 +48,12 @@ final class LiveIndex {
   /** The documents below this ID may belong to a feed that was dropped. */
   private int unpurged;
 
-  /** The documents below this ID have yet to be renumbered, if their IDs are too high. */
+  /** The progress of renumbering: the documents below this ID have not been examined yet. */
   private int unmoved;
 
   /**
-   * The upper bound of the document IDs at the last renumbering, or 0 if the IDs have been dense
-   * since. If that bound has not changed, another renumbering would not help.
+   * The upper bound of the document IDs at the last renumbering; 0 if the IDs have been dense since
+   * then. Another renumbering would not help while the current bound equals this value.
    */
   private int movedEnd;
 
@@ -246,8 +246,8 @@ final class LiveIndex {
   }
 
   /**
-   * Whether a query whose changed keys are all indexed may begin. If an update is still in
-   * progress, the query goes right after it.
+   * Whether a query may begin, given that the keys it waits for are indexed. It may not while a
+   * document's update is in progress. No further update then starts, so that the query is next.
    */
   boolean admits(Slice slice) {
     if (isWanted && !isInUse()) {
@@ -350,8 +350,9 @@ final class LiveIndex {
   }
 
   /**
-   * Whether background work on the graphs may run. It waits for the backfill, because a saved graph
-   * can be loaded only when all vectors are present and none is linked yet.
+   * Whether background work on the vector graphs may run. The work waits for the backfill to end. A
+   * saved graph can be loaded only when all vectors are present and none is linked yet, so earlier
+   * linking would prevent the load.
    */
   private boolean mayMaintain() {
     return needsMaintenance && (graphs.hasBegun() || scanningFeeds == 0);
@@ -362,8 +363,9 @@ final class LiveIndex {
   }
 
   /**
-   * Whether the documents of dropped feeds may be removed. A running backfill finishes first,
-   * because its vectors can inherit the graph links of equal vectors in those documents.
+   * Whether the documents of dropped feeds may be removed. Unless memory is full, removal waits for
+   * a running backfill. The backfill may add the same vectors again, and these can then inherit the
+   * graph links of the old documents.
    */
   private boolean mayPurge() {
     return unpurged > 0 && failure == null && (scanningFeeds == 0 || lane.isFull()) && claim();

@@ -105,8 +105,8 @@ final class QueriedGroup {
   /** Finds the slots that the group serves, and adds the others to {@code refused}. */
   void findSlots(QueryStep step, BitSet refused) {
     if (asked.isWhole()) {
-      // If the group's slots have changed, wait for the changed keys again: a slot that has moved
-      // away is no longer hidden, so its documents must have left the index.
+      // If the group's slots have changed, wait for the changed keys again. A slot that has moved
+      // away is no longer hidden from queries, so its documents must be removed first.
       position = slotChanges == indexes.slotChanges() ? position : -1;
       slotChanges = indexes.slotChanges();
       slots = unhiddenSlots();
@@ -201,7 +201,8 @@ final class QueriedGroup {
 
   /**
    * Whether the query must wait for the backfill. A query that lists keys for deletion does not
-   * wait: documents are removed as they are found, so the entire index never has to fit in memory.
+   * wait. Its keys are deleted as the backfill finds them, so the entire index never has to fit in
+   * memory.
    */
   private boolean awaitsBackfill(QueryStep step, Slice slice) {
     if (isComplete() || step.kind() == QueryKind.INFO || step.kind() == QueryKind.KEYS) {

@@ -31,14 +31,15 @@ final class RunningQuery {
   private static final int HEAP_BYTES = 4 << 10;
 
   /**
-   * The number of task steps for which an evaluation may block other queries and updates, which is
-   * about a tenth of a second of work.
+   * The number of task steps for which a query's evaluation may keep other queries and updates
+   * waiting. This is about a tenth of a second of work.
    */
   private static final int UNSPLIT_STEPS = 512;
 
   /**
-   * The number of time slices for which a query that lists keys for deletion runs the backfill in
-   * one step. It gets several, because a paused backfill advances only in these steps.
+   * The number of time slices that the backfill gets in each step of a query that lists keys for
+   * deletion. One slice would be too slow, because a backfill that is paused for lack of memory
+   * advances only in these steps.
    */
   private static final int DELETION_SLICES = 4;
 
@@ -270,7 +271,7 @@ final class RunningQuery {
       return Status.SPLIT;
     }
     groups.forEach(group -> group.proved.indexes().state().useLogTime());
-    // A short query that began late in a slice would otherwise need a second round trip.
+    // Give the first step a full slice, or a short query could need a second round trip.
     Slice own = steps == 0 && slice.take(Slice.STEP) ? slice.renewed(1) : slice;
     while (own.take(Slice.STEP)) {
       steps++;

@@ -19,9 +19,10 @@ import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
 
 /**
- * The HNSW graph of one vector set, with copies of its vectors. Commands report the element numbers
- * that they change, but a rollback does not, so only equal digests prove that the graph is current.
- * If they differ, the graph rereads the recent changes, and as a last resort all vectors.
+ * The HNSW graph of one vector set, with copies of its vectors. Commands report the numbers of the
+ * elements that they change, but a rollback reports nothing. So the graph is known to be current
+ * only if its digest equals the set's digest. If the digests differ, the graph rereads the recently
+ * changed vectors, and as a last resort all vectors.
  */
 @NullMarked
 final class SetGraph {
@@ -85,8 +86,9 @@ final class SetGraph {
   }
 
   /**
-   * Copies about {@code bytes} of changed vectors, and returns whether the graph is current. Lower
-   * numbers come first, so that an element which VREM has moved down keeps its links.
+   * Copies about {@code bytes} of changed vectors, and returns whether the graph is current.
+   * Elements are read in ascending order of their numbers. VREM gives an element a lower number,
+   * and this order lets that element keep its graph links.
    */
   boolean catchUp(ElementPages elements, long bytes) {
     for (long left = bytes;
@@ -110,8 +112,8 @@ final class SetGraph {
   }
 
   /**
-   * Whether the digests still differ after rereading all vectors, as with leftovers of a slot that
-   * has moved away.
+   * Whether the graph's digest still differs from the set's after all vectors were reread. That
+   * happens with the leftover data of a slot that has moved away.
    */
   boolean isLost() {
     return retries > 3;

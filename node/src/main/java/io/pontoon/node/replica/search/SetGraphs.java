@@ -58,7 +58,7 @@ final class SetGraphs implements SetKeeper {
 
     /**
      * The set's size when the replica first got it. The graph counts as built after this many
-     * insertions, so later additions do not delay that.
+     * insertions, even if more elements were added meanwhile.
      */
     int firstSize;
 
@@ -132,8 +132,9 @@ final class SetGraphs implements SetKeeper {
   }
 
   /**
-   * Drops a replaced set's cached attribute columns and suspended searches. Undoing a transaction
-   * needs neither, because it reverts only changes that were reported and that no column holds.
+   * Drops a replaced set's cached attribute columns and suspended searches. Nothing is dropped
+   * while a transaction is being undone. An undo reverts only changes that were reported, and no
+   * column holds those changes.
    */
   @Override
   public void replaced(long id) {
@@ -238,9 +239,9 @@ final class SetGraphs implements SetKeeper {
   }
 
   /**
-   * Called after a piece of a migrating slot was applied, to start the graphs of its sets once the
-   * copy is complete. A piece with subscriptions starts none: its slot is already frozen, and must
-   * not wait for graphs.
+   * Called after a piece of a migrating slot was applied. If the piece completes the copy, the
+   * graphs of the slot's vector sets are started. A piece with pub/sub subscriptions starts no
+   * graphs: the slot is already frozen by then, and must not wait for them.
    */
   void onPiece(SlotChange.Piece piece) {
     arriving.removeIf(name -> name.slot == piece.slot());
@@ -268,11 +269,11 @@ final class SetGraphs implements SetKeeper {
   }
 
   /**
-   * Looks for sets that were added, removed or changed without notice. Returns whether the memory
-   * has changed.
+   * Looks for vector sets that were added, removed or changed without notice. Returns whether the
+   * memory use has changed.
    *
-   * @param isReplayed whether the log from before the start is applied. A saved graph would not fit
-   *     an earlier state of its set, so no graph is begun until then.
+   * @param isReplayed whether all log entries from before the replica's start are applied. No graph
+   *     is begun until then, because a saved graph would not match an earlier state of its set.
    */
   boolean tick(boolean isReplayed) {
     VectorGraphs sets = VectorGraphs.of(keyspace);
@@ -353,7 +354,7 @@ final class SetGraphs implements SetKeeper {
       drop(name);
       return false;
     }
-    // While a migrating slot's copy is incomplete, a set's pages may come from different moments.
+    // Build no graph from an incomplete copy of a slot, whose pages may be inconsistent.
     if (keyspace.hidden().contains(name.slot) && !arriving.contains(name)) {
       restoring.remove(name);
       return false;

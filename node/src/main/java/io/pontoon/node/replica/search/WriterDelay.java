@@ -91,7 +91,10 @@ public final class WriterDelay {
     return isUnderPressure;
   }
 
-  /** Whether the next entry must wait. The work of an entry in flight is not known yet. */
+  /**
+   * Whether the next log entry must wait for indexing. It also waits while an earlier entry is in
+   * flight, because that entry's indexing work is not known yet.
+   */
   public boolean delays(boolean hasEntryInFlight, long now) {
     return isUnderPressure && now - proposedAt < DELAY_NANOS_MAX && (hasEntryInFlight || isBusy());
   }

@@ -121,8 +121,7 @@ public final class DocumentReader {
 
   /** Returns the units of work since the last call. */
   public long takeWork() {
-    // The document has been read already, so the work that is settled here must not fail it for
-    // exceeding the limit.
+    // The document is already read, so reset its step count: settling must not hit the limit.
     steps = 0;
     budget.settle();
     long units = work;

@@ -78,7 +78,7 @@ final class StoredHash implements StoredDocument {
   @Override
   public long lastsUntil() {
     if (!hasReadField && hashes.hasExpiry(entry)) {
-      // No field was read, so use the expiry of any live field: the key exists at least that long.
+      // No field was read, so use the expiry of the first live field. The key lasts that long.
       hashes.visit(entry, _ -> !noteIfAlive());
     }
     return lastsUntil;

@@ -212,7 +212,8 @@ public final class IndexContents implements AutoCloseable {
   }
 
   /**
-   * Begins to replace a document by one with the lowest free ID, so that the columns can shrink.
+   * Moves a document to the lowest free ID, so that the columns can shrink. It begins the removal
+   * of the old ID, and returns the new ID.
    */
   private int renumber(int document, byte[] key, int place) {
     int lower = documents.add(key, place);

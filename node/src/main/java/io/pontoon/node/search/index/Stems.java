@@ -10,9 +10,9 @@ import io.pontoon.node.store.table.TableMemory;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Finds the term of a word's stem, and caches it, because stemming costs more than the rest of
- * indexing a word. Caching is safe only if every document with a word also has the same stem.
- * Otherwise the stem's ID could be freed before the word's.
+ * Finds the term of a word's stem. The result is cached, because stemming costs more than the rest
+ * of indexing a word. The cache is safe only if all documents with the word give it the same stem.
+ * Otherwise the stem's term ID could be freed while the word's cache entry still refers to it.
  */
 @NullMarked
 final class Stems {

@@ -50,8 +50,8 @@ final class MatcherTree {
   private final Deque<BooleanSupplier> preparations = new ArrayDeque<>();
 
   /**
-   * For each vector range within a nested intersection, that intersection's matcher, by the name of
-   * the range's distance field.
+   * Maps a vector range to the matcher of the nested intersection that contains it. The key is the
+   * name of the range's distance field.
    */
   private final Map<String, Matcher> aroundRanges = new TreeMap<>();
 

@@ -43,8 +43,8 @@ public final class Matches {
   private static final int BYTES_OF_NEIGHBOR = 24;
 
   /**
-   * A KNN query that sees less than this fraction of the index, such as a few slots that have just
-   * moved, first lists the visible documents and uses them as a filter.
+   * A KNN query first lists its visible documents, and uses the list as a filter, if they are less
+   * than this fraction of the index. An example is a query for a few slots that have just moved.
    */
   private static final double LISTED_SHARE = 0.05;
 

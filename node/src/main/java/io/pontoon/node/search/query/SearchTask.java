@@ -69,8 +69,8 @@ public final class SearchTask implements QueryTask {
     maxBytes = scope.maxBytes();
     loads = request.loadsContents() && round.kind() != Round.Kind.KEYS;
     access = new KeyAccess(contents, request.query(), scope);
-    // If no total is needed, ranking costs in proportion to the rows, so spare rows are ranked only
-    // after a row has dropped out.
+    // Without a total, each spare row adds to the cost of ranking. So in that case, rank spare rows
+    // only after a row has stopped matching.
     spareRows = loads && request.rowsPerGroup() > 0 && request.countsAll() ? SPARE_ROWS : 0;
     begin();
   }
@@ -106,8 +106,8 @@ public final class SearchTask implements QueryTask {
       budget.spend(UNITS_OF_ROW);
     }
     if (ranking != null && lacksRows() && (ranking.rows().isFull() || mayHaveMoreNeighbors())) {
-      // The index does not change during the query, so the spare rows eventually outnumber the
-      // changed keys.
+      // Rank again with more spare rows. This ends, because the index does not change during the
+      // query: the spare rows eventually outnumber the changed keys.
       spareRows = 2 * (spareRows + dropped + moved) + SPARE_ROWS;
       spareNeighbors = request.query().knn() == null ? 0 : spareRows;
       begin();

@@ -119,8 +119,8 @@ final class Graph {
   void delete(int node) {
     int copy = copies.isCopy(node) ? Nodes.NONE : copies.next(node);
     if (copy != Nodes.NONE) {
-      // This node has the graph links for its vector, so it stays, and takes over the document of
-      // an equal vector whose node is deleted instead.
+      // Another node has an equal vector, but only this node has graph links. So keep this node,
+      // give it the other node's document, and delete the other node.
       nodes.substitute(copy, node);
       delete(copy);
       return;

@@ -90,8 +90,8 @@ public final class GraphLoader extends GraphTransfer {
         case HEADER -> {
           require(piece.getInt() == links.capacity(1));
           savedLimit = piece.getInt();
-          // Reject a saved graph with far more nodes than the index has now. Most of them would be
-          // deleted, and the table that maps their numbers would waste memory.
+          // Reject a saved graph with far more nodes than the index has now. Most saved nodes would
+          // be deleted, and the table that maps their numbers would waste memory.
           require(savedLimit / 64 <= end);
         }
         case NODES -> readNodes(piece);

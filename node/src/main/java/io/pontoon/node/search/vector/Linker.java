@@ -30,8 +30,9 @@ final class Linker {
   }
 
   /**
-   * Sets the hash of the zero vector, which the diversity rule ignores. Under L2 it is nearer to
-   * most vectors than they are to each other, and would make all their long links redundant.
+   * Sets the hash of the zero vector, which the diversity rule ignores. Under L2, the zero vector
+   * is nearer to most vectors than they are to each other. A link to it would therefore make all
+   * long links of a node look redundant.
    */
   void setZeroHash(long hash) {
     zeroHash = hash;

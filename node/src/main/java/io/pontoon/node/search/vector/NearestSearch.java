@@ -156,8 +156,8 @@ public final class NearestSearch extends VectorSearch {
   }
 
   /**
-   * Widens the walk, because its nodes can belong to fewer than k documents if those have several
-   * vectors.
+   * Prepares a graph walk that keeps more nodes. The last walk may have found fewer than k
+   * documents, because several of its nodes can belong to one document.
    */
   @Override
   boolean widen() {

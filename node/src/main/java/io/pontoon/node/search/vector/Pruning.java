@@ -3,9 +3,9 @@ package io.pontoon.node.search.vector;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Lets a walk skip the rest of a vector whose first quarter is already too far away. Embedding
- * models spread distance unevenly over the elements, so the share of the first quarter is learned
- * from the nodes that the walk keeps.
+ * Lets a graph walk skip the rest of a vector if the first quarter of its elements already shows
+ * that it is too far away. Embedding models spread distance unevenly over the elements. So the
+ * first quarter's share of the full distance is learned from the nodes that the walk keeps.
  */
 @NullMarked
 final class Pruning {

@@ -62,8 +62,8 @@ public final class VectorIndex implements AutoCloseable {
         continue;
       }
       if (node != Nodes.NONE && graph != null && graph.copies().isCopy(node)) {
-        // Delete duplicates of a vector before their original, which would otherwise take the place
-        // of a duplicate that has lost its document.
+        // Delete a vector's duplicates before its original. Deleting the original first would make
+        // it take over a duplicate's document, but this duplicate no longer has one.
         replaced.addFirst(node);
       } else if (node != Nodes.NONE) {
         replaced.addLast(node);

@@ -89,8 +89,8 @@ final class Walk {
       visited.add(NodeHeap.node(start));
       consider(NodeHeap.node(start), NodeHeap.distance(start));
     }
-    // Also queue the graph's entry point, to be expanded last, because the start nodes may be freed
-    // between two steps.
+    // The start nodes may be freed between two steps, which would leave the walk nowhere to go. So
+    // also queue the graph's entry point, to be expanded last.
     if (graph.entry() != Nodes.NONE) {
       frontier.push(NodeHeap.entry(Float.POSITIVE_INFINITY, graph.entry()));
     }

@@ -30,8 +30,8 @@ public final class Fork {
   }
 
   /**
-   * The error with which the later of two processes of one node stops. That process may be the one
-   * on the original directory.
+   * The error that stops a process when an earlier process runs as the same node. The later process
+   * stops even if it has the original directory, and the earlier one has the copy.
    */
   public static IOException duplicateError(int node, long witness) {
     return new IOException(
@@ -61,8 +61,8 @@ public final class Fork {
           "data directory %s belongs to a fork of its cluster: start it with --cluster.fork %s"
               .formatted(files.describe(), before));
     }
-    // Forget what is known about the peers' progress. The nodes' directories were copied at
-    // different times, so the later copies would quarantine the earlier ones.
+    // Forget the peers' progress marks. The nodes' directories were copied at different times, so
+    // marks in the later copies would put the earlier copies in quarantine.
     OldCopyCheck.forgetPeers(files);
     Refill.forgetQuarantine(files);
     files.write(FILE, new Stored(name));

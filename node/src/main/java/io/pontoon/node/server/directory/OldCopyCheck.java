@@ -68,7 +68,7 @@ public final class OldCopyCheck {
     RunHistory begun = earlier.begin(runId, wal.syncedEnd());
     if (earlier.isAheadOf(wal.recoveredEnd())) {
       isOld("its WAL is older than its other files");
-      refill.save(); // before this start overwrites the evidence
+      refill.save(); // now: saving the run history below erases the evidence
     }
     this.recorded = save(RUNS, begun);
     this.history = recorded ? begun : earlier;
@@ -109,8 +109,8 @@ public final class OldCopyCheck {
    * a quarantine applies to the next frame.
    */
   public void check(int peer, Mark mark) {
-    // A mark from a map epoch up to listedAt needs no check: the replicas that the node had until
-    // then are already quarantined.
+    // Skip a mark whose map epoch is at most listedAt. The replicas that the node had until that
+    // epoch are already quarantined.
     if (mark.epoch() > quarantine.state().listedAt() && isOlderThan(mark)) {
       isOld("node " + peer + " has seen it with newer data");
     }

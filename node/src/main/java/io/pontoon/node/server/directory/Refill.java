@@ -60,8 +60,9 @@ public final class Refill {
   private final NodeFiles files;
 
   /**
-   * Whether the directory has just become part of a forked cluster. A replica then conflicts with
-   * its group only because it was copied later, so it may be replaced.
+   * Whether the directory has just become part of a forked cluster. In a new fork, a replica's data
+   * can conflict with its group's only because the directories were copied at different times. So a
+   * conflicting replica may be replaced.
    */
   private final boolean forked;
 
